@@ -17,7 +17,7 @@ export const bugs: { readonly [K in Bully['bugs']]: PlantedBug } = {
   },
   'halts-lowest-first': {
     summary:
-      'Nodes are halted from lowest to highest, so a rival that is halted last can take back an already halted node with a Halt that is still in flight.',
+      'Nodes are halted from lowest to highest. A rival is then halted last, and its delayed Halt can win back a node that was already halted.',
     property: 'one coordinator',
     source:
       'Garcia-Molina 1982, Election, step 2: Halt is sent from i − 1 downwards; fuzzing showed why the order matters',
@@ -34,7 +34,7 @@ export const bugs: { readonly [K in Bully['bugs']]: PlantedBug } = {
     summary:
       'A check that falls due during an election is skipped and never rescheduled, so the coordinator never finds out that it is isolated.',
     property: 'one coordinator',
-    source: 'an earlier bug in this implementation, found with client-requested elections',
+    source: 'an earlier bug in this implementation, found by letting clients request elections',
     scenario: 'bully/bug-forgotten-check',
   },
   'waits-for-itself': {

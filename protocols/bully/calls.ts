@@ -34,7 +34,7 @@ export function respond(node: Site, to: NodeId, number: number, yes: boolean): v
   node.send(to, { type: 'Response', call: number, yes });
 }
 
-/** Records a response. Returns the call if this response completes it, otherwise null. */
+/** Records a response. Returns the call if this was the last outstanding response, and null otherwise. */
 export function answer(node: Site, from: NodeId, number: number, yes: boolean): Calls | null {
   const { calls } = node.volatile;
   if (calls?.number !== number || !calls.awaited.includes(from)) return null; // A late or duplicated response.

@@ -30,12 +30,12 @@ export function ready(node: Site, from: NodeId): boolean {
 }
 
 /**
- * Check(i): the coordinator verifies that every node follows it. A node that has just recovered does not, so the
- * coordinator starts a new election to include it.
+ * Check(i): the coordinator verifies that every node follows it. A node that has just recovered has no coordinator, so
+ * the coordinator starts a new election to include that node.
  *
  * The check runs on schedule even if another call is in progress, because with `quorum` the lease expires unless a
- * check renews it. For example, suppose a client's `elect` has just made n2 send AreYouThere to n3. The check can
- * safely replace that call: it also contacts n3, and starts an election if n3 does not follow n2.
+ * check renews it. For example, suppose a client's `elect` request has just made n2 send AreYouThere to n3. The check
+ * can safely replace that call, because the check also contacts n3 and starts an election if n3 does not follow n2.
  */
 export function check(node: Site): void {
   const { s, c, calls } = node.volatile;
@@ -45,7 +45,7 @@ export function check(node: Site): void {
 }
 
 /** Continues the election after a call has completed or timed out. */
-export function settled(node: Site, calls: Calls): void {
+export function continueElection(node: Site, calls: Calls): void {
   switch (calls.phase) {
     case 'AreYouThere':
       return calls.yes.length > 0 ? undefined : haltAllBelow(node); // A live higher node will run the election.
@@ -55,16 +55,16 @@ export function settled(node: Site, calls: Calls): void {
     case 'Lease':
       return lead(node);
     case 'NewCoordinator':
-      if (!hasAll(node, calls)) return election(node);
+      if (!allAccepted(node, calls)) return election(node);
       return call(node, 'Ready', 'Ready', node.volatile.up);
     case 'Ready':
-      return hasAll(node, calls) ? reorganized(node) : election(node);
+      return allAccepted(node, calls) ? finishReorganization(node) : election(node);
     case 'AreYouNormal':
-      return checked(node, calls);
+      return finishCheck(node, calls);
     case 'IsCoordinatorThere':
     case 'Election':
     case 'Announcement':
-      return; // These phases are handled in protocol.ts, which knows both variants.
+      return; // These phases are handled in protocol.ts, which covers both variants.
   }
 }
 
@@ -78,9 +78,9 @@ function haltAllBelow(node: Site): void {
 }
 
 /**
- * Halts the lower nodes one at a time, from highest to lowest. The order matters: once the next-highest node is halted,
- * it stops recruiting followers. If one of its Halt messages is still in flight to a node that this node has already
- * halted, the message can only delay the election.
+ * Halts the lower nodes one at a time, from highest to lowest. The order matters: the next-highest node may be running
+ * a rival election, and halting it first stops it from recruiting followers. A Halt that the rival has already sent can
+ * then only delay this election.
  */
 function haltNext(node: Site): void {
   const next = node.volatile.toHalt.shift();
@@ -97,28 +97,36 @@ function lead(node: Site): void {
 }
 
 /** Election(i), step 4: returns to normal operation. */
-function reorganized(node: Site): void {
+function finishReorganization(node: Site): void {
   node.volatile.s = 'Normal';
   node.mark('became-coordinator', { up: node.volatile.up });
   node.setTimer('check', ms(node.options.checkMs));
 }
 
-function checked(node: Site, { no, yes }: Calls): void {
+function finishCheck(node: Site, { no, yes }: Calls): void {
   if (!hasQuorum(node, yes)) return stepDown(node, 'no quorum');
   if (no.length === 0) return node.setTimer('check', ms(node.options.checkMs));
-  // The lease depends on the current followers, so give it up before halting them.
+  // The lease is valid only while the current followers keep following, so give it up before halting them.
   if (node.options.quorum) stepDown(node, 'not all are normal');
   election(node);
 }
 
+/** The keys are recorded in the trace and are part of the digest. The explanations are only displayed. */
+const STEP_DOWN_EXPLANATIONS = {
+  'no quorum': 'it no longer has the support of a majority',
+  'not all are normal': 'a node does not follow it, so a new election is needed',
+};
+
 /** Gives up the coordinator role. The next timeout starts a new election. */
-function stepDown(node: Site, why: string): void {
-  if (node.volatile.s === 'Normal') node.mark('stepped-down', { why }, why);
+function stepDown(node: Site, why: keyof typeof STEP_DOWN_EXPLANATIONS): void {
+  if (node.volatile.s === 'Normal') node.mark('stepped-down', { why }, STEP_DOWN_EXPLANATIONS[why]);
   Object.assign(node.volatile, { s: 'Election', c: null });
 }
 
-/** True if every halted node has accepted. The paper restarts the election if any of them refuses or has failed. */
-function hasAll(node: Site, { yes }: Calls): boolean {
+/**
+ * True if every halted node has responded with yes. The paper restarts the election if a node refuses or has failed.
+ */
+function allAccepted(node: Site, { yes }: Calls): boolean {
   return yes.length === node.volatile.up.length;
 }
 
@@ -127,14 +135,15 @@ function hasQuorum(node: Site, followers: readonly NodeId[]): boolean {
 }
 
 /**
- * The longest time for which a previous coordinator may still believe that it leads, measured from its last call that
- * reached a majority. The time covers that call, the pause and the next call, plus 10% for clock drift.
+ * Returns the longest time for which a previous coordinator may still believe that it leads, measured from the start of
+ * its last check that reached a majority. This covers that check, the interval until the next check, and the next
+ * check's timeout, plus 10% for clock drift.
  */
 function leaseMs({ options: { checkMs, callMs } }: Site): number {
   return Math.ceil((checkMs + 2 * callMs) * 1.1);
 }
 
-/** Returns the nodes with a higher priority. Priority follows the order of `members`, and the last is the highest. */
+/** Returns the nodes with a higher priority than this node. Priority increases with the position in `members`. */
 export function above(node: Site): NodeId[] {
   return node.members.slice(node.members.indexOf(node.id) + 1);
 }

@@ -10,6 +10,6 @@ export const bullyFigure: FigureOf<Bully> = ({ volatile }) => ({
           status: volatile.s,
           coordinator: volatile.c,
           'halted by': volatile.s === 'Normal' ? null : volatile.h,
-          'has halted': volatile.up.length === 0 ? null : volatile.up.join(' '),
+          'halted nodes': volatile.up.length === 0 ? null : volatile.up.join(' '),
         },
 });

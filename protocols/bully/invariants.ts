@@ -15,8 +15,9 @@ type View = NodeView<Bully>;
 const SETTLING = 5;
 
 /**
- * Assertion 1. With `quorum`, only coordinators are compared: followers on the minority side of a partition are slow to
- * learn that their coordinator has stepped down, but no node acts as their coordinator in the meantime.
+ * Assertion 1 of the paper. With `quorum`, the invariant compares coordinators and ignores followers. A follower on the
+ * minority side of a partition may take a while to learn that its coordinator has stepped down, but no node acts as its
+ * coordinator in the meantime.
  */
 const oneCoordinator: Invariant<Bully> = invariant({
   name: 'one coordinator',
@@ -25,23 +26,23 @@ const oneCoordinator: Invariant<Bully> = invariant({
   memory: () => ({ hasCoordinator: false }),
   vacuous: ({ hasCoordinator }) => (hasCoordinator ? null : 'no node had a coordinator'),
   afterStep(memory, node, world) {
-    if (!counts(node)) return null;
+    if (!isCompared(node)) return null;
     memory.hasCoordinator = true;
     const { c } = node.volatile;
     for (const other of world.nodes) {
-      if (other.id === node.id || !other.up || !counts(other) || other.volatile.c === c) continue;
+      if (other.id === node.id || !other.up || !isCompared(other) || other.volatile.c === c) continue;
       return `${node.id} (${node.volatile.s}) follows ${c}, while ${other.id} (${other.volatile.s}) follows ${other.volatile.c}`;
     }
     return null;
   },
 });
 
-function counts({ id, options, volatile: { s, c } }: View): boolean {
+function isCompared({ id, options, volatile: { s, c } }: View): boolean {
   return options.quorum ? s === 'Normal' && c === id : s === 'Normal' || s === 'Reorganization';
 }
 
 const everybodySettles = atRest('everybody settles', {
-  says: 'Eventually after the last failure, every live node is in state Normal and has a live coordinator.',
+  says: 'Some time after the last failure, every live node is in state Normal and has a live coordinator.',
   source: 'Garcia-Molina 1982, Assertion 2',
   broken(view, world) {
     const { s, c } = view.volatile;
@@ -51,8 +52,8 @@ const everybodySettles = atRest('everybody settles', {
 });
 
 const highestLeads = atRest('the highest leads', {
-  says: 'Eventually after the last failure, the coordinator is the highest live node.',
-  source: 'Garcia-Molina 1982, section III: the node with the highest number',
+  says: 'Some time after the last failure, the coordinator is the highest live node.',
+  source: 'Garcia-Molina 1982, section III: the node with the highest number wins',
   broken(view, world) {
     const highest = view.members.findLast((id) => world.node(id)?.up === true);
     const { c } = view.volatile;
@@ -84,7 +85,7 @@ function atRest(name: string, { says, source, broken }: AtRest): Invariant<Bully
       if (whyNotAtRest(world) !== null) return null;
       const up = world.nodes.filter((node) => node.up);
       const since = repairedAt(up[0]!);
-      const violation = up.map((node) => broken(node, world)).find((sentence) => sentence !== null);
+      const violation = up.map((node) => broken(node, world)).find((message) => message !== null);
       return violation === undefined
         ? null
         : `${violation}, although there have been no failures since ${formatDuration(since)}`;
@@ -96,7 +97,10 @@ function repairedAt({ options }: View): Micros {
   return ms(options.repairedAfterMs ?? 0);
 }
 
-/** Returns the reason why the nodes cannot be expected to have settled by the end of the run, or null. */
+/**
+ * Returns null if the nodes should have settled by the end of the run. Otherwise, returns the reason why they need not
+ * have.
+ */
 function whyNotAtRest(world: World<Bully>): string | null {
   const up = world.nodes.filter((node) => node.up);
   const first = up[0];

@@ -2,7 +2,7 @@ import { defineProtocol, ms } from '../../engine/index.js';
 import { POSITIVE, TIME_OR_NULL } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import { answer, call, respond, timedOut, type Site } from './calls.js';
-import { check, election, halt, newCoordinator, ready, settled } from './election.js';
+import { check, election, halt, newCoordinator, ready, continueElection } from './election.js';
 import { invariants } from './invariants.js';
 import { announce, announced, answered, challenged, electionByTextbook } from './textbook.js';
 import { timeoutMsMin, type Bully, type Calls } from './shape.js';
@@ -13,8 +13,7 @@ export type { Bully } from './shape.js';
 export const bully = defineProtocol<Bully>({
   name: 'bully',
   source: 'Garcia-Molina 1982',
-  summary:
-    'Leader election in which the highest node that responds in time halts all lower nodes and becomes coordinator.',
+  summary: 'Leader election in which the highest-priority live node halts all lower nodes and becomes coordinator.',
   options: {
     variant: 'garcia-molina',
     callMs: 25,
@@ -41,7 +40,9 @@ export const bully = defineProtocol<Bully>({
 
   requests: { elect: {} },
   onRequest: {
-    /** Does nothing if an election or a check is in progress. A check starts an election itself if one is needed. */
+    /**
+     * Starts an election, unless an election or a check is in progress. A check starts its own election if necessary.
+     */
     elect(node, { ref }) {
       if (!isElecting(node)) callElection(node);
       node.reply(ref, true);
@@ -75,8 +76,8 @@ export const bully = defineProtocol<Bully>({
       if (calls !== null) return; // A call is already in progress.
       if (c === null || (s !== 'Normal' && s !== 'Reorganization')) return callElection(node);
       if (c !== node.id) return call(node, 'IsCoordinatorThere', 'AreYouThere', [c]);
-      // This node's reorganization was interrupted by a follower failure, and it deferred to a higher node that has
-      // since failed.
+      // This node's reorganization was interrupted by a follower failure. It then deferred to a higher node, which has
+      // since failed, so it must restart the election.
       if (s === 'Reorganization' && !node.bug('waits-for-itself')) callElection(node);
     },
   },
@@ -92,16 +93,17 @@ export const bully = defineProtocol<Bully>({
 });
 
 /** Moves to the next phase after a call has completed. */
-function proceed(node: Site, over: Calls | null): void {
-  if (over === null) return;
-  if (over.phase === 'Election') return announce(node);
-  if (over.phase === 'Announcement') return electionByTextbook(node);
-  if (over.phase !== 'IsCoordinatorThere') return settled(node, over);
-  if (over.yes.length === 0) callElection(node);
+function proceed(node: Site, completed: Calls | null): void {
+  if (completed === null) return;
+  if (completed.phase === 'Election') return announce(node);
+  if (completed.phase === 'Announcement') return electionByTextbook(node);
+  if (completed.phase !== 'IsCoordinatorThere') return continueElection(node, completed);
+  if (completed.yes.length === 0) callElection(node);
 }
 
 /**
- * True during an election or a check. Probing the coordinator does not count, and an election may replace the probe.
+ * True during an election or a check. A probe of the coordinator does not count, because an election may safely replace
+ * it.
  */
 function isElecting({ volatile: { calls } }: Site): boolean {
   return calls !== null && calls.phase !== 'IsCoordinatorThere';
@@ -113,14 +115,14 @@ function callElection(node: Site): void {
 }
 
 /**
- * Deviation: the paper checks only for state Normal. A node that is Normal under another coordinator must also trigger
- * an election.
+ * The response to AreYouNormal. Deviation: the paper checks only that the node is in state Normal. Here the node must
+ * also follow the sender, so that a node with a different coordinator triggers an election.
  */
 function follows({ volatile: { s, c } }: Site, coordinator: string): boolean {
   return s === 'Normal' && c === coordinator;
 }
 
 function armTimeout(node: Site): void {
-  const least = ms(timeoutMsMin(node));
-  node.setTimer('timeout', node.random.integer('timeout', least, 2 * least));
+  const shortest = ms(timeoutMsMin(node));
+  node.setTimer('timeout', node.random.integer('timeout', shortest, 2 * shortest));
 }

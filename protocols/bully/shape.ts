@@ -4,8 +4,8 @@ import type { NodeId } from '../../engine/index.js';
 export type Status = 'Down' | 'Election' | 'Reorganization' | 'Normal';
 
 /**
- * The call that a node is waiting on. Most phases are procedures from the paper. `Lease` only waits for time to pass,
- * and the last two belong to the textbook variant.
+ * The call that a node is waiting on. Most phases are named after procedures in the paper. `Lease` waits for an earlier
+ * coordinator's lease to expire. `Election` and `Announcement` belong to the textbook variant.
  */
 export type Phase =
   | 'AreYouThere'
@@ -37,12 +37,13 @@ export interface Bully {
      */
     variant: 'garcia-molina' | 'textbook';
     /**
-     * The failure-detector timeout: a node that has not responded after this long is assumed to have failed. The
-     * paper's assumptions require it to exceed twice the maximum latency.
+     * The failure-detector timeout: a node that has not responded within this time is assumed to have failed. The
+     * paper's assumptions hold only if the timeout exceeds twice the maximum latency.
      */
     callMs: number;
     /**
-     * The interval between the coordinator's Check calls. Followers probe the coordinator at up to twice this interval.
+     * The interval between the coordinator's Check calls. It is also a lower bound on the interval at which followers
+     * probe the coordinator (see `timeoutMsMin`).
      */
     checkMs: number;
     /**
@@ -54,10 +55,7 @@ export interface Bully {
      * timeout.
      */
     electsAtStart: boolean;
-    /**
-     * The time after which the scenario injects no more failures. The liveness properties are checked only if it is
-     * set.
-     */
+    /** The time after which the scenario injects no more failures. If null, the liveness properties are not checked. */
     repairedAfterMs: number | null;
   };
   durable: {
@@ -100,7 +98,10 @@ export interface Bully {
     | 'waits-for-itself';
 }
 
-/** The minimum failure-detector timeout. It is long enough for an election in which every call times out. */
+/**
+ * Returns the minimum interval between a node's probes of its coordinator. The interval is long enough for an election
+ * in which every call times out.
+ */
 export function timeoutMsMin(node: {
   readonly members: readonly NodeId[];
   readonly options: { readonly checkMs: number; readonly callMs: number };

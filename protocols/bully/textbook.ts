@@ -36,7 +36,10 @@ export function announce(node: Site): void {
   for (const peer of below(node)) node.send(peer, { type: 'Coordinator' });
 }
 
-/** Handles COORDINATOR. A lower sender does not know that this node is alive, so challenge it with an election. */
+/**
+ * Handles COORDINATOR. If the sender has a lower priority, it does not know that this node is alive, so this node
+ * starts an election.
+ */
 export function announced(node: Site, from: NodeId): void {
   if (above(node).includes(from)) {
     end(node);

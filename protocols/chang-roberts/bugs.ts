@@ -3,8 +3,7 @@ import type { ChangRoberts } from './shape.js';
 
 export const bugs: { readonly [K in ChangRoberts['bugs']]: PlantedBug } = {
   'forwards-smaller': {
-    summary:
-      'Processes forward every number, even a smaller one, so every number returns and every process is elected.',
+    summary: 'Processes forward every number, including those smaller than their own, so every process is elected.',
     property: 'the maximum leads',
     source: 'Chang, Roberts 1979: a process discards numbers smaller than its own',
     scenario: 'chang-roberts/random-placement',

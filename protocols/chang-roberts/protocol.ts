@@ -13,7 +13,7 @@ export const changRoberts = defineProtocol<ChangRoberts>({
   name: 'chang-roberts',
   source: 'Chang, Roberts 1979',
   summary:
-    'Ring election in which each process forwards only numbers larger than its own, so only the largest returns.',
+    'Ring election in which each process forwards only numbers larger than its own, so only the largest number completes the circuit.',
   options: { placement: 'random', identities: [], starters: [], startWithinMs: 0 },
   validOptions: {
     ...validNumbering,
@@ -69,7 +69,10 @@ function begin(node: Process): void {
   pass(node, 'Election', node.durable.identity!);
 }
 
-/** The process's own number has travelled around the ring, so it is the largest. */
+/**
+ * Called when the process receives its own number. That number has travelled around the whole ring, so it is the
+ * largest.
+ */
 function elected(node: Process): void {
   if (node.volatile.status === 'leader') return; // A duplicated message.
   node.volatile.status = 'leader';

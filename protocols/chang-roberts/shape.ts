@@ -4,9 +4,15 @@ import type { Numbering } from '../parts/identities.js';
 /** The shape of the Chang–Roberts election: the types of its options, state and events. */
 export interface ChangRoberts {
   options: Numbering & {
-    /** The nodes that start an election; empty means all. The others join when they receive a message. */
+    /**
+     * The nodes that start an election. If the list is empty, all nodes do. Other nodes join when they receive a
+     * message.
+     */
     starters: readonly string[];
-    /** Each starter begins at a random time within this many milliseconds. With 0, all start together. */
+    /**
+     * Each starting node begins at a random time within this many milliseconds. If it is 0, all nodes start
+     * simultaneously.
+     */
     startWithinMs: number;
   };
   durable: { identity: number | null };

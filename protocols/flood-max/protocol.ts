@@ -14,7 +14,7 @@ export const floodMax = defineProtocol<FloodMax>({
   name: 'flood-max',
   source: 'Lynch 1996, section 4.1',
   summary:
-    'Leader election on any synchronous network, by flooding the largest UID for as many rounds as the diameter.',
+    'Leader election on any synchronous network. Nodes flood the largest UID for a number of rounds equal to the network diameter.',
   options: {
     placement: 'random',
     identities: [],

@@ -7,7 +7,7 @@ import type { TopologyName } from '../parts/topology.js';
 export interface FloodMax {
   options: Numbering & {
     topology: TopologyName;
-    /** For a random topology: the number of edges added to a spanning tree. `graph` selects the random graph. */
+    /** The number of edges added to a spanning tree to form a random topology. `graph` is the seed of that topology. */
     extraEdges: number;
     graph: number;
     /**

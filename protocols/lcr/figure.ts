@@ -3,5 +3,5 @@ import type { Lcr } from './shape.js';
 
 /** Shows a node's UID and the leader's UID, if known. */
 export const lcrFigure: FigureOf<Lcr> = ({ durable: { identity }, volatile }) => ({
-  facts: { number: identity, leader: volatile?.leader ?? null },
+  facts: { UID: identity, leader: volatile?.leader ?? null },
 });

@@ -68,7 +68,7 @@ function msgs(node: Process): void {
   if (volatile.send !== null) node.send(next, { type: 'Uid', round, uid: volatile.send });
   if (volatile.report !== null) {
     node.send(next, { type: 'Report', round, uid: volatile.report });
-    if (volatile.status === 'non-leader') volatile.halted = true; // The report is the last message it sends.
+    if (volatile.status === 'non-leader') volatile.halted = true; // A non-leader halts after relaying the report.
   }
   if (volatile.halted) return;
   node.setTimer('round', restOfRound(volatile.rounds, ms(node.options.roundMs), node.monotonic()));

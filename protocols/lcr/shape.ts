@@ -18,7 +18,7 @@ export interface Lcr {
     send: number | null;
     /** The leader's UID, to be reported in the next round. */
     report: number | null;
-    /** The round at the end of which the process learned the leader. */
+    /** The round in which the process learned who the leader is. */
     learnedInRound: number | null;
     halted: boolean;
     rounds: Rounds<Incoming>;

@@ -9,7 +9,7 @@ import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 export function refusesOlder(node: MultiPaxosNode, bal: Ballot, to: NodeId): boolean {
   const { maxBal } = node.durable;
   if (maxBal === null || compareBallots(bal, maxBal) >= 0) return false;
-  node.mark('refused-ballot', undefined, `it has promised ballot ${showBallot(maxBal)}`);
+  node.mark('refused-ballot', undefined, `it has promised the higher ballot ${showBallot(maxBal)}`);
   node.send(to, { type: 'Nack', bal, maxBal });
   return true;
 }
@@ -22,7 +22,7 @@ export function promise(node: MultiPaxosNode, bal: Ballot): void {
 
 export function onNack(node: MultiPaxosNode, { bal, maxBal }: MessageOfType<MultiPaxos, 'Nack'>): void {
   if (!sameBallot(bal, node.volatile.ballot)) return;
-  // This node's next ballot must exceed `maxBal`. It is always safe to promise a higher ballot than requested.
+  // This node's next ballot must exceed `maxBal`, so record it as promised. An unrequested promise is always safe.
   node.durable.maxBal = laterBallot(node.durable.maxBal, maxBal);
   yieldTo(node, maxBal);
 }

@@ -1,7 +1,10 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { MultiPaxosBug } from './shape.js';
 
-/** Each bug is a minimal change to the rule that it breaks. Search this folder for the bug's name to find it. */
+/**
+ * The planted bugs. Each is a minimal change that breaks one rule. Search this folder for a bug's name to find the
+ * change.
+ */
 export const multiPaxosBugs: { readonly [Name in MultiPaxosBug]: PlantedBug } = {
   'accepts-unsafe-quorums': {
     summary: 'Nodes accept phase 1 and phase 2 quorum sizes that are too small to intersect.',
@@ -41,7 +44,7 @@ export const multiPaxosBugs: { readonly [Name in MultiPaxosBug]: PlantedBug } = 
   },
   'learns-unpromised': {
     summary:
-      'A node learns from the leader of a higher ballot without promising that ballot, and later promises a lower one.',
+      'A node learns chosen commands from the leader of a higher ballot without promising that ballot, and later promises a lower one.',
     property: 'Agreement',
     source:
       'Paxos Made Simple, section 2.2: an acceptor ignores requests numbered below a ballot that it has responded to',
@@ -50,7 +53,8 @@ export const multiPaxosBugs: { readonly [Name in MultiPaxosBug]: PlantedBug } = 
   'counts-votes-not-voters': {
     summary: 'The leader counts votes instead of voters, so a duplicated vote counts twice.',
     property: 'Agreement',
-    source: 'Paxos Made Simple, section 2.1: chosen by a majority of acceptors; similar to akka-raft issue 45',
+    source:
+      'Paxos Made Simple, section 2.1: a value must be accepted by a majority of acceptors; similar to akka-raft issue 45',
     scenario: 'multi-paxos/bug-duplicated-vote',
   },
   'omits-snapshot': {
@@ -89,7 +93,7 @@ export const multiPaxosBugs: { readonly [Name in MultiPaxosBug]: PlantedBug } = 
   'reads-local': {
     summary: 'The leader serves reads from its local state without confirming that it is still the leader.',
     property: 'linearizable',
-    source: 'Paxos Made Live, 2007, section 5.2: master leases, and why reads without them go through the log',
+    source: 'Paxos Made Live, 2007, section 5.2: without master leases, reads must go through the log',
     scenario: 'multi-paxos/bug-stale-read',
   },
 };

@@ -33,8 +33,8 @@ function proposeFor(
   const { volatile } = node;
   const slot = volatile.nextSlot;
   if (!isWithinWindow(node, slot) && !node.bug('leaves-window')) return node.fail(ref, 'overloaded');
-  // Commands that may already be chosen must be proposed first, and a new configuration must promise before it can
-  // vote.
+  // The leader cannot accept a new command until it has re-proposed every command that may already be chosen, and until
+  // a quorum of the slot's configuration has promised.
   if (volatile.reported.size > 0 || !hasPromises(node, configurationOf(volatile, slot)))
     return node.redirect(ref, null);
   volatile.waiting.set(slot, ref);
@@ -43,8 +43,8 @@ function proposeFor(
 }
 
 /**
- * Section 3: the set of servers is part of the state, and a command changes it. Deviation: a change is accepted only
- * after the previous one has settled.
+ * Section 3: the set of servers is part of the replicated state, so it is changed by a command. Deviation: a change is
+ * accepted only after the previous change has settled (see `isSettled`).
  */
 export function onReconfigure(
   node: MultiPaxosNode,
@@ -54,8 +54,8 @@ export function onReconfigure(
 ): void {
   const { volatile, options } = node;
   if (volatile.role !== 'leader') return node.redirect(ref, volatile.following?.node ?? null);
-  const different = new Set(configuration).size === configuration.length;
-  if (configuration.length === 0 || !different) return node.fail(ref, 'no set of nodes');
+  const areDistinct = new Set(configuration).size === configuration.length;
+  if (configuration.length === 0 || !areDistinct) return node.fail(ref, 'no set of nodes');
   const problem = quorumProblem({ members: configuration, options });
   if (problem !== null && !node.bug('accepts-unsafe-quorums')) return node.fail(ref, `unsafe quorums: ${problem}`);
   if (hasPendingConfiguration(volatile) || !isSettled(node)) return node.redirect(ref, null);

@@ -12,14 +12,14 @@ export function snapshotSlot(durable: DeepReadonly<MultiPaxosDurable>): number {
 }
 
 /**
- * Takes a snapshot after `snapshotAfter` executed slots, and whenever a new configuration takes effect. The second rule
- * means that a restarted node never depends on members of the previous configuration, which may have been shut down.
+ * Takes a snapshot after `snapshotAfter` executed slots, and whenever a new configuration takes effect. The latter
+ * ensures that a restarted node never depends on members of the previous configuration, which may have been shut down.
  */
 export function takeSnapshot(node: MultiPaxosNode): void {
   const { durable, volatile, options } = node;
   const upTo = snapshotSlot(durable);
-  const begins = currentConfiguration(volatile).from > upTo + 1;
-  if (volatile.executed - upTo < options.snapshotAfter && !begins) return;
+  const hasNewConfiguration = currentConfiguration(volatile).from > upTo + 1;
+  if (volatile.executed - upTo < options.snapshotAfter && !hasNewConfiguration) return;
   node.mark('took-snapshot', { slot: volatile.executed });
   durable.snapshot = {
     slot: volatile.executed,
@@ -33,8 +33,8 @@ export function takeSnapshot(node: MultiPaxosNode): void {
 }
 
 /**
- * Discards chosen entries up to `upTo`. The caller keeps some entries behind the snapshot for slightly lagging
- * learners.
+ * Discards the chosen entries up to slot `upTo`. `takeSnapshot` retains some entries that the snapshot already covers,
+ * so that a slightly lagging learner can catch up without a snapshot.
  */
 function forgetChosen(node: MultiPaxosNode, upTo: number): void {
   const { chosen } = node.volatile;
@@ -74,9 +74,9 @@ export function installSnapshot(node: MultiPaxosNode, snapshot: DeepReadonly<Sna
 }
 
 /**
- * Restores the state from the snapshot and votes after a restart. A crash may have persisted either of them without the
- * matching promise, so raise `maxBal` to cover both: a node that has learned from a ballot must never promise a lower
- * one.
+ * Restores the state from the snapshot and votes after a restart. A crash may have persisted a snapshot or a vote
+ * without the matching promise, so `maxBal` is raised to cover both. Otherwise, a node that has learned commands from
+ * one ballot could promise a lower ballot.
  */
 export function restore(node: MultiPaxosNode): void {
   const { durable, volatile } = node;

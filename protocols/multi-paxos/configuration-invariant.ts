@@ -7,9 +7,9 @@ type View = NodeView<MultiPaxos>;
 interface Memory {
   /** The most recent configurations seen on any node, sorted by `from`. */
   known: PlacedConfiguration[];
-  /** The highest slot whose configuration any node has been able to determine. */
+  /** The highest slot whose configuration is known to at least one node. */
   horizon: number;
-  /** The last state examined for each node. */
+  /** Each node's state at the last check. */
   seen: Map<string, { readonly executed: number; readonly latest: number; readonly count: number }>;
   lastVoted: Map<string, number>;
 }
@@ -20,7 +20,7 @@ export const slotConfiguration: Invariant<MultiPaxos> = invariant({
   name: 'Slot Configuration',
   says:
     'All nodes that have executed slot i − α agree on the configuration of slot i. Only members of that configuration vote in slot i, ' +
-    'and only after it is known.',
+    'and only after that configuration is known.',
   source: 'Paxos Made Simple, section 3: the state after command i specifies the servers that execute instance i + α',
   memory: (): Memory => ({ known: [], horizon: 0, seen: new Map(), lastVoted: new Map() }),
   vacuous: ({ lastVoted }) => (lastVoted.size > 0 ? null : 'no acceptor voted'),
@@ -41,13 +41,13 @@ function differs(memory: Memory, view: View, { from: latest }: DeepReadonly<Plac
   memory.seen.set(id, { executed, latest, count });
   const horizon = executed + options.alpha;
   for (const configuration of configurations) {
-    if (note(memory, configuration) && configuration.from <= memory.horizon) {
+    if (recordConfiguration(memory, configuration) && configuration.from <= memory.horizon) {
       return `${id} learned too late that configuration {${show(configuration)}} starts at slot ${configuration.from}: other nodes could already propose for that slot`;
     }
   }
   memory.horizon = Math.max(memory.horizon, horizon);
-  for (let place = memory.known.length - 1; place >= 0; place -= 1) {
-    const known = memory.known[place]!;
+  for (let position = memory.known.length - 1; position >= 0; position -= 1) {
+    const known = memory.known[position]!;
     if (known.from > horizon) continue;
     if (known.from < configurations[0]!.from) break;
     const own = configurations.find(({ from }) => from === known.from);
@@ -58,7 +58,7 @@ function differs(memory: Memory, view: View, { from: latest }: DeepReadonly<Plac
 }
 
 /** Records a configuration. Returns true if it was not known before. */
-function note({ known }: Memory, configuration: DeepReadonly<PlacedConfiguration>): boolean {
+function recordConfiguration({ known }: Memory, configuration: DeepReadonly<PlacedConfiguration>): boolean {
   if (known.some(({ from }) => from === configuration.from)) return false;
   if (known.length === REMEMBERED_CONFIGURATIONS_MAX && configuration.from < known[0]!.from) return false;
   known.push(...copyOfConfigurations([configuration]));

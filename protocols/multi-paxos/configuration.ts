@@ -24,7 +24,7 @@ export function initialConfigurations(node: {
   return [{ from: 1, members: [...(members ?? node.members)] }];
 }
 
-/** Returns the configuration of `slot`. The result is reliable for slots from `executed` + 1 to `executed` + α. */
+/** Returns the configuration of `slot`. The result is valid only for slots from `executed` + 1 to `executed` + α. */
 export function configurationOf(
   { configurations }: Pick<Volatile, 'configurations'>,
   slot: number,
@@ -50,15 +50,15 @@ export function isWithinWindow({ volatile, options }: MultiPaxosNode, slot: numb
   return slot <= volatile.executed + options.alpha;
 }
 
-/** True if the leader knows the configuration of `slot` and holds promises from a quorum of it. */
+/** True if the leader knows the configuration of `slot` and holds promises from a quorum of that configuration. */
 export function mayPropose(node: MultiPaxosNode, slot: number): boolean {
   if (!isWithinWindow(node, slot) && !node.bug('leaves-window')) return false;
   return hasPromises(node, configurationOf(node.volatile, slot));
 }
 
 /**
- * True if a phase 1 quorum of the configuration has promised. A promise covers all slots, but counts only for
- * configurations that include its acceptor.
+ * True if a phase 1 quorum of the configuration has promised. A promise covers all slots, but it counts towards a
+ * configuration's quorum only if the acceptor is a member of that configuration.
  */
 export function hasPromises(node: MultiPaxosNode, { members }: PlacedConfiguration): boolean {
   const { role, promises } = node.volatile;
@@ -73,7 +73,7 @@ export function hasPromises(node: MultiPaxosNode, { members }: PlacedConfigurati
 /** True if the node is a member of the current configuration or of a pending one. */
 export function isMember(id: NodeId, volatile: Volatile): boolean {
   const { from } = currentConfiguration(volatile);
-  return volatile.configurations.some((one) => one.from >= from && one.members.includes(id));
+  return volatile.configurations.some((candidate) => candidate.from >= from && candidate.members.includes(id));
 }
 
 /**
@@ -106,8 +106,8 @@ export function heartbeatRecipients({ id, volatile }: MultiPaxosNode): NodeId[] 
 }
 
 /**
- * True if a quorum of the current configuration has executed every slot before that configuration. Those members then
- * have the state in a snapshot (see `takeSnapshot`) and no longer depend on the old members.
+ * True if a quorum of the current configuration has executed every slot before the configuration's first slot. Those
+ * members then hold the earlier state in a snapshot (see `takeSnapshot`) and no longer depend on the old members.
  */
 export function isSettled({ id, volatile, options }: MultiPaxosNode): boolean {
   const { from, members } = currentConfiguration(volatile);
@@ -121,7 +121,9 @@ export function isSettled({ id, volatile, options }: MultiPaxosNode): boolean {
 }
 
 /**
- * Retires a former member once the new configuration has settled. `settled` is the value from the leader's heartbeat.
+ * Retires a former member once the new configuration has settled.
+ *
+ * @param settled The first slot of the settled configuration, as reported in the leader's heartbeat.
  */
 export function retireIfNotNeeded(node: MultiPaxosNode, settled: number): void {
   const { id, durable, volatile } = node;

@@ -3,7 +3,7 @@ import { showBallot } from '../parts/ballot.js';
 import { commandText, type FigureCell, type FigureOf } from '../parts/figure.js';
 import type { MultiPaxos, MultiPaxosVolatile } from './shape.js';
 
-/** Shows an acceptor's votes by slot, with their ballots and any gaps. Executed slots are drawn with a solid line. */
+/** Shows an acceptor's votes by slot, with their ballots and any gaps. Executed slots have a solid border. */
 export const multiPaxosFigure: FigureOf<MultiPaxos> = ({ durable: { maxBal, votes, snapshot }, volatile }) => {
   const first = Math.min(...votes.keys());
   const cells: (FigureCell | null)[] = [];
@@ -19,7 +19,7 @@ export const multiPaxosFigure: FigureOf<MultiPaxos> = ({ durable: { maxBal, vote
     facts: {
       promised: maxBal === null ? null : showBallot(maxBal),
       promises: volatile?.role === 'candidate' ? volatile.promises.length : null,
-      snapshot: snapshot === null ? null : `to ${snapshot.slot}`,
+      snapshot: snapshot === null ? null : `up to slot ${snapshot.slot}`,
     },
     rows: cells.length === 0 ? [] : [{ first, cells }],
     waits: volatile === null ? [] : waitsOf(volatile),
@@ -28,9 +28,11 @@ export const multiPaxosFigure: FigureOf<MultiPaxos> = ({ durable: { maxBal, vote
 
 function waitsOf({ role, promises, proposals }: DeepReadonly<MultiPaxosVolatile>): string[] {
   if (role === 'candidate')
-    return [`is not the leader yet: it needs promises from a majority and has them only from ${promises.join(', ')}`];
+    return [`not yet leader: needs promises from a majority, received from ${promises.join(', ') || 'no node'} so far`];
   const [oldest] = [...proposals].sort(([a], [b]) => a - b);
   if (role !== 'leader' || oldest === undefined) return [];
   const [slot, { voters }] = oldest;
-  return [`slot ${slot} is not chosen: it needs votes from a majority and has them only from ${voters.join(', ')}`];
+  return [
+    `slot ${slot} is not chosen: needs votes from a majority, received from ${voters.join(', ') || 'no node'} so far`,
+  ];
 }

@@ -12,7 +12,7 @@ import type { MultiPaxos, MultiPaxosNode } from './shape.js';
 
 export function onHeartbeatTimer(node: MultiPaxosNode): void {
   if (node.options.checkQuorum && !hearsQuorum(node)) {
-    node.mark('lost-quorum', undefined, 'no quorum answers it any more');
+    node.mark('lost-quorum', undefined, 'it has not heard from a quorum within the election timeout');
     return stepDown(node);
   }
   retransmitProposals(node);
@@ -31,10 +31,10 @@ function hearsQuorum(node: MultiPaxosNode): boolean {
 export function onHeartbeat(node: MultiPaxosNode, message: MessageOfType<MultiPaxos, 'Heartbeat'>, from: NodeId): void {
   const { bal, executed, settled } = message;
   if (refusesOlder(node, bal, from)) return;
-  // A node must promise every ballot that it learns from. Suppose n3 learned from ballot 5 without promising it. It
-  // could then promise n1's ballot 4 and send n1 a snapshot containing commands chosen in ballot 5. n1 would announce
-  // those slots as executed, and an acceptor that had voted for a different command in ballot 4 would treat its own
-  // vote as chosen (see `learnUpTo`).
+  // A node must promise a ballot before it learns commands from that ballot's leader. Suppose n3 learned commands from
+  // ballot 5 without promising it. n3 could then promise n1's ballot 4 and send n1 a snapshot containing commands
+  // chosen in ballot 5. n1 would announce those slots as executed, and an acceptor that had voted for a different
+  // command in ballot 4 would treat its own vote as chosen (see `learnUpTo`).
   if (!node.bug('learns-unpromised')) promise(node, bal);
   followLeader(node, bal);
   learnUpTo(node, bal, executed);

@@ -69,8 +69,7 @@ function sameFields(a: object, b: object): boolean {
 }
 
 /**
- * Formats two entries so that they can be distinguished. Retries have the same command and differ only in their request
- * IDs.
+ * Formats two entries for a violation message. If the commands look the same, as retries do, appends their request IDs.
  */
 function showDistinctly(a: Entry, b: Entry): string[] {
   const areAlike = showEntry(a) === showEntry(b);
@@ -163,7 +162,10 @@ interface Observed {
   readonly lastVoted: number;
 }
 
-/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
+/**
+ * The invariant is checked separately for each incarnation of a node. A crash may lose unsynced state, which is safe
+ * because no other node can have observed that state.
+ */
 export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
   name: 'Ballot Monotonicity',
   says: 'While an acceptor is up, its promised ballot never decreases, it never promises a ballot below that of a leader it has followed, and it never votes below its promise.',
@@ -198,7 +200,10 @@ export const ballotMonotonicity: Invariant<MultiPaxos> = invariant({
   },
 });
 
-/** Detects a restart from the volatile counters, which a crash resets. */
+/**
+ * False if the node has restarted since `before`. A restart is detected from the volatile counters, which a crash
+ * resets.
+ */
 function isSameIncarnation(before: Observed, { volatile }: View): boolean {
   return volatile.promised >= before.promised && (volatile.promised > 0 || volatile.lastVoted > 0);
 }

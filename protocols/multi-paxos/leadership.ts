@@ -80,8 +80,8 @@ export function onPhase1b(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
 }
 
 /**
- * True if a reported vote can still affect the proposal for `slot`. It cannot once the leader has proposed for the slot
- * or has enough promises to do so.
+ * True if a reported vote can still affect the proposal for `slot`. Votes are irrelevant once the leader has proposed a
+ * command for the slot, or has enough promises to do so.
  */
 function isOpen(node: MultiPaxosNode, slot: number): boolean {
   const { role, nextSlot } = node.volatile;
@@ -97,7 +97,10 @@ export function onInstallSnapshot(
   advanceLeadership(node);
 }
 
-/** A snapshot may contain new configurations. A candidate or leader then needs promises from their acceptors too. */
+/**
+ * Installs a snapshot. If it contains new configurations, a candidate or leader also requests promises from their
+ * acceptors.
+ */
 function install(node: MultiPaxosNode, snapshot: DeepReadonly<Snapshot>): void {
   const { configurations } = node.volatile;
   installSnapshot(node, snapshot);
@@ -153,8 +156,9 @@ export function advanceLeadership(node: MultiPaxosNode): void {
 }
 
 /**
- * Re-proposes commands that may have been chosen, as far as the window and the promises allow. Also fills the slots
- * before a pending configuration with no-ops, so that it takes effect without waiting for α client commands.
+ * Re-proposes commands that may have been chosen, stopping at the end of the window or at a slot that lacks a quorum of
+ * promises. Also fills the slots before a pending configuration with no-ops, so that the configuration takes effect
+ * without waiting for α client commands.
  */
 function proposeReported(node: MultiPaxosNode): void {
   const { volatile } = node;

@@ -9,9 +9,9 @@ import { askPromises, advanceLeadership } from './leadership.js';
 import type { Entry, MultiPaxos, MultiPaxosNode, Reconfiguration } from './shape.js';
 
 /**
- * Handles the announcement by the leader of `bal` that all slots up to `last` are chosen. A vote cast in the same
- * ballot is for the leader's proposal, which is the chosen command. A vote from another ballot may be for a different
- * command, so the node waits for the leader to send the chosen one (see `catchUp`).
+ * Handles an announcement from the leader of `bal` that all slots up to `last` are chosen. If this node voted for a
+ * slot in ballot `bal`, it voted for the chosen command. A vote from another ballot may be for a different command, so
+ * in that case the node waits for the leader to send the chosen command (see `catchUp`).
  */
 export function learnUpTo(node: MultiPaxosNode, bal: Ballot, last: number): void {
   const { durable, volatile } = node;
@@ -64,7 +64,10 @@ type Outcome = KeyValueResult | typeof REFUSED | undefined;
 
 const REFUSED = Symbol('refused');
 
-/** Returns undefined for a no-op or a stale session request, because no client is waiting for either. */
+/**
+ * Executes an entry and returns its result. Returns undefined for a no-op or a superseded request, because no client is
+ * waiting for those.
+ */
 function execute(node: MultiPaxosNode, slot: number, { command, session, ref }: Entry): Outcome {
   if (command.op === 'noop') return undefined;
   if (node.options.marksDeliveries) node.mark('delivered', { slot, command: commandName(session, ref) });
@@ -123,8 +126,8 @@ export function catchUp(node: MultiPaxosNode, learner: NodeId, from: number): vo
 
 export function onLearn(node: MultiPaxosNode, { from, entries }: MessageOfType<MultiPaxos, 'Learn'>): void {
   const { volatile } = node;
-  entries.forEach((entry, place) => {
-    if (from + place > volatile.executed) volatile.chosen.set(from + place, entry);
+  entries.forEach((entry, offset) => {
+    if (from + offset > volatile.executed) volatile.chosen.set(from + offset, entry);
   });
   node.mark('caught-up');
   executeChosen(node);

@@ -13,8 +13,8 @@ import type { Entry, MultiPaxosNode, Proposal } from './shape.js';
 // Messages initiated by the leader: phase 2 (a) requests and heartbeats.
 
 /**
- * Phase 2 (a) for the next slot. The request goes to every acceptor in the slot's configuration, including the leader's
- * own.
+ * Phase 2 (a) for the next slot. The request goes to every acceptor in the slot's configuration, including the leader
+ * itself.
  */
 export function propose(node: MultiPaxosNode, entry: Entry): void {
   const { volatile } = node;

@@ -27,7 +27,8 @@ export { quorumProblem } from './quorums.js';
 export type { MultiPaxos, MultiPaxosBug, MultiPaxosOptions } from './shape.js';
 
 /**
- * Multi-Paxos. Every node is a proposer, an acceptor and a learner, and these roles use messages even within one node.
+ * Multi-Paxos. Every node is a proposer, an acceptor and a learner. These roles communicate by messages, even within a
+ * single node.
  */
 export const multiPaxos = defineProtocol<MultiPaxos>({
   name: 'multi-paxos',
@@ -64,7 +65,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     { slotsPerLearnMax: [1, 2] },
     { alpha: [1, 2] },
     { checkQuorum: [false] },
-    // A narrower range causes more split votes; see the Raft paper, Figure 16.
+    // A narrower timeout range causes more split votes; see the Raft paper, Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
   ],
   durable: () => ({ maxBal: null, votes: new Map(), snapshot: null, retired: 0 }),

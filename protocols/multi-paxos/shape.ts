@@ -3,13 +3,16 @@ import type { Ballot } from '../parts/ballot.js';
 import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 
-/** An administrative command that changes the set of acceptors, effective α slots later. */
+/**
+ * An administrative command that changes the set of acceptors. The change takes effect α slots after the command's own
+ * slot.
+ */
 export interface Reconfiguration {
   readonly op: 'reconfigure';
   readonly configuration: readonly NodeId[];
 }
 
-/** The acceptors for the slots from `from` until the next configuration starts. */
+/** A set of acceptors, responsible for slot `from` and all later slots until the next configuration starts. */
 export interface PlacedConfiguration {
   readonly from: number;
   readonly members: readonly NodeId[];
@@ -29,11 +32,12 @@ export interface Vote {
   readonly entry: Entry;
 }
 
-/** Replaces all slots up to and including `slot`, which are all chosen and executed. */
+/** The state after executing all slots up to and including `slot`. It replaces the votes for those slots. */
 export interface Snapshot {
   slot: number;
   /**
-   * The highest ballot promised when the snapshot was taken. Its contents were learned from this ballot or lower ones.
+   * The highest ballot that the node had promised when it took the snapshot. Every command in the snapshot was learned
+   * from this ballot or a lower one.
    */
   bal: Ballot | null;
   machine: KeyValueMachine;
@@ -87,8 +91,9 @@ export interface MultiPaxosOptions {
 }
 
 /**
- * A crash may persist some of these fields but not others. A vote or snapshot without its promise is repaired on
- * restart, and the votes covered by a snapshot are discarded in a later step than the one that writes the snapshot.
+ * The persistent state of a node. A crash may persist some of these fields but not others. If a vote or snapshot
+ * survives without its promise, the promise is restored on restart. The votes covered by a snapshot are discarded only
+ * in a step after the snapshot has been written.
  */
 export interface MultiPaxosDurable {
   /** The highest ballot that this acceptor has promised or voted in, across all slots. */
@@ -107,8 +112,8 @@ export interface MultiPaxosVolatile extends ElectionTimerState {
   following: Ballot | null;
 
   /**
-   * Candidate or leader only: the acceptors that have promised, and the highest vote they reported for each slot not
-   * yet proposed.
+   * The acceptors that have promised this node's ballot. `reported` holds their highest-ballot vote for each slot that
+   * has not been proposed yet. Both are used only by a candidate or leader.
    */
   promises: NodeId[];
   reported: Map<number, Vote>;
@@ -120,7 +125,8 @@ export interface MultiPaxosVolatile extends ElectionTimerState {
   executedBy: Map<NodeId, number>;
 
   /**
-   * Learner state: the entries known to be chosen. It includes some slots before `executed` and may have gaps after it.
+   * Learner state: the entries known to be chosen, by slot. The map retains some executed slots, and may have gaps
+   * after `executed`.
    */
   chosen: Map<number, Entry>;
   /** The last executed slot. */
@@ -172,7 +178,10 @@ export interface MultiPaxos {
     Phase2b: { bal: Ballot; slot: number };
     /** Rejects `bal`, because the acceptor has promised the higher ballot `maxBal`. */
     Nack: { bal: Ballot; maxBal: Ballot };
-    /** `settled` is the first slot of a configuration that no longer depends on earlier ones, or 0. */
+    /**
+     * `settled` is the first slot of the current configuration if the old members are no longer needed, and 0
+     * otherwise.
+     */
     Heartbeat: { bal: Ballot; executed: number; settled: number };
     HeartbeatReply: { bal: Ballot; executed: number };
     /** The entries chosen for consecutive slots starting at `from`. */

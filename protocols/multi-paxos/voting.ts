@@ -17,7 +17,8 @@ export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   promise(node, bal);
   followLeader(node, bal);
   discardCoveredVotes(durable);
-  // A slot covered by the snapshot is already chosen, so the entry must be the same and the vote need not be stored.
+  // A slot covered by the snapshot is already chosen. The proposal must be for the chosen entry, so the vote need not
+  // be stored.
   if (slot > snapshotSlot(durable)) {
     durable.votes.set(slot, { slot, bal, entry });
     volatile.lastVoted = slot;

@@ -8,10 +8,11 @@ export function onPhase1a(node: PaxosNode, { bal }: MessageOfType<Paxos, 'Phase1
   if (sendOutcome(node, from)) return;
   const { maxBal, maxVBal, maxVal } = durable.acceptor;
   if (maxBal !== null && compareBallots(bal, maxBal) < 0) {
-    node.mark('refused-phase-1', undefined, `it has promised ballot ${showBallot(maxBal)}`);
+    node.mark('refused-phase-1', undefined, `it has promised the higher ballot ${showBallot(maxBal)}`);
     return node.send(from, { type: 'Nack', bal, maxBal });
   }
-  // A repeated ballot is a duplicated message. Send the same response again, in case the first one was lost.
+  // If this ballot has already been promised, the request is a duplicate. Respond again, in case the first response was
+  // lost.
   durable.acceptor = { maxBal: bal, maxVBal, maxVal };
   volatile.promised += 1;
   node.mark('promised');
@@ -23,7 +24,7 @@ export function onPhase2a(node: PaxosNode, { bal, val }: MessageOfType<Paxos, 'P
   const { durable } = node;
   const { maxBal } = durable.acceptor;
   if (maxBal !== null && compareBallots(bal, maxBal) < 0 && !node.bug('accepts-below-promise')) {
-    node.mark('refused-phase-2', undefined, `it has promised ballot ${showBallot(maxBal)}`);
+    node.mark('refused-phase-2', undefined, `it has promised the higher ballot ${showBallot(maxBal)}`);
     return node.send(from, { type: 'Nack', bal, maxBal });
   }
   durable.acceptor = { maxBal: bal, maxVBal: bal, maxVal: val };

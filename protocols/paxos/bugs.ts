@@ -1,7 +1,10 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { PaxosBug } from './shape.js';
 
-/** Each bug is a minimal change to the rule that it breaks. Search this folder for the bug's name to find it. */
+/**
+ * The planted bugs. Each is a minimal change that breaks one rule. Search this folder for a bug's name to find the
+ * change.
+ */
 export const paxosBugs: { readonly [Name in PaxosBug]: PlantedBug } = {
   'adopts-last-promise': {
     summary:
@@ -33,7 +36,8 @@ export const paxosBugs: { readonly [Name in PaxosBug]: PlantedBug } = {
     summary:
       'The proposer counts promises instead of the acceptors that promised, so a duplicated promise counts twice.',
     property: 'Agreement',
-    source: 'Paxos Made Simple, section 2.2, Phase 2 (a): from a majority of acceptors; similar to akka-raft issue 45',
+    source:
+      'Paxos Made Simple, section 2.2, Phase 2 (a): promises must come from a majority of acceptors; similar to akka-raft issue 45',
     scenario: 'paxos/bug-duplicated-promise',
   },
   'reuses-ballot': {

@@ -11,7 +11,7 @@ export const paxosFigure: FigureOf<Paxos> = ({ durable: { acceptor, outcome }, v
   return {
     facts: {
       promised: maxBal === null ? null : showBallot(maxBal),
-      proposes: isProposing ? `${volatile.phase}, ballot ${showBallot(volatile.ballot)}` : null,
+      proposing: isProposing ? `${volatile.phase}, ballot ${showBallot(volatile.ballot)}` : null,
       promises: isProposing && volatile.phase === 'phase 1' ? volatile.promises.length : null,
       learned: outcome === null || typeof outcome === 'number' ? outcome : showValue(outcome),
     },
@@ -31,5 +31,5 @@ function waitOf({ phase, ballot, promises, votes, highestSeen }: DeepReadonly<Pa
   if (phase === 'abandoned') return `its ballot was preempted: an acceptor has promised ballot number ${highestSeen}`;
   const voters = [...votes].filter(([, { bal }]) => sameBallot(bal, ballot)).map(([acceptor]) => acceptor);
   const [what, by] = phase === 'phase 1' ? ['promises', promises.map(({ from }) => from)] : ['votes', voters];
-  return `no value is chosen: ballot ${showBallot(ballot)} needs ${what} from a majority and has ${by.length === 0 ? 'none' : `them only from ${by.join(', ')}`}`;
+  return `no value is chosen: ballot ${showBallot(ballot)} needs ${what} from a majority, received from ${by.join(', ') || 'no node'} so far`;
 }

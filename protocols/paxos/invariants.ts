@@ -24,8 +24,8 @@ interface AgreementMemory {
 }
 
 /**
- * Counts only votes that a learner has received. A vote that exists only in an acceptor's memory may be lost in a crash
- * before any other node sees it.
+ * The invariant counts a vote only once a learner has received it. Until then, the vote may exist only in the
+ * acceptor's memory, where a crash can erase it before any other node sees it.
  */
 export const agreement: Invariant<Paxos> = invariant({
   name: 'Agreement',
@@ -113,7 +113,10 @@ interface Observed {
   promised: number;
 }
 
-/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
+/**
+ * The invariant is checked separately for each incarnation of a node. A crash may lose unsynced state, which is safe
+ * because no other node can have observed that state.
+ */
 export const ballotMonotonicity: Invariant<Paxos> = invariant({
   name: 'Ballot Monotonicity',
   says: 'While an acceptor is up, its ballots never decrease and it never votes below its promise.',
@@ -138,11 +141,16 @@ export const ballotMonotonicity: Invariant<Paxos> = invariant({
   },
 });
 
-/** Detects a restart from the volatile counter, which a crash resets. */
+/**
+ * False if the node has restarted since `before`. A restart is detected from a volatile counter, which a crash resets.
+ */
 function isSameIncarnation(before: Observed, { volatile, durable }: NodeView<Paxos>): boolean {
   if (volatile.promised < before.promised) return false;
   return volatile.promised > 0 || sameBallot(durable.acceptor.maxVBal, before.maxVBal);
 }
 
-/** Invariants are checked in this order, so a disagreement is reported ahead of its cause. */
+/**
+ * Invariants are checked in this order, so a step that violates several of them is reported as a violation of
+ * Agreement.
+ */
 export const paxosInvariants: readonly Invariant<Paxos>[] = [agreement, validity, integrity, ballotMonotonicity];

@@ -33,12 +33,13 @@ function proposeOrForward(node: PaxosNode, proposal: Value): void {
   node.setTimer('retry', retryAfter(node));
 }
 
-/** Section 2.2, Phase 1 (a): sends a fresh ballot number to every acceptor, including this node's own. */
+/** Section 2.2, Phase 1 (a): sends a new ballot number to every acceptor, including this node itself. */
 function beginBallot(node: PaxosNode): void {
   const { durable, volatile } = node;
   volatile.attempts += 1;
   const bal: Ballot = { number: nextNumber(node), node: node.id };
-  // The number is synced before any message is sent. Reusing it after a crash could give one ballot two values.
+  // The number is synced before any message is sent. If it were reused after a crash, two values could be proposed in
+  // one ballot.
   if (!node.bug('reuses-ballot')) durable.lastTried = bal.number;
   volatile.ballot = bal;
   volatile.phase = 'phase 1';
@@ -84,8 +85,8 @@ export function onPhase1b(node: PaxosNode, message: MessageOfType<Paxos, 'Phase1
 }
 
 /**
- * Phase 2 (a): returns the value of the highest-numbered vote in the promises, or this node's proposal if there is
- * none.
+ * Phase 2 (a): returns the value of the highest-numbered vote reported in the promises. If no vote was reported,
+ * returns this node's own proposal.
  */
 function valueToPropose(node: PaxosNode): Value | null {
   const { promises, proposal } = node.volatile;

@@ -12,8 +12,8 @@ import type { Paxos } from './shape.js';
 export type { Paxos, PaxosBug, PaxosOptions, Value } from './shape.js';
 
 /**
- * Single-decree Paxos. Every node is a proposer, an acceptor and a learner, and these roles use messages even within
- * one node.
+ * Single-decree Paxos. Every node is a proposer, an acceptor and a learner. These roles communicate by messages, even
+ * within a single node.
  */
 export const paxos = defineProtocol<Paxos>({
   name: 'paxos',

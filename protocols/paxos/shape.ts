@@ -16,8 +16,9 @@ export interface PaxosOptions {
   /** The time from the start of a ballot until the proposer starts the next one. */
   timeoutMs: number;
   /**
-   * The remedy for duelling proposers. `none`: every proposer retries after `timeoutMs`. `back-off`: proposers retry
-   * after a randomized, exponentially growing delay. `distinguished`: only the first reachable node, by name, proposes.
+   * The strategy against duelling proposers. `none`: every proposer retries after `timeoutMs`. `back-off`: proposers
+   * retry after a randomized, exponentially growing delay. `distinguished`: only the reachable node with the lowest
+   * name proposes.
    */
   cure: 'none' | 'back-off' | 'distinguished';
   /**
@@ -32,8 +33,8 @@ export interface PaxosOptions {
 }
 
 /**
- * The acceptor's persistent state. It is a single field so that it is written atomically, because a vote implies a
- * promise.
+ * The acceptor's persistent state. It is stored in a single durable field, so that a vote and the promise that it
+ * implies are written atomically.
  */
 export interface AcceptorState {
   /** The highest ballot that the acceptor has responded to. It rejects all lower ballots. */
@@ -59,7 +60,10 @@ export interface Promise1b {
 }
 
 export interface PaxosVolatile {
-  /** The first value that a client gave this node. The node proposes it unless a promise forces another value. */
+  /**
+   * The first value that a client submitted to this node. The node proposes it unless a promise reports an earlier
+   * vote.
+   */
   proposal: Value | null;
   /** The node's current ballot. `phase` is `abandoned` once the node learns of a higher ballot. */
   ballot: Ballot | null;

@@ -20,7 +20,7 @@ export function onAppendEntries(node: RaftNode, message: AppendEntries, from: No
   const { durable } = node;
   // 1. Reject a request from an older term.
   if (message.term < durable.currentTerm)
-    return refuse(node, message, from, 0, null, 'the request is of an older term');
+    return refuse(node, message, from, 0, null, 'the request is from an older term');
   followLeader(node, message.term, from);
   // 2. Reject if the log has no entry at prevLogIndex whose term is prevLogTerm.
   const { prevLogIndex, prevLogTerm } = message;
@@ -28,9 +28,9 @@ export function onAppendEntries(node: RaftNode, message: AppendEntries, from: No
   if (prevLogIndex > last) return refuse(node, message, from, last + 1, null, `its log ends at ${last}`);
   const kept = node.bug('keeps-conflicting-entry') ? entryAt(durable, prevLogIndex)?.term : undefined;
   const found = kept ?? termAt(durable, prevLogIndex);
-  // `found` is undefined for compacted entries. They are committed, so they match the leader's.
+  // `found` is undefined if the entry has been compacted. Such an entry is committed, so it matches the leader's entry.
   if (found !== undefined && found !== prevLogTerm) {
-    const why = `its entry ${prevLogIndex} is of term ${found}`;
+    const why = `its entry ${prevLogIndex} is from term ${found}`;
     return refuse(node, message, from, firstIndexOfTerm(durable, found), found, why);
   }
   appendNewEntries(node, message);
@@ -80,7 +80,8 @@ function appendNewEntries(node: RaftNode, message: AppendEntries): void {
   if (node.bug('truncates-unconditionally')) truncateFrom(node, message.prevLogIndex + 1);
   for (const entry of message.entries) {
     const existing = termAt(durable, entry.index);
-    // Keep a matching entry and the entries after it, because a later message may have arrived before this one.
+    // Do not truncate at a matching entry: this message may have been overtaken by a later one that appended more
+    // entries.
     if (existing === entry.term || entry.index <= lastIncludedIndex(durable)) continue;
     // 3. If an existing entry conflicts with the new one, delete it and all that follow it.
     if (existing !== undefined) truncateFrom(node, entry.index);

@@ -29,8 +29,8 @@ export type RaftBug =
   | 'cuts-log-with-snapshot';
 
 /**
- * Known Raft bugs. Each is a minimal change to the rule that it breaks. Search this folder for the bug's name to find
- * it.
+ * Known Raft bugs. Each is a minimal change that breaks one rule. Search this folder for a bug's name to find the
+ * change.
  */
 export const raftBugs: { readonly [Name in RaftBug]: PlantedBug } = {
   'commits-old-term-entries': {
@@ -78,7 +78,7 @@ export const raftBugs: { readonly [Name in RaftBug]: PlantedBug } = {
   },
   'refuses-only-if-both-higher': {
     summary:
-      'A server denies its vote only if both the term and the index of its last entry are higher than the candidate’s.',
+      'A server denies its vote only if its last entry has both a higher term and a higher index than the candidate’s last entry.',
     property: 'Leader Completeness',
     source: 'Raft paper, section 5.4.1; a variant of liferaft issue 8',
     scenario: 'raft/bug-stale-candidate',
@@ -92,7 +92,7 @@ export const raftBugs: { readonly [Name in RaftBug]: PlantedBug } = {
   },
   'credits-wrong-follower': {
     summary:
-      'The leader credits an acknowledgement to the last follower it sent to, instead of the follower that replied.',
+      'The leader credits an acknowledgement to the follower that it contacted last, instead of the follower that replied.',
     property: 'Leader Completeness',
     source: 'Maelstrom’s Python Raft demo (a late-bound loop variable)',
     scenario: 'raft/bug-minority-commit',
@@ -111,7 +111,7 @@ export const raftBugs: { readonly [Name in RaftBug]: PlantedBug } = {
   },
   'commits-past-new-entries': {
     summary:
-      'A follower commits up to min(leaderCommit, its last index), which includes entries that the message did not verify.',
+      'A follower commits up to min(leaderCommit, its last index), including entries that the AppendEntries request did not verify.',
     property: 'State Machine Safety',
     source: 'Raft paper, Figure 2, AppendEntries RPC, receiver rule 5',
     scenario: 'raft/bug-divergent-suffix',
@@ -162,20 +162,21 @@ export const raftBugs: { readonly [Name in RaftBug]: PlantedBug } = {
     scenario: 'raft/bug-old-vote',
   },
   'truncates-corrupt-tail': {
-    summary: 'A server truncates its log at a corrupt entry and carries on, even if the lost entries were committed.',
+    summary:
+      'A server truncates its log at a corrupt entry and keeps running, even if the lost entries were committed.',
     property: 'Leader Completeness',
     source: 'Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, FAST 2018',
     scenario: 'raft/bug-corrupt-tail',
   },
   'counts-outdated-heartbeats': {
     summary:
-      'A re-elected leader counts the rejection of a heartbeat from its earlier term as a response to its current heartbeat.',
+      'A re-elected leader counts the rejection of a heartbeat that it sent in an earlier term as an acknowledgement of its current heartbeat.',
     property: 'linearizable',
     source: 'Ongaro, Consensus: Bridging Theory and Practice, section 6.4, step 3; found in this implementation',
     scenario: 'raft/bug-late-heartbeat',
   },
   'credits-refused-snapshot': {
-    summary: 'A re-elected leader treats the rejection of a snapshot from its earlier term as a success.',
+    summary: 'A re-elected leader counts the rejection of a snapshot that it sent in an earlier term as a success.',
     property: 'progress',
     source: 'Raft paper, Figure 13, InstallSnapshot RPC, receiver rule 1; found in this implementation',
     scenario: 'raft/bug-late-snapshot',

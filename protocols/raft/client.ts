@@ -69,15 +69,16 @@ function roundOf({ round }: DeepReadonly<Progress>): number {
 }
 
 /**
- * Serves the reads whose round is confirmed and whose index has been applied. Both values increase along the queue, so
- * the scan stops at the first read that must wait.
+ * Serves each read whose heartbeat round is confirmed and whose read index has been applied. Rounds and read indexes
+ * never decrease along the queue, so the scan stops at the first read that must wait.
  */
 export function serveReads(node: RaftNode): void {
   const { volatile } = node;
   const { reads } = volatile;
   const [first] = reads;
   if (first === undefined) return;
-  // Nothing can proceed until the first read's round is confirmed, or the current round if that read's has not started.
+  // No read can be served until the first read's round is confirmed. If that round has not started yet, wait for the
+  // current round instead.
   const awaited = Math.min(first.round, volatile.round);
   if (!hasQuorumReached(node, awaited, volatile.round, roundOf)) return;
   const confirmed = confirmedRound(node);
@@ -96,10 +97,10 @@ export function serveReads(node: RaftNode): void {
 }
 
 /**
- * Thesis, 6.4.1: after acknowledging a heartbeat, a follower does not vote for another server for the minimum election
- * timeout. No other leader can be elected until that time has passed on a majority. The lease starts when the
- * heartbeats were sent. It is shortened to allow for the leader's clock running slow, and the followers' clocks running
- * fast, by `leaseDriftMax`.
+ * True if the leader's lease is valid (thesis, 6.4.1). After acknowledging a heartbeat, a follower does not vote for
+ * another server for the minimum election timeout, so no other leader can be elected until that timeout has passed on a
+ * majority. The lease is measured from the time at which the heartbeats were sent. It is shortened in case the leader's
+ * clock runs slow and the followers' clocks run fast, each by up to `leaseDriftMax`.
  */
 function holdsLease(node: RaftNode): boolean {
   const { volatile, options } = node;

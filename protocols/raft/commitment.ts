@@ -21,7 +21,7 @@ export function advanceCommitIndex(node: RaftNode): boolean {
   if (!hasQuorumReached(node, volatile.commitIndex + 1, last, matchIndexOf)) return false;
   const stored = reachedByQuorum(node, last, matchIndexOf);
   if (termAt(durable, stored) !== durable.currentTerm && !node.bug('commits-old-term-entries')) {
-    const why = 'only an entry of its own term is committed by counting';
+    const why = 'a leader commits by counting replicas only for entries from its own term';
     node.mark('commit-blocked-by-old-term', { index: stored, term: termAt(durable, stored) ?? null }, why);
     return false;
   }
@@ -63,7 +63,10 @@ function applyCommitted(node: RaftNode): void {
   takeSnapshot(node);
 }
 
-/** Returns undefined if no client is waiting: the entry is a no-op, or its client has since sent a later command. */
+/**
+ * Applies an entry and returns its result. Returns undefined if no client is waiting, either because the entry is a
+ * no-op or because its client has since sent a later command.
+ */
 function apply(node: RaftNode, { index, command, session }: Entry): KeyValueResult | undefined {
   if (command.op === 'noop') return undefined;
   // A configuration takes effect when it is appended, so there is nothing to apply.
@@ -98,8 +101,9 @@ function answer(node: RaftNode, entry: Entry, result: KeyValueResult | undefined
 }
 
 /**
- * If the applied entry has a different term, it has overwritten the client's entry. The client's entry can then never
- * commit, so the client may safely retry elsewhere. Deviation: in the thesis, the client simply times out.
+ * Replies to a waiting client. If the applied entry has a different term than the client's entry, the client's entry
+ * was overwritten and can never commit, so the client may safely retry on another server. Deviation: in the thesis, the
+ * client simply times out.
  */
 function answerOne(node: RaftNode, entry: Entry, result: KeyValueResult | undefined, update: PendingUpdate): void {
   if (update.term !== entry.term) {

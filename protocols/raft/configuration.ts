@@ -2,10 +2,10 @@ import type { DeepReadonly, NodeId } from '../../engine/index.js';
 import type { Configuration, Entry, PlacedConfiguration, RaftNode } from './shape.js';
 
 /*
- * Cluster membership. A configuration is a log entry, and a server uses the latest one in its log, whether or not it is
- * committed (thesis, 4.1; paper, section 6). Appending an entry may therefore activate a new configuration, and
- * truncating the log may restore an old one. `volatile.configurations` caches the configurations in the log to avoid
- * searching it.
+ * Cluster membership. A configuration is a log entry, and a server uses the latest configuration in its log, whether or
+ * not that entry is committed (thesis, 4.1; paper, section 6). Appending an entry may therefore activate a new
+ * configuration, and truncating the log may restore an old one. `volatile.configurations` caches these entries, so that
+ * the log need not be searched.
  */
 
 // -- The current configuration --
@@ -32,8 +32,8 @@ export function isVoter({ voters, oldVoters }: DeepReadonly<Configuration>, serv
  */
 export function mayCampaign({ id, volatile }: RaftNode): boolean {
   const { configurations, commitIndex } = volatile;
-  for (let place = configurations.length - 1; place >= 0; place -= 1) {
-    const { index, configuration } = configurations[place] as PlacedConfiguration;
+  for (let position = configurations.length - 1; position >= 0; position -= 1) {
+    const { index, configuration } = configurations[position] as PlacedConfiguration;
     if (isVoter(configuration, id)) return true;
     if (index <= commitIndex) return false;
   }
@@ -100,7 +100,10 @@ export function installConfiguration(
   updateOthers(node);
 }
 
-/** Returns false if the entry is not a configuration or is already known (the log may overlap the snapshot). */
+/**
+ * Caches the entry's configuration. Returns false if the entry is not a configuration, or if it is already cached
+ * because the log overlaps the snapshot.
+ */
 function addConfiguration({ volatile }: RaftNode, { index, command }: Entry): boolean {
   if (command.op !== 'configuration') return false;
   const { configurations } = volatile;
@@ -122,7 +125,7 @@ export function copyOfPlaced({ index, configuration }: DeepReadonly<PlacedConfig
   };
 }
 
-/** Recomputes `others` after a change to the configuration or to the set of servers that are catching up. */
+/** Recomputes `volatile.others` after the configuration or the set of servers that are catching up has changed. */
 export function updateOthers(node: RaftNode): void {
   const { id, volatile } = node;
   const { voters, oldVoters, learners } = configuration(node);

@@ -108,9 +108,9 @@ export function onRequestVote(node: RaftNode, message: MessageOfType<Raft, 'Requ
   node.send(from, { type: 'RequestVoteReply', term: durable.currentTerm, voteGranted });
 }
 
-const HEARS_LEADER = 'it hears a leader';
-const OLDER_TERM = 'the request is of an older term';
-const LOG_BEHIND = 'the log of the candidate is behind its own';
+const HEARS_LEADER = 'it has recently heard from a leader';
+const OLDER_TERM = 'the request is from an older term';
+const LOG_BEHIND = 'the log of the candidate is less up to date than its own';
 
 /** Figure 2, RequestVote RPC, receiver rules 1 and 2. Returns the reason for denying the vote, or null to grant it. */
 function refusalOf(
@@ -129,8 +129,9 @@ function votedInThisTerm({ currentTerm, votedFor }: DeepReadonly<RaftDurable>): 
 }
 
 /**
- * Section 5.4.1: the log whose last entry has the later term is more up-to-date; if the terms are equal, the longer log
- * is. A candidate that lacks a committed entry therefore gets no vote from the majority that has it.
+ * Section 5.4.1: the log whose last entry has the later term is more up-to-date. If the terms are equal, the longer log
+ * is more up-to-date. A candidate that lacks a committed entry therefore gets no votes from the majority that stores
+ * the entry.
  */
 function isUpToDate(node: RaftNode, candidate: { lastLogIndex: number; lastLogTerm: number }): boolean {
   const ownIndex = lastLogIndex(node.durable);
@@ -159,10 +160,10 @@ function preVoteRefusalOf(node: RaftNode, message: MessageOfType<Raft, 'PreVote'
 }
 
 /**
- * True if this server is the leader or has heard from one within the minimum election timeout. If that leader is the
- * candidate, it has stepped down and does not count. For example, suppose n3 is down, and leader n1 briefly loses
- * contact with n2, steps down and campaigns again. n2 must not deny n1 its vote in order to protect n1's old
- * leadership.
+ * True if this server is the leader or has heard from a leader within the minimum election timeout. If the candidate is
+ * that same leader, it must have stepped down, so the result is false. For example, suppose n3 is down, and leader n1
+ * briefly loses contact with n2, steps down and campaigns again. n2 must not deny n1 its vote in order to protect n1's
+ * old leadership.
  */
 function hearsLeader(node: RaftNode, candidate: NodeId): boolean {
   const { role, leader, leaderHeardAt } = node.volatile;
@@ -206,8 +207,9 @@ function countVote(node: RaftNode, from: NodeId): void {
 }
 
 /**
- * Figure 2, Leaders: upon election, send AppendEntries to each server. It carries a no-op, because the leader knows
- * which entries from earlier terms are committed only after committing one of its own (section 8).
+ * Figure 2, Leaders: upon election, send AppendEntries to each server. The request carries a no-op, because a leader
+ * cannot tell which entries from earlier terms are committed until it has committed an entry from its own term (section
+ * 8).
  */
 function becomeLeader(node: RaftNode): void {
   const { durable, volatile } = node;

@@ -18,7 +18,7 @@ function sameSession(a: Entry['session'], b: Entry['session']): boolean {
   return a.client === b.client && a.sequence === b.sequence;
 }
 
-/** Runs for every entry in every log, so the common commands have a fast field-by-field comparison. */
+/** This comparison runs for every entry in every log, so the most common commands have a fast path. */
 function sameCommand(a: Entry['command'], b: Entry['command']): boolean {
   if (a.op === 'write' && b.op === 'write') return a.key === b.key && sameValue(a.value, b.value);
   if (a.op === 'cas' && b.op === 'cas') return a.key === b.key && sameValue(a.from, b.from) && sameValue(a.to, b.to);

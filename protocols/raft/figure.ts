@@ -2,7 +2,7 @@ import type { DeepReadonly, NodeId } from '../../engine/index.js';
 import { commandText, type FigureOf } from '../parts/figure.js';
 import type { Raft, RaftDurable, RaftVolatile } from './shape.js';
 
-/** Shows a server's log as in Figure 6. Colours are terms, and committed entries have a solid line. */
+/** Shows a server's log as in Figure 6. Entries are coloured by term, and committed entries have a solid border. */
 export const raftFigure: FigureOf<Raft> = ({ id, durable, volatile }) => {
   const { log, votedFor, snapshot, currentTerm } = durable;
   const cells = log.map(({ index, term, command }) => ({
@@ -12,8 +12,8 @@ export const raftFigure: FigureOf<Raft> = ({ id, durable, volatile }) => {
   }));
   return {
     facts: {
-      voted: votedFor?.term === currentTerm ? votedFor.candidate : null,
-      snapshot: snapshot === null ? null : `to ${snapshot.lastIncludedIndex}`,
+      'voted for': votedFor?.term === currentTerm ? votedFor.candidate : null,
+      snapshot: snapshot === null ? null : `up to index ${snapshot.lastIncludedIndex}`,
     },
     rows: [{ first: log[0]?.index ?? 1, cells }],
     waits: volatile === null ? [] : waitsOf(id, durable, volatile),
@@ -23,7 +23,7 @@ export const raftFigure: FigureOf<Raft> = ({ id, durable, volatile }) => {
 function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepReadonly<RaftVolatile>): string[] {
   const { role, votes, commitIndex, progress } = volatile;
   if (role === 'candidate' || role === 'pre-candidate')
-    return [`is not the leader yet: it needs votes from a majority and has them only from ${votes.join(', ')}`];
+    return [`not yet leader: needs votes from a majority, received from ${votes.join(', ')} so far`];
   const next = durable.log.find(({ index }) => index > commitIndex);
   if (role !== 'leader' || next === undefined) return [];
   const { voters = [], oldVoters = null } = volatile.configurations.at(-1)?.configuration ?? {};
@@ -41,5 +41,7 @@ function waitsOf(id: NodeId, durable: DeepReadonly<RaftDurable>, volatile: DeepR
     ];
   const group = oldVoters === null ? 'a majority' : 'a majority of both the old and the new voters';
   const known = holders(next.index).join(', ');
-  return [`entry ${next.index} is not committed: it must be stored on ${group} and is confirmed only on ${known}`];
+  return [
+    `entry ${next.index} is not committed: needs to be stored on ${group}, confirmed on ${known || 'no server'} so far`,
+  ];
 }

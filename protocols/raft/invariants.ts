@@ -46,9 +46,9 @@ export const electionSafety: Invariant<Raft> = invariant({
 });
 
 /**
- * True if the leader's vote for itself is on disk. A sole voter becomes leader in the step in which it votes, before
- * the vote is synced. It sends nothing until the sync, and if it crashes first it may legitimately vote for another
- * server.
+ * True if the leader's vote for itself is on disk. A server that is the only voter becomes leader in the same step in
+ * which it votes, before the vote is synced. It sends nothing until the sync completes, so if it crashes before then,
+ * it may legitimately vote for another server in the same term.
  */
 function isVoteSynced({ durable, synced }: View): boolean {
   return synced === durable || synced.currentTerm >= durable.currentTerm;
@@ -73,8 +73,8 @@ export const oneVotePerTerm: Invariant<Raft> = invariant({
     if (term === vote.term && candidate !== null) {
       return `${id} voted for ${vote.candidate} and then for ${candidate} in term ${term}`;
     }
-    // The vote has disappeared or reverted to an older one. This is legal right after a restart: the crash lost an
-    // unsynced vote, which had therefore not been sent.
+    // The vote has disappeared or reverted to an older one. This is legal right after a restart: the crash lost a vote
+    // that was not synced yet, and an unsynced vote is never sent.
     if (volatile.role === 'follower' && volatile.leader === null) {
       if (candidate === null) votes.delete(id);
       else votes.set(id, { term, candidate });
@@ -95,9 +95,10 @@ interface KnownLog {
 }
 
 /**
- * Logs change only at the end, so this compares terms backwards until it finds an unchanged entry.
+ * Finds the entries that have changed since the last call. A log changes only at its end, so this compares terms
+ * backwards until it finds an unchanged entry.
  *
- * @returns the first index that changed since the last call, or the index after the log if nothing changed.
+ * @returns the first changed index, or the index after the last entry if nothing changed.
  */
 function firstNewIndex(known: KnownLog, node: View): number {
   const { durable } = node;
@@ -110,7 +111,7 @@ function firstNewIndex(known: KnownLog, node: View): number {
   let same = Math.min(terms.length, log.length);
   while (same > 0 && terms[same - 1] !== log[same - 1]?.term) same -= 1;
   if (terms.length > same) terms.length = same;
-  for (let place = same; place < log.length; place += 1) terms.push(log[place]?.term ?? 0);
+  for (let offset = same; offset < log.length; offset += 1) terms.push(log[offset]?.term ?? 0);
   return before + same + 1;
 }
 
@@ -187,8 +188,8 @@ interface LogMatchingMemory {
 
 /**
  * Figure 3 says that two logs containing an entry with the same index and term are identical up to that entry. There is
- * no need to compare whole logs. By induction, it is enough that all entries with a given index and term, in any log at
- * any time, are equal and have predecessors with the same term.
+ * no need to compare whole logs. By induction, it is enough to check two things about all entries that ever have a
+ * given index and term: they are equal, and the entries preceding them have the same term.
  */
 export const logMatching: Invariant<Raft> = invariant({
   name: 'Log Matching',
@@ -257,17 +258,17 @@ function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefi
 // -- Durably committed entries --
 
 /**
- * Returns the highest index up to `index` whose entry is synced or is in another server's log. A leader that is the
- * only voter commits an entry in the step that appends it, before the entry is synced. It sends nothing that depends on
- * the entry until the sync, so a crash may legitimately lose that commit.
+ * Returns the highest index, at most `index`, whose entry is either synced or stored in another server's log. A leader
+ * that is the only voter commits an entry in the same step that appends it, before the entry is synced. The leader
+ * sends nothing that depends on the entry until the sync completes, so a crash may legitimately lose that commit.
  */
 function lastDurableCommit(node: View, world: World<Raft>, index: number): number {
   const { durable, synced } = node;
   if (synced === durable) return index;
   const onDisk = logEnd(synced);
-  let counts = index;
-  while (counts > onDisk && !isInAnotherLog(node, world, counts)) counts -= 1;
-  return counts;
+  let highest = index;
+  while (highest > onDisk && !isInAnotherLog(node, world, highest)) highest -= 1;
+  return highest;
 }
 
 function isInAnotherLog({ id, durable }: View, world: World<Raft>, index: number): boolean {
@@ -325,20 +326,25 @@ function lastCommitBefore(commits: readonly Commit[], term: number): Commit | un
   return commits.findLast(({ committedIn }) => committedIn < term);
 }
 
-/** Checks only the last committed entry. If it is present, Log Matching implies that the earlier ones are too. */
+/**
+ * Returns a violation message if the leader lacks the committed entry. Only the last committed entry needs checking: if
+ * it is present, Log Matching implies that all earlier entries are too.
+ */
 function missingEntry(leader: View, commit: Commit | undefined): string | null {
   if (commit === undefined || commit.index < snapshotEnd(leader.durable)) return null;
   const found = termIn(leader.durable, commit.index);
   if (found === commit.term) return null;
-  const there =
+  const detail =
     found === undefined ? `its log ends at ${logEnd(leader.durable)}` : `its entry at that index is from term ${found}`;
   return (
     `${leader.id} is the leader of term ${leader.durable.currentTerm} but is missing entry ${commit.index} (term ${commit.term}),` +
-    ` which ${commit.leader} committed in term ${commit.committedIn}: ${there}`
+    ` which ${commit.leader} committed in term ${commit.committedIn}: ${detail}`
   );
 }
 
-/** Returns the new commit if this step raised the highest index committed by any leader, otherwise null. */
+/**
+ * Records and returns a commit if this step raised the highest index committed by any leader. Otherwise returns null.
+ */
 function noteCommit(commits: Commit[], node: View, world: World<Raft>): Commit | null {
   const index = lastDurableCommit(node, world, node.volatile.commitIndex);
   const last = lastOf(commits);

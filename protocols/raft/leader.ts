@@ -40,11 +40,12 @@ export function onInstallSnapshotReply(node: RaftNode, message: InstallSnapshotR
 }
 
 /**
- * Records a follower's reply and returns its progress, or undefined if the reply is not to a request from this term.
+ * Records a follower's reply and returns the follower's progress. Returns undefined if the reply answers a request from
+ * an earlier term.
  *
- * The reply's term is not enough to decide this. For example, n1 leads term 1 and sends n3 a heartbeat, which is
- * delayed. n2 leads term 2, and n1 is elected again in term 3. The old heartbeat now reaches n3, which rejects it with
- * a reply from term 3. That reply must not confirm a read in term 3.
+ * The reply's own term is not enough to detect that case. For example, n1 leads term 1 and sends n3 a heartbeat, which
+ * is delayed. n2 leads term 2, and n1 is elected again in term 3. The old heartbeat now reaches n3, which rejects it
+ * with a reply from term 3. That reply must not confirm a read in term 3.
  */
 function noteAnswer(
   node: RaftNode,
@@ -78,8 +79,8 @@ function noteMatch(node: RaftNode, progress: Progress, matchIndex: number): void
 
 /**
  * Figure 2, Leaders: if AppendEntries fails because of log inconsistency, decrement nextIndex and retry. As an
- * optimisation (section 5.3), skip to the end of the conflicting term in the leader's log or, if the leader has no
- * entry from that term, to the start of the term in the follower's log.
+ * optimisation (section 5.3), skip the whole conflicting term. If the leader has entries from that term, resume after
+ * the last of them. Otherwise, resume where the term starts in the follower's log.
  */
 function backOff(node: RaftNode, progress: Progress, { conflictIndex, conflictTerm }: AppendEntriesReply): void {
   const sameTerm = conflictTerm === null ? undefined : lastIndexOfTerm(node.durable, conflictTerm);
@@ -104,7 +105,11 @@ function continueAfterAnswer(node: RaftNode, follower: NodeId, pipelineMax: numb
 export function onHeartbeatTimer(node: RaftNode): void {
   if (node.volatile.role !== 'leader') return;
   if (node.options.checkQuorum && !hearsMajority(node)) {
-    node.mark('lost-quorum', { term: node.durable.currentTerm }, 'no majority answers it any more');
+    node.mark(
+      'lost-quorum',
+      { term: node.durable.currentTerm },
+      'it has not heard from a majority within the election timeout',
+    );
     becomeFollower(node);
     return;
   }

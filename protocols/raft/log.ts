@@ -16,7 +16,7 @@ const NO_SNAPSHOT = { lastIncludedIndex: 0, lastIncludedTerm: 0 };
 
 // -- Reading --
 
-/** The last index that the snapshot covers; 0 without a snapshot. */
+/** Returns the last index that the snapshot covers, or 0 if there is no snapshot. */
 export function lastIncludedIndex(durable: Durable): number {
   return durable.snapshot?.lastIncludedIndex ?? 0;
 }
@@ -42,7 +42,8 @@ export function entryAt({ log }: Durable, index: number): Entry | undefined {
 }
 
 /**
- * Returns the entry's term: 0 at index 0, and undefined before the snapshot's last entry or after the end of the log.
+ * Returns the term of the entry at `index`, or 0 for index 0. Returns undefined if the index is before the snapshot's
+ * last entry or after the end of the log.
  */
 export function termAt(durable: Durable, index: number): number | undefined {
   const { lastIncludedIndex: included, lastIncludedTerm } = durable.snapshot ?? NO_SNAPSHOT;
@@ -57,7 +58,8 @@ export function entriesFrom(durable: Durable, index: number, entriesMax: number)
 }
 
 /**
- * Binary-searches for the first index whose term is at least `term`. Returns the index after the log if there is none.
+ * Binary-searches for the first index whose term is at least `term`. If there is no such entry, returns the index after
+ * the last entry.
  */
 export function firstIndexOfTerm(durable: Durable, term: number): number {
   const { log } = durable;
@@ -96,10 +98,10 @@ export function truncateFrom(node: RaftNode, index: number): void {
 
 /**
  * Discards the entries covered by the snapshot (section 7). Never call this in a step that has taken or installed a
- * snapshot: a crash could persist the compacted log and lose the snapshot, and with it committed entries.
+ * snapshot: a crash could persist the compacted log but not the snapshot, which would lose committed entries.
  *
- * It is therefore called at the start of steps that append to the log (when a follower receives entries, and when a
- * leader accepts a command or starts its term) and after a restart. It is not called when a leader appends a
+ * The function is therefore called after a restart, and at the start of steps that append to the log: when a follower
+ * receives entries, and when a leader accepts a command or starts its term. It is not called when a leader appends a
  * configuration, because the same step may have committed the previous configuration and taken a snapshot.
  */
 export function discardCovered(durable: RaftDurable): void {

@@ -24,8 +24,8 @@ export function onAddServer(node: RaftNode, { ref, args }: Request<Raft, 'addSer
 }
 
 /**
- * Thesis, 4.2.1, non-voting members. Deviation: they may remain learners indefinitely, as in etcd. Adding one does not
- * affect any majority, so it need not catch up first.
+ * Thesis, 4.2.1: adds a learner (a non-voting member). A learner does not affect any majority, so it need not catch up
+ * first. Deviation: as in etcd, a server may remain a learner indefinitely.
  */
 export function onAddLearner(node: RaftNode, { ref, args }: Request<Raft, 'addLearner'>): void {
   const { server } = args;
@@ -71,7 +71,10 @@ function without(servers: readonly NodeId[], server: NodeId): NodeId[] {
 
 type Wanted = Pick<PendingChange, 'voters' | 'learners' | 'joint'> & { ref: MembershipRequest };
 
-/** Deviation: a request for a different change is rejected while one is in progress. In the thesis (4.1), it waits. */
+/**
+ * Starts a membership change. Deviation: if a different change is in progress, the request is rejected. In the thesis
+ * (4.1), the request waits.
+ */
 function beginChange(node: RaftNode, wanted: Wanted): void {
   const { volatile } = node;
   const { ref, voters, learners, joint } = wanted;
@@ -102,7 +105,10 @@ function setChange(node: RaftNode, change: PendingChange | null): void {
   trackFollowers(node);
 }
 
-/** A duplicate request for the change in progress gets its reply together with the original. */
+/**
+ * Handles a request that arrives during a change. A request for the same change shares its reply; any other request is
+ * rejected.
+ */
 function joinChange(node: RaftNode, { ref, voters, learners }: Wanted): void {
   const { change } = node.volatile;
   const isSame = change !== null && isSameSet(change.voters, voters) && isSameSet(change.learners, learners);
@@ -128,9 +134,9 @@ function newRound(node: RaftNode, round: number): CatchUp {
 }
 
 /**
- * Thesis, 4.2.1: each round replicates the log as it was at the start of the round; later entries go in the next round.
- * Deviation: the server is caught up after the first round that takes less than an election timeout. The thesis runs a
- * fixed number of rounds and times only the last one.
+ * Thesis, 4.2.1: a new server catches up in rounds. Each round replicates the entries that existed when the round
+ * began. Deviation: the server counts as caught up after the first round that takes less than an election timeout. The
+ * thesis runs a fixed number of rounds and times only the last one.
  */
 export function noteCatchUp(node: RaftNode, server: NodeId, matchIndex: number): void {
   const { volatile, options } = node;
@@ -148,7 +154,10 @@ export function noteCatchUp(node: RaftNode, server: NodeId, matchIndex: number):
   }
 }
 
-/** Thesis, 4.2.1: abort the change if a new server does not respond, because it would block all later changes. */
+/**
+ * Thesis, 4.2.1: aborts the change if a new server does not respond. Otherwise, that server would block all later
+ * changes.
+ */
 export function giveUpSilentServers(node: RaftNode): void {
   const { change, progress } = node.volatile;
   if (change?.stage !== 'catching-up') return;
@@ -215,9 +224,9 @@ function appendConfiguration(node: RaftNode, added: Configuration, refs: readonl
 }
 
 /**
- * Called when the leader's commit index advances. If the latest configuration is now committed, the leader follows
- * C_old,new with C_new (paper, section 6), steps down if it has been removed (thesis, 4.2.2), or resumes a change that
- * was waiting for the commit.
+ * Called when the leader's commit index advances. If the latest configuration is now committed, the leader does one of
+ * three things: it appends C_new after C_old,new (paper, section 6), steps down because it has been removed (thesis,
+ * 4.2.2), or resumes a change that was waiting for the commit.
  */
 export function continueAfterCommit(node: RaftNode): void {
   const latest = latestConfiguration(node);

@@ -23,7 +23,7 @@
 - file: commitment.ts
   code: volatile.updates.size === 0
   becomes: "false"
-  why: The check only saves a look-up.
+  why: The check is only an optimisation that avoids a look-up.
 - file: commitment.ts
   code: node.redirect(update.ref, node.volatile.leader)
   why: The client retries after its timeout.
@@ -34,23 +34,23 @@
 - file: log.ts
   code: (log[middle]?.term ?? 0) < term
   becomes: "!((log[middle]?.term ?? 0) < term)"
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: log.ts
   code: log[middle]
   becomes: log[middle + 1]
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: log.ts
   code: indexBeforeLog(durable) + 1
   becomes: indexBeforeLog(durable)
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: log.ts
   code: firstIndexOfTerm(durable, term + 1) - 1
   becomes: firstIndexOfTerm(durable, term + 1)
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: log.ts
   code: term + 1
   becomes: term
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: log.ts
   code: keep >= durable.log.length
   becomes: keep > durable.log.length
@@ -62,7 +62,7 @@
 - file: quorum.ts
   code: votes.length < majority(voters)
   becomes: "false"
-  why: The check only saves counting the votes.
+  why: The check is only an optimisation that avoids counting the votes.
 - file: quorum.ts
   code: voters.length === 1 && voters[0] === node.id && oldVoters === null
   becomes: voters.length === 1 && voters[0] === node.id || oldVoters === null
@@ -74,7 +74,7 @@
 - file: quorum.ts
   code: left < missing
   becomes: "false"
-  why: The check only ends the count early.
+  why: The check is only an optimisation that ends the count early.
 - file: quorum.ts
   code: (values[place - 1] ?? 0) < value
   becomes: (values[place - 1] ?? 0) <= value
@@ -105,7 +105,7 @@
 - file: roles.ts
   code: before === 'follower'
   becomes: "false"
-  why: A follower has nothing to stop, so the only effect is an extra mark.
+  why: A follower has no leader state to clear, so the only effect is an extra mark.
 - file: roles.ts
   code: node.cancelTimer('heartbeat')
   why: The heartbeat timer has no effect on a server that is not the leader.
@@ -140,7 +140,7 @@
 - file: client.ts
   code: "!hasQuorumReached(node, awaited, volatile.round, roundOf)"
   becomes: "false"
-  why: The check only saves the count that follows it.
+  why: The check is only an optimisation that avoids the count after it.
 - file: client.ts
   code: served > 0
   becomes: served >= 0
@@ -175,65 +175,65 @@
 - file: replication.ts
   code: lastLogIndex(node.durable) + 1
   becomes: lastLogIndex(node.durable)
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex > last && progress.inFlight.length === 0
   becomes: "false"
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.matchIndex === 0
   becomes: progress.matchIndex !== 0
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex <= last && progress.inFlight.length < inFlightMax
   becomes: progress.nextIndex <= last || progress.inFlight.length < inFlightMax
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.inFlight.length < inFlightMax
   becomes: progress.inFlight.length <= inFlightMax
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: "progress.inFlight.push({ first, last: included, sentAt: now })"
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex = included + 1
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: included + 1
   becomes: included
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.sentAt = now
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex = first + sent.entries.length
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: "progress.inFlight.push({ first, last: progress.nextIndex - 1, sentAt: now })"
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex - 1
   becomes: progress.nextIndex
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: oldest === undefined || now - oldest.sentAt < heartbeatInterval(node)
   becomes: "false"
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: now - oldest.sentAt < heartbeatInterval(node)
   becomes: now - oldest.sentAt <= heartbeatInterval(node)
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress.nextIndex = firstUnanswered(progress) ?? progress.nextIndex
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: inFlight[0]
   becomes: inFlight[1]
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: matchIndex + 1
   becomes: matchIndex
-  why: Affects only which entries are sent and when. The follower rejects entries that do not match and keeps those that it has.
+  why: Affects only which entries are sent and when. The follower rejects entries that do not match and ignores duplicates.
 - file: replication.ts
   code: progress === undefined
   becomes: "false"
@@ -250,7 +250,7 @@
   why: The server also sends a request to itself, but counts its own vote only once.
 - file: election.ts
   code: message.term <= node.durable.currentTerm
-  why: A pre-vote is not binding. Granting one too many only causes an election, which the real vote decides.
+  why: A pre-vote is not binding. Granting an extra one only starts an election, and the real votes decide its outcome.
 - file: election.ts
   code: node.monotonic() - leaderHeardAt < ms(node.options.electionTimeoutMsMin)
   becomes: node.monotonic() - leaderHeardAt <= ms(node.options.electionTimeoutMsMin)
@@ -262,7 +262,7 @@
 - file: election.ts
   code: message.askedAt !== volatile.preVoteAskedAt
   becomes: "false"
-  why: A stale pre-vote only causes an election, which the real vote decides.
+  why: A stale pre-vote only starts an election, and the real votes decide its outcome.
 - file: election.ts
   code: volatile.progress = {}
   why: The record is already empty, as the invariant State Fits Role checks.
@@ -312,11 +312,11 @@
 - file: leader.ts
   code: conflictTerm === null
   becomes: conflictTerm !== null
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: leader.ts
   code: sameTerm + 1
   becomes: sameTerm
-  why: Only changes the index that the leader retries after a rejection. A worse guess is rejected again or resends known entries.
+  why: Only changes the index that the leader retries after a rejection. With a worse guess, the request is rejected again or repeats entries that the follower has.
 - file: leader.ts
   code: nextIndex <= progress.matchIndex
   becomes: "false"

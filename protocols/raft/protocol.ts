@@ -63,7 +63,7 @@ export const raft = defineProtocol<Raft>({
     { batchMs: [5] },
     { pendingMax: [2] },
     { preVote: [false, true], checkQuorum: [false, true] },
-    // A narrower range causes more split votes; see Figure 16.
+    // A narrower timeout range causes more split votes; see Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50, 75] },
     // Swarm testing runs clocks up to 20% fast or slow.
     { readMode: ['lease'], leaseDriftMax: [0.21] },

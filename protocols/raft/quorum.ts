@@ -71,8 +71,8 @@ function reachedByMajority(
 }
 
 /**
- * True if `reachedByQuorum` is at least `value`. A leader of 1,000 servers calls this 500 times per entry before it
- * returns true, and counting is much cheaper than sorting.
+ * True if `reachedByQuorum` would return at least `value`. This version counts instead of sorting, which is much
+ * cheaper: in a cluster of 1,000 servers, the leader calls it 500 times per entry before the entry commits.
  */
 export function hasQuorumReached(
   node: RaftNode,
@@ -110,8 +110,8 @@ function hasMajorityReached(
 }
 
 /**
- * The value used for a voter without a progress record. It must be below every index and every time, and times can be
- * negative.
+ * The value used for a voter without a progress record. It must compare lower than every index and every timestamp,
+ * including negative timestamps.
  */
 const UNKNOWN = -Infinity;
 

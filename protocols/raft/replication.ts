@@ -21,8 +21,9 @@ export function appendToOwnLog(node: RaftNode, command: Entry['command'], sessio
   const entry: Entry = { index: lastLogIndex(durable) + 1, term: durable.currentTerm, command, session };
   appendEntry(node, entry);
   if (command.op === 'configuration') trackFollowers(node);
-  // In a single-node cluster the leader is a majority by itself, and no reply will trigger the commit. No membership
-  // change can be waiting for this commit, because a sole voter has already committed its latest configuration.
+  // In a single-node cluster the leader is a majority by itself, so it must commit here: no follower reply will arrive
+  // to trigger the commit. `continueAfterCommit` is not needed, because a sole voter has already committed its latest
+  // configuration.
   if (isAlone(node)) advanceCommitIndex(node);
 }
 
@@ -44,10 +45,10 @@ function freshProgress(node: RaftNode): Progress {
     matchIndex: 0,
     inFlight: [],
     round: 0,
-    // Far enough in the past that it grants no lease.
+    // The initial time is far enough in the past that it does not grant a lease.
     answeredAt: -ms(node.options.electionTimeoutMsMin),
     heardAt: now,
-    // Far enough in the past that a heartbeat is due.
+    // The initial time is far enough in the past that a heartbeat is due immediately.
     sentAt: now - heartbeatInterval(node),
   };
 }
@@ -79,9 +80,9 @@ export function replicateToAll(node: RaftNode): void {
 
 /**
  * Figure 2, Leaders: if last log index ≥ nextIndex for a follower, send the entries starting at nextIndex, or a
- * snapshot if some have been compacted (section 7). At most `pipelineMax` messages are in flight (thesis, 10.2.1). The
- * limit is one until the follower has acknowledged an entry, because if the first message is rejected, all later ones
- * are too.
+ * snapshot if some of those entries have been compacted (section 7). At most `pipelineMax` messages are in flight
+ * (thesis, 10.2.1). Until the follower has acknowledged an entry, only one message is in flight, because if the
+ * follower rejects the first message, it will reject all later ones too.
  *
  * @param latest The last AppendEntries built in this step, if any. It is reused if this follower needs the same
  *   entries.
@@ -119,7 +120,10 @@ export function replicateTo(
   return sent;
 }
 
-/** Treats a message as lost after a heartbeat interval without a reply, and rewinds nextIndex to its first entry. */
+/**
+ * Treats a message as lost if it has gone unanswered for a heartbeat interval, and rewinds nextIndex to the message's
+ * first entry.
+ */
 function resendOverdue(node: RaftNode, progress: Progress, now: Micros): void {
   const oldest = progress.inFlight[0];
   if (oldest === undefined || now - oldest.sentAt < heartbeatInterval(node)) return;
@@ -127,7 +131,7 @@ function resendOverdue(node: RaftNode, progress: Progress, now: Micros): void {
   progress.inFlight = [];
 }
 
-/** The first index in flight that the follower is not known to have; undefined if nothing is in flight. */
+/** Returns the first in-flight index that the follower has not acknowledged, or undefined if nothing is in flight. */
 function firstUnanswered({ inFlight, matchIndex }: Progress): number | undefined {
   const oldest = inFlight[0];
   return oldest === undefined ? undefined : Math.max(oldest.first, matchIndex + 1);
@@ -177,7 +181,8 @@ function sendHeartbeat(
   progress: Progress,
   latest: AppendEntries | undefined,
 ): AppendEntries {
-  // A heartbeat may overtake entries in flight, so its prevLogIndex must precede them or the follower would reject it.
+  // A heartbeat may overtake entries that are in flight. Its prevLogIndex must precede those entries, or the follower
+  // would reject the heartbeat.
   const next = firstUnanswered(progress) ?? progress.nextIndex;
   // The terms of compacted entries are unknown. A follower that lacks the snapshot's last entry rejects the heartbeat
   // and is then sent the snapshot.

@@ -22,8 +22,8 @@ export function onStart(node: RaftNode, { reason, damage }: Start): void {
     volatile.lastApplied = durable.snapshot.lastIncludedIndex;
   }
   restoreConfigurations(node);
-  // Before the crash, this server may have acknowledged a leader that now relies on its lease. Act as if the leader was
-  // just heard from, so that votes are denied for as long as that lease can last.
+  // Before the crash, this server may have acknowledged a heartbeat that the leader's lease still relies on. Act as if
+  // a heartbeat had just arrived, so that the server denies votes for as long as that lease can last.
   if (reason !== 'first' && node.options.readMode === 'lease') volatile.leaderHeardAt = node.monotonic();
   armElectionTimer(node);
 }

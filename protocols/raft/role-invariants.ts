@@ -6,8 +6,8 @@ type View = NodeView<Raft>;
 type Durable = View['durable'];
 
 /*
- * A server's state must be consistent with its role. Clients would not reveal such a bug directly: if a former leader
- * keeps a pending read, the client just times out and retries.
+ * A server's state must be consistent with its role. The client history would not reveal a violation: for example, if a
+ * former leader keeps a pending read, the client just times out and retries.
  */
 
 export const stateFitsRole: Invariant<Raft> = invariant({
@@ -87,7 +87,9 @@ export const noForgottenClients: Invariant<Raft> = invariant<Raft>()({
   },
 });
 
-/** A server's state at the last check. Most steps change none of it. */
+/**
+ * A server's state at the last check, used to skip the many steps that change neither its log nor its configuration.
+ */
 interface KnownMembers {
   lastEntry: Durable['log'][number] | undefined;
   snapshot: Durable['snapshot'];
@@ -99,8 +101,8 @@ interface KnownMembers {
 }
 
 /**
- * Using the wrong configuration rarely causes a visible failure, because majorities of consecutive configurations
- * overlap.
+ * This needs its own invariant, because using the wrong configuration rarely causes a visible failure: the majorities
+ * of consecutive configurations overlap.
  */
 export const latestConfigurationInForce: Invariant<Raft> = invariant({
   name: 'Latest Configuration In Force',
@@ -124,7 +126,10 @@ export const latestConfigurationInForce: Invariant<Raft> = invariant({
   },
 });
 
-/** Scans the log backwards, stopping at the previously checked end if that entry is still in the log. */
+/**
+ * Returns the index of the latest configuration. The backward scan stops at the last entry seen by the previous check,
+ * if that entry is still in the log.
+ */
 function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined): number {
   const isExtended = known !== undefined && termIn(durable, known.last) === known.term;
   const from = isExtended ? known.last : snapshotEnd(durable);
@@ -134,7 +139,10 @@ function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined
   return isExtended ? known.configuration : (durable.snapshot?.configuration.index ?? 0);
 }
 
-/** Clients would notice diverged data only if the affected server became leader. */
+/**
+ * This needs its own invariant, because clients would not notice a server's diverged data unless that server became
+ * leader.
+ */
 export const machinesAgree: Invariant<Raft> = invariant<Raft>()({
   name: 'Machines Agree',
   says: 'Servers that have applied the same entries have the same data.',

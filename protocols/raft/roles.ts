@@ -33,8 +33,8 @@ export function followLeader(node: RaftNode, term: number, leader: NodeId): void
 }
 
 /**
- * Converts to follower. A candidate's election timer keeps running, because only a message from the leader or granting
- * a vote may reset it (Figure 2, Followers).
+ * Converts to follower. A candidate's election timer keeps running, because the timer may be reset only when the server
+ * hears from the leader or grants a vote (Figure 2, Followers).
  */
 export function becomeFollower(node: RaftNode): void {
   const { durable, volatile } = node;
@@ -63,8 +63,8 @@ function stopLeading(node: RaftNode): void {
 }
 
 /**
- * If C_old,new is already in the log, the next leader finishes the change and this server does not reply to the
- * clients.
+ * Abandons the pending membership change and redirects its clients. If C_old,new is already in the log, the next leader
+ * may finish the change, so the clients get no reply.
  */
 function dropChange(node: RaftNode): void {
   const { volatile } = node;
@@ -75,7 +75,10 @@ function dropChange(node: RaftNode): void {
   if (change.stage === 'catching-up') for (const ref of change.refs) node.redirect(ref, null);
 }
 
-/** Thesis, 3.10: the transfer succeeded if the next leader, which may be this server again, is the target. */
+/**
+ * Thesis, 3.10: replies to a pending transfer once the next leader is known. The transfer succeeded if that leader is
+ * the target. The next leader may also be this server again.
+ */
 export function answerTransfer(node: RaftNode, leader: NodeId): void {
   const { volatile } = node;
   const { transfer } = volatile;

@@ -2,14 +2,14 @@ import type { DeepReadonly } from '../../engine/index.js';
 import type { Entry, RaftDurable } from './shape.js';
 
 /*
- * Log accessors for the invariants. They are independent of log.ts, so that a bug there cannot hide from the
- * invariants. They also make campaigns 5% faster, because invariants see plain arrays while log.ts is written for the
- * drafts that handlers see.
+ * Log accessors for the invariants. They are independent of log.ts, so that a bug in log.ts cannot also mislead the
+ * invariants. They also make campaigns 5% faster, because invariants read plain arrays, whereas log.ts is written for
+ * the change-tracking proxies that handlers receive.
  */
 
 type Durable = DeepReadonly<RaftDurable>;
 
-/** The last index that the snapshot covers; 0 without one. */
+/** Returns the last index that the snapshot covers, or 0 if there is no snapshot. */
 export function snapshotEnd({ snapshot }: Durable): number {
   return snapshot === null ? 0 : snapshot.lastIncludedIndex;
 }
@@ -25,8 +25,8 @@ export function logEnd(durable: Durable): number {
 }
 
 export function entryIn(durable: Durable, index: number): Entry | undefined {
-  const place = index - logStart(durable);
-  return place < 0 ? undefined : durable.log[place];
+  const offset = index - logStart(durable);
+  return offset < 0 ? undefined : durable.log[offset];
 }
 
 /** Returns the entry's term. Within the snapshot, only the last entry's term is known. Index 0 has term 0. */

@@ -17,8 +17,8 @@ export interface Entry {
 }
 
 /**
- * Deviation: the vote includes its term. A crash may persist only some of a step's fields, and a vote for term 5 must
- * not count in term 4 just because the update to `currentTerm` was lost.
+ * A server's vote. Deviation: the vote is stored with its term. A crash may persist only some of the fields that a step
+ * wrote, and a vote for term 5 must not count in term 4 just because the update to `currentTerm` was lost.
  */
 export interface Vote {
   readonly term: number;
@@ -44,8 +44,8 @@ export interface RaftVolatile extends ElectionTimerState {
   /** The leader of this term, if known. Clients are redirected to it. */
   leader: NodeId | null;
   /**
-   * The configurations in the log, oldest first, starting with the snapshot's. The last one is current; an earlier one
-   * becomes current again if the log is truncated.
+   * The configurations in the log, oldest first, starting with the one in the snapshot. The last configuration is the
+   * current one. An earlier configuration becomes current again if the log is truncated.
    */
   configurations: PlacedConfiguration[];
   /** The servers to contact as candidate or leader: the other members, plus new servers that are catching up. */
@@ -58,7 +58,7 @@ export interface RaftVolatile extends ElectionTimerState {
   leaderHeardAt: Micros | null;
   /** Candidate or pre-candidate: the servers that have granted their vote or pre-vote. */
   votes: NodeId[];
-  /** Pre-candidate: the local time of its latest PreVote. Absent before the first one. */
+  /** Pre-candidate: the local time at which the server sent its latest PreVote. Undefined if it has never sent one. */
   preVoteAskedAt?: Micros;
 
   /** Leader: the replication state of each follower, including `nextIndex` and `matchIndex`. */
@@ -78,9 +78,9 @@ export interface RaftVolatile extends ElectionTimerState {
   /** Leader: true if TimeoutNow was sent in this term, so followers may elect another leader during the lease. */
   leaseGivenUp: boolean;
   /**
-   * The clients waiting for an entry to be applied, by log index. They are kept after losing leadership, because the
-   * next leader may still commit the entry. Several clients can wait at one index if they requested the same membership
-   * change or if an earlier entry there was overwritten.
+   * The clients waiting for an entry to be applied, by log index. They are kept after the server loses leadership,
+   * because the next leader may still commit the entry. Several clients can wait on one index if they requested the
+   * same membership change, or if an earlier entry at that index was overwritten.
    */
   updates: Map<number, PendingUpdates>;
   /** Used only by the planted bug `credits-wrong-follower`. */
@@ -235,7 +235,10 @@ export interface Raft {
       /** Empty in a heartbeat. */
       entries: readonly Entry[];
       leaderCommit: number;
-      /** The leader's `round` and clock at the time of sending. The reply echoes both, for reads. */
+      /**
+       * The leader's heartbeat round and clock reading at the time of sending. The reply echoes both, so that the
+       * leader can confirm reads.
+       */
       round: number;
       sentAt: Micros;
     };
@@ -245,8 +248,8 @@ export interface Raft {
       /** On success: the logs are equal up to this index. */
       matchIndex: number;
       /**
-       * On rejection: the index at which the follower's log ends or its conflicting term starts (section 5.3). It is 0
-       * if the request was from an older term; `term` is then newer than the term of the request.
+       * On rejection: the index just past the end of the follower's log, or the first index of its conflicting term
+       * (section 5.3). The value is 0 if the request was rejected for coming from an older term.
        */
       conflictIndex: number;
       /** On rejection: the term of the follower's entry at `prevLogIndex`, or null if its log is too short. */
@@ -277,7 +280,7 @@ export interface Raft {
   bugs: RaftBug;
 }
 
-/** The server that a handler runs on. The paper says server where the engine says node. */
+/** The server that a handler runs on. The paper's "server" is the engine's "node". */
 export type RaftNode = Node<Raft>;
 
 // -- Options --
@@ -294,18 +297,22 @@ export interface RaftOptions {
   electionTimeoutMsMin: number;
   electionTimeoutMsMax: number;
   /**
-   * The idle time after which a follower is sent a heartbeat. Unacknowledged entries are resent after the same time.
+   * A follower is sent a heartbeat when it has been sent nothing for this many milliseconds. This is also the timeout
+   * for resending unacknowledged entries.
    */
   heartbeatMs: number;
   /** If true, a server asks whether a majority would vote for it before incrementing its term (thesis, 9.6). */
   preVote: boolean;
   /**
-   * If true, a leader steps down when it has not heard from a majority for an election timeout (thesis, 6.2), and
-   * servers deny votes while they are hearing from a leader (thesis, 4.2.3).
+   * If true, a leader steps down when it has not heard from a majority for an election timeout (thesis, 6.2), and a
+   * server denies votes if it has recently heard from a leader (thesis, 4.2.3).
    */
   checkQuorum: boolean;
   readMode: ReadMode;
-  /** `readMode: lease` assumes that every clock runs at a rate between 1 − this and 1 + this. */
+  /**
+   * The maximum clock drift assumed by `readMode: lease`, as a fraction. For example, 0.01 means that no clock runs
+   * more than 1% fast or slow.
+   */
   leaseDriftMax: number;
   /** A server takes a snapshot when it has applied this many entries since the last one. */
   snapshotAfter: number;
@@ -316,7 +323,8 @@ export interface RaftOptions {
   /** The time for which a leader batches commands before sending them; 0 disables batching (thesis, 10.2.1). */
   batchMs: number;
   /**
-   * A leader rejects updates when it has this many uncommitted entries, and rejects reads when this many are pending.
+   * The limit on a leader's backlog. The leader rejects updates when it has this many uncommitted entries, and rejects
+   * reads when this many reads are pending.
    */
   pendingMax: number;
   /** The maximum number of clients whose last result is cached to detect retries. */

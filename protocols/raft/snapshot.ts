@@ -62,8 +62,9 @@ export function onInstallSnapshot(node: RaftNode, message: MessageOfType<Raft, '
 function install(node: RaftNode, snapshot: MessageOfType<Raft, 'InstallSnapshot'>['snapshot']): void {
   const { durable, volatile } = node;
   const { lastIncludedIndex: index, lastIncludedTerm: term } = snapshot;
-  // 6. If the log contains the snapshot's last entry, keep the entries after it. 7. Otherwise discard the log. The
-  //    suffix is discarded here, and the prefix covered by the snapshot in a later step (see `discardCovered`).
+  // Rule 6: if the log contains the snapshot's last entry, keep the entries after it. Rule 7: otherwise, discard the
+  // log. The suffix is discarded here; the prefix covered by the snapshot is discarded in a later step (see
+  // `discardCovered`).
   const conflict = node.bug('keeps-conflicting-entry') ? index + 1 : index;
   if (termAt(durable, index) !== term) truncateFrom(node, conflict);
   durable.snapshot = {

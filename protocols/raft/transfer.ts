@@ -26,7 +26,10 @@ export function onTransferLeadership(node: RaftNode, { ref, args }: Request<Raft
   continueTransfer(node);
 }
 
-/** A duplicate request for the transfer in progress gets its reply together with the original. */
+/**
+ * Handles a request that arrives during a transfer. A request for the same target shares its reply; any other request
+ * is rejected.
+ */
 function joinTransfer(node: RaftNode, ref: PendingTransfer['refs'][number], to: NodeId): void {
   const { transfer } = node.volatile;
   if (transfer?.to === to) transfer.refs.push(ref);
@@ -40,14 +43,16 @@ export function continueTransfer(node: RaftNode): void {
   if (transfer === null || transfer.told || volatile.role !== 'leader') return;
   if ((volatile.progress[transfer.to]?.matchIndex ?? 0) < lastLogIndex(durable)) return;
   transfer.told = true;
-  // Thesis, 6.4.1: followers may now vote for the target even while they hear from this leader, so the lease is void.
-  // It stays void for the rest of the term, even if the transfer is aborted, because TimeoutNow may arrive late.
+  // Thesis, 6.4.1: followers may now vote for the target even if they have recently heard from this leader, so the
+  // lease is void. It stays void for the rest of the term, even if the transfer is aborted, because TimeoutNow may
+  // arrive late.
   volatile.leaseGivenUp = true;
   node.send(transfer.to, { type: 'TimeoutNow', term: durable.currentTerm });
 }
 
 /**
- * The target acts as if its election timer had fired, but skips the pre-vote, which would protect the current leader.
+ * The target acts as if its election timer had fired. It skips the pre-vote, which the other servers would deny because
+ * they still have a leader.
  */
 export function onTimeoutNow(node: RaftNode, { term }: MessageOfType<Raft, 'TimeoutNow'>): void {
   observeTerm(node, term);

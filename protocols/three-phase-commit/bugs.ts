@@ -5,14 +5,14 @@ import type { ThreePhaseCommit } from './shape.js';
 export const bugs: { readonly [K in ThreePhaseCommit['bugs']]: PlantedBug } = {
   'skips-pre-commit': {
     summary:
-      'The coordinator commits as soon as all nodes vote Yes, which gives two-phase commit with an incompatible termination protocol.',
+      'The coordinator commits as soon as all nodes vote Yes. The result is two-phase commit, for which the termination protocol is unsafe.',
     property: 'AC1 agreement',
     source: 'Skeen 1981: no state may be adjacent to both a commit state and an abort state',
     scenario: 'three-phase-commit/uncertain-together',
   },
   'commits-over-uncertain': {
     summary:
-      'A committable new coordinator commits immediately, without first making the uncertain participants committable.',
+      'A new coordinator in the pre-commit state commits immediately, without first sending PreCommit to the uncertain participants.',
     property: 'AC1 agreement',
     source: 'Bernstein, Hadzilacos, Goodman 1987, section 7.5: termination rule TR4',
     scenario: 'three-phase-commit/cascading-crash',

@@ -3,7 +3,7 @@ import type { FigureOf } from '../parts/figure.js';
 import type { Live, ThreePhaseCommit } from './shape.js';
 
 const REASONS: Readonly<Record<Live['phase'], (live: DeepReadonly<Live>) => string>> = {
-  votes: ({ awaited }) => `no vote from ${awaited.join(', ')} yet`,
+  votes: ({ awaited }) => `waiting for votes from ${awaited.join(', ')}`,
   acks: ({ awaited }) => `${awaited.join(', ')} must learn that all nodes voted Yes before any node commits`,
   states: ({ awaited }) => `the new coordinator is waiting for the state of ${awaited.join(', ')}`,
   follow: ({ coordinator }) => `waiting for the next message from coordinator ${coordinator}`,
@@ -19,7 +19,7 @@ export const threePhaseCommitFigure: FigureOf<ThreePhaseCommit> = ({ durable: { 
   }));
   const awaited = [...(volatile?.live.values() ?? [])].flatMap((live) => live.awaited);
   return {
-    facts: { 'waits for': awaited.length === 0 ? null : [...new Set(awaited)].join(' ') },
+    facts: { 'waiting for': awaited.length === 0 ? null : [...new Set(awaited)].join(' ') },
     rows: [{ cells }],
     waits: [...(volatile?.live ?? [])].map(([txn, live]) => `${txn} is not decided: ${REASONS[live.phase](live)}`),
   };

@@ -3,12 +3,15 @@ import { atomicCommitment } from '../parts/atomic-commitment.js';
 import { isDecided } from './log.js';
 import type { LogRecord, ThreePhaseCommit, Transaction } from './shape.js';
 
-/** Each coordinator failure costs two timeouts to detect, plus at most two more for missing responses. */
+/**
+ * The time allowed per failed coordinator: two timeouts to detect the failure, at most two more to wait for missing
+ * responses, and a margin.
+ */
 const TIMEOUTS_PER_COORDINATOR = 5;
 
 /**
- * The purpose of the third phase. A recovered node does not count as operational, and may have to wait for a node that
- * knows the decision.
+ * The non-blocking property, which is the reason for the third phase. It does not apply to a node that has restarted,
+ * because that node may have to wait for another node that knows the decision.
  */
 const nonBlocking: Invariant<ThreePhaseCommit> = invariant({
   name: 'non-blocking',

@@ -54,9 +54,9 @@ export function sendDecision(node: Site, to: NodeId, txn: Transaction, decision:
 }
 
 /**
- * Handles a decision received from the coordinator or from another node. A node that is, or before its crash was, the
- * coordinator still collects acknowledgements: a participant that voted No regards it as the decider, and may be the
- * very node that it learned the decision from.
+ * Handles a decision received from the coordinator or from another node. If this node is the coordinator, or was before
+ * it crashed, it must still collect acknowledgements. A participant that voted No expects the coordinator to do so,
+ * even if that participant is the one that reported the decision.
  */
 export function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): void {
   const state = stateOf(node, txn);
@@ -74,14 +74,20 @@ function conclude(node: Site, txn: Transaction, decision: Decision, decider: Nod
   node.mark(decision, { txn }, why);
 }
 
-/** No node forgets a decision until all nodes have it, so a missing record means that the sender may forget too. */
+/**
+ * Handles an acknowledgement. No node forgets a decision until all nodes have acknowledged it, so if this node has no
+ * record of the transaction, the sender may forget it too.
+ */
 export function onDone(node: Site, txn: Transaction, from: NodeId): void {
   const missing = node.volatile.unacknowledged.get(txn)?.filter((peer) => peer !== from);
   if (missing !== undefined) node.volatile.unacknowledged.set(txn, missing);
   if (missing?.length === 0 || stateOf(node, txn) === undefined) node.send(from, { type: 'Forget', txn });
 }
 
-/** Delays forgetting, because an earlier query about the transaction may still be in flight for up to one timeout. */
+/**
+ * Deletes the transaction's record after a delay, because a query about the transaction may still be in flight for up
+ * to one timeout.
+ */
 export function forgetLater(node: Site, txn: Transaction): void {
   node.cancelTimer('timeout', txn);
   node.setTimer('forget', ms(2 * node.options.timeoutMs), { txn }, txn);

@@ -57,14 +57,14 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
 
   onMessage: {
     VoteReq(node, { txn, no }, coordinator) {
-      if (stateOf(node, txn) !== undefined) return; // This node already aborted when asked for its state.
+      if (stateOf(node, txn) !== undefined) return; // This node was asked for its state before the vote request arrived, and has already aborted.
       if (votesYes(node, no)) {
         write(node, txn, 'yes');
         enter(node, txn, { coordinator, up: [...node.members], phase: 'follow', awaited: [] });
         node.send(coordinator, { type: 'Yes', txn });
       } else {
         write(node, txn, 'abort', coordinator);
-        node.mark('abort', { txn }, 'it votes No');
+        node.mark('abort', { txn }, 'it voted No');
         node.send(coordinator, { type: 'No', txn });
       }
       armTimeout(node, txn, 2);
@@ -77,7 +77,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
       preCommit(node, txn, live, node.peers);
     },
     No(node, { txn }, from) {
-      if (node.volatile.live.get(txn)?.phase === 'votes') decide(node, txn, 'abort', `${from} votes No`);
+      if (node.volatile.live.get(txn)?.phase === 'votes') decide(node, txn, 'abort', `${from} voted No`);
     },
     PreCommit(node, { txn }, from) {
       const live = node.volatile.live.get(txn);
@@ -104,7 +104,8 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
     timeout(node, { txn }) {
       const record = node.durable.log.get(txn);
       const live = node.volatile.live.get(txn);
-      if (live?.phase === 'votes') return decide(node, txn, 'abort', `no vote from ${live.awaited.join(', ')} in time`);
+      if (live?.phase === 'votes')
+        return decide(node, txn, 'abort', `timed out waiting for votes from ${live.awaited.join(', ')}`);
       if (live?.phase === 'acks') return decide(node, txn, 'commit'); // Nodes that have not acknowledged are presumed to have failed.
       if (live?.phase === 'states') return terminate(node, txn, live);
       if (live?.phase === 'follow') return elect(node, txn, live);
@@ -133,7 +134,10 @@ function votesYes(node: Site, no: readonly NodeId[] | null): boolean {
   return no === null ? !node.random.chance('vote-no', 1 - node.options.yesProbability) : !no.includes(node.id);
 }
 
-/** Removes `from` from the awaited nodes. Returns the transaction's state, or undefined if it is not in `phase`. */
+/**
+ * Removes `from` from the awaited nodes and returns the transaction's state. Returns undefined if the transaction is
+ * not in `phase`.
+ */
 function answered(node: Site, txn: Transaction, from: NodeId, phase: 'votes' | 'acks') {
   const live = node.volatile.live.get(txn);
   if (live?.phase !== phase) return undefined;

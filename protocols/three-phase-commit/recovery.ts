@@ -13,8 +13,8 @@ import {
 import type { State, Transaction } from './shape.js';
 
 /**
- * Recovers from the log. A node that failed while undecided cannot know what the others have done since, whatever its
- * own state.
+ * Recovers from the log. A node that crashed while undecided must ask for the decision, even if it was in the
+ * pre-commit state, because the other nodes may have decided without it.
  */
 export function recover(node: Site): void {
   for (const [txn, { state, decider }] of [...node.durable.log]) {
@@ -38,7 +38,7 @@ export function ask(node: Site, txn: Transaction): void {
 export function onDecisionReq(node: Site, txn: Transaction, from: NodeId): void {
   const state = stateOf(node, txn);
   if (isDecided(state)) return sendDecision(node, from, txn, state);
-  if (state === undefined) return decide(node, txn, 'abort', 'it has not voted, so nobody has committed');
+  if (state === undefined) return decide(node, txn, 'abort', 'it has not voted, so no node can have committed');
   if (node.volatile.live.get(txn)?.phase === 'recover') node.send(from, { type: 'Recovering', txn, state });
 }
 
@@ -56,7 +56,10 @@ export function onRecovering(node: Site, txn: Transaction, state: State, from: N
   decide(node, txn, states.includes('pre-commit') ? 'commit' : 'abort');
 }
 
-/** Acknowledges the decision to the decider again. This repeats until the decider reports that all nodes have it. */
+/**
+ * Resends this node's acknowledgement to the node that made the decision. This repeats until that node replies with
+ * Forget.
+ */
 export function remind(node: Site, txn: Transaction, decider: NodeId): void {
   learn(node, txn, stateOf(node, txn) === 'commit' ? 'commit' : 'abort', decider);
 }

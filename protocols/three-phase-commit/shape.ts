@@ -5,7 +5,8 @@ import type { Decision } from '../parts/atomic-commitment.js';
 export type Transaction = RequestRef<ThreePhaseCommit, 'begin'>;
 
 /**
- * The states in Bernstein et al.: `yes` (and the coordinator's `start`) is uncertain, and `pre-commit` is committable.
+ * A node's state for one transaction. In the terms of Bernstein et al., a node in state `yes` (or a coordinator in
+ * state `start`) is uncertain, and a node in state `pre-commit` is committable.
  */
 export type State = 'start' | 'yes' | 'pre-commit' | Decision;
 
@@ -22,8 +23,9 @@ export interface Live {
   /** The UP set: the nodes believed to be operational. */
   up: NodeId[];
   /**
-   * The event that the node is waiting for. A coordinator waits for `votes`, `acks` or `states`; `follow` waits for the
-   * coordinator's next message; `recover` waits for a decision from any node.
+   * The event that the node is waiting for. In `votes`, `acks` and `states`, a coordinator is collecting those
+   * responses. In `follow`, a participant awaits the coordinator's next message. In `recover`, a restarted node awaits
+   * a decision from any node.
    */
   phase: 'votes' | 'acks' | 'states' | 'follow' | 'recover';
   /** The nodes that have not responded yet. */
@@ -38,8 +40,9 @@ export interface ThreePhaseCommit {
     /** The probability that a participant votes Yes, if the request does not list the No voters. */
     yesProbability: number;
     /**
-     * The failure-detector timeout. A participant that is silent for this long is presumed to have failed, and a
-     * coordinator after twice as long. The model requires it to exceed twice the maximum latency.
+     * The failure-detector timeout. A participant is presumed to have failed if it is silent for this long, and a
+     * coordinator if it is silent for twice as long. The protocol is safe only if the timeout exceeds twice the maximum
+     * latency.
      */
     timeoutMs: number;
     /** The time after which the scenario injects no more failures, or null if unknown. Used only to check AC5. */
@@ -48,7 +51,7 @@ export interface ThreePhaseCommit {
   durable: { log: Map<Transaction, LogRecord> };
   volatile: {
     live: Map<Transaction, Live>;
-    /** On the decider: the nodes that have not acknowledged the decision. */
+    /** On the node that made the decision: the nodes that have not acknowledged it yet. */
     unacknowledged: Map<Transaction, NodeId[]>;
     restarted: boolean;
   };

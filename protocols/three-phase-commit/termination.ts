@@ -15,7 +15,7 @@ export function elect(node: Site, txn: Transaction, live: Live): void {
 export function onUrElected(node: Site, txn: Transaction, from: NodeId): void {
   const state = stateOf(node, txn);
   if (isDecided(state)) return sendDecision(node, from, txn, state);
-  if (state === undefined) return decide(node, txn, 'abort', 'it was not asked to vote before the coordinator failed');
+  if (state === undefined) return decide(node, txn, 'abort', 'the coordinator failed before asking it to vote');
   const live = node.volatile.live.get(txn);
   if (live?.phase === 'follow') coordinate(node, txn, live);
 }
@@ -32,7 +32,10 @@ function coordinate(node: Site, txn: Transaction, live: Live): void {
   armTimeout(node, txn, 1);
 }
 
-/** Follows `coordinator`. All nodes before it must have failed, or one of them would have been elected instead. */
+/**
+ * Follows `coordinator`, and removes the nodes that precede it from the UP set. Those nodes must have failed, or one of
+ * them would have been elected instead.
+ */
 function followOnly(live: Live, coordinator: NodeId): void {
   const index = live.up.indexOf(coordinator);
   if (index > 0) live.up = live.up.slice(index);
@@ -43,12 +46,12 @@ export function onStateReq(node: Site, txn: Transaction, from: NodeId): void {
   let state = stateOf(node, txn);
   const live = node.volatile.live.get(txn);
   if (state === undefined) {
-    state = 'abort'; // From now on it must not vote Yes.
+    state = 'abort'; // The node has not voted yet, and must never vote Yes after reporting this state.
     write(node, txn, 'abort', from);
-    node.mark('abort', { txn }, 'it was not asked to vote before the coordinator failed');
+    node.mark('abort', { txn }, 'the coordinator failed before asking it to vote');
   } else if (!isDecided(state)) {
-    // A recovered node is not operational for this transaction, and a coordinator that was skipped is presumed to have
-    // failed.
+    // Do not respond if this node has restarted, because it no longer counts as operational for this transaction. Also
+    // ignore a coordinator that this node already presumes to have failed.
     if (live === undefined || live.phase === 'recover' || !live.up.includes(from)) return;
     followOnly(live, from);
     live.phase = 'follow';
@@ -69,9 +72,10 @@ export function onState(node: Site, txn: Transaction, state: State, from: NodeId
 export function terminate(node: Site, txn: Transaction, live: Live): void {
   const states = [...live.states];
   const known = (wanted: State): boolean => states.some(([, state]) => state === wanted);
-  if (known('abort')) return decide(node, txn, 'abort', 'TR1: some node has aborted');
+  if (known('abort')) return decide(node, txn, 'abort', 'termination rule TR1: at least one node has aborted');
   if (known('commit')) return decide(node, txn, 'commit'); // TR2
-  if (!known('pre-commit')) return decide(node, txn, 'abort', 'TR3: all that are up are uncertain');
+  if (!known('pre-commit'))
+    return decide(node, txn, 'abort', 'termination rule TR3: all operational nodes are uncertain');
   // TR4: make the uncertain nodes committable first, so that none of them can later apply TR3.
   const uncertain = states.filter(([id, state]) => id !== node.id && state !== 'pre-commit').map(([id]) => id);
   write(node, txn, 'pre-commit');

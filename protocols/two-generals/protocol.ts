@@ -15,15 +15,18 @@ export interface TwoGenerals {
      */
     acknowledgements: number;
     /**
-     * The condition for attacking at dawn: the general has received the last message addressed to him, or just the
-     * first.
+     * The condition for attacking at dawn. `last-message`: the general has received the last message addressed to him.
+     * `first-message`: he has received at least the first.
      */
     rule: 'last-message' | 'first-message';
     /** The time at which each general decides, on his own clock. */
     dawnMs: number;
   };
   volatile: {
-    /** The number of the last message received; the order is 0. B receives the even numbers and A the odd ones. */
+    /**
+     * The number of the last message received. The order to attack is message 0, so general B receives the even numbers
+     * and general A the odd ones.
+     */
     heard: number | null;
     plan: Plan | null;
   };
@@ -31,7 +34,7 @@ export interface TwoGenerals {
   timers: { dawn: void };
 }
 
-/** No finite protocol over a lossy channel can guarantee this invariant. The scenarios exist to violate it. */
+/** No finite protocol can guarantee this invariant over a lossy channel. The scenarios demonstrate how it fails. */
 const coordinatedAttack: Invariant<TwoGenerals> = invariant({
   name: 'coordinated attack',
   says: 'Either both generals attack or neither does.',
@@ -45,7 +48,7 @@ const coordinatedAttack: Invariant<TwoGenerals> = invariant({
   },
 });
 
-/** The Two Generals problem: a two-node acknowledgement protocol that message loss can always make disagree. */
+/** The Two Generals problem: two nodes exchange acknowledgements, but message loss can always make them disagree. */
 export const twoGenerals = defineProtocol<TwoGenerals>({
   name: 'two-generals',
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978',
@@ -92,7 +95,7 @@ function dispatch(node: Node<TwoGenerals>, number: number): void {
 function numberNeeded(node: Node<TwoGenerals>): number | null {
   const { acknowledgements, rule } = node.options;
   const first = isFirst(node) ? 1 : 0;
-  if (first > acknowledgements) return null; // A sent the only message, so he expects none.
+  if (first > acknowledgements) return null; // Without acknowledgements, general A sends the only message and expects no reply.
   return rule === 'first-message' ? first : acknowledgements - ((acknowledgements - first) % 2);
 }
 

@@ -25,7 +25,7 @@ export const bugs: { readonly [K in TwoPhaseCommit['bugs']]: PlantedBug } = {
   },
   'acknowledges-with-question-open': {
     summary:
-      'A participant acknowledges while its DecisionReq is still in flight, so a node that has forgotten the transaction receives it and aborts.',
+      'A participant acknowledges the decision while its own DecisionReq is still in flight. The request then reaches a node that has forgotten the transaction, and that node aborts.',
     property: 'AC1 agreement',
     source: 'found by fuzzing: cooperative termination (section 7.4) is unsafe when combined naively with forgetting',
     scenario: 'two-phase-commit/late-question',

@@ -13,7 +13,7 @@ export const twoPhaseCommitFigure: FigureOf<TwoPhaseCommit> = ({ durable: { log 
   const isBlocked = [...(volatile?.asked.values() ?? [])].some((times) => times > 1);
   return {
     facts: {
-      'waits for': awaited.length === 0 ? null : [...new Set(awaited)].join(' '),
+      'waiting for': awaited.length === 0 ? null : [...new Set(awaited)].join(' '),
       blocked: isBlocked ? 'yes' : null,
     },
     rows: [{ cells }],
@@ -28,9 +28,10 @@ function waitOf(
 ): string[] {
   if (unforced.has(txn)) return [];
   const silent = awaited.get(txn) ?? [];
-  if (state === 'start' && silent.length > 0) return [`${txn} is not decided: no vote from ${silent.join(', ')} yet`];
+  if (state === 'start' && silent.length > 0)
+    return [`${txn} is not decided: waiting for votes from ${silent.join(', ')}`];
   // Bernstein et al., 7.4: the uncertainty period.
   if (state === 'yes')
-    return [`${txn} is not decided here: the node voted Yes and must wait for the decision from ${coordinator}`];
+    return [`${txn} is in doubt: this node voted Yes and must wait for the decision from ${coordinator}`];
   return [];
 }

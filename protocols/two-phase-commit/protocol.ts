@@ -13,7 +13,8 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   name: 'two-phase-commit',
   source: 'Bernstein, Hadzilacos, Goodman 1987, chapter 7; Gray 1978; Mohan, Lindsay, Obermarck 1986',
   summary: 'Atomic commitment: either all nodes commit or none does, but a node that has voted Yes may block.',
-  // The presumptions rely on connections: messages stay in order, and none arrives after its connection is lost.
+  // Presumed abort and presumed commit rely on connections: messages stay in order, and no message arrives after its
+  // connection is lost.
   transport: 'connection',
   options: { presume: 'nothing', cooperative: false, yesProbability: 0.9, timeoutMs: 200, repairedAfterMs: null },
   validOptions: {
@@ -38,8 +39,8 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   }),
 
   /**
-   * Recovery from the log (section 7.4): start → abort; decided → resend the decision; uncertain → termination
-   * protocol.
+   * Recovers from the log (section 7.4). A coordinator aborts an undecided transaction and resends the decision of a
+   * decided one. An uncertain participant runs the termination protocol.
    */
   onStart(node, { reason }) {
     node.volatile.restarted = reason !== 'first';
@@ -75,7 +76,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
         write(node, txn, 'yes', coordinator, true);
         node.send(coordinator, { type: 'Yes', txn });
       } else {
-        if (!refused) conclude(node, txn, 'abort', coordinator, isAcknowledged(node, 'abort'), 'it votes No');
+        if (!refused) conclude(node, txn, 'abort', coordinator, isAcknowledged(node, 'abort'), 'it voted No');
         node.send(coordinator, { type: 'No', txn });
       }
       armTimeout(node, txn);
@@ -86,7 +87,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     },
     No(node, { txn }, from) {
       const others = node.peers.filter((peer) => peer !== from);
-      if (find(node, txn)?.state === 'start') decide(node, txn, 'abort', others, `${from} votes No`);
+      if (find(node, txn)?.state === 'start') decide(node, txn, 'abort', others, `${from} voted No`);
       else removeAwaited(node, txn, from); // A node that votes No has decided, so the vote counts as an acknowledgement.
     },
     Commit: (node, { txn }, from) => learn(node, txn, 'commit', from),
@@ -101,7 +102,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       if (state !== undefined) return; // This node is also uncertain, or is still collecting votes.
       if (node.id !== coordinator) {
         // This node has not voted, so it may abort unilaterally. Force the record so that it can never vote Yes later.
-        conclude(node, txn, 'abort', coordinator, true, 'it was not asked to vote yet');
+        conclude(node, txn, 'abort', coordinator, true, 'it was queried for the decision before it had voted');
         armTimeout(node, txn);
         sendDecision(node, from, txn, 'abort');
       } else if (node.options.presume !== 'nothing') {
@@ -127,7 +128,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
       const { state, coordinator } = record;
       const awaited = node.volatile.awaited.get(txn) ?? [];
       if (state === 'start')
-        return decide(node, txn, 'abort', node.peers, `no vote from ${awaited.join(', ')} in time`);
+        return decide(node, txn, 'abort', node.peers, `timed out waiting for votes from ${awaited.join(', ')}`);
       if (state === 'yes') return askForDecision(node, txn, coordinator);
       // Without cooperative termination only the coordinator is ever queried, so a participant may forget its decision.
       if (coordinator === node.id ? awaited.length === 0 : !node.options.cooperative) return forget(node, txn);
@@ -152,7 +153,8 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
 
 /** Makes the coordinator's decision, or repeats it after a crash. */
 function decide(node: Site, txn: Transaction, decision: Decision, targets: readonly NodeId[], why?: string): void {
-  // An abort record need not be forced if a missing record, or a lone `start` record, already implies abort.
+  // An abort record need not be forced under either presumption, because recovery treats a missing record (presumed
+  // abort) or a lone `start` record (presumed commit) as an abort.
   const forced = decision === 'commit' || node.options.presume === 'nothing';
   conclude(node, txn, decision, node.id, forced && !node.bug('forgets-decision'), why);
   const awaited = isAcknowledged(node, decision) && !node.bug('forgets-before-acknowledged') ? [...targets] : [];
@@ -167,7 +169,7 @@ function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): 
   const record = find(node, txn);
   if (record?.state === 'yes') {
     if (node.options.cooperative && node.volatile.asked.has(txn)) flush(node, txn);
-    // An acknowledgement guarantees that the record is durable.
+    // Force the record if it will be acknowledged, because the acknowledgement promises that the record is durable.
     conclude(node, txn, decision, record.coordinator, isAcknowledged(node, decision));
     armTimeout(node, txn);
   }
@@ -176,8 +178,9 @@ function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): 
 
 /**
  * Before acknowledging a decision, a participant that has queried its peers must ensure that none of its queries is
- * still in flight. A late query could reach a participant that has forgotten the transaction, which would assume that
- * it never voted and abort. Connections are FIFO, so a Flush round trip proves that the query has been delivered.
+ * still in flight. A late query could reach a peer that has forgotten the transaction. That peer would conclude that it
+ * had never voted, and would abort. Connections are FIFO, so a Flush round trip proves that the query has been
+ * delivered.
  */
 function flush(node: Site, txn: Transaction): void {
   if (node.bug('acknowledges-with-question-open')) return;
@@ -210,8 +213,8 @@ function askForDecision(node: Site, txn: Transaction, coordinator: NodeId): void
 }
 
 /**
- * True if the decision must be acknowledged. A presumed decision need not be, except with cooperative termination,
- * where participants must know when they may forget it.
+ * True if participants must acknowledge the decision. The presumed decision normally needs no acknowledgement. With
+ * cooperative termination it does, because participants must be told when they may forget the transaction.
  */
 function isAcknowledged(node: Site, decision: Decision): boolean {
   return node.options.presume !== decision || node.options.cooperative;

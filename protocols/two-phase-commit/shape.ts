@@ -42,13 +42,13 @@ export interface TwoPhaseCommit {
     /** On the coordinator: the nodes whose vote or, after the decision, acknowledgement is outstanding. */
     awaited: Map<Transaction, NodeId[]>;
     /**
-     * On an uncertain participant: the number of decision requests sent. The node counts as blocked from the second
-     * one.
+     * On an uncertain participant: the number of decision requests sent. The node counts as blocked once it has had to
+     * ask twice.
      */
     asked: Map<Transaction, number>;
     /**
-     * On a participant that queried its peers and has since learned the decision: the peers to which a query may still
-     * be in flight.
+     * On a participant that queried its peers and has since learned the decision: the peers that may not have received
+     * the query yet.
      */
     unflushed: Map<Transaction, NodeId[]>;
     /** True if this node has ever restarted. AC4 applies only to failure-free runs. */
@@ -63,7 +63,10 @@ export interface TwoPhaseCommit {
     Abort: { txn: Transaction };
     Ack: { txn: Transaction };
     DecisionReq: { txn: Transaction; coordinator: NodeId };
-    /** All nodes have acknowledged, so none will query the decision. Used only with cooperative termination. */
+    /**
+     * All nodes have acknowledged the decision, so no node will ask for it again. Used only with cooperative
+     * termination.
+     */
     Forget: { txn: Transaction };
     /** Confirms that earlier queries on this connection have arrived. Used only with cooperative termination. */
     Flush: { txn: Transaction };

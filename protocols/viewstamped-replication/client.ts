@@ -54,7 +54,7 @@ function answersFromTable(replica: Replica, ref: Ref, session: Session): boolean
   const latest = underWay.get(session.client);
   if (latest !== undefined && session.sequence <= latest.sequence) {
     if (session.sequence === latest.sequence) waiting.set(latest.opNumber, ref);
-    replica.mark('request-under-way', undefined, 'it came before, and is not committed yet');
+    replica.mark('request-under-way', undefined, 'the request is a retry, and the original is not committed yet');
     return true;
   }
   const state = sessionState(machine.sessions, session);

@@ -2,17 +2,17 @@ import type { NodeId } from '../../engine/index.js';
 import type { Replica } from './shape.js';
 
 /*
- * Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017. A recovering replica
- * has forgotten the promises it made before the crash, in particular the promise in DOVIEWCHANGE to stop participating
- * in older views. Messages sent before the crash must therefore not count after it.
+ * Crash vectors (Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017). A
+ * recovering replica has forgotten the promises it made before the crash, in particular the promise in DOVIEWCHANGE to
+ * stop participating in older views. Messages that it sent before the crash must therefore be ignored afterwards.
  *
- * Each replica keeps a vector of how often every replica has crashed, and attaches it to all messages that count
- * towards a quorum. A completed recovery is known to f + 1 replicas, so every quorum includes one whose vector exposes
- * the stale message.
+ * Each replica keeps a vector of every replica's crash count, and attaches it to all messages that count towards a
+ * quorum. A completed recovery is known to f + 1 replicas, so every quorum includes a replica whose vector exposes the
+ * stale message.
  */
 
 /** The reason recorded in the trace when a stale message is rejected. */
-export const STALE = 'its sender has crashed since';
+export const STALE = 'the sender has crashed since sending the message';
 
 type CrashVector = ReadonlyMap<NodeId, number>;
 
@@ -40,7 +40,7 @@ export function forgetStale(replica: Replica, collected: Map<NodeId, { readonly 
   }
 }
 
-/** Gives this incarnation a number higher than any reported by the f + 1 replicas that responded. */
+/** Sets this replica's incarnation number above every number reported for it by the f + 1 responding replicas. */
 export function assignIncarnation({ id, volatile }: Replica): void {
   volatile.crashVector.set(id, crashes(volatile.crashVector, id) + 1);
 }

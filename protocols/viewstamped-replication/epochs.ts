@@ -74,8 +74,8 @@ export function enterEpoch(replica: Replica, { e, v, n, oldConfiguration, newCon
 }
 
 /**
- * Section 7.1.1: a replica in the new group enters view 0 of the epoch, with status normal, once it has executed
- * everything up to the reconfiguration.
+ * Section 7.1.1: a replica in the new group enters view 0 of the epoch, with status normal, once it has executed all
+ * operations up to the reconfiguration.
  *
  * @returns false if the replica is still missing part of the old log or is not in the new group.
  */

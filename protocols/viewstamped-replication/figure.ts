@@ -16,13 +16,12 @@ export const viewstampedReplicationFigure: FigureOf<ViewstampedReplication> = ({
 
 function waitsOf(volatile: DeepReadonly<ViewstampedReplicationVolatile>): string[] {
   const { status, commitNumber, waiting, prepared } = volatile;
-  if (status === 'recovering')
-    return ['is recovering: it needs responses to RECOVERY from f + 1 replicas, including the primary'];
+  if (status === 'recovering') return ['recovering: needs RECOVERYRESPONSE from f + 1 replicas, including the primary'];
   if (status === 'view-change') return ['cannot serve clients until the new view starts'];
   const next = commitNumber + 1;
   if (!waiting.has(next)) return [];
   const by = prepared.filter(({ n }) => n >= next).map(({ backup }) => backup);
   return [
-    `operation ${next} is not committed: it needs PREPAREOK from f backups and has ${by.length === 0 ? 'none' : `it only from ${by.join(', ')}`}`,
+    `operation ${next} is not committed: needs PREPAREOK from f backups, received from ${by.join(', ') || 'no backup'} so far`,
   ];
 }

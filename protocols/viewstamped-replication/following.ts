@@ -17,8 +17,8 @@ export function enterView(replica: Replica, v: number): void {
 }
 
 /**
- * Called on a backup that has just adopted its view's log. Executes the requests up to k and sends PREPAREOK for the
- * rest.
+ * Called on a backup that has just adopted its view's log. Executes the requests up to commit-number k, and sends
+ * PREPAREOK for the uncommitted requests.
  */
 export function settle(replica: Replica, k: number): void {
   const { volatile } = replica;

@@ -8,8 +8,8 @@ import { askForState } from './state-transfer.js';
 import { repeatViewChange } from './view-change.js';
 
 /**
- * Messages can be lost, so each replica periodically retransmits whatever its status requires. A primary also sends
- * COMMIT.
+ * Messages can be lost, so each replica periodically retransmits its outstanding requests. A primary also sends COMMIT
+ * as a heartbeat.
  */
 export function onHeartbeatTimer(replica: Replica): void {
   const { volatile, options } = replica;

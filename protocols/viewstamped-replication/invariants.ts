@@ -155,8 +155,8 @@ export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
 
 interface Committed extends Noted {
   /**
-   * The epoch and view in which the commit was first observed. An earlier view that starts late need not contain the
-   * operation.
+   * The epoch and view in which the commit was first observed. A lower-numbered view need not contain the operation,
+   * even if that view starts later in real time.
    */
   readonly epochNumber: number;
   readonly viewNumber: number;
@@ -205,8 +205,8 @@ export const committedOperationsSurvive: Invariant<ViewstampedReplication> = inv
 });
 
 /**
- * Returns the first committed operation missing from the primary's log. State Machine Safety covers those that the
- * primary has itself committed.
+ * Returns the first committed operation that is missing from the primary's log. Operations that the primary has already
+ * committed are skipped, because State Machine Safety checks them.
  */
 function firstLost({ committed, latest }: SurvivalMemory, { volatile }: View): Committed | undefined {
   const { epochNumber, viewNumber, commitNumber } = volatile;
@@ -223,9 +223,9 @@ function firstLost({ committed, latest }: SurvivalMemory, { volatile }: View): C
 // -- One Log A View --
 
 interface LogsMemory {
-  /** By view and op-number. */
+  /** The prepared operations, by view and then by op-number. */
   prepared: Map<string, Map<number, Noted>>;
-  /** For each replica: its position at the last check, and the operations of that view. */
+  /** For each replica: its view and op-number at the last check, and the operations prepared in that view. */
   latest: Map<string, InView & { readonly opNumber: number; readonly operations: Map<number, Noted> }>;
   compared: boolean;
 }
@@ -340,10 +340,13 @@ interface Observed {
   readonly commitNumber: number;
 }
 
-/** Checked within one incarnation, because a recovering replica starts with no state. */
+/**
+ * The invariant is checked separately for each incarnation of a replica, because a recovering replica starts with no
+ * state.
+ */
 export const contiguous: Invariant<ViewstampedReplication> = invariant({
   name: 'Contiguous',
-  says: 'Op-numbers have no gaps, the commit-number never exceeds the log, and view-numbers and commit-numbers never decrease.',
+  says: 'Op-numbers have no gaps, the commit-number never exceeds the last op-number, and view-numbers and commit-numbers never decrease.',
   source: 'Viewstamped Replication Revisited, section 4: the state at a replica',
   memory: () => ({ lives: new Map<string, Observed>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no replica logged an operation or left view 0'),

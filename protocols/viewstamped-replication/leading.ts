@@ -16,8 +16,8 @@ export function startLeading(replica: Replica): void {
 }
 
 /**
- * Section 4.1, step 6: sends COMMIT to all backups, and resends the last PREPARE to those that have not acknowledged
- * the requests from before the last heartbeat. Deviation: COMMIT is sent even if the primary is not idle.
+ * Section 4.1, step 6: sends COMMIT to all backups. Also resends the last PREPARE to any backup that has not yet
+ * acknowledged a request sent before the previous heartbeat. Deviation: COMMIT is sent even if the primary is not idle.
  */
 export function sendHeartbeats(replica: Replica): void {
   const { volatile } = replica;

@@ -4,9 +4,9 @@ import type { Replica } from './shape.js';
 
 /*
  * Section 6.3.1, reads at the primary. A backup that grants a lease does not join a view change until the lease
- * expires, so f leases plus the primary itself block any new view. The primary measures a lease from the send time of
- * the heartbeat that it answers, and shortens it to allow for clock drift. The bound `leaseDriftMax` is an assumption
- * and is not checked.
+ * expires, so no new view can start while the primary holds f leases. The primary measures each lease from the time at
+ * which it sent the corresponding heartbeat, and shortens the lease to allow for clock drift. The bound `leaseDriftMax`
+ * is assumed, not checked.
  */
 
 export function grantLease(replica: Replica, v: number, sentAt: Micros, primary: NodeId): void {
@@ -30,14 +30,17 @@ export function holdsLease(replica: Replica): boolean {
   return valid >= quorum(volatile.configuration);
 }
 
-/** A lease granted before a crash is forgotten but still binding, so assume that one was granted just now. */
+/**
+ * A replica forgets its leases when it crashes, but must still honour them. It therefore acts as if it had just granted
+ * a lease.
+ */
 export function assumeLeaseGranted(replica: Replica): void {
   const { volatile, options } = replica;
   if (options.fastReads && !replica.bug('forgets-lease'))
     volatile.leaseUntil = replica.monotonic() + ms(options.leaseMs);
 }
 
-/** Returns the time for which this replica must still stay out of view changes. */
+/** Returns the time until this replica's last granted lease expires and it may join a view change. */
 export function leaseLeft(replica: Replica): Micros {
   return replica.options.fastReads ? Math.max(0, replica.volatile.leaseUntil - replica.monotonic()) : 0;
 }

@@ -17,7 +17,10 @@ export function entryAt({ log, logStart }: Log, n: number): Entry | undefined {
   return log[n - logStart - 1];
 }
 
-/** Returns the log after op-number `n`, or the checkpoint and the log after it if those entries have been compacted. */
+/**
+ * Returns the log entries after op-number `n`. If some of them have been compacted, returns the checkpoint and all
+ * later entries instead.
+ */
 export function logAfter({ volatile }: Replica, n: number): LogPart {
   const { log, logStart } = volatile;
   if (n >= logStart) return { after: n, entries: log.slice(n - logStart), checkpoint: null };
@@ -73,8 +76,8 @@ function install(replica: Replica, { opNumber, machine }: DeepReadonly<Checkpoin
 }
 
 /**
- * Section 5.1: takes a checkpoint every `checkpointAfter` operations and compacts the log. One interval's worth of
- * entries is kept for slightly lagging replicas.
+ * Section 5.1: takes a checkpoint every `checkpointAfter` operations and compacts the log. The entries since the
+ * previous checkpoint are kept, so that a slightly lagging replica can catch up from the log.
  */
 export function takeCheckpoint(replica: Replica): void {
   const { volatile, options } = replica;

@@ -74,8 +74,8 @@ export function onPrepare(
   if (n === opNumber(volatile) + 1 && early.size === 0) append(volatile, m);
   else if (n > opNumber(volatile) && early.size < options.windowMax) early.set(n, m);
   appendEarly(replica);
-  // Step 4: a backup acknowledges a request only when it has all earlier ones. If they do not arrive, it starts a state
-  // transfer.
+  // Step 4: a backup acknowledges a request only when it has all earlier requests. If those do not arrive, the backup
+  // starts a state transfer.
   if (n > opNumber(volatile)) volatile.behind = v;
   else if (early.size === 0) volatile.behind = null;
   if (n <= opNumber(volatile)) sendPrepareOk(replica, from);

@@ -78,7 +78,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   optionsToTry: [
     { checkpointAfter: [1, 2, 5] },
     { windowMax: [1, 2] },
-    // A narrower range causes more competing view changes; compare the Raft paper, Figure 16.
+    // A narrower timeout range causes more competing view changes; compare the Raft paper, Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
     // Swarm testing runs clocks up to 20% fast or slow.
     { fastReads: [true], leaseMs: [150, 400], leaseDriftMax: [0.21] },
@@ -183,7 +183,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     name: volatile.status !== 'normal' ? volatile.status : isPrimary({ id, volatile }) ? 'leader' : 'backup',
     term: volatile.epochNumber === 0 ? volatile.viewNumber : `${volatile.epochNumber}/${volatile.viewNumber}`,
   }),
-  // A replica that may have to recover again in the next epoch does not count as recovered.
+  // A replica does not count as recovered while it may still have to repeat the recovery in the next epoch.
   recovered: ({ volatile }) => volatile.status !== 'recovering' && volatile.recoverAfter === null,
   invariants: viewstampedReplicationInvariants,
   bugs: viewstampedReplicationBugs,

@@ -29,8 +29,8 @@ export function onStartEpoch(
 }
 
 /**
- * Executes the rest of the old epoch, up to its reconfiguration. The replica has all of those operations if its log is
- * from the view that committed the reconfiguration or from a later view.
+ * Executes the remaining operations of the old epoch, up to its reconfiguration. This is possible only if the replica's
+ * log is from the view that committed the reconfiguration, or from a later view.
  */
 function commitOldEpoch(replica: Replica, { e, v, n }: Beginning): void {
   const { epochNumber, lastNormalView, status } = replica.volatile;

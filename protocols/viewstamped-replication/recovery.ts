@@ -34,7 +34,7 @@ export function onRecoveryResponse(
   const { x, v, state, crashVector } = message;
   if (volatile.status !== 'recovering' || volatile.numbering !== null) return;
   if (x !== volatile.nonce && !replica.bug('ignores-nonce'))
-    return replica.mark('refused-nonce', undefined, 'it answers an earlier question');
+    return replica.mark('refused-nonce', undefined, 'the response belongs to an earlier recovery attempt');
   if (isStale(replica, from, crashVector)) return replica.mark('refused-stale-message', { from }, STALE);
   mergeCrashVector(replica, crashVector);
   const known = volatile.recoveryResponses.get(from);
@@ -44,7 +44,10 @@ export function onRecoveryResponse(
   considerRecovered(replica);
 }
 
-/** Step 3: recovery needs f + 1 responses, including one from the primary of the latest view that they report. */
+/**
+ * Step 3: recovery needs f + 1 responses. One of them must come from the primary of the latest view that any response
+ * reports.
+ */
 function considerRecovered(replica: Replica): void {
   const { volatile } = replica;
   const { configuration, recoveryResponses } = volatile;
@@ -73,12 +76,12 @@ function considerRecovered(replica: Replica): void {
 }
 
 /**
- * Checks whether this replica may have taken part in the next epoch before it crashed. If so, the reconfiguration that
- * started that epoch was committed and is in this log. If it was proposed in the current view, only this primary could
- * have committed it, and it has not. If it is from an earlier view, an earlier primary may have committed it, and the
- * replica must also recover in the next epoch (epochs.ts).
+ * Checks whether this replica may have taken part in the next epoch before it crashed. That is possible only if the
+ * recovered log contains a reconfiguration that was committed. A reconfiguration proposed in the current view is not
+ * committed, or the primary would have left this epoch. A reconfiguration from an earlier view may have been committed
+ * by an earlier primary, so the replica must also recover in the next epoch (epochs.ts).
  *
- * @returns the op-number of that reconfiguration, or null if there is none.
+ * @returns the op-number of a possibly committed reconfiguration, or null if there is none.
  */
 function possiblyCommittedReconfiguration(
   replica: Replica,

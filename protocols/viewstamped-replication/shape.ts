@@ -56,9 +56,9 @@ export interface Response {
 }
 
 /**
- * The first three statuses are from the paper. `waiting`: the replica is not in the configuration yet. `transitioning`:
- * a new epoch has started, and the replica is either fetching earlier state or has been replaced and is serving it.
- * `shut-down`: the replica has been replaced and is no longer needed.
+ * A replica's status. The first three are from the paper. `waiting`: the replica is not in the configuration yet.
+ * `transitioning`: a new epoch has started, and the replica is either a new member that is fetching the old state or a
+ * replaced member that is serving that state. `shut-down`: the replica has been replaced and is no longer needed.
  */
 export type Status = 'normal' | 'view-change' | 'recovering' | 'waiting' | 'transitioning' | 'shut-down';
 
@@ -76,18 +76,21 @@ export interface ViewstampedReplicationOptions {
   /** The maximum number of clients in the client-table. */
   sessionsMax: number;
   /**
-   * If true, messages sent before a crash do not count after it (Michael et al.). If false, recovery works as
-   * published.
+   * If true, messages that a replica sent before crashing are ignored once it has recovered (Michael et al.). If false,
+   * recovery follows the original paper, which is unsafe.
    */
   crashVectors: boolean;
   /**
-   * If true, state transfer works as published: the log is truncated to the commit-number before the missing entries
-   * arrive. This is unsafe.
+   * If true, state transfer follows the original paper: the log is truncated to the commit-number before the missing
+   * entries arrive. This is unsafe.
    */
   truncatesEarly: boolean;
   /** If true, the primary serves reads locally while it holds leases (section 6.3.1). */
   fastReads: boolean;
-  /** The time, on its own clock, for which a backup stays out of view changes after granting a lease. */
+  /**
+   * The duration of a lease, on the backup's own clock. A backup does not join a view change for this long after
+   * granting a lease.
+   */
   leaseMs: number;
   /** The maximum assumed error in any clock's rate, as a fraction: 0.01 means 1%. */
   leaseDriftMax: number;
@@ -116,10 +119,13 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   waiting: Map<number, RequestRef<ViewstampedReplication>>;
   /** Primary: the highest op-number that each backup has prepared. */
   prepared: { readonly backup: NodeId; readonly n: number }[];
-  /** Primary: the op-number at the start of the view, and at the last heartbeat. */
+  /** Primary: the op-number at the start of the view. `opNumberAtHeartbeat` is the op-number at the last heartbeat. */
   viewStart: number;
   opNumberAtHeartbeat: number;
-  /** Primary: for each backup, the local send time of the last heartbeat that it answered with a lease. */
+  /**
+   * Primary: the start of each backup's latest lease, which is the local time at which the corresponding heartbeat was
+   * sent.
+   */
   leases: Map<NodeId, Micros>;
 
   /** Backup: entries that arrived out of order. */
@@ -139,18 +145,21 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   /** The known number of crashes of each replica. */
   crashVector: Map<NodeId, number>;
   nonce: string;
-  /** During recovery: the replicas whose crash vectors have arrived. Null once this incarnation has its number. */
+  /**
+   * During recovery: the replicas that have sent their crash vectors. Null once the replica has been assigned its
+   * incarnation number.
+   */
   numbering: NodeId[] | null;
   recoveryResponses: Map<NodeId, Response>;
-  /** The op-number of a reconfiguration whose epoch this replica may have joined before it crashed. */
+  /** The op-number of a reconfiguration, if this replica may have joined the resulting epoch before it crashed. */
   recoverAfter: number | null;
 
   epochNumber: number;
   configuration: readonly NodeId[];
   oldConfiguration: readonly NodeId[];
   /**
-   * The op-number of the reconfiguration that started this epoch, and the view of the previous epoch whose log contains
-   * it.
+   * The op-number of the reconfiguration that started this epoch. `epochStartView` is a view of the previous epoch
+   * whose log contains that reconfiguration.
    */
   epochStart: number;
   epochStartView: number;
@@ -192,7 +201,10 @@ export interface ViewstampedReplication {
     CrashVectorReply: { e: number; x: string; crashVector: Map<NodeId, number> };
     Recovery: { e: number; x: string; crashVector: Map<NodeId, number> };
     RecoveryResponse: { e: number; x: string } & Response;
-    /** v is the view of the previous epoch in which the reconfiguration, operation n, was committed. */
+    /**
+     * Announces epoch e. n is the op-number of the reconfiguration, and v is the view of the previous epoch that
+     * committed it.
+     */
     StartEpoch: {
       e: number;
       v: number;

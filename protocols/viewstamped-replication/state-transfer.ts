@@ -28,7 +28,10 @@ export function hearOfLaterView(replica: Replica, v: number, from: NodeId): void
   sendGetState(replica, from);
 }
 
-/** The published behaviour. The replica does not have the new view's log yet, so its status cannot be normal. */
+/**
+ * Truncates the log as in the original paper. The replica does not have the new view's log yet, so its status cannot be
+ * normal.
+ */
 function truncateEarly(replica: Replica, v: number): void {
   const { volatile } = replica;
   if (opNumber(volatile) > volatile.commitNumber) replica.mark('truncated-early');

@@ -64,7 +64,7 @@ function considerDoViewChange(replica: Replica): void {
   if (volatile.didViewChange || volatile.startViewChanges.length < quorum(configuration) - 1) return;
   const left = leaseLeft(replica);
   if (left > 0) {
-    replica.mark('waits-for-lease', undefined, 'the old primary may still answer reads alone');
+    replica.mark('waits-for-lease', undefined, 'the old primary may still be serving reads under a lease');
     return replica.setTimer('lease', left);
   }
   volatile.didViewChange = true;

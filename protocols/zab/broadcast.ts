@@ -9,7 +9,10 @@ import { compareZxids, copyZxid, type Zxid } from './zxid.js';
 
 // Phase 3 of [zab] (see README.md): broadcast.
 
-/** A late follower receives proposals while it is still synchronising. */
+/**
+ * The phases in which a follower accepts proposals. A follower that joins late receives them while it is still
+ * synchronising.
+ */
 const PROPOSED_TO: readonly Phase[] = ['synchronization', 'broadcast'];
 
 /** Step ℓ.3.1: proposes ⟨v, z⟩ to all followers in Q, in increasing order of zxid. */
@@ -22,9 +25,9 @@ export function propose(node: ZabNode, ref: RequestRef<Zab>, command: KeyValueCo
   volatile.proposals.set(volatile.counter, { ackers: [], syncs: [] });
   volatile.waiting.set(volatile.counter, ref);
   for (const [follower, learner] of volatile.learners) {
-    // Q is the set of followers that have been sent NEWLEADER. The history in that message lacks later proposals, so
-    // they must be sent from then on. The paper adds a late follower to Q only on its ACK-LD, which leaves a gap (issue
-    // 1 in ZooKeeper's specification).
+    // Q is the set of followers that have been sent NEWLEADER. That message contains the history only up to the time it
+    // was sent, so the follower must receive every later proposal. The paper adds a late follower to Q only when its
+    // ACK-LD arrives, which leaves a gap (issue 1 in ZooKeeper's specification).
     const inQ = node.bug('proposes-to-acknowledged') ? learner.acknowledged : learner.newLeaderSent;
     if (inQ && follower !== node.id) node.send(follower, { type: 'PROPOSE', txn });
   }
@@ -46,9 +49,9 @@ export function accept(history: History, txn: Txn): void {
 }
 
 /**
- * Acknowledges a proposal that has been synced. A follower does so only after its ACK-LD, which covers earlier
- * proposals. Before that, its disk may have the transaction but not the new epoch, and a quorum of such followers could
- * lose the transaction to a longer history from an earlier epoch.
+ * Acknowledges a proposal that has been synced. A follower sends ACKs only after its ACK-LD, which covers all earlier
+ * proposals. Before ACK-LD, its disk may hold the transaction but not the new epoch. If a quorum were in that state, a
+ * longer history from an earlier epoch could win the next election and the transaction would be lost.
  */
 export function sendAck(node: ZabNode, zxid: Zxid): void {
   const { volatile } = node;

@@ -1,7 +1,10 @@
 import type { PlantedBug } from '../../engine/index.js';
 import type { ZabBug } from './shape.js';
 
-/** Each bug is a minimal change to the rule that it breaks. Search this folder for the bug's name to find it. */
+/**
+ * The planted bugs. Each is a minimal change that breaks one rule. Search this folder for a bug's name to find the
+ * change.
+ */
 export const zabBugs: { readonly [Name in ZabBug]: PlantedBug } = {
   'proposes-to-acknowledged': {
     summary:
@@ -58,7 +61,7 @@ export const zabBugs: { readonly [Name in ZabBug]: PlantedBug } = {
   },
   'answers-earlier-life': {
     summary:
-      'The leader answers a sync from a follower that has since restarted, and the follower mistakes the reply for that of a newer sync.',
+      'The leader answers a sync request from a follower that has since restarted, and the follower mistakes the reply for the answer to a newer request.',
     property: 'linearizable',
     source: 'ZooKeeper, LearnerSyncRequest: the reply is sent on the connection that carried the request',
     scenario: 'zab/bug-late-sync',

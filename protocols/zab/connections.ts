@@ -4,8 +4,8 @@ import { lookForLeader, notify } from './looking.js';
 import type { ZabNode } from './shape.js';
 
 /**
- * Handles a connection reset. Election and leader traffic share one connection, so a new connection need not mean a new
- * leader.
+ * Handles a connection reset. Election messages and leader traffic share one connection, so a new connection does not
+ * imply a new leader.
  */
 export function onReset(node: ZabNode, peer: NodeId): void {
   const { volatile } = node;

@@ -36,7 +36,7 @@ function deliver(node: ZabNode, txn: DeepReadonly<Txn>): void {
 }
 
 /**
- * Identifies a transaction in a mark. It needs both fields, because a retried command may appear in several
+ * Identifies a transaction in a mark by both its zxid and its command, because a retried command may appear in several
  * transactions.
  */
 export function nameOf({ zxid, session, ref }: DeepReadonly<Txn>): { zxid: string; command: string } {

@@ -65,9 +65,9 @@ function admit(node: ZabNode, from: NodeId, acceptedEpoch: number, session: numb
 }
 
 /**
- * Drops a follower whose connection has ended, together with its pending SYNCs. A restarted follower numbers its SYNCs
- * from 1 again, so it could mistake the reply to the old SYNC 1 for the reply to the new one and miss a write made in
- * between.
+ * Drops a follower whose connection has ended, together with its pending SYNC requests. A restarted follower numbers
+ * its SYNC requests from 1 again. If the leader still answered the old SYNC 1, the follower could mistake that reply
+ * for the answer to the new SYNC 1 and miss a write made in between.
  */
 export function dismiss(node: ZabNode, follower: NodeId): void {
   const { volatile } = node;
@@ -95,7 +95,7 @@ export function onNewEpoch(node: ZabNode, message: MessageOfType<Zab, 'NEWEPOCH'
   if (volatile.leader !== from || volatile.phase !== 'discovery' || volatile.session !== session) return;
   volatile.heardAt = node.monotonic();
   if (epoch < durable.acceptedEpoch) {
-    node.mark('refused-epoch', { epoch }, `it has accepted epoch ${durable.acceptedEpoch}`);
+    node.mark('refused-epoch', { epoch }, `it has already accepted the higher epoch ${durable.acceptedEpoch}`);
     return lookForLeader(node);
   }
   volatile.phase = 'synchronization';

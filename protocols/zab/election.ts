@@ -10,7 +10,7 @@ export function onNotification(node: ZabNode, message: MessageOfType<Zab, 'Notif
   const { volatile } = node;
   if (message.state === 'looking') onLooking(node, message.vote, from);
   if (volatile.state !== 'looking') {
-    // Tell a looking node about the current leader.
+    // The sender is still looking for a leader, so tell it about the current one.
     if (message.state === 'looking') notify(node, from);
   } else if (message.state === 'looking') {
     countLooking(node, message, from);
@@ -19,7 +19,10 @@ export function onNotification(node: ZabNode, message: MessageOfType<Zab, 'Notif
   }
 }
 
-/** A looking node has stopped following or leading. In ZooKeeper it would have closed its connections. */
+/**
+ * Handles a notification from a node in the looking state, which has therefore stopped following or leading. In
+ * ZooKeeper, that node would have closed its connections.
+ */
 function onLooking(node: ZabNode, vote: Vote, from: NodeId): void {
   const { volatile } = node;
   dismiss(node, from);
@@ -65,7 +68,7 @@ function countSettled(node: ZabNode, message: MessageOfType<Zab, 'Notification'>
 /**
  * True if a quorum follows `leader` and that node itself claims to be leading (ZooKeeper's checkLeader).
  *
- * Deviation: the epochs of the votes are not compared. A wrong guess only costs time.
+ * Deviation: the epochs of the votes are not compared. Following the wrong node only delays the election.
  */
 function isLedBy({ volatile, members }: ZabNode, leader: NodeId): boolean {
   if (volatile.outofelection.get(leader)?.state !== 'leading') return false;

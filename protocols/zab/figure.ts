@@ -3,22 +3,22 @@ import { commandText, type FigureOf } from '../parts/figure.js';
 import type { Zab, ZabVolatile } from './shape.js';
 
 /**
- * Shows a node's phase, its two epochs, and its history with each transaction's epoch. Delivered transactions have a
- * solid line.
+ * Shows a node's phase, its accepted and current epochs, and its history with each transaction's epoch. Delivered
+ * transactions have a solid border.
  */
 export const zabFigure: FigureOf<Zab> = ({ durable, volatile }) => {
   const { acceptedEpoch, currentEpoch, history } = durable;
-  const cells = history.txns.map(({ zxid, command }, place) => ({
+  const cells = history.txns.map(({ zxid, command }, offset) => ({
     text: commandText(command),
     group: zxid.epoch,
-    isFinal: volatile !== null && history.first + place <= volatile.delivered,
+    isFinal: volatile !== null && history.first + offset <= volatile.delivered,
   }));
   return {
     facts: {
       phase: volatile?.phase ?? null,
-      votes: volatile?.state === 'looking' ? (volatile.vote?.leader ?? null) : null,
-      accepted: acceptedEpoch,
-      current: currentEpoch,
+      'voting for': volatile?.state === 'looking' ? (volatile.vote?.leader ?? null) : null,
+      'accepted epoch': acceptedEpoch,
+      'current epoch': currentEpoch,
     },
     rows: [{ first: history.first, cells }],
     waits: volatile === null ? [] : waitsOf(volatile),
@@ -29,11 +29,11 @@ function waitsOf({ state, phase, proposals, leader, epoch }: DeepReadonly<ZabVol
   if (state === 'following' && phase !== 'broadcast')
     return [`cannot serve clients until ${leader} is established as its leader`];
   if (state !== 'leading') return [];
-  if (phase !== 'broadcast') return ['is not the leader yet: a quorum must accept its epoch and its history'];
+  if (phase !== 'broadcast') return ['not yet leader: a quorum must first accept its epoch and its history'];
   const [oldest] = proposals;
   if (oldest === undefined) return [];
   const [counter, { ackers }] = oldest;
   return [
-    `${epoch}.${counter} is not committed: it needs ACKs from a quorum and has them only from ${ackers.join(', ')}`,
+    `transaction ${epoch}.${counter} is not committed: needs ACKs from a quorum, received from ${ackers.join(', ') || 'no node'} so far`,
   ];
 }

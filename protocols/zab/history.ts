@@ -19,8 +19,8 @@ export interface Snapshot {
 }
 
 /**
- * The transactions that a node has accepted, in order. A snapshot replaces the prefix, but some of the transactions
- * that it covers are kept for slightly lagging followers.
+ * The transactions that a node has accepted, in order. A snapshot replaces the oldest transactions. Some transactions
+ * covered by the snapshot are retained, so that a slightly lagging follower can catch up without the snapshot.
  */
 export interface History {
   snapshot: Snapshot | null;
@@ -72,7 +72,7 @@ export function indexUpTo({ first, txns }: Read, zxid: Zxid): number {
   return first + low - 1;
 }
 
-/** The transactions after this index. */
+/** Returns the transactions after `index`. */
 export function txnsAfter({ first, txns }: Read, index: number): Txn[] {
   return txns.slice(index + 1 - first);
 }

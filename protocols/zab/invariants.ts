@@ -116,7 +116,7 @@ export const totalOrder: Invariant<Zab> = invariant({
 
 export const agreement: Invariant<Zab> = invariant({
   name: 'Agreement',
-  says: 'For any two processes, one has delivered every transaction that the other has.',
+  says: 'For any two processes, the transactions delivered by one include all those delivered by the other.',
   source: 'Zab, DSN 2011, section III',
   memory: emptySequence,
   vacuous: vacuousReason,
@@ -167,7 +167,7 @@ export const localPrimaryOrder: Invariant<Zab> = invariant({
 
 export const globalPrimaryOrder: Invariant<Zab> = invariant({
   name: 'Global Primary Order',
-  says: 'A node that delivers transactions from two primaries delivers the earlier primary’s first.',
+  says: 'A node that delivers transactions from two primaries delivers those from the earlier primary first.',
   source: 'Zab, DSN 2011, section III',
   memory: () => ({ upTo: new Map<string, number>(), compared: false }),
   vacuous: ({ compared }) => (compared ? null : 'no node delivered transactions from two primaries'),
@@ -206,9 +206,9 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
       const { delivered } = view.volatile;
       ready.set(epoch, { delivered, at: view.id });
       forgetOldest(ready, EPOCHS_MAX);
-      for (const [earlier, place] of last) {
-        if (earlier < epoch && place > delivered) {
-          return `${view.id} broadcast in epoch ${epoch} having delivered only up to position ${delivered}, but a transaction from epoch ${earlier} was already delivered at position ${place}`;
+      for (const [earlier, position] of last) {
+        if (earlier < epoch && position > delivered) {
+          return `${view.id} broadcast in epoch ${epoch} having delivered only up to position ${delivered}, but a transaction from epoch ${earlier} was already delivered at position ${position}`;
         }
       }
     }
@@ -251,7 +251,10 @@ interface Epochs {
   readonly currentEpoch: number;
 }
 
-/** Checked within one incarnation. A crash may lose unsynced state, but no other node can have observed that state. */
+/**
+ * The invariant is checked separately for each incarnation of a node. A crash may lose unsynced state, which is safe
+ * because no other node can have observed that state.
+ */
 export const epochsRise: Invariant<Zab> = invariant({
   name: 'Epochs Rise',
   says: 'While a node is up, acceptedEpoch and currentEpoch never decrease, and currentEpoch never exceeds acceptedEpoch.',
@@ -328,13 +331,13 @@ export const sameState: Invariant<Zab> = invariant({
 });
 
 /**
- * The paper's six properties would hold even if followers never delivered anything. Connections are FIFO, so delivery
- * can be checked without a time limit: if the leader had delivered 7 transactions when it proposed 1.9, their COMMITs
- * reach a follower before that proposal.
+ * The paper's six properties would hold even if followers never delivered anything, so this invariant checks that they
+ * do. Connections are FIFO, so no time limit is needed. For example, if the leader had delivered 7 transactions when it
+ * proposed 1.9, a follower receives the COMMITs for those 7 before it receives 1.9.
  */
 export const followersDeliver: Invariant<Zab> = invariant({
   name: 'Followers Deliver',
-  says: 'At the end, a follower has delivered every transaction that was committed before its last proposal was made.',
+  says: 'At the end of the run, each follower has delivered every transaction that was committed before the last proposal it received.',
   source: 'Zab, DSN 2011, phase 3',
   memory: () => ({
     /** By zxid: the number of transactions that the leader had delivered before it made this proposal. */

@@ -18,9 +18,9 @@ export function hearsLeader(node: ZabNode, from: NodeId, phases: readonly Phase[
 
 export function onTick(node: ZabNode): void {
   const { state } = node.volatile;
-  const given = state === 'leading' ? leaderGivesUp(node) : followerGivesUp(node);
-  if (given !== null) {
-    node.mark(given);
+  const reason = state === 'leading' ? leaderGivesUp(node) : followerGivesUp(node);
+  if (reason !== null) {
+    node.mark(reason);
     return lookForLeader(node);
   }
   node.setTimer('tick', ms(node.options.tickMs));

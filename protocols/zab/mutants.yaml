@@ -38,7 +38,7 @@
 - file: delivery.ts
   code: index - options.snapshotAfter + 1
   becomes: index - options.snapshotAfter
-  why: Keeps one more transaction behind the snapshot.
+  why: Retains one more transaction from before the snapshot.
 - file: delivery.ts
   code: cut <= 0
   becomes: cut < 0

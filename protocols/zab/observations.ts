@@ -65,8 +65,8 @@ export function newlyBroadcast(
   seen.set(id, { epoch, counter });
   const last = lastIndex(history);
   const found: Seen[] = [];
-  for (let place = before?.epoch === epoch ? before.counter + 1 : 1; place <= counter; place += 1) {
-    const txn = txnAt(history, last - (counter - place));
+  for (let next = before?.epoch === epoch ? before.counter + 1 : 1; next <= counter; next += 1) {
+    const txn = txnAt(history, last - (counter - next));
     if (txn !== undefined) found.push(txn);
   }
   return found;

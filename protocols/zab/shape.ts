@@ -28,8 +28,8 @@ export interface ZabOptions {
    */
   reads: 'broadcast' | 'sync' | 'local';
   /**
-   * The number of transactions between snapshots. The same number is kept behind a snapshot for slightly lagging
-   * followers.
+   * The number of transactions between snapshots. A node also retains this many transactions from before its snapshot,
+   * for slightly lagging followers.
    */
   snapshotAfter: number;
   /** The maximum number of uncommitted proposals on a leader. */
@@ -49,14 +49,14 @@ export interface ZabDurable {
   acceptedEpoch: number;
   /** f.a: the epoch of the last NEWLEADER that was accepted. */
   currentEpoch: number;
-  /** h_f. */
+  /** h_f: the transactions that this node has accepted. */
   history: History;
 }
 
 /** A vote for a leader, with that node's epoch and last zxid. */
 export interface Vote {
   readonly leader: NodeId;
-  /** That node's currentEpoch. */
+  /** The currentEpoch of the proposed leader. */
   readonly peerEpoch: number;
   readonly zxid: Zxid;
 }
@@ -119,7 +119,7 @@ export interface ZabVolatile {
   heardAt: Micros;
   /** True once this node has sent ACK-LD. A leader sends it to itself. */
   acknowledged: boolean;
-  /** Reads that wait for the leader's SYNC. */
+  /** Reads that are waiting for the leader's reply to a SYNC request. */
   syncing: Map<number, PendingRead>;
   syncs: number;
 

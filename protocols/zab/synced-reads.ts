@@ -3,8 +3,8 @@ import { readKey } from '../parts/key-value.js';
 import { hearsLeader } from './liveness.js';
 import type { Proposal, Zab, ZabNode } from './shape.js';
 
-// ZooKeeper's sync: a follower contacts the leader, and serves the read once it has every transaction proposed before
-// the request.
+// ZooKeeper's sync operation: a follower contacts the leader, and serves the read once it has delivered every
+// transaction that was proposed before the request.
 
 export function onSync(node: ZabNode, { id }: MessageOfType<Zab, 'SYNC'>, from: NodeId): void {
   const { volatile } = node;
@@ -13,8 +13,8 @@ export function onSync(node: ZabNode, { id }: MessageOfType<Zab, 'SYNC'>, from: 
 }
 
 /**
- * The leader replies once all current proposals are committed. It does not confirm its leadership, so a deposed leader
- * that has not noticed yet also replies (ZOOKEEPER-2136).
+ * The leader replies once all current proposals are committed. It does not confirm its leadership first, so it also
+ * replies if it has been deposed without noticing (ZOOKEEPER-2136).
  */
 export function onSyncAsked(node: ZabNode, to: NodeId, id: number): void {
   const { volatile } = node;

@@ -35,7 +35,7 @@ export function beginSynchronization(node: ZabNode): void {
     if (options.synchronization === 'zookeeper') {
       // The election chose the node with the most recent history, but another node has accepted transactions since
       // then.
-      node.mark('not-most-recent', undefined, 'a follower has accepted later transactions');
+      node.mark('not-most-recent', undefined, 'a follower has a more recent history');
       return lookForLeader(node);
     }
     node.mark('adopted-history', { to: showZxid(best.lastZxid) });
@@ -48,7 +48,10 @@ export function beginSynchronization(node: ZabNode): void {
   }
 }
 
-/** Step ℓ.2.1: NEWLEADER(e′, I_e′). A late follower also receives the proposals made since. */
+/**
+ * Step ℓ.2.1: sends NEWLEADER(e′, I_e′). A follower that joins late also receives the proposals made since the epoch
+ * was established.
+ */
 export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void {
   const { volatile, durable, options } = node;
   const { ackEpoch } = learner;
@@ -115,7 +118,7 @@ export function onSnap(node: ZabNode, { history }: MessageOfType<Zab, 'SNAP'>, f
   if (hearsLeader(node, from, SYNCHRONIZING)) installHistory(node, history);
 }
 
-/** Replaces this node's history. The new history agrees with it on all transactions delivered here. */
+/** Replaces this node's history. The new history contains every transaction that this node has already delivered. */
 function installHistory(node: ZabNode, history: DeepReadonly<History>): void {
   const { durable, volatile } = node;
   durable.history = copyHistory(history);

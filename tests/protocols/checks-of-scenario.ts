@@ -3,7 +3,7 @@ import { runScenario, withSettings } from '../../scenarios/index.js';
 import { overridesNode, type Sabotage } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
-/** Returns the invariants that seed 1 of a scenario reports as not checked. */
+/** Runs a scenario with seed 1 and returns the invariants that are reported as not checked. */
 export function notCheckedIn(scenario: string, settings: Record<string, string> = {}): string[] {
   const { result } = runScenario(withSettings(named(scenario), settings), { seed: '1', evidence: false });
   return result.invariantsNotChecked.map(({ check }) => check);

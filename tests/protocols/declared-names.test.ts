@@ -49,7 +49,7 @@ describe.each(withRoles.map((protocol) => [protocol.name, protocol] as const))(
     });
     it('all appear in its source code', () => {
       const undeclared = code.replaceAll(/^ {2}(roles|marks): \[[^\]]*\],$/gm, '').toLowerCase();
-      // A derived name (`Election` → `election`) is found by ignoring case.
+      // Some names are derived by lower-casing (`Election` → `election`), so search case-insensitively.
       const names = [...protocol.roles!, ...protocol.marks!];
       expect(names.filter((one) => !undeclared.includes(`'${one}'`))).toEqual([]);
     });

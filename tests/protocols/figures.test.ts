@@ -4,7 +4,7 @@ import type { PicturedNode } from '../../protocols/parts/figure.js';
 import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
 import { NodeStates } from '../../report/model/node-states.js';
 
-/** Two Generals has only two state fields, which need no figure. */
+/** Two Generals needs no figure, because it has only two state fields. */
 const WITHOUT = ['two-generals'];
 
 describe('node figures', () => {

@@ -14,7 +14,7 @@ import { zab } from '../../protocols/zab/protocol.js';
 // The stores and the model that checks them are implemented separately, and must agree.
 
 const VALUES = [null, 1, 2, 'a', [1, 2], { a: [1], b: 2 }] as const;
-// Equal to values above, but distinct objects.
+// These values equal those above, but are distinct objects.
 const DATA: readonly KeyValueDatum[] = [null, 1, 2, 'a', [], [1], [1, 2], { b: 2, a: [1] }];
 const key = 'x';
 

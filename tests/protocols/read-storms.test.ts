@@ -15,10 +15,10 @@ function first(storm: string, seed: string, change: Change = { settings: {} }): 
 
 describe('storms for the read modes', () => {
   it.each<[storm: string, seed: string, change: Change, property: string]>([
-    // Clients that switch servers, and checks that demand more than the read mode guarantees.
+    // These cases use clients that switch servers, or checks that demand more than the read mode guarantees.
     ['zab/stormy-local', '1', { settings: { 'clients.target': 'random' } }, 'sequential'],
     ['zab/stormy-local', '1', { settings: { 'check.consistency': 'linearizable' } }, 'linearizable'],
-    // The primary returns a write that only it has, and then loses that write.
+    // The primary returns a value that it has not replicated yet, and then loses that value.
     ['primary-backup/stormy-local', '6', { bug: 'reads-local' }, 'strong-eventual'],
     ['primary-backup/stormy-replica', '1', { bug: 'applies-out-of-order' }, 'Same State'],
     ['primary-backup/stormy-replica', '2', { settings: { 'check.consistency': 'strong-eventual' } }, 'strong-eventual'],
@@ -40,10 +40,10 @@ describe('storms for the read modes', () => {
   });
 
   it.each([
-    // The last writes to a key were all lost, so an earlier write counted as the last, and a replica lagged while
-    // faults continued.
+    // With this seed, the final writes to a key were all lost. An earlier write therefore counted as the last one, and
+    // a replica was still lagging while the faults continued.
     ['5001763'],
-    // No read came late enough after the last fault to decide convergence.
+    // With this seed, no read happened long enough after the last fault for convergence to be checked.
     ['5001434'],
   ])('raft/stormy-local, campaign seed %s: convergence is not required while faults continue', (seed) => {
     expect(fuzzSeed(named('raft/stormy-local'), seed, { settings: {} }).verdict).toBe('ok');

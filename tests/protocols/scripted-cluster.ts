@@ -48,9 +48,9 @@ export interface Mark {
 }
 
 export interface Script<P> {
-  /** Default `n1`. */
+  /** The node's ID. Defaults to `n1`. */
   readonly id?: string;
-  /** Default `n1`, `n2`, `n3`. */
+  /** The cluster members. Defaults to `n1`, `n2` and `n3`. */
   readonly members?: readonly string[];
   /** Overrides for the protocol's default options. */
   readonly options?: Partial<OptionsOf<P>>;
@@ -58,15 +58,15 @@ export interface Script<P> {
   /** Overrides for the protocol's initial durable state. */
   readonly durable?: Partial<DurableOf<P>>;
   /**
-   * Random draws in [0, 1) by label, consumed in order; the last one repeats. A label with no draws yields 0.5. As in
-   * the engine, `chance(p)` is true for draws of at least 1 − p.
+   * Random numbers in [0, 1) for each label, consumed in order; the last number repeats. A label without a list always
+   * yields 0.5. As in the engine, `chance(p)` is true if the number is at least 1 − p.
    */
   readonly draws?: Readonly<Record<string, readonly number[]>>;
 }
 
 /**
- * A node without a simulation. A test feeds messages, timers and requests to the protocol's handlers one at a time and
- * inspects the results. Nothing happens spontaneously or randomly.
+ * A single node that runs outside the simulator. A test feeds messages, timers and requests to the protocol's handlers
+ * one at a time and inspects the results. Nothing happens spontaneously or randomly.
  *
  * As in the engine, a handler's inputs are frozen, and its outgoing messages are copied and frozen when it returns. A
  * typical test calls `start()`, then `deliver(from, message)`, and checks `takeSent()`.
@@ -264,8 +264,9 @@ export class ScriptedNode<P extends object> {
 }
 
 /**
- * Several scripted nodes and the messages between them, which stay pending until the test delivers or drops them. The
- * protocol's invariants check every step made through the cluster, and their messages are collected in `violations`.
+ * A cluster of scripted nodes. Messages between the nodes stay pending until the test delivers or drops them. The
+ * protocol's invariants are checked after every step made through the cluster, and any violation messages are collected
+ * in `violations`.
  */
 export class ScriptedCluster<P extends object> {
   readonly nodes: ReadonlyMap<string, ScriptedNode<P>>;

@@ -4,8 +4,8 @@ import { assertFailsWithoutGuarantee } from '../laws/fails-without-guarantee.js'
 import { membershipSabotages, neverCommits, sabotages } from './sabotages.js';
 
 /**
- * With `SOAK` set, every storm runs against every variant. Otherwise each storm runs only against the first variant,
- * and is skipped if an earlier storm has the same properties and duration.
+ * With `SOAK` set, every storm runs against every sabotaged variant. Otherwise, each storm runs only against the first
+ * variant, and is skipped if an earlier storm has the same properties and duration.
  */
 const isExhaustive = process.env['SOAK'] !== undefined;
 
@@ -36,7 +36,8 @@ it.each(Object.entries(membershipSabotages))('%s fails if the membership never c
   expect(assertFailsWithoutGuarantee(storm, sabotage)).toMatch(/ changes$/);
 });
 
-// With a swarm's slow disk, a correct protocol may commit nothing, so these storms cannot treat that as a violation.
+// If swarm testing picks a slow disk, even a correct protocol may commit nothing, so these storms cannot treat the
+// absence of commits as a violation.
 it.each(
   storms.filter(({ protocol }) => protocol.name === 'two-phase-commit').map((storm) => [storm.name, storm] as const),
 )('%s is undecided if no transaction commits', (_, storm) => {

@@ -32,7 +32,7 @@ const returningCoordinator: ScenarioDefinition = {
   summary: 'The highest node recovers and takes over from the node that replaced it.',
   teaches:
     'This behaviour gives the bully algorithm its name. The node halts all others before it takes over, so no two ' +
-    'nodes ever follow different coordinators. With --bug halts-nobody, they do.',
+    'nodes ever follow different coordinators. With --bug halts-nobody, there are briefly two coordinators.',
   nodes: 5,
   options: { repairedAfterMs: 2500 },
   until: '6s',
@@ -109,8 +109,8 @@ const lateHalt: ScenarioDefinition = {
   summary: 'The highest node recovers while the second-highest is halting the third over a slow link.',
   teaches:
     'The recovered node halts the others from highest to lowest, so it stops its rival first. The rival’s delayed ' +
-    'messages can then slow the election but cannot win a follower. With --bug halts-lowest-first, the rival’s ' +
-    'delayed Halt takes a follower back, and that follower accepts the rival’s NewCoordinator.',
+    'messages can then slow the election but cannot recruit a follower. With --bug halts-lowest-first, the rival’s ' +
+    'delayed Halt wins a follower back, and that follower accepts the rival’s NewCoordinator.',
   nodes: 3,
   network: {
     latency: '100us',
@@ -180,8 +180,9 @@ const textbookReturns: ScenarioDefinition = {
     'every node there are two coordinators, even without delays or message loss. The paper’s Halt step prevents ' +
     'this.',
   nodes: 5,
-  // Have the lowest node start the election that replaces n5, so that every node takes part. A node that noticed the
-  // crash by itself would briefly be the only one with the new coordinator, which shows the same flaw too early.
+  // Have the lowest node start the election that replaces n5, so that every node takes part. If a node noticed the
+  // crash by itself, it would briefly disagree with the others about the coordinator, and the violation would occur
+  // before n5 recovers.
   options: { variant: 'textbook', checkMs: 10_000 },
   until: '6s',
   script: [{ at: '1100ms', client: 'c1', request: 'elect', args: {}, target: 'n1' }],
@@ -209,7 +210,7 @@ const stormy: ScenarioDefinition = {
   summary: 'Nodes crash and recover constantly, several at a time, while message latency stays within its bound.',
   teaches:
     'Under the paper’s assumptions there are never two coordinators, and soon after the last failure the highest ' +
-    'live node coordinates all others.',
+    'live node is the coordinator.',
   nodes: 5,
   // All swarm faults have ended by this time.
   options: { repairedAfterMs: 9600 },

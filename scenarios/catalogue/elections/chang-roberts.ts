@@ -8,7 +8,7 @@ const randomPlacement: ScenarioDefinition = {
   teaches:
     'A number travels until it reaches a process with a larger one. Only the largest returns to its owner, which ' +
     'then knows that it has won. This takes n·Hₙ messages on average, plus n for the announcement; ' +
-    'chang-roberts/complexity measures it.',
+    'chang-roberts/complexity measures these counts.',
   nodes: 8,
   until: '2s',
 };
@@ -30,8 +30,8 @@ const oneStarter: ScenarioDefinition = {
   name: 'chang-roberts/one-starter',
   summary: 'One process with a small number starts an election, and the others join as messages reach them.',
   teaches:
-    'A sleeping process that receives a smaller number sends its own number instead. With --bug sleeper-swallows it ' +
-    'does not, and the election stalls at the next process.',
+    'A process that has not started yet replaces a smaller number with its own. With --bug sleeper-swallows, it just ' +
+    'drops the smaller number, and the election stalls.',
   nodes: 8,
   options: { identities: [1, 5, 3, 8, 2, 6, 4, 7], starters: ['n1'] },
   until: '2s',
@@ -60,7 +60,8 @@ const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'chang-roberts/stormy-small',
   summary:
-    'The chang-roberts/stormy storm on rings of two to eight processes, of which only one or two start the election.',
+    'The faults of chang-roberts/stormy on rings of two to eight processes, only one or two of which start the ' +
+    'election.',
   teaches:
     'The largest number wins whichever process starts, because a sleeping process replaces a smaller number with its ' +
     'own.',
@@ -100,7 +101,7 @@ const equalNumbers: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/equal-numbers',
   summary: 'Two processes share the largest number, and each mistakes the other’s message for its own.',
-  teaches: 'Numbers must be unique, because receiving its own number is a process’s only proof that it has won.',
+  teaches: 'Numbers must be unique, because a process concludes that it has won as soon as it receives its own number.',
   nodes: 6,
   options: { identities: [6, 1, 2, 6, 4, 3] },
   until: '2s',

@@ -6,7 +6,7 @@ const grid: ScenarioDefinition = {
   name: 'flood-max/grid',
   summary: 'Sixteen nodes on a four-by-four grid all know the leader after six rounds.',
   teaches:
-    'Information travels one edge per round, so the diameter is both sufficient and necessary. Each round costs one ' +
+    'Information travels one edge per round, so exactly `diameter` rounds are needed. Each round costs one ' +
     'message per directed edge, for a total of diameter × directed edges, here 6 × 48.',
   nodes: 16,
   options: { topology: 'grid' },
@@ -55,8 +55,8 @@ const underestimated: ScenarioDefinition = {
   name: 'flood-max/underestimated-diameter',
   summary: 'Six nodes in a line underestimate the network’s diameter.',
   teaches:
-    'A node needs to know only the diameter of the network, or an upper bound on it. An overestimate costs extra ' +
-    'messages, but an underestimate produces two leaders.',
+    'All that a node must know about the network is its diameter, or an upper bound on it. An overestimate costs ' +
+    'extra messages, but an underestimate produces two leaders.',
   nodes: 6,
   options: { ...farApart, diameter: 3 },
   until: '1s',

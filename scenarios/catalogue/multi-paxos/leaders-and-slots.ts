@@ -46,7 +46,7 @@ export const gap: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/gap',
-  summary: 'A leader proposes commands for three slots and crashes after only the third proposal has been delivered.',
+  summary: 'A leader proposes commands for three slots and then crashes. Only the third proposal is delivered.',
   teaches:
     'Slots are chosen independently, so the log can have gaps. Commands must be executed in order, so the next ' +
     'leader fills each gap with a no-op if no command can have been chosen there.',

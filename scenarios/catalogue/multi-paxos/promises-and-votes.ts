@@ -11,7 +11,7 @@ export const flexibleQuorums: ScenarioDefinition = {
     'crashes.',
   teaches:
     'Only quorums from different phases have to intersect, and any four of five nodes intersect any two. Every ' +
-    'command goes through phase 2, so it pays to give that phase the smaller quorum.',
+    'command goes through phase 2, so that phase benefits most from a small quorum.',
   nodes: 5,
   options: { q1: 4, q2: 2 },
   until: '8s',
@@ -46,7 +46,7 @@ export const flexibleQuorumsStuck: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-/** Partitions n1 and n2 from the rest. Each side then has enough nodes for both quorums. */
+/** Partitions n1 and n2 from the other nodes. With quorums of two, each side can complete both phases. */
 export const bugUnsafeQuorums: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-unsafe-quorums',
@@ -68,7 +68,9 @@ export const bugLastPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-last-promise',
-  summary: 'A new leader receives two votes for one slot: an old one that failed, and one that was chosen.',
+  summary:
+    'A new leader receives two votes for one slot: an older vote for a failed proposal, and a vote for the chosen ' +
+    'command.',
   teaches:
     'For each slot, the leader must adopt the vote with the highest ballot. With --bug adopts-last-promise, n2 ' +
     'adopts the vote that it received last, which is n1’s, and an acknowledged write is lost.',
@@ -77,11 +79,11 @@ export const bugLastPromise: ScenarioDefinition = {
   until: '2s',
   script: [write('300ms', 'c1', 'n1', 1), write('650ms', 'c2', 'n3', 2)],
   faults: [
-    // Only n1 votes for 1.
+    // Only n1 votes for the write of 1.
     { do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '550ms' },
-    // n3 becomes leader, and n2 and n3 choose 2, but n2 does not learn the result.
+    // n3 becomes leader. n2 and n3 choose the write of 2, but n2 does not learn the result.
     { do: 'link', from: 'n3', to: 'n2', types: ['Heartbeat'], rule: { loss: 1 }, at: 0 },
-    // n3 is unreachable when n2 starts its ballot. n1 is back, but can only respond.
+    // n3 is unreachable when n2 starts its ballot. n1 is reachable again, but can only respond to other nodes' ballots.
     { do: 'partition', shape: { isolate: 'n3' }, at: '800ms' },
     { do: 'link', from: 'n1', types: ['Heartbeat', 'Phase1a', 'Phase2a'], rule: { loss: 1 }, at: '250ms' },
   ],
@@ -148,11 +150,11 @@ export const bugOldPromise: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-old-promise',
   summary:
-    'n2 learns from the second leader, n4, through heartbeats only. Then the first leader’s delayed Phase1a arrives.',
+    'n2 hears from the second leader, n4, only through heartbeats. Then the first leader’s delayed Phase1a arrives.',
   teaches:
-    'A node must promise any ballot that it learns from. With --bug learns-unpromised, n2 promises n1’s older ballot ' +
-    'and sends n1 a snapshot containing commands chosen under n4. n1 announces those slots, and n3 mistakes its own ' +
-    'vote from the older ballot for the chosen command.',
+    'A node must promise a ballot before learning from it. With --bug learns-unpromised, n2 promises n1’s older ' +
+    'ballot and sends n1 a snapshot containing commands chosen under n4. n1 announces those slots, and n3 mistakes ' +
+    'its own vote from the older ballot for the chosen command.',
   nodes: 7,
   options: { ...oneCourse.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(7, { n1: 150, n4: 200 }),
@@ -175,7 +177,7 @@ export const bugOldPromise: ScenarioDefinition = {
       at: '280ms',
     },
     { do: 'link', from: 'n4', to: 'n2', types: ['Phase1a', 'Phase2a'], rule: { loss: 1 }, at: 0 },
-    // Without this fault, n3 might receive the snapshot before it learns how far n1 has executed.
+    // Without this fault, n3 might receive the snapshot before it learns which slots n1 has executed.
     { do: 'link', from: 'n1', to: 'n3', types: ['InstallSnapshot'], rule: { loss: 1 }, at: 0 },
   ],
 };

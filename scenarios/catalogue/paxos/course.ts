@@ -54,7 +54,7 @@ function scope({
   };
 }
 
-/** Clients that each propose a unique value, and keep proposing to find out which value was chosen. */
+/** Clients that each propose a unique value, and then repeat their proposal to find out which value was chosen. */
 export const proposers = {
   count: 5,
   operations: [{ request: 'propose', args: { value: '$unique' } }],

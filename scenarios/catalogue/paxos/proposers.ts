@@ -62,8 +62,8 @@ export const distinguishedProposer: ScenarioDefinition = {
     'Two clients propose values, but only the first live node runs ballots. It crashes, and the next node takes ' +
     'over.',
   teaches:
-    'Progress requires a single proposer at a time. A guess is enough to select it (here, the first reachable node ' +
-    'by name), because competing proposers can delay a decision but never violate agreement.',
+    'Progress requires a single proposer at a time. A heuristic is enough to select it (here, the reachable node ' +
+    'with the lowest name), because competing proposers can delay a decision but never violate agreement.',
   options: { timeoutMs: 30, cure: 'distinguished' },
   script: [propose('10ms', 'c1', 'n2', 'a'), propose('25ms', 'c2', 'n3', 'b')],
   clients: { count: 0, operations: [], retry: true },
@@ -89,7 +89,9 @@ export const bugLastPromise: ScenarioDefinition = {
   ...oneCourse,
   protocol: paxos,
   name: 'paxos/bug-last-promise',
-  summary: 'A proposer receives two votes for different values: an old one that failed, and one that was chosen.',
+  summary:
+    'A proposer receives two votes for different values: an older vote for a failed proposal, and a vote for the ' +
+    'chosen value.',
   teaches:
     'The proposer must adopt the vote with the highest ballot, because only that value can have been chosen. With ' +
     '--bug adopts-last-promise, n2 adopts the vote that it received last, and a second value is chosen.',
@@ -111,10 +113,10 @@ export const bugOwnValue: ScenarioDefinition = {
   protocol: paxos,
   name: 'paxos/bug-own-value',
   summary:
-    'A value is chosen, but the only node that knows is partitioned. Another node then proposes a different value.',
+    'A value is chosen, but the only node that knows this is isolated. Another node then proposes a different value.',
   teaches:
     'Once a value may have been chosen, every later proposer must propose that value instead of its own. With --bug ' +
-    'keeps-own-value, it does not.',
+    'keeps-own-value, the second proposer keeps its own value, and two values are chosen.',
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('150ms', 'c2', 'n3', 'b')],
   faults: [

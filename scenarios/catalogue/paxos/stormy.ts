@@ -8,7 +8,7 @@ export const stormy: ScenarioDefinition = {
   name: 'paxos/stormy',
   summary: 'Five clients propose different values while nodes crash and messages are delayed, duplicated or lost.',
   teaches:
-    'Only one value is chosen, in whatever order messages arrive. Try it with --bug: with many proposers and ' +
+    'Only one value is chosen, regardless of message order. Fuzz this scenario with --bug: with many proposers and ' +
     'constant restarts, most planted bugs appear within a few seeds.',
   nodes: 5,
   // A short timeout makes ballots overlap.

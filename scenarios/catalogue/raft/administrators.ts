@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
 import { administer, n1LeadsFirst, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
 
-/** Invalid requests: n9 does not exist, n5 is not a voter yet, and n1 already is one. */
+/** Invalid requests: n9 does not exist, n5 is not a voter yet, and n1 is already a voter. */
 const refused = [
   administer('600ms', 'transferLeadership', { to: 'n9' }),
   administer('650ms', 'transferLeadership', { to: 'n5' }),
@@ -24,7 +24,7 @@ const changes = [
   administer('4s', 'transferLeadership', { to: 'n3' }),
   administer('4500ms', 'removeServer', { server: 'n5' }),
   administer('5s', 'addServer', { server: 'n5' }),
-  // n6 never starts. While n3 waits for it, n4 takes over, also waits, and aborts the change.
+  // n6 never starts. While leader n3 waits for n6 to catch up, n4 takes over, waits in turn, and aborts the change.
   administer('5500ms', 'addServer', { server: 'n6' }),
   { ...administer('5600ms', 'transferLeadership', { to: 'n4' }), client: 'c11' },
   // A single voter is a majority by itself.
@@ -75,7 +75,7 @@ function ask(at: number, client: string, request: string, args: Args): ReturnTyp
   return { ...administer(`${at}ms`, request, args), client, target: 'n1' };
 }
 
-/** Invalid requests: n9 does not exist, n4 is not a voter, and n1 already is one. */
+/** Invalid requests: n9 does not exist, n4 is not a voter, and n1 is already a voter. */
 const impossible = [
   ask(600, 'c1', 'transferLeadership', { to: 'n9' }),
   ask(650, 'c1', 'transferLeadership', { to: 'n4' }),

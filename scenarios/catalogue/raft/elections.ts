@@ -7,7 +7,7 @@ import { administer, linearizableWithAdministration } from './workload.js';
 export const leadershipTransfer: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/leadership-transfer',
-  summary: 'Leadership is transferred from server to server. One of the targets is partitioned when its turn comes.',
+  summary: 'Leadership is transferred from server to server. One of the transfers targets a server that is isolated.',
   teaches:
     'The leader stops accepting requests, brings its successor up to date, and tells it to start an election ' +
     'immediately. This takes a round trip instead of an election timeout. The other servers grant their votes ' +
@@ -172,8 +172,8 @@ export const bugLongStaleLog: ScenarioDefinition = {
 };
 
 /**
- * The sequence of events differs from the original report, in which the voter never timed out because the old leader
- * could still reach it.
+ * The sequence of events differs from the original bug report, in which the voter never timed out because the old
+ * leader could still reach it.
  */
 export const bugFormerLeader: ScenarioDefinition = {
   protocol: raft,

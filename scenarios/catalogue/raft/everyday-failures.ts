@@ -19,8 +19,8 @@ export const happyPath: ScenarioDefinition = {
 };
 
 /**
- * Users may add faults to raft/happy-path, so it has loose checks. This variant fails on anything that should not
- * happen in a fault-free run.
+ * raft/happy-path has lenient checks, because users may add faults to it. This variant fails on any event that should
+ * not occur in a fault-free run.
  */
 export const steadyLeader: ScenarioDefinition = {
   ...happyPath,
@@ -153,7 +153,7 @@ export const quorumLoss: ScenarioDefinition = {
     'Links fail until only one follower can reach all other servers. The leader must step down so that this follower ' +
     'can take over.',
   teaches:
-    'A partition need not have two sides. Here every server is connected to another, but only one is connected to a ' +
+    'A partition need not have two sides. Here no server is fully isolated, but only one is connected to a ' +
     'majority. The leader must detect that it has lost its majority (checkQuorum), or the others would wait for it ' +
     'forever.',
   nodes: 5,

@@ -2,7 +2,7 @@ import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { oneCourse, read, standingAfter, write } from '../store-course.js';
 
-/** n1 leads terms 1 and 3. n2 leads term 2, and term 4 if there is one. */
+/** n1 leads terms 1 and 3. n2 leads term 2, and also term 4 if the run gets that far. */
 export const leadingByTurns = {
   ...oneCourse,
   protocol: raft,

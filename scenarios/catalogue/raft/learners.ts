@@ -15,10 +15,10 @@ export const slowNewcomer: ScenarioDefinition = {
   name: 'raft/slow-newcomer',
   summary: 'A new server is behind a slow link. The request to add it fails, and succeeds once the link has recovered.',
   teaches:
-    'As a voter, n4 would delay every commit that needs it, so it must catch up first. It receives the log, then the ' +
-    'entries written in the meantime, and so on, until a round takes less than an election timeout. After three slow ' +
-    'rounds the leader rejects the request. The second request arrives just before the link recovers, and n4 catches ' +
-    'up in two rounds.',
+    'A lagging voter would delay every commit that needs it, so n4 must catch up first. It receives the log, then ' +
+    'the entries written in the meantime, and so on, until a round takes less than an election timeout. After three ' +
+    'slow rounds the leader rejects the request. The second request arrives just before the link recovers, and n4 ' +
+    'catches up in two rounds.',
   nodes: 4,
   options: { voters: ['n1', 'n2', 'n3'], catchUpRoundsMax: 3 },
   nodeOptions: onlyFirstStands,

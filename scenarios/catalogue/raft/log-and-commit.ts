@@ -47,16 +47,19 @@ export const bugFigure8: ScenarioDefinition = {
   ],
 };
 
-/** With the bug, the delayed heartbeat makes n2 delete the entry that overtook it. The leader is then partitioned. */
+/**
+ * With the planted bug, a delayed heartbeat makes n2 delete the entry that overtook the heartbeat. The leader is then
+ * partitioned.
+ */
 export const bugLateAppend: ScenarioDefinition = {
   ...oneCourse,
   protocol: raft,
   name: 'raft/bug-late-append',
   summary: 'An entry overtakes an earlier heartbeat, which arrives after the entry has been stored.',
   teaches:
-    'A follower deletes entries only if they conflict with the leader’s. A message that ends earlier is no reason to ' +
-    'truncate, because it may have been delayed. With --bug truncates-unconditionally, n2 drops an entry that it has ' +
-    'acknowledged.',
+    'A follower deletes entries only if they conflict with the leader’s. A message that omits later entries is no ' +
+    'reason to truncate, because it may have been delayed. With --bug truncates-unconditionally, n2 drops an entry ' +
+    'that it has acknowledged.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   until: '1500ms',

@@ -171,7 +171,8 @@ export const soleVoter: ScenarioDefinition = {
   network: { latency: '5ms' },
   until: '3s',
   script: [
-    // This write commits after C_old,new is appended, which must not count as committing C_old,new.
+    // This write commits after C_old,new has been appended. The leader must not mistake that for the commit of
+    // C_old,new.
     write('500ms', 'c1', 'n1', 1),
     ask(507, 'c2', 'n1', 'changeMembers', { voters: ['n1'] }),
     ask(2010, 'c3', 'n2', 'removeServer', { server: 'n3' }),
@@ -203,7 +204,7 @@ export const bugEarlyChange: ScenarioDefinition = {
   teaches:
     'If one leader adds a server and another removes one, the majorities of the two new configurations need not ' +
     'overlap: here {n1 n4 n5} out of five and {n2 n3} out of three. A leader must therefore commit an entry from its ' +
-    'own term before it changes the configuration. With --bug changes-before-own-commit, n2 does not.',
+    'own term before it changes the configuration. With --bug changes-before-own-commit, n2 skips this step.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3', 'n4'] },
   nodeOptions: standingAfter(5, { n1: 150, n2: 400 }),

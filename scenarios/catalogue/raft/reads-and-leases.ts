@@ -14,9 +14,10 @@ import { administer, linearizableWithAdministration, never } from './workload.js
 export const lateAnswer: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/late-answer',
-  summary: 'The reply to a heartbeat from term 1 reaches its sender after that server has been re-elected in term 3.',
+  summary:
+    'A leader sends a heartbeat in term 1, but the reply arrives only after that leader has been re-elected in term 3.',
   teaches:
-    'Heartbeat rounds are numbered from the start in each term. If n1 counted the reply from term 1 in term 3, it ' +
+    'Heartbeat round numbers restart in each term. If n1 counted the reply from term 1 in term 3, it ' +
     'would confirm a read while partitioned and return an overwritten value.',
   until: '3s',
   script: askedInTwoTerms,
@@ -48,7 +49,7 @@ export const lateRefusal: ScenarioDefinition = {
   until: '4s',
   script: [
     ...fourteenWrites,
-    // Starts the first heartbeat round of term 1. Snapshots sent after this carry that round number.
+    // Starts the first heartbeat round of term 1. Snapshots sent later in the term carry that round number.
     read('690ms', 'c1', 'n1'),
     write('2700ms', 'c2', 'n2', 20),
     read('2800ms', 'c3', 'n1'),
@@ -135,8 +136,9 @@ export const noLease: ScenarioDefinition = {
   name: 'raft/no-lease',
   summary: 'A follower votes for another server while it still has a leader, and the old leader then receives a read.',
   teaches:
-    'Followers deny votes while they have a leader only with `readMode: lease`. Here n2 may vote for n3 at any time, ' +
-    'so n1 must contact a majority before serving a read, however recent its last heartbeat.',
+    'Followers with an active leader deny votes if `readMode` is `lease`, but not by default. Here n2 may vote for ' +
+    'n3 at any time, so n1 must contact a majority before serving a read, no matter how recent its last heartbeat ' +
+    'was.',
   options: { readMode: 'readIndex' },
   script: leaseRestart.script,
   faults: leaseRestart.faults.slice(0, 2),

@@ -6,7 +6,10 @@ import { marksOnce, succeedAfterFaults, succeedAtAll } from '../liveness-propert
 import { shortElections } from '../short-elections.js';
 import { administer, linearizableWithAdministration, readersOfOneKey, transfers } from './workload.js';
 
-/** Faults triggered by membership changes may last until the clients stop, so a success at any time counts. */
+/**
+ * Faults triggered by membership changes may last until the clients stop, so a successful request at any time in the
+ * run counts as progress.
+ */
 const servesAndReconfigures = [
   ...succeedAtAll('1s', 'read', 'write'),
   marksOnce('membership changes', 'appended-configuration', '3s'),
@@ -49,8 +52,8 @@ export const stormyDisks: ScenarioDefinition = {
     'acknowledged entry or a vote, so the server stays down and the majority with intact disks continues.',
   until: '14s',
   clients: { ...damagedDisks.clients, stop: '13500ms' },
-  // With two of five disks damaged, all remaining servers must agree, and in a campaign the network may lose 20% of
-  // their messages.
+  // With two of five disks damaged, every commit needs all three remaining servers, and in a campaign the network may
+  // lose 20% of their messages.
   progress: '5s',
   check: linearizableWithAdministration,
   properties: succeedAfterFaults('5500ms', 'read', 'write'),
@@ -291,7 +294,7 @@ export const stormySmall: ScenarioDefinition = {
   summary: 'Three or four servers, very frequent snapshots, torn disk writes, and elections that often split the vote.',
   teaches:
     'Most bugs show up fastest in a small configuration. With three servers, two votes elect a leader, and with a ' +
-    'snapshot after every entry, every fault hits a snapshot.',
+    'snapshot after every entry, every fault coincides with a snapshot.',
   options: { entriesPerAppendMax: 1, snapshotAfter: 2 },
   disk: { syncLatency: { uniform: ['0ms', '2ms'] }, torn: 0.7 },
   faults: [
@@ -301,7 +304,8 @@ export const stormySmall: ScenarioDefinition = {
     { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, after: '2ms', for: '2ms', times: 20 },
     { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
   ],
-  // The faults end only 1.4 s before the run does, which is too soon to require a success after them.
+  // The faults end only 1.4 s before the end of the run. That leaves too little time to require a successful request
+  // afterwards.
   properties: [...shortElections('raft', 'long'), ...succeedAtAll('1300ms', 'read', 'write')],
   swarm: {
     ...stormy.swarm,

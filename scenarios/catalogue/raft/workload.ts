@@ -25,7 +25,9 @@ export const blackouts = [
   { do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 6, every: '1100ms' },
 ] as const satisfies ScenarioInput['faults'];
 
-/** Twelve power failures, enough to lose an acknowledged write with any seed. */
+/**
+ * Twelve power failures. If servers do not wait for syncs, this is enough to lose an acknowledged write with any seed.
+ */
 export const manyBlackouts = {
   until: '15s',
   clients: { ...busyWriters, stop: '14500ms' },
@@ -52,8 +54,8 @@ export function administer(at: string, request: string, args: Scripted['args']):
 }
 
 /**
- * Clients that read and write one key at random servers, so that some contact an old leader while others contact the
- * new one.
+ * Clients that read and write one key at random servers, so that some clients contact the old leader while others
+ * contact the new leader.
  */
 export const readersOfOneKey = {
   count: 6,
@@ -78,7 +80,10 @@ export function theLeaderStays(within: string): NonNullable<ScenarioInput['prope
   return { name: 'the leader stays', property: 'eventuallyAlways', holds: { inside: leading }, within };
 }
 
-/** Requires that `client`, or any client, never gets this outcome. `info` means that there was no reply. */
+/**
+ * Requires that no request from `client` (or from any client, if omitted) ends with this outcome. `info` means that
+ * there was no reply.
+ */
 export function never(
   event: 'ok' | 'fail' | 'info',
   client?: string,

@@ -40,8 +40,8 @@ export const uncertainTogether: ScenarioDefinition = {
   name: 'three-phase-commit/uncertain-together',
   summary: 'The coordinator crashes after receiving all votes. All participants are uncertain, and they abort.',
   teaches:
-    'Two-phase commit blocks here, because the coordinator may have committed. With three phases it cannot have, ' +
-    'because no node has received PreCommit, so the uncertain nodes may abort (rule TR3). With --bug ' +
+    'Two-phase commit blocks here, because the coordinator may have committed. With three phases, that is ' +
+    'impossible, because no node has received PreCommit, so the uncertain nodes may abort (rule TR3). With --bug ' +
     'skips-pre-commit, the coordinator has committed anyway.',
   faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Yes', nth: 3 } }],
 };
@@ -136,7 +136,7 @@ export const stormy: ScenarioDefinition = {
     { do: 'crash', whom: 'all', when: { mark: 'new-coordinator', nth: 9 }, for: '200ms' },
   ],
   progress: '2s',
-  // An abort also counts as a reply, so `progress` alone would accept a protocol that always aborts.
+  // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts.
   properties: [marksOnce('a transaction commits', 'commit', '2s')],
   swarm: { families: ['crash'], disk: true },
 };

@@ -9,7 +9,8 @@ const storm = {
   until: '12s',
   // All swarm faults have ended by this time.
   options: { repairedAfterMs: 8000 },
-  // A client whose coordinator crashes times out and tries another node well within the `progress` limit.
+  // A client whose coordinator crashes times out and tries another node, well within the time limit of the `progress`
+  // check.
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9s' },
   faults: [
     { do: 'crash', whom: { random: 1 }, at: '300ms', for: '250ms', times: 6, every: '430ms' },
@@ -17,9 +18,10 @@ const storm = {
     { do: 'link', rule: { loss: 0.1 }, at: '100ms', for: '3s' },
   ],
   progress: '1500ms',
-  // An abort also counts as a reply, so `progress` alone would accept a protocol that always aborts. But a correct
-  // protocol may always abort too, if a swarm's slow disk delays every vote. The window is therefore longer than the
-  // run, so that a run without a commit is reported as not checked rather than as a violation.
+  // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts. However,
+  // a correct protocol may also abort every transaction if swarm testing picks a disk so slow that every vote times
+  // out. The time limit is therefore longer than the run, so that a run without a commit is reported as not checked
+  // rather than as a violation.
   properties: [marksOnce('a transaction commits', 'commit', '60s')],
   swarm: {
     families: ['crash', 'pause', 'partition', 'link'],
@@ -58,7 +60,7 @@ export const stormyCooperative: ScenarioDefinition = {
   name: 'two-phase-commit/stormy-cooperative',
   summary: 'The two-phase-commit/stormy storm with cooperative termination and presumed commit.',
   teaches:
-    'Fewer participants block. In exchange, nodes must keep each decision until the coordinator tells them all to ' +
-    'forget it.',
+    'Fewer participants block than without cooperative termination. In exchange, nodes must keep each decision until ' +
+    'the coordinator tells them to forget it.',
   options: { ...storm.options, cooperative: true, presume: 'commit' },
 };

@@ -4,7 +4,7 @@ import { happens, never, servedWithin } from '../liveness-properties.js';
 import { read, standingAfter, write } from '../store-course.js';
 import { cutOff, oneCourse } from './workload.js';
 
-// These scenarios check that state and messages from an earlier view do not count in a later one.
+// These scenarios check that state and messages from an earlier view have no effect in a later view.
 
 const HELD = { hold: true } as const;
 
@@ -50,7 +50,7 @@ export const latePrepareOk: ScenarioDefinition = {
   until: '2200ms',
   clients: { count: 0, operations: [], retry: true, attemptTimeout: '1750ms', timeout: '2s' },
   script: [
-    // c1 retries its write at n2, which must remove the write from its client-table when it is dropped from the log.
+    // c1 retries its write at n2. When n2 drops the write from its log, it must also remove it from its client-table.
     { ...write('110ms', 'c1', 'n1', 1), target: ['n1', 'n2'] },
     write('160ms', 'c2', 'n1', 2),
     write('1450ms', 'c3', 'n1', 3),
@@ -89,7 +89,8 @@ export const lateDoViewChange: ScenarioDefinition = {
     // n2 hears from no primary, so it starts a view change every 200 ms. n2 and n5 miss the write.
     cutOff('n1', 'n2', null),
     cutOff('n3', ['n2', 'n5'], ['StartView', 'Prepare', 'Commit']),
-    // In view 1, n2 receives DOVIEWCHANGE only from n3. In view 6 it receives n5's, and later all of n4's.
+    // In view 1, n2 receives DOVIEWCHANGE only from n3. In view 6, it receives one from n5, and later all the delayed
+    // ones from n4.
     cutOff('n3', 'n2', ['DoViewChange'], { at: '390ms' }),
     cutOff('n5', 'n2', ['DoViewChange'], { lasts: '1190ms' }),
     cutOff('n4', 'n2', ['DoViewChange'], { lasts: '1245ms', rule: HELD }),

@@ -69,7 +69,8 @@ export const refusals: ScenarioDefinition = {
     'One write overflows a one-operation window, two reconfigurations are invalid, and another write arrives as an ' +
     'epoch ends.',
   teaches:
-    'The primary rejects requests that it cannot accept, so their clients know immediately that they had no effect.',
+    'The primary explicitly rejects requests that it cannot accept, so clients know immediately that those requests ' +
+    'had no effect.',
   nodes: 3,
   options: { windowMax: 1 },
   network: { latency: '5ms' },

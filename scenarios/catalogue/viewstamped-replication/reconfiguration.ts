@@ -10,8 +10,8 @@ export const changingGroups: ScenarioDefinition = {
   name: 'viewstamped-replication/changing-groups',
   summary: 'The group is constantly reconfigured to a random three of six nodes, under partitions and message delays.',
   teaches:
-    'Epochs succeed each other like views. Each has one group and one log, and the next epoch starts with everything ' +
-    'committed so far, even if the two groups have no replica in common.',
+    'Epochs follow one another like views. Each epoch has one group and one log, and the next epoch starts with ' +
+    'everything committed so far, even if the two groups have no replica in common.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], checkpointAfter: 20 },
   until: '12s',
@@ -174,7 +174,8 @@ export const bugLateRequest: ScenarioDefinition = {
   until: '1800ms',
   script: [administer('600ms', ['n3', 'n4', 'n5'], 'n1'), write('615ms', 'c1', 'n1', 1), write('900ms', 'c2', 'n3', 2)],
   faults: [
-    // Only n2 has both requests. Its first PREPAREOK is lost, so n1 learns of both at the same time.
+    // Only n2 has both requests. Its first PREPAREOK is lost, so n1 receives the acknowledgement for both at the same
+    // time.
     cutOff('n2', 'n1', ['PrepareOk'], { lasts: '612ms' }),
     cutOff('n3', 'n1', ['PrepareOk']),
     cutOff('n1', 'n3', ['Prepare'], { at: '612ms' }),

@@ -9,8 +9,8 @@ import { linearizableWithAdministration } from './workload.js';
 const served = succeedAfterFaults('2500ms', 'read', 'write');
 
 /**
- * A `survivable` plan skips crashes while replicas are recovering, so `progress` alone would accept a group whose
- * replicas never recover.
+ * A `survivable` fault plan skips crashes while replicas are recovering, so the `progress` check alone would accept a
+ * group whose replicas never recover.
  */
 const replicasRecover = {
   name: 'replicas recover',
@@ -113,8 +113,8 @@ export const stormyFastReads: ScenarioDefinition = {
     'Primaries serve lease reads while replicas crash and forget their leases, and messages are delayed, duplicated ' +
     'or lost.',
   teaches:
-    'A lease starts when the primary requests it, so a delayed grant is simply a shorter one. It binds the granting ' +
-    'replica even after a crash. No new primary can therefore start while an old one may still serve reads.',
+    'A lease starts when the primary requests it, so delaying the grant only shortens the lease. It binds the ' +
+    'granting replica even after a crash. No new primary can therefore start while an old one may still serve reads.',
   nodes: 3,
   // Leases outlast the backups' election timeout, so view changes have to wait for them.
   options: { fastReads: true, leaseMs: 400, leaseDriftMax: 0.05, checkpointAfter: 20 },

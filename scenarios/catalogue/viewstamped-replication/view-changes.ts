@@ -70,8 +70,8 @@ export const partitions: ScenarioDefinition = {
     'No replica crashes, but the network is partitioned in many ways, sometimes leaving no majority. Nothing is ' +
     'lost.',
   teaches:
-    'A slow or partitioned replica keeps its state and does not count as failed, so any number of them is safe. Only ' +
-    'the number of crashes is limited; see viewstamped-replication/too-many-crashes.',
+    'A slow or partitioned replica keeps its state and does not count as failed, so safety holds for any number of ' +
+    'them. Only the number of crashes is limited; see viewstamped-replication/too-many-crashes.',
   nodes: 5,
   options: { checkpointAfter: 20 },
   until: '10s',

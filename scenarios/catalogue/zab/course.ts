@@ -13,7 +13,8 @@ export const oneCourse = {
 } as const satisfies Partial<ScenarioInput>;
 
 /**
- * A data-centre network with fast retransmission. A swarm may drop 20% of messages, and each loss blocks its connection
- * until the retransmission. If a few such stalls added up to more than `syncLimit` ticks, no leader would last.
+ * A data-centre network with fast retransmission. Swarm testing may drop 20% of messages, and each loss blocks its
+ * connection until the message is retransmitted. With slower retransmission, a few such stalls would exceed `syncLimit`
+ * ticks and no leader would stay in place.
  */
 export const dataCentreConnections = { ...dataCentre, retransmit: '20ms' } as const satisfies ScenarioInput['network'];

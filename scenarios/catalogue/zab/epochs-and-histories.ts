@@ -134,8 +134,8 @@ export const bugEpochAgain: ScenarioDefinition = {
   summary: 'Two prospective leaders choose the same epoch, and a follower moves from one to the other.',
   teaches:
     'Only a promise for a strictly higher epoch counts, or both leaders could become established in the same epoch. ' +
-    'A follower that has already accepted the epoch may join, but does not count towards the promises. With --bug ' +
-    'accepts-epoch-again, it does count.',
+    'A follower that has already accepted the epoch may join, but does not count towards the quorum of promises. ' +
+    'With --bug accepts-epoch-again, it does count.',
   nodes: 5,
   until: '1s',
   script: [write('800ms', 'c1', 'n4', 1)],

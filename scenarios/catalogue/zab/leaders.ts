@@ -7,7 +7,7 @@ import { dataCentreConnections, oneCourse, read, write } from './course.js';
 export const happyPath: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/happy-path',
-  summary: 'No faults: the node with the best vote is elected, synchronises its followers, and broadcasts.',
+  summary: 'No faults: one node is elected, synchronises its followers, and broadcasts transactions.',
   teaches:
     'An epoch has three phases. Discovery finds a new epoch number and the most recent history, synchronization ' +
     'copies that history to a quorum, and broadcast appends to it. Each write then costs a PROPOSE, an ACK and a ' +
@@ -47,8 +47,8 @@ export const lateFollowers: ScenarioDefinition = {
   teaches:
     'ZooKeeper has three ways to synchronise a follower. DIFF sends the missing transactions. SNAP sends the whole ' +
     'state, if the leader has compacted the history that the follower needs, or if the follower has an uncommitted ' +
-    'transaction and the new epoch has already committed others. If it has not, TRUNC removes that transaction; see ' +
-    'zab/bug-kept-uncommitted.',
+    'transaction and the new epoch has already committed others. Otherwise, TRUNC removes the uncommitted ' +
+    'transaction; see zab/bug-kept-uncommitted.',
   nodes: 5,
   options: { synchronization: 'zookeeper', snapshotAfter: 30 },
   until: '8s',
@@ -106,7 +106,7 @@ export const overloaded: ScenarioDefinition = {
 export const minority: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/minority',
-  summary: 'Three of five nodes crash permanently, and the remaining two look for a leader forever.',
+  summary: 'Three of five nodes crash permanently, and the remaining two can never elect a leader.',
   teaches:
     'Every consensus protocol has this limit: a minority must not proceed alone, because the majority may be doing ' +
     'the same. Consistency comes at the cost of availability.',

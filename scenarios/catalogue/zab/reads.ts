@@ -55,8 +55,8 @@ export const syncDeposed: ScenarioDefinition = {
     'follower.',
   teaches:
     'ZooKeeper’s leader answers a sync without contacting a quorum, so a deposed leader also answers until its next ' +
-    'quorum check. A sync followed by a read is therefore not always linearizable. A broadcast read (reads: ' +
-    'broadcast) is.',
+    'quorum check. A sync followed by a read is therefore not always linearizable, unlike a broadcast read (reads: ' +
+    'broadcast).',
   nodes: 5,
   options: { reads: 'sync', tickMs: 500 },
   until: '1500ms',

@@ -82,7 +82,7 @@ export const stormySync: ScenarioDefinition = {
   // The limits are long enough that no node ever times out on a leader or follower.
   options: { reads: 'sync', snapshotAfter: 20, syncLimit: 400, initLimit: 400 },
   until: '10s',
-  // A delayed reply can then reach a follower that has restarted and sent a new request.
+  // A delayed reply can then reach a follower after it has restarted and sent a new request.
   network: { latency: sometimesVeryLate },
   disk: { syncLatency: { uniform: ['0ms', '30ms'] }, torn: 0.5 },
   clients: {
@@ -106,9 +106,9 @@ export const stormySync: ScenarioDefinition = {
     },
   ],
   check: linearizableStore,
-  // Delayed messages block these connections so often that a few seeds serve no client, even though the protocol is
-  // correct. The time limit is beyond the end of the run, so a run without a successful read or write is undecided
-  // instead of a violation.
+  // Delayed messages block these connections so often that, with a few seeds, no request succeeds even though the
+  // protocol is correct. The time limit is therefore longer than the run, so that a run without a successful read or
+  // write is reported as undecided rather than as a violation.
   properties: succeedAtAll('20s', 'read', 'write'),
   swarm: { families: ['link'], late: true },
 };

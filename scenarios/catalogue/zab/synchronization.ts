@@ -30,7 +30,10 @@ export const refusedEpoch: ScenarioDefinition = {
   ],
 };
 
-/** Only n3 has the second write. It is down while the others elect n2, and its ACK-E then completes n2's quorum. */
+/**
+ * Only n3 has the second write. n3 is down while the others elect n2, and then restarts and sends the ACK-E that
+ * completes n2's quorum.
+ */
 const followerAhead = {
   ...oneCourse,
   nodes: 3,

@@ -180,7 +180,7 @@ describe('Timeout(i)', () => {
     expect(state(c, 'n2')).toEqual(['Normal', 'n3']);
   });
 
-  it('starts an election if nothing follows a Halt', () => {
+  it('starts an election if no further message arrives after a Halt', () => {
     const c = cluster();
     c.do('n1', (node) => node.deliver('n4', { type: 'Halt', call: 6 }));
     c.do('n1', (node) => node.fire('timeout'));

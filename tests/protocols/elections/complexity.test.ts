@@ -46,7 +46,7 @@ describe('experiments', () => {
       ...changRoberts,
       onMessage: {
         ...changRoberts.onMessage,
-        // Resends the numbers that it should discard, which is wasteful but safe.
+        // Process 2 sends itself an extra message whenever it discards a number, which is wasteful but safe.
         Election(node, message, from) {
           const own = node.durable.identity!;
           if (message.number < own && own === 2) node.send(node.id, { type: 'Elected', number: own });

@@ -30,8 +30,8 @@ function broken(seeds: number, config: (seed: number) => SimulationConfig): RunR
 }
 
 /**
- * Derives a fault plan from the seed. The kind, number and density of faults are the seed modulo different small
- * numbers.
+ * Derives a fault plan from the seed. The kind, number and frequency of the faults are each computed as the seed modulo
+ * a different small number.
  */
 function crashes(seed: number): Fault[] {
   const every = ms(60 + ((seed * 37) % 400));
@@ -105,13 +105,13 @@ describe('bully', () => {
     const { marks } = clean(100, config);
     expect(marks.get('stepped-down')).toBeGreaterThan(50);
     expect(marks.get('became-coordinator')).toBeGreaterThan(200);
-    // Without a quorum, nearly all of the same plans produce two coordinators.
+    // Without the quorum option, nearly all of these fault plans produce two coordinators.
     const without = broken(20, (seed) => bullyConfig(seed, {}, faults(seed)));
     expect(without.length).toBeGreaterThan(10);
     expect(without[0]!.violations[0]!.property).toBe('one coordinator');
   });
 
-  it.each(['answers-nobody', 'halts-nobody', 'never-checks'])('%s is found by the same plans', (bug) => {
+  it.each(['answers-nobody', 'halts-nobody', 'never-checks'])('%s is found by the same fault plans', (bug) => {
     expect(broken(25, (seed) => ({ ...bullyConfig(seed, {}, crashes(seed)), bug })).length).toBeGreaterThan(0);
   });
 });
@@ -139,7 +139,7 @@ describe('chang-roberts', () => {
     expect(clean(300, config).marks.get('elected')).toBe(300);
   });
 
-  it.each(Object.keys(changRoberts.bugs))('%s is found by the same plans', (bug) => {
+  it.each(Object.keys(changRoberts.bugs))('%s is found by the same fault plans', (bug) => {
     expect(broken(30, (seed) => config(seed, bug)).length).toBeGreaterThan(5);
   });
 });

@@ -50,7 +50,7 @@ describe('section 3, the leader', () => {
     expect(c.node('n1').answerTo(ref)?.value).toBe(5);
   });
 
-  it('is where other nodes redirect clients', () => {
+  it('is the node to which all others redirect clients', () => {
     const c = led();
     const ref = write(c, 1, 'n2');
     expect(c.node('n2').answerTo(ref)).toEqual({ ref, kind: 'redirect', value: 'n1' });
@@ -285,7 +285,7 @@ describe('learning', () => {
     expect(c.end()).toEqual([]);
   });
 
-  it('a command that lost its slot is redirected and never takes effect', () => {
+  it('a command whose slot is taken by another command is redirected and never takes effect', () => {
     const c = led();
     const ref = write(c, 1);
     c.pending = [];

@@ -125,7 +125,7 @@ describe('laws', () => {
   it('a run does not use the host’s clock or randomness', () => assertRunsPoisoned(short));
 });
 
-/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
+/** Node states that a test modifies directly, without running the protocol, to simulate the effect of a bug. */
 class States {
   private readonly views = new Map<string, NodeView<MultiPaxos>>();
   private readonly memory: unknown;

@@ -324,7 +324,7 @@ describe('cost of a fault-free decision', () => {
   );
 
   it.each([3, 5, 7])(
-    '%i nodes with a distinguished learner: linear instead of quadratic messages, with one more delay',
+    '%i nodes with a distinguished learner: the message count is linear instead of quadratic, at the cost of one more delay',
     (n) => {
       expect(sentBetweenNodes(decide(n, 'distinguished'))).toEqual({
         Phase1a: n - 1,
@@ -336,7 +336,7 @@ describe('cost of a fault-free decision', () => {
     },
   );
 
-  // With three nodes, a voter's own vote and the proposer's already form a majority.
+  // With three nodes, an acceptor's own vote and the proposer's vote already form a majority.
   it.each([
     ['all', 5, 4, 4],
     ['distinguished', 5, 4, 5],

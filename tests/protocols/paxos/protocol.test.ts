@@ -108,7 +108,7 @@ describe('ballots', () => {
   });
 });
 
-/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
+/** Node states that a test modifies directly, without running the protocol, to simulate the effect of a bug. */
 class States {
   private readonly views = new Map<string, NodeView<Paxos>>();
   private readonly memory: unknown;

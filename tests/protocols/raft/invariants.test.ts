@@ -21,7 +21,9 @@ import {
 import { raft, type Entry, type Raft, type RaftDurable, type RaftVolatile } from '../../../protocols/raft/protocol.js';
 import { entries, entry } from './scripted-node.js';
 
-/** Server states without a protocol. A test sets them directly, and the invariant sees each change. */
+/**
+ * Server states that a test sets directly, without running the protocol. The invariant is checked after each change.
+ */
 class States {
   readonly views = new Map<string, NodeView<Raft>>();
   private readonly memory: unknown;

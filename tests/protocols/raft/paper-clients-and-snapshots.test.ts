@@ -333,7 +333,7 @@ describe('Raft 7: log compaction', () => {
     expect(node.takeOne('InstallSnapshotReply').lastIncludedIndex).toBe(3);
   });
 
-  it('Figure 13, 1: a snapshot from an older term is rejected, and its re-elected sender does not count a success', () => {
+  it('Figure 13, 1: a snapshot from an older term is rejected, and its re-elected sender does not treat the reply as a success', () => {
     const matches = (bug?: 'credits-refused-snapshot'): number | undefined => {
       const planted = bug === undefined ? {} : { bug };
       const node = new ScriptedNode(planted).with(5, [1]).start();
@@ -351,8 +351,8 @@ describe('Raft 7: log compaction', () => {
 
   describe('a crash persists only half of a step that changes both the snapshot and the log', () => {
     /**
-     * n1 has entries 1 to 6 from term 1 and installs a snapshot that ends at entry 4 from term 2. Only `kept` survives
-     * the crash.
+     * n1 has entries 1 to 6 from term 1 and installs a snapshot that ends at entry 4 from term 2. It then crashes, and
+     * only the field named by `kept` is persisted.
      */
     const torn = (kept: 'log' | 'snapshot', bug?: 'trusts-log-behind-snapshot'): ScriptedNode => {
       const node = new ScriptedNode(bug === undefined ? {} : { bug }).with(3, [1, 1, 1, 1, 1, 1]).start();
@@ -363,14 +363,14 @@ describe('Raft 7: log compaction', () => {
       return node;
     };
 
-    it('the snapshot without the truncation: the restart drops the entries that contradict the snapshot', () => {
+    it('if only the snapshot survives, the restart drops the entries that contradict it', () => {
       const node = torn('snapshot');
       expect(node.durable.log).toEqual([]);
       expect(node.marked('dropped-contradicted-log')).toBe(1);
       expect(torn('snapshot', 'trusts-log-behind-snapshot').durable.log.map(({ index }) => index)).toEqual([5, 6]);
     });
 
-    it('the truncation without the snapshot: the lost entries could never have been committed', () => {
+    it('if only the truncation survives, the lost entries could never have been committed', () => {
       const node = torn('log');
       expect(node.terms()).toEqual([1, 1, 1]);
       expect(node.halted).toBeNull();

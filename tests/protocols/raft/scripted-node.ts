@@ -69,7 +69,7 @@ export class ScriptedNode implements Node<Raft> {
     return this;
   }
 
-  /** Loses the volatile state and keeps the durable one. */
+  /** Discards the volatile state and keeps the durable state. */
   crashAndRestart(): void {
     this.volatile = raft.volatile();
     this.timers.clear();
@@ -132,7 +132,7 @@ export class ScriptedNode implements Node<Raft> {
     return this.durable.log.map((entry) => entry.term);
   }
 
-  /** Sets the current term, and a log whose entries have these terms: `with(3, [1, 1, 2])`. */
+  /** Sets the current term and creates a log whose entries have the given terms, for example `with(3, [1, 1, 2])`. */
   with(term: number, terms: readonly number[]): this {
     this.durable.currentTerm = term;
     this.durable.log = entries(1, terms);

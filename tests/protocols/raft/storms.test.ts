@@ -3,7 +3,8 @@ import type { RaftBug } from '../../../protocols/raft/bugs.js';
 import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
 
 /**
- * Returns the first violated property, or else the verdict. The run has none of the extra faults that a campaign adds.
+ * Returns the first violated property, or the verdict if there is no violation. The run excludes the extra faults that
+ * a campaign would add.
  */
 function first(storm: string, seed: string, bug?: RaftBug): string {
   const scenario = scenarioNamed(storm) as Scenario;

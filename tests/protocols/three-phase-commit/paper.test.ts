@@ -111,7 +111,7 @@ describe('time-outs', () => {
     timeout(c, 'n3', txn);
     timeout(c, 'n3', txn);
     expect(c.node('n3').marked('new-coordinator')).toBe(1);
-    expect(states(c, txn)[2]).toBe('abort'); // It is the only operational node, and is uncertain.
+    expect(states(c, txn)[2]).toBe('abort'); // The node is uncertain and no other node is operational.
   });
 });
 
@@ -192,7 +192,7 @@ describe('recovery', () => {
     expect(inFlight(c)).toEqual([]);
   });
 
-  it('a node that has decided sends it the decision', () => {
+  it('a node that has decided sends the decision to the recovering node', () => {
     const c = cluster();
     const txn = voted(c);
     crash(c, 'n1');
@@ -230,7 +230,7 @@ it('a decision is forgotten once all nodes have acknowledged it and no query can
   const txn = voted(c);
   c.deliverAll();
   timeout(c, 'n1', txn);
-  // The last node to acknowledge was told immediately; the other one acknowledges again.
+  // The last node to acknowledge received Forget immediately. The other node receives it after acknowledging again.
   timeout(c, 'n2', txn);
   c.deliverAll();
   for (const id of MEMBERS) c.do(id, (node) => node.fire('forget', txn));
@@ -243,7 +243,8 @@ it('a decision is forgotten even if a restarted coordinator learned it from a no
   const txn = begin(c, 'n2');
   all(c, 'VoteReq');
   crash(c, 'n1');
-  // n3 asks n2, which has aborted and regards n1 as the decider. n1 asks all nodes and hears from n2 first.
+  // n3 asks n2, which has aborted and expects n1 to collect the acknowledgements. n1 asks all nodes and hears from n2
+  // first.
   timeout(c, 'n3', txn);
   c.deliverAll();
   c.do('n1', (node) => node.restart());

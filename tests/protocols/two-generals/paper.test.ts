@@ -90,9 +90,10 @@ describe('rules', () => {
 });
 
 describe('why no finite protocol solves the problem', () => {
-  // Every protocol in this family attacks if all messages arrive, and makes a general retreat if none does. Remove
-  // deliveries one at a time, starting with the last. Each removal changes what only one general knows, so at some
-  // point his plan changes while the other's stays the same.
+  // In every protocol of this family, both generals attack if all messages arrive, and at least one retreats if no
+  // message arrives. Now remove deliveries one at a time, starting with the last. Each removal affects the knowledge of
+  // a single general, the recipient. At some point the recipient therefore changes his plan while the other general
+  // does not.
   it.each(['first-message', 'last-message'] as const)(
     'rule %s: the loss of some single message makes the generals disagree',
     (rule) => {

@@ -41,8 +41,8 @@ function frequencies(
 const RUNS = 2000;
 
 /**
- * A range of four standard deviations. The seeds are fixed, so the test cannot flake, and a wrong formula falls outside
- * the range.
+ * Returns the range within four standard deviations of the expected frequency. The seeds are fixed, so the test cannot
+ * flake, and an incorrect formula gives a value outside the range.
  */
 function around(probability: number): [number, number] {
   const margin = 4 * Math.sqrt((probability * (1 - probability)) / RUNS);

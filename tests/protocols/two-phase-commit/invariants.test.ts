@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult, type SimulationConfig } from '../../../engine/index.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 
-// Each property is violated by a mutation written for it here.
+// Each test violates one property with a mutation written specifically for that purpose.
 
 type Handlers = typeof twoPhaseCommit.onMessage;
 

@@ -75,7 +75,8 @@ describe('the skipped records and messages are not needed', () => {
     for (const id of ['n2', 'n3']) c.do(id, (node) => node.fire('timeout', txn));
     c.deliverAll();
     for (const id of ['n2', 'n3']) expect(c.node(id).volatile.unforced.get(txn)?.state).toBe('abort');
-    // A crash loses the lazy records. The yes record survives, and a new inquiry gets the same answer.
+    // A crash loses the unforced records. The participant's yes record survives, and a new inquiry gets the same
+    // answer.
     c.crash('n2').do('n2', (node) => node.restart());
     c.deliverAll();
     expect(c.node('n2').volatile.unforced.get(txn)?.state).toBe('abort');

@@ -40,7 +40,7 @@ describe('the coordinator crashes while sending its decision', () => {
     expect(properties(result)).toEqual([]);
   });
 
-  it('does not block them with cooperative termination, because one participant informs the others', () => {
+  it('does not block the participants with cooperative termination, because one of them informs the others', () => {
     const result = simulate({ nodes: 4, faults: COORDINATOR_CRASH, options: { ...repaired, cooperative: true } });
     expect(result.marks.get('blocked')).toBeUndefined();
     expect(properties(result)).toEqual([]);
@@ -131,7 +131,7 @@ describe('the correct protocol has no violations under any fault that its model 
     ['forgets-decision', {}],
     ['presumes-abort-after-yes', {}],
     ['forgets-before-acknowledged', { presume: 'abort' }],
-  ] as const)('the planted bug %s does have violations', (bug, options) => {
+  ] as const)('the same faults expose the planted bug %s', (bug, options) => {
     const config = { nodes: 4, faults: chaos, clients, script: [], options, until: seconds(4), bug } as const;
     // At least a quarter of the seeds find each bug, so the chance that 40 seeds miss it is 1 in 100,000.
     expect(failing(40, config).flatMap(properties)).toContain('AC1 agreement');

@@ -57,7 +57,7 @@ it.each<[string, string, Sabotage]>([
   expect(assertFailsWithoutGuarantee(named(name), sabotage)).toBe(property);
 });
 
-describe('invariants without input', () => {
+describe('invariants that have nothing to check', () => {
   it('a storm exercises all invariants', () => {
     expect(notCheckedIn(named('stormy'))).toEqual([]);
   });

@@ -16,7 +16,7 @@ import {
 } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { Entry, ViewstampedReplicationVolatile } from '../../../protocols/viewstamped-replication/shape.js';
 
-/** Replica states without a protocol. A test modifies them directly, as a buggy protocol might. */
+/** Replica states that a test modifies directly, without running the protocol, to simulate the effect of a bug. */
 class States {
   private readonly views = new Map<string, NodeView<ViewstampedReplication>>();
   private readonly memory: unknown;

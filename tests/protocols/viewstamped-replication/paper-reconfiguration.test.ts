@@ -212,7 +212,7 @@ describe('section 7, reconfiguration', () => {
       n3.deliver('n1', { type: 'Commit', e: 0, v: 0, k: 1, sentAt: 0 });
       return n3;
     };
-    // The primary received the reconfiguration in its own view, so it would know if it had been committed.
+    // The reconfiguration was proposed in the current view, so the primary would know if it had been committed.
     expect(recovered(0).volatile).toMatchObject({ epochNumber: 1, status: 'normal' });
     const n3 = recovered(1);
     expect(n3.volatile).toMatchObject({ epochNumber: 1, status: 'recovering' });

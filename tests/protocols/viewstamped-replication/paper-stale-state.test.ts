@@ -34,7 +34,10 @@ function recovering(id: string): Scripted {
   return replica(id, { crashVectors: false }).crash().restart();
 }
 
-/** RECOVERYRESPONSE in view 0. For the primary, pass its log, all of which it had at the start of the view. */
+/**
+ * Delivers a RECOVERYRESPONSE for view 0. For the primary's response, pass its log. The response reports
+ * that the primary had this whole log at the start of the view.
+ */
 function respond(node: Scripted, from: string, entries?: Entry[]): Scripted {
   const { epochNumber: e, nonce: x, epochStart: k } = node.volatile;
   const state = entries ? { log: logFrom(0, ...entries), n: entries.length, k, viewStart: entries.length } : null;

@@ -56,7 +56,7 @@ it.each<[string, string, Sabotage]>([
   expect(assertFailsWithoutGuarantee(`zab/${name}`, sabotage)).toBe(property);
 });
 
-describe('invariants without input', () => {
+describe('invariants that have nothing to check', () => {
   it('a storm exercises all invariants', () => {
     expect(notCheckedIn('zab/stormy')).toEqual([]);
   });

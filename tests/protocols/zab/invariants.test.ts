@@ -18,7 +18,7 @@ import { REMEMBERED_MAX } from '../../../protocols/zab/observations.js';
 import { zab, type Zab } from '../../../protocols/zab/protocol.js';
 import type { ZabDurable, ZabVolatile } from '../../../protocols/zab/shape.js';
 
-/** Node states without a protocol. A test modifies them directly, as a buggy protocol might. */
+/** Node states that a test modifies directly, without running the protocol, to simulate the effect of a bug. */
 class States {
   private readonly views = new Map<string, NodeView<Zab>>();
   readonly memory: unknown;

@@ -12,7 +12,7 @@ const OLD = ['n1', 'n5'];
 const NEW = ['n2', 'n3', 'n4'];
 const across = (from: string, to: string): boolean => OLD.includes(from) !== OLD.includes(to);
 
-/** Tells n2, n3 and n4 that they are partitioned from n1 and n5, which do not notice. */
+/** Notifies n2, n3 and n4 that they are partitioned from n1 and n5. n1 and n5 do not notice the partition. */
 function cutOff(c: ZabCluster): void {
   for (const id of NEW) {
     for (const peer of OLD) c.do(id, (node) => node.step((api) => zab.onConnection?.reset?.(api, nodeId(peer))));
@@ -80,8 +80,8 @@ describe('two established leaders', () => {
     write(c, 1, 'n5');
     write(c, 2, 'n4');
     settleApart(c);
-    // The old leader finds that it lacks a quorum and starts an election. n1 does the same when it stops hearing from
-    // it.
+    // The old leader finds that it lacks a quorum and starts an election. n1 also starts an election when it stops
+    // hearing from the old leader.
     c.now += ms(1000);
     c.do('n5', (node) => node.fire('tick'));
     c.do('n1', (node) => node.step((api) => zab.onConnection?.reset?.(api, nodeId('n5'))));

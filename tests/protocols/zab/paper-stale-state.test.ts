@@ -18,7 +18,7 @@ import {
   type ZabScripted,
 } from './cluster.js';
 
-// Disk tokens, state and messages from an earlier election must have no effect on a later one.
+// Pending disk syncs, state and messages from an earlier election must have no effect on a later election.
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
@@ -26,7 +26,7 @@ function loseLeader(node: ZabScripted): ZabScripted {
   return node.step((api) => zab.onConnection!.reset!(api, node.volatile.leader!));
 }
 
-/** Has the node and `voters` elect either n2 or the node itself. */
+/** Makes the node and `voters` elect either n2 or the node itself. */
 function elect(node: ZabScripted, leader: 'n2' | 'itself', voters = ['n2']): ZabScripted {
   const choice = leader === 'itself' ? node.volatile.vote! : vote(leader, 9, z(9, 0));
   for (const voter of voters) node.deliver(voter, notification(choice, node.volatile.logicalclock));
@@ -86,7 +86,7 @@ describe('a follower that has lost its leader', () => {
     { type: 'TRUNC', zxid: z(1, 1) },
     { type: 'NEWLEADER', epoch: 5, history: historyOf() },
     { type: 'COMMIT-LD', zxid: z(1, 2) },
-  ])('ignores a late $type from it while another leader synchronizes', (message) => {
+  ])('ignores a late $type from the old leader while synchronizing with a new one', (message) => {
     const node = promised(5, { durable: { history: historyOf(txn(1, 1), txn(1, 2)) } });
     syncNode(offerEpoch(elect(loseLeader(node), 'n2'), 'n2', 5));
     const before = node.view();

@@ -20,12 +20,15 @@ import {
   type ZabCluster,
 } from './cluster.js';
 
-// ZooKeeper's practice: LearnerHandler.syncFollower, Learner.syncWithLeader, sync.
+// Behaviour specific to ZooKeeper's implementation: LearnerHandler.syncFollower, Learner.syncWithLeader, and sync.
 
 const machine = emptyKeyValueMachine();
 
 describe('follower synchronization', () => {
-  /** The snapshot is at 1.4. Transactions 1.1 and 1.2 are compacted, and 1.3 is kept behind the snapshot. */
+  /**
+   * The snapshot is at 1.4. Transactions 1.1 and 1.2 are compacted, while 1.3 is retained although the snapshot covers
+   * it.
+   */
   const compacted: History = {
     snapshot: { zxid: z(1, 4), index: 4, machine },
     first: 3,
@@ -55,7 +58,7 @@ describe('follower synchronization', () => {
       [{ type: 'SNAP', history: whole }],
     ],
     [
-      'DIFF: the missing transactions are kept behind the snapshot',
+      'DIFF: the missing transactions are covered by the snapshot but still retained',
       z(1, 3),
       compacted,
       [{ type: 'DIFF', txns: compacted.txns.slice(1) }],
@@ -123,7 +126,7 @@ describe('compaction', () => {
     }
   });
 
-  it('a restart restores the snapshot and treats nothing after it as committed', () => {
+  it('a restart restores the snapshot and treats all later transactions as uncommitted', () => {
     const c = compacted();
     c.crash('n1');
     c.do('n1', (node) => node.restart());

@@ -38,7 +38,7 @@ faults:
       isolate: [leader, { random: 1, of: { not: leader } }]
     at: 2s
     for: 1500ms
-  # Half a second after the next election, on whichever node wins it.
+  # Half a second after the next election, the winner's clock jumps.
   - do: clock
     target: subject
     jump: -2s

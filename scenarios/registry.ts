@@ -7,7 +7,7 @@ export { protocols };
 /**
  * Returns the built-in protocol with this name.
  *
- * @throws UsageError if there is none. The hint suggests the closest name.
+ * @throws UsageError if the name is unknown. The hint suggests the closest name.
  */
 export function protocolNamed(name: string): AnyProtocol {
   const found = protocols.find((protocol) => protocol.name === name);

@@ -26,9 +26,9 @@ function lazyMap<From, To>(from: readonly From[], make: (item: From) => To): rea
 }
 
 /**
- * Returns the built-in scenario or experiment with this name. Use `kind` to tell the two apart.
+ * Returns the built-in scenario or experiment with this name. The result's `kind` says which of the two it is.
  *
- * @throws UsageError if there is none. The hint suggests the closest name.
+ * @throws UsageError if the name is unknown. The hint suggests the closest name.
  */
 export function scenarioNamed(name: string): Scenario | Experiment {
   const found = catalogue[definitions.findIndex((definition) => definition.name === name)];

@@ -15,8 +15,8 @@ export const mixedWorkload = {
 } as const satisfies Clients;
 
 /**
- * Many clients that mostly read one key from random nodes, so that some reach the old leader while others reach the new
- * one.
+ * Many clients that mostly read one key from random nodes, so that some requests reach the old leader while others
+ * reach the new leader.
  */
 export const leaseReaders = {
   count: 12,
@@ -29,7 +29,7 @@ export const leaseReaders = {
 /** The latency within one data centre with busy machines. */
 export const dataCentre = { latency: { uniform: ['1ms', '10ms'] } } as const satisfies ScenarioInput['network'];
 
-/** One message in twenty is slow, and is overtaken by later ones. */
+/** A latency distribution in which one message in twenty is slow enough to be overtaken by later messages. */
 export const mostlyQuick = {
   mixture: [
     { weight: 19, of: { uniform: ['1ms', '10ms'] } },
@@ -64,7 +64,10 @@ export const deliveryOrder = {
 
 export const linearizableStore = { consistency: 'linearizable', model: 'kv' } as const satisfies ScenarioInput['check'];
 
-/** For short scripted runs in which only a buggy store would answer a read, so the check may have no input. */
+/**
+ * A linearizability check that also passes if the history has no completed operation. It suits short scripted runs in
+ * which only a buggy store would answer a read.
+ */
 export const linearizableIfRead = {
   ...linearizableStore,
   requireInput: false,

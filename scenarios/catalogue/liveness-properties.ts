@@ -2,13 +2,16 @@ import type { Condition, EventPattern } from '../schema/property-schema.js';
 import type { ScenarioInput } from '../schema/schema.js';
 
 /*
- * Any reply satisfies `progress`, so it holds in a store that serves reads but never acknowledges a write. These
- * properties require a specific event.
+ * Liveness properties that require a specific event. The `progress` check is weaker: any reply satisfies it, so it
+ * holds even in a store that serves reads but never acknowledges a write.
  */
 
 type Property = NonNullable<ScenarioInput['properties']>[number];
 
-/** Each kind of request succeeds within this time after the last fault. Clients must still be active then. */
+/**
+ * Requires each kind of request to succeed no later than `within` after the last fault. Clients must still be sending
+ * requests during that period.
+ */
 export function succeedAfterFaults(within: string, ...requests: readonly string[]): Property[] {
   return requests.map((name) => ({
     name: `${name} succeeds`,
@@ -18,46 +21,55 @@ export function succeedAfterFaults(within: string, ...requests: readonly string[
   }));
 }
 
-/** Each kind of request succeeds at least once, for runs whose clients may stop before the faults do. */
+/**
+ * Requires each kind of request to succeed at least once. Use this for runs whose clients may stop before the faults
+ * end.
+ */
 export function succeedAtAll(within: string, ...requests: readonly string[]): Property[] {
   return requests.map((name) => happens(`${name} succeeds`, { event: 'ok', name }, within));
 }
 
-/** The event happens during the faults, or within this time after the last one. */
+/** Requires the event to happen, either during the faults or no later than `within` after the last fault. */
 export function happens(name: string, event: EventPattern, within: string): Property {
   return { name, property: 'eventually', holds: hasHappened(event), within };
 }
 
 /**
- * Some node emits this mark after the first request, and no later than `within` after the last fault. Unlike with
- * `happens`, the mark still counts if that node crashes later.
+ * Requires some node to emit this mark after the first request, and no later than `within` after the last fault. In
+ * contrast to `happens`, the mark still counts if that node crashes later.
  */
 export function marksOnce(name: string, mark: string, within: string): Property {
   const beforeFirstRequest = { inside: { enter: { event: 'invoke' }, leave: { event: 'halt' }, max: 0 } } as const;
   return { name, property: 'leadsTo', when: beforeFirstRequest, then: { mark }, within };
 }
 
-/** A condition that holds from the event until the node where it happened crashes. */
+/**
+ * Returns a condition that becomes true when the event happens, and stays true until the node where it happened
+ * crashes.
+ */
 function hasHappened(event: EventPattern): Condition {
   return { inside: { enter: event, leave: { event: 'halt' }, min: 1 } };
 }
 
-/** The event never happens. */
+/** Requires that the event never happens. */
 export function never(name: string, event: EventPattern): Property {
   return { name, property: 'always', holds: { not: event } };
 }
 
-/** The event no longer happens once this time has passed after the last fault. */
+/** Requires the event to stop happening no later than `within` after the last fault. */
 export function ceases(name: string, event: EventPattern, within: string): Property {
   return { name, property: 'eventuallyAlways', holds: { not: event }, within };
 }
 
-/** Each `when` event is followed by a `then` event within this time, counted from the last fault if that ends later. */
+/**
+ * Requires each `when` event to be followed by `then` within the time limit. The limit is counted from the `when` event
+ * or from the end of the last fault, whichever is later.
+ */
 export function follows(name: string, when: EventPattern, then: Condition, within: string): Property {
   return { name, property: 'leadsTo', when, then, within };
 }
 
-/** Every request of each of these clients succeeds. */
+/** Requires every request from each of these clients to succeed. */
 export function servedWithin(within: string, ...clients: readonly string[]): Property[] {
   return clients.map((node) => follows(`${node} is served`, { event: 'invoke', node }, { event: 'ok', node }, within));
 }

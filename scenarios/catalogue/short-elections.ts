@@ -20,15 +20,15 @@ const marks = {
 } as const;
 
 /**
- * Limits for elections after a storm, set to several times the measured values.
+ * Limits on the length of elections after a storm. Each limit is several times the largest measured value.
  *
- * - `usual`: timeouts are drawn from 150 to 300 ms. In the Raft paper (section 9.3), no election with 50 ms of
- *   randomness took longer than 513 ms. In 156 seeds of raft/stormy, which has late messages, none took more than 328
- *   ms or 3 terms.
- * - `long`: seeds pick narrower ranges, down to 150 to 175 ms, so split votes are common. In 480 seeds of
- *   raft/stormy-small and raft/stormy-options, 1% of elections took 0.8 s and the longest took 1.2 s and 7 terms; each
- *   additional term is half as likely. In Zab, the elected node may wait half a second for followers before another
- *   election starts, which took 0.8 s in one of 156 seeds.
+ * - `usual`: election timeouts are drawn from 150 to 300 ms. In the Raft paper (section 9.3), no election with 50 ms of
+ *   randomness took longer than 513 ms. In 156 seeds of raft/stormy, which delays some messages, no election took more
+ *   than 328 ms or 3 terms.
+ * - `long`: some seeds pick narrower timeout ranges, as narrow as 150 to 175 ms, so split votes are common. In 480
+ *   seeds of raft/stormy-small and raft/stormy-options, 1% of elections took 0.8 s, and the longest took 1.2 s and 7
+ *   terms; each additional term is half as likely. In Zab, the elected node may wait half a second for followers before
+ *   another election starts; one such election in 156 seeds took 0.8 s.
  */
 const bounds = {
   usual: { within: '1500ms', termsMax: 10 },

@@ -7,8 +7,8 @@ import { linearizableIfRead } from './key-value-workload.js';
  */
 
 /**
- * A fast network, and a leader that stays in office until it learns of another. For runs in which no read or write
- * completes.
+ * Settings for runs in which no read or write completes: a fast network, and a leader that steps down only when it
+ * learns of a newer leader.
  */
 export const invariantsOnly = {
   network: { latency: { uniform: ['1ms', '5ms'] } },

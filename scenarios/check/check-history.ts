@@ -32,7 +32,7 @@ import { InternalError, UsageError } from '../../engine/errors.js';
 import { nearest } from '../schema/nearest.js';
 import { judgeTransactionsWithout, judgeWithout, withAssumptions, type JudgedWith } from './history-prefixes.js';
 
-/** A setting found in the results folder of a Jepsen or Maelstrom run, and the file or name that it came from. */
+/** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
 interface Recorded<T> {
   readonly value: T;
   readonly source: string;
@@ -64,8 +64,8 @@ export interface Asked {
 }
 
 /**
- * `model` is the model that the operations were checked against. For transactions, the `initial` register values are
- * given instead.
+ * A check result. `model` is the model that the operations were checked against. A result for transactions has no
+ * model, and contains the `initial` register values instead.
  */
 export type Judged =
   | JudgedWith
@@ -91,7 +91,7 @@ export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Ju
   const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
   const judged = located(read, shown, () => judgeByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
   const ofModel = recorded && `model ${recorded.value}, according to ${recorded.source}; --model overrides it`;
-  return noting(judged, [...notes, ofModel]);
+  return withNotes(judged, [...notes, ofModel]);
 }
 
 function judgeByModel(read: ReadHistory, asked: Asked): Judged {
@@ -102,12 +102,12 @@ function judgeByModel(read: ReadHistory, asked: Asked): Judged {
     model === undefined
       ? read.history.some(({ f }) => f === 'txn') || (isEmpty(read) && Object.hasOwn(isolationLevels, consistency))
       : KINDS.includes(model as TransactionKind);
-  return ofTransactions ? judgeAsTransactions(read, asked) : judgeObjects(read, asked);
+  return ofTransactions ? judgeAsTransactions(read, asked) : checkOperations(read, asked);
 }
 
 /**
- * True if the level can be checked with this model. If not, the user wants a different check from the one that the run
- * recorded.
+ * True if the level can be checked with this model. If it cannot, the user is asking for a different kind of check, and
+ * the model recorded with the run is ignored.
  */
 function takesLevel(model: string | undefined, level: string | undefined): boolean {
   if (model === undefined || level === undefined) return true;
@@ -120,7 +120,7 @@ function isEmpty({ history }: ReadHistory): boolean {
   return history.every(({ process }) => process === 'nemesis');
 }
 
-function noting<J extends Judged>(judged: J, notes: readonly (string | undefined)[]): J {
+function withNotes<J extends Judged>(judged: J, notes: readonly (string | undefined)[]): J {
   const assumed = notes.filter((note) => note !== undefined).map((note) => ({ says: [`  ${note}`] }));
   return { ...judged, judgement: withAssumptions(judged.judgement, assumed) };
 }
@@ -141,14 +141,19 @@ export function evidenceOf({ judgement, model }: Judged, history: ReadHistory['h
   return evidenceData({ history, judgement, model });
 }
 
-/** @throws UnknownModelError, WorkloadParameterError */
+/**
+ * Validates the name of a model, workload or kind of transaction.
+ *
+ * @throws UnknownModelError if the name is unknown.
+ * @throws WorkloadParameterError if a workload's parameters are invalid.
+ */
 export function knownModel(name: string): void {
   if (KINDS.includes(name as TransactionKind) || workloadNamed(name) !== undefined) return;
   modelNamed(name, [...KINDS, ...workloads.map((workload) => workload.name)]);
 }
 
 function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): Judged {
-  refuseUnused(asked, `${workload.name} is a workload`);
+  rejectUnusedOptions(asked, `${workload.name} is a workload`);
   if (asked.consistency !== undefined) {
     const hint = `omit --consistency: ${workload.name} defines its own properties`;
     throw new UsageError('consistency', `${workload.name} is a workload and has no consistency levels`, hint);
@@ -158,7 +163,7 @@ function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: As
 }
 
 function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Judged {
-  refuseUnused({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
+  rejectUnusedOptions({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
   const known = [...Object.keys(isolationLevels), ALL];
@@ -186,13 +191,13 @@ function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
   const value = recorded === undefined ? asked.initial : recorded.value;
   const initial = typeof value === 'function' ? (key: Value): Value => value(undefined, key) : value;
   const judged = isConventional ? guessed : judgeTransactionsWithout(history, initial, judge);
-  return noting({ ...judged, model: undefined }, [
+  return withNotes({ ...judged, model: undefined }, [
     recorded && initialNote(recorded),
     isolation && `level ${isolation.value}, according to ${isolation.source}; --consistency overrides it`,
   ]);
 }
 
-function judgeObjects(read: ReadHistory, asked: Asked): Judged {
+function checkOperations(read: ReadHistory, asked: Asked): Judged {
   const { history } = read;
   if (asked.model === undefined && !isEmpty(read)) {
     const names = [...models, ...workloads].map(({ name }) => name).join(', ');
@@ -213,7 +218,7 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
     ...(staleness && { staleness }),
     ...(settleUs !== undefined && { settleUs }),
   };
-  // Repeated checks with other initial values share one step budget.
+  // The check may be repeated with other initial values. All repetitions share one step budget.
   let steps = budget.steps ?? DEFAULT_BUDGET.steps;
   const plain = asked.model === undefined ? { ...register, name: 'none' } : modelNamed(asked.model);
   const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
@@ -224,12 +229,12 @@ function judgeObjects(read: ReadHistory, asked: Asked): Judged {
     if (judgement.kind === 'linearizability') steps = Math.max(0, steps - judgement.result.steps);
     return judgement;
   });
-  return noting(judged, [recorded && initialNote(recorded)]);
+  return withNotes(judged, [recorded && initialNote(recorded)]);
 }
 
 /**
- * Verifies a verdict against its certificate. Every decided linearizability result has one, and so does every isolation
- * level that holds.
+ * Verifies a verdict against its certificate. A certificate exists for every decided linearizability result and for
+ * every isolation level that holds.
  *
  * @returns false if the result has no certificate.
  * @throws InternalError if the certificate is invalid.
@@ -261,7 +266,7 @@ function certified(judged: Judged, history: ReadHistory['history']): boolean | s
 }
 
 /** Rejects `--initial` and `--nil` where they would have no effect. */
-function refuseUnused({ initial, nil }: Asked, why: string): void {
+function rejectUnusedOptions({ initial, nil }: Asked, why: string): void {
   const option = initial !== undefined ? 'initial' : nil !== undefined ? 'nil' : undefined;
   if (option === undefined) return;
   throw new UsageError(

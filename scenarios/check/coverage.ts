@@ -6,7 +6,7 @@ import type { Scenario } from '../schema/scenario.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
 export interface CheckCoverage {
-  /** Unique within the scenario, and the same in all of its runs. */
+  /** The name of the check. It is unique within the scenario, and the same in every run. */
   readonly check: string;
   /** The reason why the check was not performed, or null if it was. */
   readonly reason: string | null;
@@ -35,7 +35,10 @@ export function coverageOf(scenario: Scenario, results: CheckResults): CheckCove
   return withUniqueNames([...invariants, ...scenarioChecks(scenario, results)]);
 }
 
-/** Returns the entry for the scenario's consistency or isolation level, if it has one. It follows the invariants. */
+/**
+ * Returns the entry for the scenario's consistency or isolation level, if any. In `coverage`, this entry comes directly
+ * after the invariants.
+ */
 export function levelCoverage(scenario: Scenario, coverage: readonly CheckCoverage[]): CheckCoverage | undefined {
   return scenario.check === undefined ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
 }
@@ -59,8 +62,8 @@ function scenarioChecks(
     return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
   });
   if (progress === null) return [...level, ...own];
-  // Progress applies to the time after the last fault. It is disabled if there is no such time, as in a replayed
-  // failure trace.
+  // The progress check applies to the period after the last fault. It is disabled if faults last until the end of the
+  // run, as they do in a replayed failure trace.
   const isDisabled = progress.unjudged !== null && result.quietSince >= scenario.until;
   return [
     ...level,
@@ -87,8 +90,8 @@ function levelOf(check: { readonly isolation: string } | { readonly consistency?
 function whyHistoryUnchecked(judgement: Judgement | null, history: History): string | null {
   if (judgement === null) return 'the history has no operation to check';
   if (judgement.verdict !== 'ok') return judgement.open;
-  // A script sends no arguments unless it has `args` or the protocol declares `requests`. Losing a write without a
-  // value is undetectable.
+  // A scripted request has no arguments unless it specifies `args` or the protocol declares `requests`. If writes carry
+  // no value, the checker cannot detect a lost write.
   const writes = history.filter(({ type, f }) => type === 'invoke' && f === 'write');
   const areEmpty = writes.length > 0 && writes.every(({ key, value }) => key === undefined && value === null);
   return areEmpty

@@ -20,7 +20,7 @@ import { legible } from '../../checkers/report/legible.js';
 import type { History, Value } from '../../engine/index.js';
 import { shorten } from '../../engine/content/format-plain.js';
 
-/** A check result and the model that produced it, which certificates and diagrams also need. */
+/** A check result and the model that it was checked against. Certificates and diagrams need the model too. */
 export interface JudgedWith {
   readonly judgement: Judgement;
   readonly model: AnyModel;
@@ -56,8 +56,8 @@ export function judgeWithout(
 }
 
 /**
- * Like `judgeWithout`, for transactions over registers. The registers can have one common initial value or one each;
- * null means absent.
+ * Like `judgeWithout`, but for transactions over registers. The initial value can be common to all registers or given
+ * per register; null means that the key is absent.
  */
 export function judgeTransactionsWithout(
   history: History,

@@ -6,7 +6,10 @@ import type { HistoryEvent } from '../../engine/index.js';
 
 const EMPTY: ReadHistory = { format: 'jepsen', history: [], takenForPairs: false, hasTimes: true, lineOf: () => 0 };
 
-/** `canonical` writes an unpaired surrogate as an escape sequence. */
+/**
+ * Matches an invalid UTF-8 byte in the output of `canonical`. Such a byte is decoded as an unpaired surrogate, which
+ * `canonical` writes as an escape sequence.
+ */
 const ESCAPED_STRAY_BYTE = /\\udc[89a-f]/;
 
 /**
@@ -23,7 +26,7 @@ export function readHistoryText(pieces: Iterable<string>, options: ReadOptions &
     read = readHistory(strays.noting(pieces), options);
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
-    // A binary file has no known format either, but the encoding error is more helpful.
+    // A binary file also fails as an unknown format, but an encoding error is more helpful, so report that first.
     if (error.code === 'unknown-format' || error.code === 'empty') strays.refuseIn(1, Infinity);
     if (error.code === 'empty') return EMPTY;
     strays.refuseIn(error.line, error.line);

@@ -20,19 +20,20 @@ import {
 } from './property-events.js';
 
 /** Consumes an event, and returns true if it violates the property. */
-type Sees = (event: ObservedEvent) => boolean;
+type EventCheck = (event: ObservedEvent) => boolean;
 
 /**
- * Checks, during the run, the properties that a single event can violate irrevocably. Properties that need the complete
- * trace are checked afterwards, including those that depend on which nodes never crashed.
+ * Checks properties while the run is in progress. This is possible only for properties whose violation is certain as
+ * soon as one event occurs. Properties that need the complete trace, such as those that depend on which nodes never
+ * crashed, are checked after the run.
  */
 export class OnlineProperties {
-  private readonly judges: readonly { readonly name: string; readonly sees: Sees }[];
+  private readonly judges: readonly { readonly name: string; readonly sees: EventCheck }[];
 
   /** @param nodes the nodes that take part in broadcasts. */
   constructor(properties: readonly Property[], nodes: readonly string[]) {
     this.judges = properties.flatMap((property) => {
-      const sees = judgeOf(property, nodes);
+      const sees = checkerFor(property, nodes);
       return sees === undefined ? [] : [{ name: property.name ?? property.property, sees }];
     });
   }
@@ -56,7 +57,7 @@ export function areJudgedOnline(properties: readonly Property[]): boolean {
   return new OnlineProperties(properties, []).names.length > 0;
 }
 
-function judgeOf(property: Property, nodes: readonly string[]): Sees | undefined {
+function checkerFor(property: Property, nodes: readonly string[]): EventCheck | undefined {
   switch (property.property) {
     case 'always': {
       const truth = new ConditionEvaluator(property.holds);
@@ -94,7 +95,7 @@ function judgeOf(property: Property, nodes: readonly string[]): Sees | undefined
 }
 
 /** Feeds a checker only the events that are relevant to its property. */
-function fed<Entry>(online: OnlineProperty<Entry>, entryOf: (event: ObservedEvent) => Entry | undefined): Sees {
+function fed<Entry>(online: OnlineProperty<Entry>, entryOf: (event: ObservedEvent) => Entry | undefined): EventCheck {
   return (event) => {
     const entry = entryOf(event);
     return entry !== undefined && online.feed(entry) !== undefined;

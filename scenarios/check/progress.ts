@@ -10,12 +10,15 @@ import { isServed } from '../../engine/clients/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /**
- * The result of the `progress` check. `unjudged` is the reason why it could not be checked; otherwise `broken` is the
- * violation, if any.
+ * The result of the `progress` check. If the check could not be performed, `unjudged` gives the reason. Otherwise
+ * `broken` is the violation, or null if the check passed.
  */
 export type Progress = { readonly unjudged: string } | { readonly unjudged: null; readonly broken: Violation | null };
 
-/** If a client sends its first request within this fraction of the time limit, the deadline is not extended. */
+/**
+ * The time limit normally starts with the recovery period. If clients stay idle for more than this fraction of the
+ * limit, it starts at their first request instead.
+ */
 const THINK_FRACTION_MAX = 0.1;
 
 /**
@@ -42,7 +45,7 @@ export function judgeProgress(
   const to = from + progress;
   if (history.some((event) => isServed(event) && event.time > from && event.time <= to))
     return { unjudged: null, broken: null };
-  // Only a violation needs the whole window to have passed.
+  // One success is enough to pass, but a violation can be reported only if clients were active until the deadline.
   const asking = Math.min(clients?.stop ?? until, until);
   if (to > asking) {
     const end = asking === until ? 'the run ended' : 'clients stopped';
@@ -62,7 +65,7 @@ export function judgeProgress(
   return { unjudged: null, broken: { property: 'progress', message, time: to } };
 }
 
-/** A scenario's purpose can be to show that a protocol stalls without a majority. */
+/** True if the scenario is meant to show that the protocol stalls, for example without a majority. */
 function expectsStall({ expects }: Scenario): boolean {
   return typeof expects === 'object' && expects.violation === 'progress';
 }

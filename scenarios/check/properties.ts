@@ -34,8 +34,9 @@ import {
 export interface Observation {
   readonly events: readonly ObservedEvent[];
   readonly nodes: readonly string[];
-  /** The time at which the last fault ended. `end` is the time up to which the run was observed. */
+  /** The time at which the last fault ended. */
   readonly quietSince: Micros;
+  /** The time up to which the run was observed. */
   readonly end: Micros;
   /** False if the run stopped early, in which case its later events are unknown. */
   readonly finished: boolean;
@@ -97,7 +98,7 @@ function whyNotChecked(
 
 interface Found {
   readonly found: PropertyVerdict;
-  /** Maps a position in the verdict to its time. */
+  /** Maps an event index in the verdict to the time of that event. */
   readonly at: (position: number) => Micros;
 }
 
@@ -139,7 +140,7 @@ function judgeOne(property: Property, observation: Observation): Found {
   }
 }
 
-/** True if undelivered messages should count as never delivered. */
+/** True if a message that has not been delivered by the end of the run counts as lost. */
 function isComplete({ complete }: { readonly complete?: boolean | undefined }, { finished }: Observation): boolean {
   return complete === true && finished;
 }
@@ -159,7 +160,10 @@ function exclusion(property: Called<'mutual exclusion'>, { events }: Observation
 
 type Temporal = Extract<Property, { readonly property: 'always' | 'eventually' | 'eventuallyAlways' | 'leadsTo' }>;
 
-/** The trace has an initial state and two states per event: one at the event, and one after it. */
+/**
+ * Checks a temporal property. The trace consists of an initial state and two states per event: one at the event, and
+ * one after it.
+ */
 function temporal(property: Temporal, { events, quietSince: from, end }: Observation): Found {
   const states = [{ time: 0, state: 0 }];
   for (const { time } of events) {

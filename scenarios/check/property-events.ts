@@ -71,7 +71,10 @@ export function deliveryOf({ sent, delivered, message }: Deliveries, event: Obse
   return matches(delivered, event) ? { type: 'delivered', message: text(event, message) } : undefined;
 }
 
-/** Only successful operations count, because an update without a reply may not have happened. */
+/**
+ * Converts a successful operation to a read or write. Other outcomes are ignored, because an update without a reply may
+ * not have taken effect.
+ */
 export function updateOf({ read }: Called<'no lost update'>, event: ObservedEvent): UpdateEvent | undefined {
   if (event.kind !== 'ok') return undefined;
   const { key = null, value } = event.body as unknown as HistoryEvent;
@@ -88,7 +91,7 @@ export function balancesIn(
   const steps = value as readonly (readonly [f: string, key: string, value: number | null])[];
   const found = new Map<string, number>();
   for (const [f, key, balance] of steps) {
-    // After its first write, a transaction may read its own writes.
+    // Stop at the transaction's first write, because later reads may return its own writes.
     if (f !== 'r') break;
     if (accounts.includes(key)) found.set(key, balance ?? 0);
   }

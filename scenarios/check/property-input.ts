@@ -54,8 +54,9 @@ function whyAbsent(pattern: EventPattern, events: Events, field?: string): strin
 }
 
 /**
- * "This never happens" is a real check even though nothing matches, provided that it could have happened. It could not
- * if the protocol has no such mark, or if no client made the request whose outcome the condition names.
+ * Explains why a condition could never have changed during the run, or returns null if it could. A property such as
+ * "this event never happens" is meaningful even if no event matches, as long as the event was possible. The event was
+ * impossible if the protocol has no such mark, or if it is the outcome of a request that no client sent.
  */
 function whyConstant(condition: Condition, events: Events, marks: Marks): string | null {
   if ('not' in condition) return whyConstant(condition.not, events, marks);

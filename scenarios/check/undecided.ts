@@ -5,7 +5,7 @@ import type { CheckCoverage, CheckResults } from './coverage.js';
  * The reasons why a run without a violation is `undecided`. Each function returns null if its reason does not apply.
  */
 
-/** True if the only undecided question is convergence, because no client read late enough. */
+/** True if convergence is the only undecided level, and the reason is that no client read late enough in the run. */
 function lacksLateReads(judgement: Judgement | null): boolean {
   if (judgement?.kind !== 'levels') return false;
   return judgement.result.levels.every(
@@ -13,7 +13,7 @@ function lacksLateReads(judgement: Judgement | null): boolean {
   );
 }
 
-/** The run or one of its checkers stopped before reaching a result, although there was input to check. */
+/** Returns the reason if the run, or a checker that had input, stopped before reaching a result. */
 export function whyUnfinished({ result, judgement, properties }: CheckResults): string | null {
   if (result.ending !== 'finished') return result.endingMessage;
   const lacksInput = judgement?.isUnanswered === true || lacksLateReads(judgement);
@@ -22,7 +22,7 @@ export function whyUnfinished({ result, judgement, properties }: CheckResults): 
   return stopped === undefined ? null : `${stopped.property} could not be checked: ${stopped.says ?? ''}`;
 }
 
-/** A check that the scenario requires had no input. */
+/** Returns the reason if a check that the scenario requires had no input. */
 export function whyUnchecked(coverage: readonly CheckCoverage[]): string | null {
   const idle = coverage.find(({ isRequired, reason }) => isRequired && reason !== null);
   return idle === undefined ? null : `${idle.check} was not checked: ${idle.reason}`;

@@ -6,11 +6,11 @@ import { modelOf, nodesOf, stalenessOf, type Scenario } from '../schema/scenario
 
 /** The results of the checks made during a run. */
 export interface OnlineFindings {
-  /** The checks made during the run: all invariants, and any other check that supports it. */
+  /** The checks performed during the run: all invariants, and every other check that can run online. */
   readonly judged: readonly string[];
-  /** The checks that need the complete run. */
+  /** The checks that can be performed only after the run has finished. */
   readonly afterwards: readonly string[];
-  /** The first violation and the trace event that caused it, at which the run stopped. Null if there was none. */
+  /** The first violation, and the trace event that caused it and stopped the run. Null if there was no violation. */
   readonly refuted: { readonly property: string; readonly event: number; readonly time: Micros } | null;
   /**
    * True if the online checker gave up on some key because it had too many candidate states. That key was then checked
@@ -43,13 +43,13 @@ export class Watch {
     this.leftOut = new Set(check?.leaveOut ?? []);
   }
 
-  /** Undefined if there is nothing to observe. */
+  /** The callback to pass to the simulation, or undefined if no check needs to observe events. */
   get observer(): Observer | undefined {
     return this.keeps || this.check !== null ? (event) => this.see(event) : undefined;
   }
 
   /**
-   * Returns null if the run was not in online mode.
+   * Returns the results of the online checks, or null if the run was not in online mode.
    *
    * @param progress whether the `progress` check was performed
    */
@@ -92,7 +92,10 @@ interface HistoryCheck {
   readonly online: { feed(event: HistoryEvent): OnlineAnswer };
 }
 
-/** Returns null if the level can be checked only on the complete history. */
+/**
+ * Creates the online checker for the scenario's consistency level. Returns null if that level can be checked only on
+ * the complete history.
+ */
 function checkOf(scenario: Scenario): HistoryCheck | null {
   const model = modelOf(scenario);
   const { check } = scenario;

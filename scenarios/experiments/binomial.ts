@@ -3,12 +3,16 @@ import type { Comparison } from './experiment.js';
 /** The z-score of a two-sided 99.99% confidence interval. */
 export const Z_9999 = 3.890592;
 const TAIL = 0.00005;
-/** If the variance of the hit count is below this, the normal approximation is too inaccurate for tails of 0.005%. */
+/**
+ * If the variance of the number of successes is below this value, the normal approximation is too inaccurate for tails
+ * of 0.005%.
+ */
 const VARIANCE_MIN = 100;
 
 /**
  * Returns the interval that contains the observed frequency with 99.99% probability. At this level, a table of fifty
- * measurements fails by chance in one of 200 seeds. The interval is exact when few hits or few misses are expected.
+ * measurements fails by chance for about one seed in 200. If few successes or few failures are expected, the interval
+ * is computed from the exact binomial distribution.
  */
 export function frequencyInterval(probability: number, trials: number): { readonly from: number; readonly to: number } {
   if (probability > 0.5) {

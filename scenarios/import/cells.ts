@@ -6,8 +6,8 @@ const SEPARATORS = ['\t', ';', ',', '|'] as const;
 /** Detects a table's separator from its first lines. Returns null for whitespace. */
 export function separatorOf(lines: readonly string[]): string | null {
   const counts = SEPARATORS.map((separator) => lines.map((line) => cellsOf(line, separator).length));
-  // Prefer the separator that gives the same column count on the most lines. A title above the table has no
-  // separators.
+  // Prefer the separator that gives the same column count on the most lines. Not all lines need to agree, because there
+  // may be a title above the table.
   const score = (perLine: readonly number[]): number => {
     const usual = Math.max(...perLine);
     return usual === 1 ? 0 : perLine.filter((count) => count === usual).length;
@@ -76,8 +76,8 @@ export function dateIn(cell: string | undefined, dayFirst = false): number | nul
 }
 
 /**
- * Converts a spreadsheet date (days since 1899-12-30) to seconds since 1970. The caller must know that the column
- * contains dates, because the numbers look like any others.
+ * Converts a spreadsheet date (days since 1899-12-30) to seconds since 1970. Such dates are indistinguishable from
+ * ordinary numbers, so the caller must know that the column contains dates.
  */
 export function serialDate(days: number): number {
   return Math.round((days - EXCEL_EPOCH_DAYS) * 86_400);

@@ -33,12 +33,12 @@ export function fitDistribution(times: Float64Array, seed = 'fit'): BestFit | nu
   const { fit, law } = fitted.reduce((best, one) => (one.criterion < best.criterion ? one : best));
   const found = ksDistance(law, positive);
   const trials = Math.max(40, Math.min(200, Math.floor(WORK / positive.length)));
-  let further = 0;
+  let worseFits = 0;
   for (let trial = 0; trial < trials; trial++) {
     const sample = drawTimes(law, positive.length, `${seed} ${trial}`).sort((a, b) => a - b);
-    if (ksDistance(fit(sample), sample) >= found) further++;
+    if (ksDistance(fit(sample), sample) >= found) worseFits++;
   }
-  return { law, p: further / trials };
+  return { law, p: worseFits / trials };
 }
 
 function positiveValues(times: Float64Array): Float64Array {
@@ -59,7 +59,7 @@ export function drawTimes(law: FittedDistribution, count: number, seed: string):
   return Array.from({ length: count }, (_, index) => quantile(law, draw(index)));
 }
 
-/** Returns a function that gives the first random number of stream 0, 1, 2, … */
+/** Returns a function that maps a stream index to the first random number of that stream. */
 function draws(seed: string, label: string): (stream: number) => number {
   const generators = new AleaGenerators();
   return (stream) => generators.next(generators.seed(0, seedOfStream(seed, label, String(stream))));

@@ -14,12 +14,11 @@ export interface Latencies {
 export interface LatencySummary {
   readonly format: 'latencies';
   readonly places: number;
-  /**
-   * The minimum latency between two different sites, in milliseconds. `median` and `most` are the median and the
-   * maximum.
-   */
+  /** The minimum latency between two different sites, in milliseconds. */
   readonly least: number;
+  /** The median latency between two different sites, in milliseconds. */
   readonly median: number;
+  /** The maximum latency between two different sites, in milliseconds. */
   readonly most: number;
   /** The number of pairs whose two directions differ by more than 10%. */
   readonly uneven: number;
@@ -75,10 +74,10 @@ export function summariseLatencies({ places, ms: times }: Latencies): LatencySum
   const pairs = places.flatMap((_, from) => places.flatMap((__, to) => (from === to ? [] : [[from, to] as const])));
   const all = pairs.map(([from, to]) => times[from]![to]!).sort((a, b) => a - b);
   const detours = pairs.flatMap(([from, to]) => {
-    const ways = places.map((_, by) => (by === from || by === to ? Infinity : times[from]![by]! + times[by]![to]!));
-    const shortest = Math.min(...ways);
+    const indirect = places.map((_, by) => (by === from || by === to ? Infinity : times[from]![by]! + times[by]![to]!));
+    const shortest = Math.min(...indirect);
     const saves = times[from]![to]! - shortest;
-    return saves > 0 ? [{ from: places[from]!, to: places[to]!, by: places[ways.indexOf(shortest)]!, saves }] : [];
+    return saves > 0 ? [{ from: places[from]!, to: places[to]!, by: places[indirect.indexOf(shortest)]!, saves }] : [];
   });
   return {
     ...{ format: 'latencies', places: places.length },

@@ -6,7 +6,7 @@ export interface Outage {
   readonly from: number;
   readonly to: number;
   readonly cause?: string;
-  /** The fraction that was down, between 0 and 1. Omitted for a complete outage. */
+  /** The fraction of the service that was down, between 0 and 1. Omitted for a complete outage. */
   readonly share?: number;
   /** The line of the input that reported the outage. */
   readonly line: number;
@@ -23,8 +23,8 @@ export interface OutageDetails {
 }
 
 /**
- * Columnar storage for outages. Some traces have tens of millions, and this takes 24 bytes for each instead of over 100
- * for an object.
+ * Columnar storage for outages. Some traces have tens of millions of outages, and this layout takes 24 bytes per
+ * outage, compared with over 100 bytes for an object.
  */
 export class OutageColumns {
   length = 0;
@@ -79,7 +79,7 @@ export class OutageColumns {
     });
   }
 
-  /** Replaces the columns one at a time, so that only one is duplicated in memory. */
+  /** Replaces the columns one at a time, so that at most one column exists twice in memory. */
   private replace(by: <C extends Column>(column: C, empty: (length: number) => C) => C): void {
     this.node = by(this.node, (length) => new Uint32Array(length));
     this.line = by(this.line, (length) => new Uint32Array(length));
@@ -146,7 +146,7 @@ export class Outages implements Iterable<Outage> {
     return this.columns.to[index]!;
   }
 
-  /** Returns the fraction that was down; 1 for a complete outage. */
+  /** Returns the fraction of the service that was down; 1 for a complete outage. */
   share(index: number): number {
     return this.columns.share === null ? 1 : this.columns.share[index]!;
   }

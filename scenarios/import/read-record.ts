@@ -9,7 +9,7 @@ import { Row } from './row.js';
 
 /** The number of lines searched for the start of the table, which may follow a title, a source note or blank lines. */
 const ABOVE_MAX = 20;
-/** A file with a longer line than this is not a table. */
+/** The maximum line length. A file with a longer line is assumed not to be a table. */
 const LINE_CHARS_MAX = 1 << 26;
 /** The maximum number of lines in a quoted cell. */
 const CELL_LINES_MAX = 20;
@@ -47,7 +47,7 @@ export class RecordReader {
     (TableParser & { readonly name: string; readonly row: Row; readonly zones: readonly number[] }) | null = null;
   private readonly formatsRead = new Set<string>();
   private rest = '';
-  /** The lines so far of a row with an unterminated quoted cell. */
+  /** The lines read so far for a row whose quoted cell has not been closed yet. */
   private open: string[] = [];
   private line = 0;
   private linesBefore = 0;
@@ -66,8 +66,8 @@ export class RecordReader {
 
   take(piece: string): void {
     const first = piece.indexOf('\n');
-    // Finish the line from the previous chunk separately. Concatenated strings are slow to scan, so only one line is
-    // concatenated.
+    // Process the line that began in the previous chunk separately. Concatenated strings are slow to scan, so avoid
+    // concatenating the whole chunk.
     if (first >= 0 && this.rest !== '') {
       this.lines(withLineFeeds(`${this.rest}${piece.slice(0, first)}\n`));
       this.lines(withLineFeeds(piece), first + 1);
@@ -102,7 +102,7 @@ export class RecordReader {
   private endFile(): void {
     if (this.rest !== '') this.next(this.rest, 0, this.rest.length);
     this.rest = '';
-    // A file shorter than `ABOVE_MAX` lines has not been examined yet.
+    // Format detection waits for `ABOVE_MAX` lines, so it has not run yet if the file is shorter than that.
     if (this.table === null) this.begin();
     if (this.open.length > 0) this.into.fail(this.line - this.open.length + 1, 'unterminated quoted cell');
     const { name, end } = this.table!;
@@ -191,8 +191,8 @@ function isTable(line: string): boolean {
 }
 
 /**
- * Converts lone carriage returns, which old programs use as line endings. The carriage return in a CRLF is later
- * trimmed as whitespace.
+ * Converts lone carriage returns, which old programs use as line endings, to line feeds. The carriage return in a CRLF
+ * is later trimmed as whitespace.
  */
 function withLineFeeds(text: string): string {
   return text.includes('\r') && /\r[^\n]/.test(text) ? text.replaceAll(/\r\n|\r(?=[^\n])/g, '\n') : text;

@@ -65,8 +65,8 @@ export class Row {
 
   private takeCells(line: string): void {
     const cells = cellsOf(line, this.separator);
-    // An odd number of quotes leaves a cell open only if the last quote starts a cell. Inside a cell, a quote means
-    // inches.
+    // An odd number of quotes leaves a cell open only if the last quote is at the start of a cell. A quote in the
+    // middle of a cell is taken literally, as in `3.5" disk`.
     const last = line.lastIndexOf('"');
     this.isOpen = line.split('"').length % 2 === 0 && (last === 0 || line[last - 1] === this.separator);
     this.text = cells.join('');
@@ -88,7 +88,7 @@ export class Row {
     this.ends[index] = end;
   }
 
-  /** Spreadsheets often export trailing rows of empty cells. */
+  /** True if all cells are empty. Spreadsheets often export such rows at the end of a table. */
   isEmpty(): boolean {
     for (let index = 0; index < this.length; index++) if (this.begins[index]! < this.ends[index]!) return false;
     return true;

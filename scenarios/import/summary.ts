@@ -82,7 +82,10 @@ function upTimes(outages: Outages, nodes: number): Float64Array {
   return times.subarray(0, count);
 }
 
-/** Outages are sorted by start time, so only nearby entries need to be examined. */
+/**
+ * True if another node's outage starts within `TOGETHER_SECONDS` of this one. Outages are sorted by start time, so only
+ * nearby entries need to be examined.
+ */
 function coincidesWithAnother(outages: Outages, index: number): boolean {
   const [node, from] = [outages.node(index), outages.from(index)];
   for (const step of [-1, 1]) {
@@ -94,7 +97,10 @@ function coincidesWithAnother(outages: Outages, index: number): boolean {
   return false;
 }
 
-/** An outage that ends exactly when another starts does not overlap it. */
+/**
+ * Returns the largest number of simultaneous outages. An outage that ends exactly when another starts does not count as
+ * overlapping.
+ */
 function peakConcurrent(outages: Outages): number {
   const ends = new Float64Array(outages.length);
   for (let index = 0; index < ends.length; index++) ends[index] = outages.to(index);

@@ -32,7 +32,8 @@ export class TimeZone {
   }
 
   /**
-   * If the local time of this instant occurred again when daylight saving time ended, returns the second occurrence.
+   * When daylight saving time ends, an hour of local time occurs twice. Given an instant in the first occurrence,
+   * returns the matching instant in the second. Returns null for any other instant.
    */
   again(instant: number): number | null {
     const offset = this.offsetAt(instant);

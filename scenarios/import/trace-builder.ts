@@ -10,7 +10,9 @@ import { inSeconds, type Unit } from './units.js';
  * When daylight saving time ends, clocks go back by this many seconds, so an outage can appear to end before it starts.
  */
 const CLOCK_CHANGE = 3_600;
-/** This is in the year 5138, so larger timestamps are probably not in seconds. */
+/**
+ * As a number of seconds since 1970, this value is in the year 5138. Larger timestamps probably use a different unit.
+ */
 const LATEST_SECONDS = 1e11;
 
 /** Options for parsing the times in a failure trace. */
@@ -48,8 +50,8 @@ export class TraceBuilder {
   private to = -Infinity;
 
   /**
-   * The line of the first date whose day and month could be swapped, or 0. Null once an unambiguous date has confirmed
-   * the order.
+   * The line of the first date whose day and month could be swapped, or 0 if there is no such date yet. Becomes null
+   * once an unambiguous date has confirmed the order.
    */
   private eitherWay: number | null = 0;
 
@@ -107,9 +109,9 @@ export class TraceBuilder {
   }
 
   private noteOrder(cell: string, time: number, line: number): void {
-    const turned = dateIn(cell, !this.options.dayFirst);
-    if (turned === null) this.eitherWay = null;
-    else if (turned !== time) this.eitherWay ||= line;
+    const swapped = dateIn(cell, !this.options.dayFirst);
+    if (swapped === null) this.eitherWay = null;
+    else if (swapped !== time) this.eitherWay ||= line;
   }
 
   /** Returns the index of the node with this name, adding the node if it is new. */

@@ -7,15 +7,15 @@ import type { FailureRecord } from './record.js';
 type Faults = NonNullable<NormalizedInput['faults']>;
 
 /**
- * The fault that an outage becomes. `wipe` is a crash that erases the disk, and `zone` isolates all nodes in the node's
- * zone.
+ * The kinds of fault that an outage can be converted to. `wipe` is a crash that erases the disk, and `zone` isolates
+ * the whole zone that contains the node.
  */
 export const MEANINGS = ['crash', 'wipe', 'pause', 'slow', 'partition', 'zone'] as const;
 export type Meaning = (typeof MEANINGS)[number];
 
 /**
- * The fault that a partial outage becomes: message loss or slow processing, in proportion to the fraction that was
- * down.
+ * The kinds of fault that a partial outage can be converted to: message loss or slow processing. The severity is
+ * proportional to the fraction of the service that was down.
  */
 export const PARTIAL_MEANINGS = ['loss', 'slow'] as const;
 export type PartialMeaning = (typeof PARTIAL_MEANINGS)[number];
@@ -26,17 +26,18 @@ export interface Relive {
   readonly nodes?: readonly string[];
   /** The number of nodes, if `nodes` is not given. Default: 5. */
   readonly count?: number;
-  /**
-   * The start of the window, in seconds from the start of the trace. `length` is its duration in seconds. Default: the
-   * whole trace.
-   */
+  /** The start of the window, in seconds from the start of the trace. Default: 0. */
   readonly from?: number;
+  /** The length of the window, in seconds. Default: until the end of the trace. */
   readonly length?: number;
-  /** Seconds of the trace per second of the run. Default: the window is compressed to at most one minute. */
+  /**
+   * The speed-up factor, in seconds of the trace per second of the run. By default, the window is compressed to at most
+   * one minute.
+   */
   readonly speed?: number;
-  /** The fault that each outage becomes. Default: `crash`. */
+  /** The kind of fault to inject for each outage. Default: `crash`. */
   readonly means?: Meaning;
-  /** The fault that each partial outage becomes. Default: `loss`. */
+  /** The kind of fault to inject for each partial outage. Default: `loss`. */
   readonly partial?: PartialMeaning;
   /** The processing time per message on a slow node, in microseconds. Default: 100 ms. */
   readonly slowness?: Micros;
@@ -53,7 +54,7 @@ export interface Relived {
   readonly remarks: readonly string[];
 }
 
-/** Shorter outages are dropped, because they last less than a typical message delay. */
+/** The shortest outage that is replayed. A shorter outage would last less than a typical message delay. */
 const SHORTEST_US = 1_000;
 const RUN_SECONDS = 60;
 
@@ -70,7 +71,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
   const { chosen, others } = choose(record, begin, end, options);
   const simulated = new Map(chosen.map((node, index) => [node, `n${index + 1}`]));
   const { means = 'crash' } = options;
-  const strike = faultBuilder(record, simulated, means, options);
+  const toFault = faultBuilder(record, simulated, means, options);
   const faults: Faults[number][] = [];
   let [tooShort, cut] = [0, 0];
   for (const outage of within(record, begin, end)) {
@@ -80,7 +81,7 @@ export function relive(record: FailureRecord, options: Relive = {}): Relived {
     const length = seconds((Math.min(outage.to, end) - begin) / speed) - at;
     if (length < SHORTEST_US) tooShort++;
     else {
-      faults.push({ ...strike(whom, outage), at: msText(at), for: msText(length) });
+      faults.push({ ...toFault(whom, outage), at: msText(at), for: msText(length) });
       if (outage.from < begin || outage.to > end) cut++;
     }
   }
@@ -122,7 +123,8 @@ function choose(
   const indices = new Map(nodes.map((name, index) => [name, index]));
   const { count = 5 } = options;
   const byFailures = [...nodes.keys()].sort((a, b) => counts[b]! - counts[a]!);
-  // If all nodes are used, keep their order. Sorting would put the least reliable nodes in the same group.
+  // If all nodes are used, keep their original order. Sorting by number of failures would put the least reliable nodes
+  // in the same replica group.
   const chosen =
     options.nodes ?? (count >= nodes.length ? nodes : byFailures.slice(0, count).map((index) => nodes[index]!));
   const kept = chosen.map((name) => {
@@ -149,14 +151,14 @@ function faultBuilder(
     whom,
     processing: msText(Math.round(slowness * share)),
   });
-  const whole = (whom: string, node: string): Faults[number] => {
+  const completeOutage = (whom: string, node: string): Faults[number] => {
     if (means === 'slow') return slow(whom, 1);
     if (means === 'partition') return { do: 'partition', shape: { isolate: whom } };
     if (means === 'zone') return { do: 'partition', shape: { isolate: neighbours(record, simulated, node) } };
     return means === 'wipe' ? { do: 'crash', disk: 'wiped', whom } : { do: means, whom };
   };
   return (whom, { node, share }) => {
-    if (share === undefined) return whole(whom, node);
+    if (share === undefined) return completeOutage(whom, node);
     // Loss applies in both directions, to requests and replies.
     return partial === 'slow' ? slow(whom, share) : { do: 'link', from: whom, bothWays: true, rule: { loss: share } };
   };

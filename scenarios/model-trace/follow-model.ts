@@ -36,7 +36,10 @@ export interface Departure {
 export interface Followed {
   readonly steps: number;
   readonly departure: Departure | null;
-  /** The reason why the result is inconclusive; null if the protocol conforms or diverges. */
+  /**
+   * The reason why the result is inconclusive; null if the protocol clearly conforms to the model or clearly diverges
+   * from it.
+   */
   readonly undecided: string | null;
   /** The variables of the model that were compared at least once. */
   readonly checked: readonly string[];
@@ -95,11 +98,11 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   if (missing.length > 0) return outcome(null, `these variables were never compared: ${missing.join(', ')}`);
   if (how.state.size > 0) return outcome(null, null);
   if (first === 0) return outcome(null, `no variable was compared: ${mappingFile} has no state section`);
-  // For a list of actions, the only question is whether the protocol can perform them.
+  // A list of actions has no states to compare, so it passes if the protocol could perform the actions.
   return outcome(null, executed > 0 ? null : `${mappingFile} does not map any action of the trace to a script line`);
 }
 
-/** Returns the model's variables that the mapping does not mention, even in part. */
+/** Returns the model's variables for which the mapping lists neither the variable nor any of its fields. */
 function unmapped([initial]: readonly ModelStep[], { state, action, file }: Mapping): NotChecked[] {
   const mapped = [...state.keys()].map((path) => path.split('.')[0]);
   return Object.keys(initial?.state ?? {})
@@ -142,8 +145,8 @@ function linesOf(
 }
 
 /**
- * Replaces numbered servers where a line needs a node: `deliver 1>2` becomes `deliver n1>n2`. Only `ask` and `fault`
- * take other plain numbers.
+ * Replaces the model's server numbers with node names: `deliver 1>2` becomes `deliver n1>n2`. In `ask` and `fault`
+ * lines, numbers can also be ordinary values, so only the node argument of `ask` is replaced.
  */
 function withNodeNames(text: string, servers: ModelNames): string {
   const numbers = /^(?:ask|fault)\s/.test(text) ? /(?<=^ask\s+)\d+(?=\s)/g : /(?<=[\s>])\d+(?=[\s>]|$)/g;

@@ -12,7 +12,7 @@ const mappingSchema = z.strictObject({
   state: z
     .record(z.string(), z.string())
     .default({})
-    .describe('For each variable of the model, the matching field of every node, or n1.field for one node'),
+    .describe('Maps each variable of the model to a field of every node, or to a field of one node (n1.field)'),
   names: z
     .record(z.string(), z.json())
     .default({})

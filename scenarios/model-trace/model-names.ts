@@ -2,7 +2,10 @@ import type { Plain } from '../../engine/index.js';
 
 /** Translates the values by which a model identifies its servers into the names of nodes. */
 export class ModelNames {
-  /** Servers 1, 2, … are the nodes in order, unless `names` numbers them itself. */
+  /**
+   * True if the model's servers 1, 2, … correspond to the nodes in order. False if `names` maps numbers to nodes
+   * explicitly.
+   */
   private readonly countsFromOne: boolean;
 
   constructor(
@@ -12,7 +15,10 @@ export class ModelNames {
     this.countsFromOne = ![...names].some(([key, name]) => /^\d+$/.test(key) && nodes.includes(name as string));
   }
 
-  /** Translates a number that is used as a name. A number that is compared with another number is never translated. */
+  /**
+   * Translates a server number to a node name. Callers use this only where a number stands for a server, never when
+   * comparing two numbers.
+   */
   ofNumber(number: number): Plain {
     if (this.names.has(String(number))) return this.names.get(String(number));
     return (this.countsFromOne ? this.nodes[number - 1] : undefined) ?? number;
@@ -32,7 +38,9 @@ export class ModelNames {
   }
 }
 
-/** The entries of a map, a record or a sequence, whose keys start at 1; null for any other value. */
+/**
+ * Returns the entries of a map, a record or a sequence, or null for any other value. The keys of a sequence start at 1.
+ */
 export function functionEntries(value: Plain): (readonly [key: Plain, value: Plain])[] | null {
   if (typeof value !== 'object' || value === null || value instanceof Set) return null;
   if (Array.isArray(value)) return value.map((item: Plain, i) => [i + 1, item]);

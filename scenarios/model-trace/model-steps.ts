@@ -11,11 +11,14 @@ export interface ModelStep {
   readonly picks: Named;
   /** Null if the trace is only a list of actions. */
   readonly state: Named | null;
-  /** Set on the last step: the remaining parts of the file, which are not replayed. */
+  /** The remaining parts of the file, which are not replayed. Set only on the last step. */
   readonly leftOut?: readonly NotChecked[];
 }
 
-/** Variables that conventionally contain the action's name: Quint's with `--mbt`, and common choices in TLA+. */
+/**
+ * The conventional names of the variable that records the action: the name that Quint uses with `--mbt`, followed by
+ * names that are common in TLA+ models.
+ */
 const ACTION_VARIABLES = ['mbt::actionTaken', 'actionTaken', 'action_taken', 'lastAction', 'last_action', 'action'];
 const PICKS = 'mbt::nondetPicks';
 

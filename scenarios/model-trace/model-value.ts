@@ -59,7 +59,7 @@ export function isAsInModel(model: Plain, ours: Plain, names?: ModelNames): bool
   return agrees(wanted) || (names !== undefined && agrees(names.entriesOf(model)!));
 }
 
-/** The keys of an object are strings, even where the model has numbers. */
+/** Converts a key to a string for comparison, because object keys are strings even where the model uses numbers. */
 function valueKey(key: Plain): string {
   return typeof key === 'object' ? valueText(key) : String(key);
 }

@@ -45,7 +45,10 @@ export class StateComparison {
       .map((name) => ({ check: name, reason: this.skipped.get(name) ?? 'the trace has no variables' }));
   }
 
-  /** Returns the skipped entries of variables that were otherwise compared. */
+  /**
+   * Returns the entries that were skipped because their key matched no node. Variables that were never compared at all
+   * are left to `neverCompared`.
+   */
   entriesLeftOut(): NotChecked[] {
     return [...this.unmatched]
       .filter(([variable]) => this.compared.has(variable))
@@ -78,7 +81,8 @@ export class StateComparison {
     if (!this.run.simulation.node(node)!.up && !(field! in state)) return this.skip(variable, `${node} was down`);
     const value = partOf(state as Plain, path);
     const isEqual = isAsInModel(expected, value, this.names);
-    // A misspelled field would equal `None` in every state. A field of a record that is null counts as null.
+    // Detect missing fields, because a misspelled field would otherwise equal `None` in every state. If the enclosing
+    // record is null, the field counts as null rather than missing.
     const isAbsent = value === undefined && path.every((_, i) => partOf(state as Plain, path.slice(0, i)) !== null);
     if (isAbsent && isEqual) return this.skip(variable, `${node} has no field ${path.join('.')}`);
     if (isAbsent) this.checkField(variable, field!);
@@ -91,7 +95,10 @@ export class StateComparison {
     return [];
   }
 
-  /** A misspelled field is an error in the mapping, not a divergence of the protocol. */
+  /**
+   * Throws if the protocol has no such field. A misspelled field is an error in the mapping, not a divergence from the
+   * model.
+   */
   private checkField(variable: string, field: string): void {
     const { file, scenario } = this.mapping;
     const present = this.run.nodes.flatMap((node) => Object.keys(stateOf(this.run, node)));

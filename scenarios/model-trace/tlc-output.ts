@@ -3,9 +3,9 @@ import { TlaSyntaxError, TlaReader } from './tla-value.js';
 
 /** One state in a TLC error trace. */
 export interface TlcState {
-  /** The action that led to it, with its arguments if TLC prints them: `Stand(n1)`. */
+  /** The action that led to this state, with its arguments if TLC prints them: `Stand(n1)`. */
   readonly action: string;
-  /** The line number of its heading, starting at 1. */
+  /** The line number of the state's heading, starting at 1. */
   readonly line: number;
   readonly variables: Readonly<Record<string, Plain>>;
 }
@@ -21,9 +21,12 @@ export interface TlcOutput {
 
 /** With `-tool`, TLC wraps each message in `@!@!@STARTMSG 2217:4 @!@!@` and `@!@!@ENDMSG 2217 @!@!@`. */
 const MARKER = /@!@!@(?:START|END)MSG [\d:]+ @!@!@/g;
-/** `State 2: <Stand(n1) line 12, col 3 to line 14, col 9 of module M>`. With `-tool`, the word `State` is missing. */
+/**
+ * Matches a heading such as `State 2: <Stand(n1) line 12, col 3 to line 14, col 9 of module M>`. With `-tool`, TLC
+ * omits the word `State`.
+ */
 const HEADING = /^(?:State )?(\d+): <(.*?)(?: ?line \d+, .*)?>$/;
-/** TLC prints no heading for this single state. */
+/** Matches the message that TLC prints instead of a state heading if the initial state violates an invariant. */
 const INITIAL = /is violated by the initial state:$/;
 const LOOP = /^(?:(?:State )?\d+: )?Back to state\b/;
 const BANNER = /^TLC2? Version /m;

@@ -18,7 +18,7 @@ export interface Added {
   readonly disk?: DiskConfig;
 }
 
-/** Returns the additions without their empty parts, so `{}` if nothing is added. */
+/** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
 export function addedBy({ nodes, options, faults, script, interventions, network, disk }: Added): Added {
   return {
     ...(nodes === undefined ? {} : { nodes }),

@@ -16,7 +16,7 @@ const REACTION_MS_MAX = 200;
 
 /**
  * Generates administrative requests at random times. About half of them follow shortly after a fault, when the system
- * is most likely to be in the middle of something else. Each seed enables or disables each kind of request.
+ * is most likely to be recovering or changing leader. Each kind of request is randomly enabled or disabled per seed.
  *
  * @param clients the number of ordinary clients; the administrators are numbered after them
  * @param end the latest time for a request
@@ -30,13 +30,13 @@ export function administratorRequests(
 ): readonly ScriptedOperation[] {
   const wanted = requests.filter((_, i) => dice.chance(`request ${i}`, 0.5));
   if (wanted.length === 0) return [];
-  const struck = faults.flatMap(({ at }) => (at === undefined ? [] : [at]));
+  const faultTimes = faults.flatMap(({ at }) => (at === undefined ? [] : [at]));
   const count = dice.integer('requests', 1, REQUESTS_MAX);
   const script = Array.from({ length: count }, (_, i): ScriptedOperation => {
     const { request, args } = dice.pick(`asked ${i}`, wanted);
-    const reacts = struck.length > 0 && dice.chance(`reacts ${i}`, 0.5);
+    const reacts = faultTimes.length > 0 && dice.chance(`reacts ${i}`, 0.5);
     const at = reacts
-      ? dice.pick(`reacts to ${i}`, struck) + dice.integer(`reacts after ${i}`, 0, REACTION_MS_MAX) * US_PER_MS
+      ? dice.pick(`reacts to ${i}`, faultTimes) + dice.integer(`reacts after ${i}`, 0, REACTION_MS_MAX) * US_PER_MS
       : Math.floor(dice.unit(`asked at ${i}`) * end);
     const client = `c${clients + dice.integer(`administrator ${i}`, 1, ADMINISTRATORS)}`;
     return { at: Math.min(at, end), client, request, ...(args === undefined ? {} : { args }) };

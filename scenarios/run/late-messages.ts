@@ -9,15 +9,17 @@ import type { Scenario } from '../schema/scenario.js';
  */
 const LATE: Distribution = { uniform: [300 * US_PER_MS, 1_500 * US_PER_MS] };
 /**
- * The percentage of messages that are late. Connections need fewer, because one late message blocks all that follow it.
+ * The candidate values for the percentage of late messages. They are lower for connections, where one late message
+ * blocks all the messages behind it.
  */
 const LATE_PERCENT = { datagram: [2, 5, 10], connection: [0.5, 1, 2] } as const;
 
 /**
  * Returns faults that make a few messages very late during part of the run, while nodes restart or leaders are isolated
- * repeatedly. A reply can then arrive long after its request was abandoned or its leader was deposed.
+ * repeatedly. A reply can then arrive long after its request was abandoned, or after the leader that sent the request
+ * was deposed.
  *
- * @param allowed the permitted fault families; `crash` allows the restarts and `partition` the isolation
+ * @param allowed the permitted fault families; restarts require `crash`, and isolating the leader requires `partition`
  */
 export function lateMessages(
   dice: Dice,
@@ -29,7 +31,7 @@ export function lateMessages(
   const lasts = Math.floor((0.4 + 0.2 * dice.unit('late for')) * until);
   const percent = dice.pick('late percent', LATE_PERCENT[transport]);
   const links = network.links ?? [];
-  // A link override with its own latency keeps that latency and gets its own tail.
+  // A link that overrides the latency needs a separate fault, which adds the late messages to that link's distribution.
   const scopes = [
     { latency: network.latency ?? DEFAULT_LATENCY },
     ...links.filter(({ latency }) => latency !== undefined),

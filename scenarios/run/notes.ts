@@ -11,8 +11,8 @@ export function notesOf(result: RunResult): string[] {
     notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
   }
   for (const idle of result.idleFaults) notes.push(idleNote(idle, result));
-  const strange = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
-  if (strange.length > 0) notes.push(`dropped because the receiver has no handler: ${strange.join(', ')}`);
+  const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
+  if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
   return notes;
 }
 
@@ -21,7 +21,7 @@ export function whyNeverStruck(number: number, fault: Fault, result: RunResult):
   const idle = result.idleFaults.find((one) => one.number === number);
   if (idle !== undefined) return whyIdle(idle, result);
   return fault.when === undefined && (fault.at ?? 0) + (fault.after ?? 0) > result.virtualTime
-    ? 'the run ended before it was due'
+    ? 'it was scheduled after the end of the run'
     : 'it was skipped to keep a majority available';
 }
 

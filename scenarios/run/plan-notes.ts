@@ -4,7 +4,10 @@ import type { ScenarioRun } from './run.js';
 import type { ScenarioInput } from '../schema/schema.js';
 
 const SHOWN_MAX = 3;
-/** In microseconds. No protocol does anything useful in less time than this. */
+/**
+ * Durations below this many microseconds are probably mistakes, because no protocol does anything useful in so little
+ * time.
+ */
 const SHORT = 1_000;
 
 /**

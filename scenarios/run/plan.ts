@@ -14,6 +14,7 @@ export function withPlan(scenario: Scenario, plan: RunPlan): Scenario {
       if (field === 'swarm' || value === undefined || Object.hasOwn(planSchema.shape, field)) delete draft[field];
     }
   });
-  // The plan is added outside the recipe, because immer would traverse it in search of drafts.
+  // Add the plan outside the `produce` callback, because immer would otherwise traverse the whole plan looking for
+  // drafts.
   return { ...makeScenario({ ...checks, ...plan } as unknown as ScenarioInput, scenario), plan };
 }

@@ -3,12 +3,15 @@ import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from '../swarm/seeded-draws.js';
 
 const CUTS_MAX = 4;
-/** Roughly how long a disk takes to sync a write, so the power fails during the sync. */
+/**
+ * The longest delay between a mark and the power cut. It is roughly the time that a disk takes to sync a write, so the
+ * power tends to fail during the sync.
+ */
 const SOON_MS_MAX = 10;
 
 /**
- * Returns crashes that follow one of these marks by a few milliseconds. Each hits the node that emitted the mark, one
- * other node, or all nodes.
+ * Returns crashes that happen a few milliseconds after one of these marks. Each crash affects the node that emitted the
+ * mark, one other node, or all nodes.
  */
 export function powerCuts(dice: Dice, marks: readonly string[], until: Micros): readonly Fault[] {
   const wanted = marks.filter((mark) => dice.chance(`power ${mark}`, 0.5));

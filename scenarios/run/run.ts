@@ -66,9 +66,9 @@ export interface RunOptions extends Added {
   /**
    * If true, the run is `undecided` when a check that the scenario requests had no input.
    *
-   * The default is true, except for a run with additions (a swarm, interventions) or a repro's plan, because these can
-   * deprive a check of its input even in a well-designed scenario. If the run ends without a majority, the default is
-   * always true.
+   * The default is true, except for runs that add faults or interventions to the scenario or that follow a repro's
+   * plan: such changes can leave a check without input even in a well-designed scenario. If the run ends without a
+   * majority, the default is always true.
    */
   readonly requireChecks?: boolean;
 }
@@ -100,7 +100,7 @@ export interface ScenarioRun {
   readonly isolation: TransactionsResult | null;
   /** The results of the scenario's `properties`. */
   readonly properties: readonly JudgedProperty[];
-  /** Null if the scenario has no `progress` requirement. */
+  /** The result of the `progress` check; null if the scenario has no `progress` requirement. */
   readonly progress: Progress | null;
   /** The results of the checks made during the run; null if the run was not `online`. */
   readonly online: OnlineFindings | null;
@@ -200,7 +200,7 @@ export function runScenario(scenario: Scenario, options: RunOptions): ScenarioRu
   try {
     return judge(scenario, options, new Simulation(config).run(), watch);
   } catch (error) {
-    throw error instanceof HistoryError ? unfitCheck(scenario, error) : error;
+    throw error instanceof HistoryError ? inapplicableCheckError(scenario, error) : error;
   }
 }
 
@@ -222,7 +222,7 @@ function watched(
 }
 
 /** Builds the error for a history with operations or arguments that the check's model does not support. */
-function unfitCheck({ check }: Scenario, { problems }: HistoryError): UsageError {
+function inapplicableCheckError({ check }: Scenario, { problems }: HistoryError): UsageError {
   const asked = check !== undefined && 'model' in check ? check.model : check?.isolation;
   const [{ message, expected, hint }] = problems as [(typeof problems)[0]];
   return new UsageError(
@@ -257,7 +257,8 @@ export function judge(
     events: watch?.events ?? [],
     nodes: nodesOf(scenario),
     quietSince: Math.min(recoveryFrom, scenario.until),
-    // A run that runs out of events stops before `until`, but counts as observed up to `until`.
+    // If the event queue becomes empty, the run stops before `until`. Nothing more can happen, so it counts as observed
+    // up to `until`.
     end: result.ending === 'finished' ? scenario.until : result.virtualTime,
     finished: result.ending === 'finished',
     marks: declaredMarks(scenario),
@@ -304,8 +305,9 @@ function declaredMarks({ protocol, versions }: Scenario): readonly string[] | un
 }
 
 /**
- * A scenario's liveness properties assume the scenario's own faults. They no longer apply if added faults, for example
- * from the visualizer, have permanently removed the majority.
+ * Returns the reason why liveness is not required in this run, if any. A scenario's liveness properties assume the
+ * scenario's own faults, so they no longer apply if added faults, for example from the visualizer, have permanently
+ * removed the majority.
  */
 function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult): string | undefined {
   const { faults = [], interventions = [] } = added;
@@ -313,7 +315,10 @@ function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult):
   return wasChanged && !result.hasMajority ? whyNoMajority([...(scenario.faults ?? []), ...faults], result) : undefined;
 }
 
-/** A violation that stopped the run early still counts if the final check ran out of budget before finding it again. */
+/**
+ * Returns the violation that stopped the run early, unless the final check has already reported it. The final check may
+ * run out of budget before it finds the violation again.
+ */
 function onlineViolations(online: OnlineFindings | null, found: readonly Violation[]): Violation[] {
   const refuted = online?.refuted ?? null;
   if (refuted === null || found.some(({ property }) => property === refuted.property)) return [];
@@ -332,8 +337,8 @@ function judgedHistory({ check }: Scenario, { history }: RunResult): RunResult['
 }
 
 /**
- * The history is checked even if an invariant violation ended the run, because it may show how the bug affected
- * clients.
+ * Checks the client history. This is done even if an invariant violation ended the run, because the history may show
+ * how the bug affected clients.
  */
 function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean): Judgement | null {
   const { check } = scenario;
@@ -355,7 +360,7 @@ function asViolation({ property, message, at, evidence }: Breach, { history }: R
   return { property, message, ...(time !== undefined && { time }), evidence };
 }
 
-/** Returns the time at which the last of these operations completed. Until then, they were not contradictory. */
+/** Returns the time at which the last of these operations completed, which is when the violation became certain. */
 function lastAnswer(history: RunResult['history'], operations: readonly number[]): number | undefined {
   const wanted = new Set(operations);
   const asked = new Map<ProcessId, number>();
@@ -395,8 +400,8 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
 
 /** Returns the names of all clients, including those that appear only in a script or an intervention. */
 export function clientsOf({ clients, script }: Scenario, added: Added = {}): string[] {
-  const byHand = (added.interventions ?? []).filter((one) => one.do === 'request');
-  const scripted = [...(script ?? []), ...(added.script ?? []), ...byHand].map(({ client }) => Number(client.slice(1)));
+  const manual = (added.interventions ?? []).filter((one) => one.do === 'request');
+  const scripted = [...(script ?? []), ...(added.script ?? []), ...manual].map(({ client }) => Number(client.slice(1)));
   const count = scripted.reduce((most, number) => Math.max(most, number), clients?.count ?? 0);
   return Array.from({ length: count }, (_, i) => `c${i + 1}`);
 }

@@ -22,7 +22,9 @@ export interface Phase {
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** The `ok` operations plus the compare-and-sets that were correctly rejected, which also count as `failed`. */
+  /**
+   * The number of `ok` operations plus correctly rejected compare-and-sets. The latter are also counted in `failed`.
+   */
   readonly served: number;
   /**
    * The longest interval in which some client was waiting and no client was served. This is the outage that clients
@@ -37,11 +39,13 @@ export interface WorkloadSummary {
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
-  /** The `ok` operations plus the compare-and-sets that were correctly rejected, which also count as `failed`. */
+  /**
+   * The number of `ok` operations plus correctly rejected compare-and-sets. The latter are also counted in `failed`.
+   */
   readonly served: number;
   /**
-   * The `unknown` operations that were still pending at the end of the run, and had not yet waited as long as the
-   * slowest served operation.
+   * The number of `unknown` operations that were probably just cut off by the end of the run: they were still pending,
+   * and had waited less time than the slowest served operation took.
    */
   readonly inFlight: number;
   /** Successful operations per virtual second. */
@@ -95,7 +99,10 @@ export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSumm
   };
 }
 
-/** A long run has many phases, so this makes a single pass. Phases and operations are both sorted by time. */
+/**
+ * Computes the statistics of each phase. A long run has many phases, so this takes a single pass over the phases and
+ * operations, which are both sorted by time.
+ */
 function judgePhases(
   phases: readonly Pick<Phase, 'from' | 'to' | 'faults'>[],
   operations: readonly Finished[],
@@ -123,7 +130,8 @@ function longestSilence(operations: readonly Finished[], from: Micros, to: Micro
     changes.push({ time: Math.max(start, from), open: 1, served: false });
     changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
   }
-  // At equal times, process starts first: a client that immediately sends another request is still waiting.
+  // At equal times, process starts before completions, so that a client that immediately sends another request counts
+  // as waiting continuously.
   changes.sort((a, b) => a.time - b.time || b.open - a.open);
   let open = 0;
   let since = from;

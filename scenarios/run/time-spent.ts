@@ -12,7 +12,7 @@ export interface TimeSpent {
   readonly requests: number;
   /** The number of requests counted as slowest: 1% of all requests, and at least one. */
   readonly slowest: number;
-  /** Sorted by their contribution to the slowest requests, largest first. */
+  /** The latency components, sorted by their contribution to the slowest requests, largest first. */
   readonly parts: readonly TimePart[];
 }
 
@@ -23,10 +23,10 @@ const OPERATION: ReadonlySet<TraceEvent['kind']> = new Set(['invoke', 'ok', 'fai
 /**
  * Breaks down request latency by following each request's causal chain backwards, from the reply to the invocation.
  *
- * Every event has one cause. If the cause belongs to the same request, the time between the two was spent on a message
- * in transit or on a timer. If it belongs to another request, this request has been queued since its last event at that
- * node. For example, the store replies to c1, which frees a thread for c2. The call from c2 arrived 30 ms earlier, so
- * it was queued for 30 ms.
+ * Every event has one cause. If the cause belongs to the same request, the time between the two events was spent on a
+ * message in transit or on a timer. If the cause belongs to another request, this request was queued from its previous
+ * event at that node onwards. For example, the store replies to c1, which frees a thread for c2. The call from c2
+ * arrived 30 ms earlier, so it was queued for 30 ms.
  *
  * @param events a complete trace, starting with its first event
  */
@@ -99,21 +99,25 @@ class Lineages {
   }
 
   /**
-   * Walks backwards through events of other requests. Returns this request's latest event on any node that the walk
-   * passed through.
+   * Follows the causal chain backwards through events of other requests, until it can rejoin this request. Returns this
+   * request's latest event on any node that the chain passed through.
    */
   private acrossOthers(request: number, from: number, spend: (what: string, time: Micros) => void): number {
     const { times, causes } = this;
     const passed: number[] = [];
     let own = request;
-    /** `met` is the event that `own` was waiting for, and `after` is the number of passed events that followed it. */
+    /**
+     * `own` is this request's latest event so far, and `met` is the event that ended its wait. `after` is the number of
+     * entries in `passed` that happened after `met`.
+     */
     let met = from;
     let after = 0;
     let timers = 0;
     for (let other = from; other > own; other = causes[other]!) {
       const last = this.lastAt(request, this.nodes[other]!, other) ?? 0;
       if (last > own) timers = 0;
-      // Only one timer was set on behalf of this request; earlier timers belonged to other requests.
+      // At most one timer on the chain was set on behalf of this request; any earlier timers belonged to other
+      // requests.
       if (last > own || (last === own && timers <= 1)) {
         own = last;
         met = other;

@@ -27,7 +27,7 @@ const trigger = z.strictObject({
   delivered: name.optional().describe('Triggers when a message of this type is handled'),
   node: whom.optional(),
   peer: whom.optional(),
-  nth: count.optional().describe('The first matching event that counts, starting at 1. Default: 1'),
+  nth: count.optional().describe('Triggers on the nth matching event, counting from 1. Default: 1'),
   from: duration.optional(),
 });
 
@@ -40,7 +40,10 @@ const timing = {
   every: duration.optional(),
 };
 
-/** Typed as the parser's output, which always has `whom`. `ScenarioInput` adds `target` to the input type. */
+/**
+ * The two names of the node selector. The type describes the parser's output, which always uses `whom`; `ScenarioInput`
+ * adds `target` to the input type.
+ */
 const target = {
   target: whom.optional().describe('The nodes that the fault applies to'),
   whom: whom.optional().describe('An older name for target'),
@@ -136,7 +139,9 @@ const actions = <T extends z.ZodRawShape>(common: T) =>
 /** The schema of one fault in a scenario. */
 export const fault = z.discriminatedUnion('do', actions(timing));
 
-/** The position of an intervention: directly after an event, or after all events up to a given time. */
+/**
+ * The fields that say when an intervention is applied: directly after an event, or after all events up to a given time.
+ */
 const placed = {
   afterEvent: z.int().min(0).optional().describe('Applies the intervention directly after the event with this number'),
   afterTime: duration.optional(),

@@ -18,7 +18,10 @@ export function withWhomKey<Fault extends object>(fault: Fault): Fault {
   return renameKey(fault, 'target', 'whom');
 }
 
-/** Keeps the order of the keys, so that both spellings serialize identically. */
+/**
+ * Renames a key without changing the order of the keys, so that a fault serializes identically whichever name it was
+ * written with.
+ */
 function renameKey<T extends object>(object: T, from: string, to: string): T {
   if (!(from in object)) return object;
   const entries = Object.entries(object) as [string, unknown][];

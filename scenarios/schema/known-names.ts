@@ -5,7 +5,10 @@ import type { ScenarioData } from './schema.js';
 
 type Path = readonly (string | number)[];
 
-/** A set of valid names. `what` is the kind of name and `owner` is what defines them; both appear in error messages. */
+/**
+ * A set of valid names. For error messages, `what` is the kind of name (such as `role`), and `owner` says where the
+ * names are defined (such as `raft`).
+ */
 export interface Names {
   readonly what: string;
   readonly owner: string;
@@ -25,8 +28,8 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
   const owner = protocols[0]!.name;
   const types: Names = { what: 'message type', owner, known: protocols.flatMap(messageTypes) };
   const roles = protocols.map((protocol) => protocol.roles ?? (protocol.role === undefined ? [] : undefined));
-  const told = roles.filter((list) => list !== undefined).flat();
-  const all: Names = { what: 'role', owner, known: [...new Set(told)] };
+  const declared = roles.filter((list) => list !== undefined).flat();
+  const all: Names = { what: 'role', owner, known: [...new Set(declared)] };
   // If any version does not declare its roles, every role name is accepted.
   const open = roles.includes(undefined);
   const inType = (name: string | undefined, path: Path): Problem[] =>
@@ -75,9 +78,9 @@ function inShape(shape: object, path: Path, inWhom: (whom: Whom, path: Path) => 
   });
 }
 
-const EVERYBODY = ['all', 'clients', 'subject', 'peer'];
+const SELECTOR_KEYWORDS = ['all', 'clients', 'subject', 'peer'];
 
-/** Returns the names in a selector that can only refer to roles. */
+/** Returns the names in a selector that must be roles, because they are not nodes, clients, zones or keywords. */
 function rolesIn(whom: Whom, path: Path, data: ScenarioData): { role: string; at: Path }[] {
   if (typeof whom === 'string') return isRole(whom, data) ? [{ role: whom, at: path }] : [];
   if (isList(whom)) return whom.flatMap((part, i) => rolesIn(part, [...path, i], data));
@@ -91,7 +94,7 @@ function isList(whom: Exclude<Whom, string>): whom is readonly Whom[] {
 }
 
 function isRole(name: string, { nodes, zones }: ScenarioData): boolean {
-  if (EVERYBODY.includes(name) || Object.hasOwn(zones ?? {}, name)) return false;
+  if (SELECTOR_KEYWORDS.includes(name) || Object.hasOwn(zones ?? {}, name)) return false;
   // Names such as n2 and c1 are validated during the run, because --set can change the number of nodes and clients.
   return !/^[a-z]\d+$/.test(name) && !(Array.isArray(nodes) && nodes.includes(name));
 }

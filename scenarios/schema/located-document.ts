@@ -22,7 +22,10 @@ export interface Place {
 
 const ALIASES_MAX = 1_000;
 const NESTING_MAX = 200;
-/** Far larger than any handwritten or saved file. The parser takes minutes for a file ten times this size. */
+/**
+ * The size limit for a document, far above that of any handwritten or generated scenario. The parser takes minutes for
+ * a file ten times this size.
+ */
 const CHARACTERS_MAX = 10_000_000;
 const ERRORS_MAX = 5;
 
@@ -91,7 +94,7 @@ export class LocatedDocument {
   /** Returns the position of the value at a path, or of its closest existing ancestor. */
   place(path: readonly (string | number)[]): Place {
     const { node, pair } = this.follow(path);
-    // An empty value has no position, so use its key's.
+    // An empty value has no position, so use the position of its key.
     const empty = pair !== undefined && (!isNode(node) || node.range?.[0] === node.range?.[1]);
     return this.placeAt(offsetOf(empty ? pair.key : node));
   }
@@ -154,7 +157,7 @@ function pairOf(map: YAMLMap, key: string, document: Document.Parsed): Pair | un
   return undefined;
 }
 
-/** The parser represents the merge key `<<` as a symbol. */
+/** True if the pair has the merge key `<<`, which the parser represents as a symbol. */
 function merges({ key }: Pair): boolean {
   return isScalar(key) && typeof key.value === 'symbol';
 }

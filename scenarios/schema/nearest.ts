@@ -12,7 +12,8 @@ export function nearest(name: string, known: readonly string[]): string {
   const like = nearestName(name, known);
   if (like !== undefined) return `did you mean ${like}?`;
   if (known.length <= LISTED_MAX) return `available: ${known.join(', ')}`;
-  // The first few of many prefixed names would all share one prefix, so list the prefixes instead.
+  // If all names have a prefix such as `raft/`, list the prefixes. The first few names would all share one prefix,
+  // which is less helpful.
   const folders = [...new Set(known.map((one) => one.replace(/[^/]+$/, '…')))];
   if (!folders.includes('…')) return `available: ${folders.join(', ')} (\`splitbrain list\` shows all ${known.length})`;
   return `available: ${known.slice(0, LISTED_MAX).join(', ')}, and ${known.length - LISTED_MAX} more`;

@@ -26,7 +26,8 @@ export function scenarioOptionProblems(
     ),
     ...faults.flatMap((fault, i) => {
       if (fault.do !== 'upgrade') return [];
-      // Without a version, the node keeps its current one, which an earlier upgrade may have changed.
+      // If the fault names no version, the node keeps its current version, which an earlier upgrade may have changed.
+      // The options then need to be valid for only one of the versions.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates = named === undefined ? [protocol, ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));

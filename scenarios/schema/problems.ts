@@ -97,7 +97,8 @@ function flattenIssue(issue: Issue, before: readonly (string | number)[]): Found
 }
 
 /**
- * Reports only the union branch that the author most likely meant: the one that recognizes all keys, or fails deepest.
+ * Reports the errors of the union branch that the author most likely meant. It prefers a branch that recognizes all
+ * keys, and then the branch whose error is most deeply nested.
  */
 function ofUnion(branches: readonly (readonly Issue[])[], path: readonly (string | number)[]): Found[] {
   const found = branches.map((branch) => branch.flatMap((issue) => flattenIssue(issue, path)));

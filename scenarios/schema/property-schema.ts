@@ -80,13 +80,13 @@ const complete = z
   .boolean()
   .optional()
   .describe(
-    'If true, messages still undelivered at the end count as never delivered. By default the result is then undecided',
+    'If true, messages that are still undelivered at the end of the run count as lost. By default, such messages make the result undecided',
   );
 const message = name.describe('The field of the mark that identifies the message');
 const noLostUpdate = z.strictObject({
   property: z.literal('no lost update'),
   read: name.describe(
-    'The read request. Any other request by the same client on the same key counts as overwriting the value read',
+    'The name of the read request. Any other request by the same client on the same key counts as overwriting the value that the client read',
   ),
   ...called,
 });
@@ -170,10 +170,12 @@ function electionFields(duration: z.ZodType<number, string | number>) {
     leads: eventPattern,
     leaves: eventPattern
       .optional()
-      .describe('The event with which a node steps down. A crash or a new candidacy also ends its leadership'),
+      .describe('The event that shows a node stepping down. A crash or a new candidacy also ends its leadership'),
     term: name.describe('The field of the `stands` mark that contains the term, ballot or view'),
     within: duration.describe('The longest allowed time without a leader, counted from the end of the last fault'),
-    termsMax: count.min(1).describe('The maximum number of terms with candidates before a leader is elected'),
+    termsMax: count
+      .min(1)
+      .describe('The maximum number of terms in which nodes may become candidates before a leader is elected'),
   };
 }
 

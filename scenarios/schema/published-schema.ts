@@ -2,7 +2,8 @@ import { z } from 'zod';
 import { duration } from './schema-parts.js';
 
 /**
- * A published report of the incident that a scenario reproduces. It is displayed with the run and does not affect it.
+ * A published report of the incident that a scenario reproduces. The report is displayed with the run, but has no
+ * effect on the simulation.
  */
 export const published = z.strictObject({
   source: z.string().min(1).describe('Author, title and date'),

@@ -26,8 +26,8 @@ export function argumentProblems(
 ): Problem[] {
   const kinds = kindsOf(protocol, request);
   const known = [...Object.keys(ARGUMENT_VARIABLES), ...kept.map((name) => `$${name}`)];
-  const strange = args === undefined ? [] : variablesIn(args, [...path, 'args'], known);
-  if (kinds === undefined || strange.length > 0) return strange;
+  const unknownVariables = args === undefined ? [] : variablesIn(args, [...path, 'args'], known);
+  if (kinds === undefined || unknownVariables.length > 0) return unknownVariables;
   const at = args === undefined ? path : [...path, 'args'];
   return wrongIn(args ?? usualArguments(request, kinds), at, kinds, request);
 }

@@ -7,15 +7,15 @@ import type { ScenarioData } from './schema.js';
 
 type Path = readonly (string | number)[];
 
-/** A request that can save its result under a name. */
-interface Keeping extends Asked {
+/** A request whose result can be saved under a name for use in later requests. */
+interface RequestWithKeep extends Asked {
   readonly keep?: string | undefined;
 }
 
 /** Validates the requests in a scenario's `clients`, `script` and `swarm`. */
 export function requestProblems({ clients, script, swarm }: ScenarioData, protocol: AnyProtocol): Problem[] {
   const requests = Object.keys(protocol.onRequest as object);
-  const inRequest = (asked: Keeping, path: Path, kept: readonly string[] = []): Problem[] => [
+  const inRequest = (asked: RequestWithKeep, path: Path, kept: readonly string[] = []): Problem[] => [
     ...unknownName(asked.request, [...path, 'request'], { what: 'request', owner: protocol.name, known: requests }),
     ...argumentProblems(asked, path, protocol, kept),
     ...takenName(asked, path),
@@ -26,7 +26,7 @@ export function requestProblems({ clients, script, swarm }: ScenarioData, protoc
     const problems = steps.flatMap((step, at) =>
       inRequest(step, at === 0 ? path : [...path, 'then', at - 1], namesKept(steps.slice(0, at))),
     );
-    return [...problems, ...withoutWaiting(first, path, clients?.rate)];
+    return [...problems, ...openLoopProblems(first, path, clients?.rate)];
   });
   const scripted = (script ?? []).flatMap((one, i) => {
     const earlier = script!.filter((other) => other.client === one.client && other !== one && other.at <= one.at);
@@ -36,19 +36,22 @@ export function requestProblems({ clients, script, swarm }: ScenarioData, protoc
   return [...operations, ...scripted, ...administration];
 }
 
-function namesKept(requests: readonly Keeping[]): string[] {
+function namesKept(requests: readonly RequestWithKeep[]): string[] {
   return requests.flatMap(({ keep }) => keep ?? []);
 }
 
-function takenName({ keep }: Keeping, path: Path): Problem[] {
+function takenName({ keep }: RequestWithKeep, path: Path): Problem[] {
   if (keep === undefined || !Object.hasOwn(ARGUMENT_VARIABLES, `$${keep}`)) return [];
   return [{ path: [...path, 'keep'], message: `$${keep} is a built-in variable; choose another name` }];
 }
 
 type Operation = NonNullable<ScenarioData['clients']>['operations'][number];
 
-/** With a `rate`, clients send requests without waiting for replies, so fields that depend on a reply are errors. */
-function withoutWaiting(operation: Operation, path: Path, rate: number | undefined): Problem[] {
+/**
+ * Reports the fields of an operation that depend on a reply. They are invalid if `rate` is set, because clients then
+ * send requests without waiting for replies.
+ */
+function openLoopProblems(operation: Operation, path: Path, rate: number | undefined): Problem[] {
   if (rate === undefined) return [];
   return (['then', 'times', 'ifFailed', 'ifUnknown'] as const)
     .filter((field) => operation[field] !== undefined)

@@ -105,7 +105,7 @@ function normalized(input: ScenarioInput): NormalizedInput {
   return (usesTarget ? { ...input, faults: input.faults!.map(withWhomKey) } : input) as NormalizedInput;
 }
 
-/** Problems found in parsed data have `whom` in their path. Changes it to `target` if the author wrote that. */
+/** Rewrites `whom` in a problem's path to `target` if the author used that name. Parsed data always uses `whom`. */
 function asWritten(problem: Problem, input: ScenarioInput): Problem {
   const [field, index, key, ...rest] = problem.path;
   if (field !== 'faults' || key !== 'whom' || !('target' in input.faults![index as number]!)) return problem;

@@ -29,7 +29,8 @@ import { count, distribution, duration, name, plain, probability, signedDuration
  * microseconds, and are parsed to microseconds. All objects are strict: an unknown key is an error.
  */
 
-// Far more than one process can simulate in reasonable time. The limits stop a typo from exhausting memory.
+// These limits are far more than one process can simulate in a reasonable time. They exist to stop a typo from
+// exhausting memory.
 const NODES_MAX = 10_000;
 const CLIENTS_MAX = 100_000;
 
@@ -84,7 +85,7 @@ const request = {
   ifFailed: afterRequest
     .optional()
     .describe(
-      'The next step after a request that definitely had no effect: continue, repeat the request, or restart with a new operation. Default: restart',
+      'What the client does after a request that definitely had no effect: continue, repeat the request, or restart with a new operation. Default: restart',
     ),
   ifUnknown: afterRequest
     .optional()
@@ -178,7 +179,7 @@ const operationsCheck = z.strictObject({
     .describe('For bounded-staleness: the maximum staleness of a read'),
   settle: duration
     .optional()
-    .describe('For eventual: the time after the last write to a key by which all reads must agree'),
+    .describe('For eventual consistency: how soon after the last write to a key all reads must agree'),
   online: z
     .boolean()
     .optional()
@@ -225,7 +226,9 @@ const swarm = z
     powerCutsAfter: z
       .array(name)
       .optional()
-      .describe('Marks after which the power may fail within a few milliseconds, tearing the last disk write'),
+      .describe(
+        'A list of marks. The power may fail a few milliseconds after any of them, tearing the last disk write',
+      ),
     nodesMin: nodeCount
       .optional()
       .describe("Each seed picks a node count between this and the scenario's nodes. Default: the count does not vary"),
@@ -233,7 +236,7 @@ const swarm = z
       .union([z.boolean(), z.record(name, z.array(plain).min(1))])
       .optional()
       .describe(
-        "Varies protocol options per seed. Give candidate values for each option, or true to use the protocol's optionsToTry except for options that the scenario sets. Default: false",
+        "Varies protocol options per seed. Give candidate values for each option, or true to use the protocol's optionsToTry for all options that the scenario does not set. Default: false",
       ),
   })
   .superRefine((profile, context) => {
@@ -276,7 +279,7 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'Splits the nodes into independent groups of this size, each with its own clients and keys. Default: one group',
     ),
-  standby: z.array(name).optional().describe('Nodes that stay off until a start fault starts them'),
+  standby: z.array(name).optional().describe('Nodes that stay off until a "start" fault turns them on'),
   zones: z.record(name, z.array(name)).optional().describe('Named sets of nodes'),
   options: z.record(name, plain).optional().describe('Protocol options for all nodes'),
   nodeOptions: z.record(name, z.record(name, plain)).optional().describe('Protocol options for specific nodes'),
@@ -309,7 +312,7 @@ export const scenarioSchema = z.strictObject({
   latencyWindow: duration
     .optional()
     .describe(
-      'The window length for latency statistics over time. Default: a round duration that gives at most 30 windows',
+      'The length of each window in the latency time series. Default: a round duration that gives at most 30 windows',
     ),
   properties: z
     .array(propertySchema(duration))

@@ -68,7 +68,10 @@ function keyProblem(container: unknown, key: string): string | undefined {
   return undefined;
 }
 
-/** `faults.0.target` and `faults.0.whom` are the same field, whichever name the scenario uses. */
+/**
+ * Renames the fault's node selector to match `key`, so that `faults.0.target` and `faults.0.whom` set the same field
+ * regardless of which name the scenario uses.
+ */
 function spelledAs(fault: unknown, key: string): unknown {
   if (typeof fault !== 'object' || fault === null) return fault;
   if (key === 'target') return withTargetKey(fault);

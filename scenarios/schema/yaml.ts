@@ -60,7 +60,7 @@ export function readYamlScenario(text: string, file: string, protocolNamed = shi
   }
 }
 
-/** A syntax error at the very end of a file suggests that the file is truncated. */
+/** Returns a hint if there is a syntax error at the very end of the file, which suggests that the file is truncated. */
 function truncationHint(text: string, errors: readonly Place[]): string | undefined {
   const lines = text.trimEnd().split('\n');
   const end = { line: lines.length, column: lines.at(-1)!.length + 1 };
@@ -74,7 +74,8 @@ function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Plac
   const seen = new Set<string>();
   const located = problems.flatMap((problem) => {
     const place = document.located(problem);
-    // Report an error in aliased content once. If a line has a syntax warning, report only the warning.
+    // An error in an anchored value repeats for each alias, so report it only once. If a line has a syntax warning,
+    // report only the warning.
     const one = `${place.line}:${place.column} ${problem.message}`;
     if (seen.has(one) || warnings.some(({ line }) => line === place.line)) return [];
     seen.add(one);
@@ -83,7 +84,10 @@ function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Plac
   return [...warnings, ...located].sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/** Finds the first quoted name of an error message in a scenario's source. Returns null if it does not occur there. */
+/**
+ * Takes the first quoted name from an error message and returns its position in the scenario's source, or null if the
+ * name does not occur there.
+ */
 export function placeOfName(text: string, message: string): Place | null {
   const name = /"([^"]+)"/.exec(message)?.[1];
   if (name === undefined) return null;

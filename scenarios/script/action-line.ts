@@ -38,7 +38,9 @@ export class ActionLine {
     return this.words[this.at]?.text ?? '';
   }
 
-  /** Consumes the next word. `expected` describes it in the error that is thrown at the end of the line. */
+  /**
+   * Consumes the next word. If the line has ended, throws an error that uses `expected` to describe the missing word.
+   */
   word(expected: string): string {
     if (this.isAtEnd) throw this.problem(`expected ${expected}, but the line ends here`);
     return this.words[this.at++]!.text;

@@ -43,8 +43,6 @@ export interface Result {
   readonly lines: readonly string[];
   /** True if a node never reached the role or timer named in `tick … until`. */
   readonly inVain?: boolean;
-  /**
-   * Set if the action matched nothing, in which case its output says nothing about the protocol. Contains the reason.
-   */
+  /** If the action matched nothing, the reason why. The action's output then says nothing about the protocol. */
   readonly unmatched?: string;
 }

@@ -14,7 +14,7 @@ interface Line {
  * effects. Users store this output in their scripts, so its wording must not change.
  */
 export class Answers {
-  /** Indexed by the message's number in the trace. */
+  /** The messages sent so far, keyed by their number in the trace. */
   private readonly sent = new Map<number, { readonly name: string; readonly body: Plain }>();
   private readonly counts = new Map<string, number>();
   /** The role that a node entered in the current step. */
@@ -123,7 +123,10 @@ export class Answers {
     return this.sent.get(msg!)!.name;
   }
 
-  /** `quietly` shows a change of role, but not a new term in the same role. */
+  /**
+   * Formats a node's role and term. For a `quietly` action, the line is printed only if the role changed, not if only
+   * the term did.
+   */
   private roleLine(node: string, { name, term }: Role): Line {
     const matters = this.roles.has(node) && this.roles.get(node) !== name;
     this.roles.set(node, name);

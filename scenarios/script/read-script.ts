@@ -31,11 +31,11 @@ export interface Step {
 /** Matches a setting such as `protocol: raft`. */
 const SETTING = /^[A-Za-z][\w-]*:(?:\s|$)/;
 /** Scenario fields that generate events on their own, and are therefore not allowed in a script. */
-const MOVES = /^(?:clients|clocks|faults|progress|script|survivable|swarm|until):/;
+const ACTIVE_SETTING = /^(?:clients|clocks|faults|progress|script|survivable|swarm|until):/;
 /** Settings that are specific to scripts. */
 const OWN = /^(seed|bug|leave-out):\s*(.*?)\s*(?:\s#.*)?$/;
 /** Matches a trailing comment. A `#` inside double quotes does not start one. */
-const BEHIND = /\s#(?=(?:[^"]*"[^"]*")*[^"]*$).*$/;
+const TRAILING_COMMENT = /\s#(?=(?:[^"]*"[^"]*")*[^"]*$).*$/;
 const COMMENT = /^#|^\s*$/;
 
 /**
@@ -74,7 +74,7 @@ function firstAction(lines: readonly string[]): number {
 export function scenarioText(text: string, file: string): string {
   const lines = text.split(/\r?\n/);
   const settings = lines.slice(0, firstAction(lines));
-  const moving = settings.findIndex((line) => MOVES.test(line));
+  const moving = settings.findIndex((line) => ACTIVE_SETTING.test(line));
   if (moving >= 0) {
     const message = `${settings[moving]!.split(':')[0]!} is not allowed in a script, where only actions cause events`;
     throw new ScenarioFileError(file, [{ line: moving + 1, column: 1, message }]);
@@ -107,7 +107,7 @@ function readHeader(
 }
 
 function readStep(written: string, number: number, recorded: readonly string[], cast: ScriptContext): Step {
-  const text = written.replace(BEHIND, '').trimEnd();
+  const text = written.replace(TRAILING_COMMENT, '').trimEnd();
   const line = new ActionLine(text, number, cast);
   const quietly = line.takes('quietly');
   return { line: number, text, command: readCommand(line), quietly, recorded };

@@ -30,7 +30,9 @@ export interface ScriptOutcome {
   readonly text: string;
   /** The first mismatch; null if all output was as expected. */
   readonly difference: ScriptDifference | null;
-  /** The reason why the script is inconclusive. Null if there is a mismatch, or if something was checked. */
+  /**
+   * The reason why the script is inconclusive. Null if the script has a definite result, whether a match or a mismatch.
+   */
   readonly undecided: string | null;
   /** The actions that matched nothing, and the checks of `judge` that had no input. */
   readonly notChecked: readonly NotChecked[];
@@ -66,7 +68,7 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
   const notChecked: NotChecked[] = [];
   let compared = 0;
   for (const step of steps) {
-    const result = answered(step, run, answers, file);
+    const result = outputOf(step, run, answers, file);
     const came = result.lines.map((line) => `${INDENT}${line}`);
     const reason = result.unmatched;
     if (reason === undefined) compared += came.length;
@@ -85,8 +87,8 @@ export function runScript(text: string, { file = 'script', protocolNamed, host }
 }
 
 /**
- * Matches the lines that end in an explanation for people: violations, undecided verdicts, actions without effect, and
- * marks. The first group is the part before the explanation.
+ * Matches output lines that end in a human-readable explanation: violations, undecided verdicts, actions without
+ * effect, and marks. The first capture group is the part before the explanation.
  */
 const EXPLAINED = /^( {4}(?:BROKEN [^:]+|undecided|nothing happens)| {6}\S+ \S+(?: \(.*?\))?): .*/;
 
@@ -110,15 +112,15 @@ function whyNothingCompared(steps: readonly Step[]): string {
   return 'the script has no expected output; add an action such as show or judge, and record its output with --update';
 }
 
-function answered(step: Step, run: StillRun, answers: Answers, file: string): Result {
+function outputOf(step: Step, run: StillRun, answers: Answers, file: string): Result {
   if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had already ended' };
-  const result = done(step, run, file);
-  // If `tick … until` never reaches its goal, the full output would be pages long.
+  const result = execute(step, run, file);
+  // If `tick … until` never reaches its goal, the full output would be pages long, so treat the action as `quietly`.
   const happened = answers.tell(run.news(), step.quietly || result.inVain === true);
   return { ...result, lines: [...happened, ...result.lines] };
 }
 
-function done({ command, line }: Step, run: StillRun, file: string): Result {
+function execute({ command, line }: Step, run: StillRun, file: string): Result {
   try {
     return command(run);
   } catch (error) {

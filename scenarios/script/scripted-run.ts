@@ -34,8 +34,8 @@ export interface MessageInFlight {
 }
 
 /**
- * Returns a scenario with the same nodes and options in which nothing happens on its own. Only client messages and
- * disks still proceed automatically.
+ * Returns a copy of the scenario in which clocks are stopped and messages between nodes are held until a script
+ * delivers them. Client messages and disk operations still proceed automatically.
  */
 export function standingStill(scenario: Scenario): Scenario {
   const types = Object.keys(scenario.protocol.onRequest).map((request) => `request:${request}`);
@@ -126,7 +126,7 @@ export class StillRun {
   /** Returns the messages in flight between nodes, in the order in which they were sent. */
   messages(selection: Selection = {}): MessageInFlight[] {
     const all = this.simulation.pendingEvents().flatMap(({ kind, what, time, body }) => {
-      // A message without a time has already arrived and is queued at a paused node.
+      // A pending message without a delivery time has already arrived and is queued at a paused node.
       if (kind !== 'message' || time === null) return [];
       const [, from, to, type, number] = /^(\S+)>(\S+) (.+)#(\d+)$/.exec(what) as unknown as string[];
       return [{ name: what, from: from!, to: to!, type: type!, number: Number(number), body }];
@@ -134,17 +134,20 @@ export class StillRun {
     return all.filter((message) => isOf(selection, message));
   }
 
-  /** Delivers the selected messages that are currently in flight, but not the replies to them. Returns their number. */
+  /**
+   * Delivers the selected messages that are currently in flight, but not the replies to them. Returns the number of
+   * messages delivered.
+   */
   deliver(selection: Selection = {}): number {
     return this.toEach('deliver', selection);
   }
 
-  /** Drops the selected messages. Returns their number. */
+  /** Drops the selected messages. Returns the number of messages dropped. */
   lose(selection: Selection = {}): number {
     return this.toEach('lose', selection);
   }
 
-  /** Duplicates the selected messages. Returns their number. */
+  /** Duplicates the selected messages. Returns the number of messages duplicated. */
   double(selection: Selection = {}): number {
     return this.toEach('double', selection);
   }

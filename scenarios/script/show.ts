@@ -71,10 +71,10 @@ function ofNode(run: StillRun, node: string, asked: readonly Asked[]): string[] 
   const state = stateOf(run, node);
   // A node that is down has only its durable state.
   const there = wanted.filter(({ path: [field] }) => field === undefined || field in state);
-  const told = there.map(({ path }) =>
+  const fieldTexts = there.map(({ path }) =>
     path.length === 0 ? fieldsText(state) : `${path.join('.')}: ${valueText(partOf(state as Plain, path))}`,
   );
-  return [[node, ...(up ? [] : ['(down)']), told.join(', ')].join(' ').trimEnd()];
+  return [[node, ...(up ? [] : ['(down)']), fieldTexts.join(', ')].join(' ').trimEnd()];
 }
 
 /** Returns a node's role and state. For a node that is down, volatile state is omitted. */

@@ -2,7 +2,7 @@ import type { Plain } from '../../engine/index.js';
 
 /** Matches strings that need no quotes in YAML, even in flow style. */
 const BARE = /^[A-Za-z_$][\w$./>-]*$/;
-const MEANS_MORE = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
+const YAML_KEYWORD = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
 
 /**
  * Formats a value as one line of YAML: `{term: 1, to: n2}`. Unlike `formatPlain`, it never truncates, and scripts can
@@ -10,7 +10,7 @@ const MEANS_MORE = /^(?:true|false|null|yes|no|on|off|y|n)$/i;
  */
 export function valueText(value: Plain): string {
   if (value === undefined || value === null) return 'null';
-  if (typeof value === 'string') return BARE.test(value) && !MEANS_MORE.test(value) ? value : JSON.stringify(value);
+  if (typeof value === 'string') return BARE.test(value) && !YAML_KEYWORD.test(value) ? value : JSON.stringify(value);
   if (typeof value !== 'object') return String(value);
   if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`;
   if (value instanceof Set) return `[${[...(value as ReadonlySet<Plain>)].map(valueText).join(', ')}]`;

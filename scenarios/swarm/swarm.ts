@@ -31,7 +31,7 @@ export interface Swarm {
 }
 
 const FAULTS_MAX = 12;
-/** Faults are injected in this first fraction of the run, which leaves the rest for recovery. */
+/** Faults are injected only during this initial fraction of the run, which leaves the rest for recovery. */
 const FAULT_PERIOD = 0.6;
 const LONGEST_OUTAGE = 0.2;
 

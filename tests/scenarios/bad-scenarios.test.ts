@@ -111,7 +111,7 @@ describe('a YAML scenario', () => {
     expect(problem(`b0: &b0 [x]\n${levels.join('\n')}\n`)).toContain('aliases expand to too much data');
   });
 
-  it('fails only with a position, however it is mutated', () => {
+  it('reports a position for every error, however the text is mutated', () => {
     const strange = fc.constantFrom(
       '[',
       '{',
@@ -152,7 +152,7 @@ describe('a YAML scenario', () => {
       expect.objectContaining({ hint: undefined }),
     );
   });
-  it('is parsed or rejected with a position, wherever it is truncated', () => {
+  it('is either parsed or rejected with a position when truncated at any point', () => {
     for (let length = 0; length < good.length; length += 3) {
       expect(problem(good.slice(0, length))).toMatch(/^(none|f\.yaml:\d+:\d+: )/);
     }

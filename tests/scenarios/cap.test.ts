@@ -39,7 +39,7 @@ describe('the class of a store', () => {
 });
 
 describe('availability', () => {
-  // With two nodes, clients 1 and 3 use the first and clients 2 and 4 the second.
+  // With two nodes, clients 1 and 3 use the first node, and clients 2 and 4 use the second.
   const line = (
     index: number,
     time: number,
@@ -98,7 +98,7 @@ describe('the state after healing', () => {
     { index: index + 1, time: index, type: 'ok', process: 9, f: 'append', key: 'x', value },
   ];
 
-  it('counts acknowledged elements that are in no list as lost', () => {
+  it('counts an acknowledged element as lost if no final list contains it', () => {
     const lists = { add: 'append', read: 'read' } as const;
     const history = [...appended(0, 1), ...appended(2, 2), ...read(4, 10, 1, 'n1', [2])];
     expect(lossesIn(history, lists)).toEqual({ acknowledged: 2, lost: 1 });
@@ -137,7 +137,7 @@ it('percentages are rounded down without floating-point errors', () => {
   expect(percentAnswered({ asked: 1_000, ok: 0.999, failed: 0 })).toBe(99);
 });
 
-it('the worst seed that had requests counts', () => {
+it('the worst result is taken from the seeds that had requests', () => {
   const none: Answered = { asked: 0, ok: 0, failed: 0 };
   const one = { reads: all, writes: none };
   const other = { reads: some, writes: all };
@@ -149,7 +149,7 @@ it('the worst seed that had requests counts', () => {
 });
 
 describe('cuts', () => {
-  it.each(CUTS)('%s: every node is on a side, and the leader is on the intended one', (name) => {
+  it.each(CUTS)('%s: every node is on a side, and the leader is on the intended side', (name) => {
     for (const leader of [-1, 0, 2, 3]) {
       const { sides, nodes, oneWay } = cutOf(name, leader);
       expect(oneWay).toBe(name === 'one-way');
@@ -168,13 +168,13 @@ describe('measured', () => {
     const store = capStores.find(
       (one) => one.protocol.name === name && one.configuration === (configuration ?? one.configuration),
     )!;
-    // One quorum configuration is used by two tests.
+    // Cache the reports, because two tests use the same quorum configuration.
     const report = measured.get(store) ?? measureCap(store, ['1'], () => undefined);
     measured.set(store, report);
     return report;
   };
 
-  it('the control is always available, fails under every partition, and waits for no other node', () => {
+  it('the control is always available, violates linearizability under every partition, and never waits for another node', () => {
     const control = reportOf('control');
     expect([control.class, control.pacelc.class]).toEqual(['AP', 'L']);
     for (const { verdict, evidence, contended } of control.cuts) {
@@ -200,12 +200,12 @@ describe('measured', () => {
     expect(abd.pacelc.readSlope).toBeCloseTo(4, 1);
   });
 
-  it('majority quorums without write-back are no more available than CP, and not linearizable', () => {
+  it('majority quorums without write-back are neither fully available nor linearizable', () => {
     expect(reportOf('quorum', 'R and W majorities').class).toBe('neither');
     expect(reportOf('quorum', 'R = 1, W = 1').class).toBe('AP');
   });
 
-  it('siblings lose no acknowledged write; registers explain why losses are not counted', () => {
+  it('a store with siblings loses no acknowledged write, and the report explains why losses are not counted for registers', () => {
     const siblings = reportOf('quorum', 'R = 1, W = 1');
     expect(siblings.losses!.acknowledged).toBeGreaterThan(150);
     expect(siblings.losses!.lost).toBe(0);

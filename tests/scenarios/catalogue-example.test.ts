@@ -54,7 +54,7 @@ it('docs/guides/experiments.md lists every experiment', () => {
   expect(experiments.filter((name) => !page('../guides/experiments.md').includes(name))).toEqual([]);
 });
 
-it('docs/reference/planted-bugs.md lists every bug, and only storms that exist', () => {
+it('docs/reference/planted-bugs.md lists every bug, and every storm that it names exists', () => {
   const rows = [...page('planted-bugs.md').matchAll(/^\| ([\w-]+) \| `([^`]+)` \|.*?\| `([^`]+)` \|/gm)];
   const bugs = protocols.flatMap((protocol) => Object.keys(protocol.bugs).map((bug) => `${protocol.name} ${bug}`));
   expect(rows.map(([, protocol, bug]) => `${protocol} ${bug}`).sort()).toEqual(bugs.sort());

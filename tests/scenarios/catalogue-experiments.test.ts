@@ -17,7 +17,7 @@ const failing = ({ comparisons }: ExperimentReport): string[] =>
 describe('raft/election-times', () => {
   const FEW = { runs: 100, splitRuns: 400 };
 
-  it('matches the thesis with fewer crashes and wider intervals', () => {
+  it('matches the thesis when run with fewer crashes and wider tolerances', () => {
     const measured = report('raft/election-times', FEW);
     expect(failing(measured)).toEqual([]);
     expect(measured.comparisons.length).toBe(9);
@@ -53,12 +53,12 @@ describe('an election trial', () => {
     expect(electionTrial({ ...lan, timeoutMsMax: 150 })).toMatchObject({ electedAt: null, electedTerm: null });
   });
 
-  it('takes seconds if the 15 ms round trip is split evenly', () => {
+  it('takes several seconds if requests and replies each take half of the 15 ms round trip', () => {
     expect(downtimesMs({ requestMs: 7.5, replyMs: 7.5 })[20]).toBeGreaterThan(600);
     expect(downtimesMs({})[20]).toBeLessThan(350);
   });
 
-  it('takes longer with two short logs than with none', () => {
+  it('takes longer if two followers have short logs than if all logs are complete', () => {
     const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length;
     const wide = { timeoutMsMax: 300 };
     expect(mean(downtimesMs(wide))).toBeGreaterThan(mean(downtimesMs({ ...wide, shortLogs: [] })) + 5);
@@ -88,12 +88,12 @@ describe('intervals', () => {
     expect(wilson(0, 10, Z_95).from).toBe(0);
     expect(wilson(0, 10, Z_95).to).toBeCloseTo(z2 / (10 + z2), 12);
     expect(wilson(10, 10, Z_95).to).toBeCloseTo(1, 12);
-    // Its bounds are the probabilities from which the observed frequency is exactly z standard deviations away.
+    // At each bound of the interval, the observed frequency is exactly z standard deviations from that probability.
     const { from, to } = wilson(30, 100, Z_95);
     for (const p of [from, to]) expect(Math.abs(0.3 - p) / Math.sqrt((p * (1 - p)) / 100)).toBeCloseTo(Z_95, 9);
   });
 
-  it('a frequency interval is exact for few hits, and mirrored for few misses', () => {
+  it('a frequency interval is exact if successes are rare, and mirrored if failures are rare', () => {
     // Poisson approximation for 1,000 trials at 0.1%: P(X > 6) = 8e-5, P(X > 7) = 1e-5, and P(X = 0) = 37%.
     expect(frequencyInterval(0.001, 1000)).toEqual({ from: 0, to: 0.007 });
     const { from, to } = frequencyInterval(0.999, 1000);
@@ -107,7 +107,7 @@ describe('intervals', () => {
 
   it('the median interval uses order statistics', () => {
     const sorted = Array.from({ length: 100 }, (_, i) => i + 1);
-    // 50 ± 9.8 gives the 40th and the 61st value.
+    // The ranks 50 ± 9.8 round outwards to the 40th and the 61st value.
     expect(medianInterval(sorted, Z_95)).toEqual({ from: 40, to: 61 });
   });
 });

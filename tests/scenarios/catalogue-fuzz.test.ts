@@ -51,8 +51,8 @@ describe('swarms', () => {
     expect(firstFound(named('raft/stormy'), bug, seedsMax)).not.toBeNull();
   });
 
-  // These bugs need few nodes, an even number of nodes, or options and clocks that the protocol's standard storm
-  // lacks.
+  // These bugs appear only with few nodes, with an even number of nodes, or with options and clock faults that the
+  // protocol's standard storm does not use.
   it.each([
     ['raft/stormy-small', 'forgets-vote', 15],
     ['split-brain/stormy-small', 'half-is-enough', 5],

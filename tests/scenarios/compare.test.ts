@@ -39,7 +39,7 @@ describe('compare/leader-crash', () => {
   it('gives plausible results: no syncs without disks, and no outage without a leader', () => {
     const syncs = column(calm, 'syncs');
     expect(syncs.get('viewstamped-replication')).toBe('0.0 ± 0.0');
-    // Every node syncs each transaction once, but a follower syncs a batch of transactions together.
+    // Each node syncs a transaction at most once, and a follower may sync a batch of transactions together.
     expect(parseFloat(syncs.get('zab')!)).toBeGreaterThan(4);
     expect(parseFloat(syncs.get('zab')!)).toBeLessThan(5.1);
     const pause = column(crash, 'total outage, ms');

@@ -79,7 +79,7 @@ describe('an invariant', () => {
 });
 
 describe('a consistency check', () => {
-  it('holds if it compared something', () => expect(outcome({ check })).toEqual(['ok']));
+  it('passes if it had operations to check', () => expect(outcome({ check })).toEqual(['ok']));
   it.each([
     ['there are no clients', { script: [] }],
     ['no request is answered', { options: { answers: false } }],
@@ -142,12 +142,12 @@ describe('a campaign', () => {
     scenarios.map((one) => fuzzSeed(one, '1', { settings: {} }).checks!).reduce(addedTotals);
   const [busy, idle] = [scenario({ check }), scenario({ check, script: [] })];
 
-  it('accepts a seed without input if another seed had some', () => {
+  it('accepts a seed in which a check had no input if the check had input in another seed', () => {
     expect(fuzzSeed(idle, '1', { settings: {} }).verdict).toBe('ok');
     expect(whyCampaignUndecided(totals(idle, busy))).toBeNull();
     expect(totals(idle, busy)).toEqual(totals(busy, idle));
   });
-  it('is undecided if no seed had input', () => {
+  it('is undecided if a check had no input in any seed', () => {
     expect(whyCampaignUndecided(totals(idle, idle))).toMatch(/^linearizable was not checked in any run/);
   });
 });

@@ -78,7 +78,7 @@ describe('withSettings and withPlan', () => {
     expect([network, swarm, options, plan, scenario.input].filter(Object.isFrozen)).toEqual([]);
   });
 
-  it('changes only the named place when an object is used twice', () => {
+  it('changes only the value at the given path, even if the same object is used twice', () => {
     const crash = { do: 'crash', target: 'n1', at: 0 } as const;
     expect(withSettings(define([crash, crash]), { 'faults.1.at': '5' }).faults).toMatchObject([{ at: 0 }, { at: 5 }]);
   });

@@ -42,7 +42,7 @@ describe('numbered servers', () => {
     expect(follow(trace.replace('{2}', '{3}'), mapping).departure).toMatchObject({ step: 1 });
   });
 
-  it('need names if they start at 0', () => {
+  it('need a "names" mapping if they start at 0', () => {
     const trace = tlc('term = (0 :> 0 @@ 1 :> 0 @@ 2 :> 0)', ['Stand(1)', 'term = (0 :> 0 @@ 1 :> 1 @@ 2 :> 0)']);
     expect(follow(trace)).toMatchObject({ departure: null, undecided: 'these variables were never compared: term' });
     expect(follow(trace, 'state: { term: currentTerm }\nnames: { 0: n1, 1: n2, 2: n3 }')).toMatchObject(AGREES);
@@ -64,7 +64,7 @@ describe('a variable that was never compared makes the verdict undecided', () =>
     });
   });
 
-  it('even if another variable agrees', () => {
+  it('even if another variable matches the model', () => {
     const trace = always('index = <<0, 0, 0>>\n/\\ term = 9');
     const followed = follow(trace, 'state: { index: commitIndex, term: currentTerm }');
     expect(followed).toMatchObject({ undecided: 'these variables were never compared: term', checked: ['index'] });
@@ -140,7 +140,7 @@ describe('the output of TLC', () => {
     expect(follow(trace).departure).toMatchObject({ step: 0 });
   });
 
-  it('is replayed up to a loop or a second trace, which are listed as not checked', () => {
+  it('is replayed only up to a loop or a second trace, and the rest is listed as not checked', () => {
     const followed = follow(tool + message('2122:4', `1: Back to state: <Reset ${AT}>`) + tool);
     const notChecked = [{ check: 'the step back to an earlier state' }, { check: '1 of 2 error traces' }];
     expect(followed).toMatchObject({ ...AGREES, steps: 1, notChecked });

@@ -18,7 +18,7 @@ const storms = catalogue.filter(
 describe('every protocol can be rewound', () => {
   it.each(storms.map((storm) => [storm.name, storm] as const))('%s', (_, storm) => {
     const config = simulationConfig(storm, { seed: '7' });
-    // This is long enough for a few faults; running the whole storm would add nothing.
+    // Stop early: this is long enough to include a few faults, and running the whole storm would test nothing more.
     assertTravelsInTime({ ...config, until: Math.min(config.until, seconds(3)) }, 6);
   });
 });

@@ -25,7 +25,7 @@ describe.each(outages)('%s', (name) => {
     expect(outage.teaches).toContain(name + REPAIRED);
   });
 
-  it('attributes no later year or release to its source', () => {
+  it('does not attribute events from later years or releases to its source', () => {
     const { source, events } = outage.published!;
     const year = Number(/\d{4}$/.exec(source)![0]);
     for (const { says } of events) {

@@ -91,7 +91,7 @@ describe('the progress check', () => {
     expect([judged.verdict, judged.progress]).toEqual(['undecided', { unjudged: why }]);
     expect(judged.undecided).toBe(`progress was not checked: ${why}`);
   });
-  it('does not make the run undecided if the faults last until the end', () => {
+  it('does not make the run undecided if the faults last until the end of the run', () => {
     const { verdict, coverage } = run(pause({ for: '3s' }));
     expect([verdict, coverage[0]?.reason]).toEqual(['ok', 'the faults last until the run ends']);
   });

@@ -37,7 +37,7 @@ function courseOf(name: string): Partial<ScenarioInput> {
 
 const SEEDS = ['1', '2', '3'];
 
-it('if added faults leave a property no time, the other checks determine the verdict', () => {
+it('if added faults leave no time to check a property, the other checks determine the verdict', () => {
   const faults = [{ do: 'crash', whom: 'leader', at: 9_900_000 }] as const;
   const run = runScenario(named('raft/leader-crash'), { seed: '1', faults });
   expect(run.properties.map(({ verdict }) => verdict)).toContain('undecided');

@@ -9,7 +9,7 @@ import {
 } from '../../scenarios/index.js';
 import { named } from './catalogue-runs.js';
 
-/** Progress is checked from the start of the recovery period. */
+/** Returns a scenario with a `progress` check, whose time limit starts with the recovery period. */
 
 const deaf: ScenarioInput['network'] = { loss: 0.99 };
 
@@ -28,7 +28,7 @@ function store(network: ScenarioInput['network'] = {}): Scenario {
 }
 
 describe('the recovery period', () => {
-  it("starts at time 0 without additions, despite the scenario's own message loss", () => {
+  it('starts at time 0 if nothing is added, even if the scenario has its own message loss', () => {
     const { violations } = runScenario(store(deaf), { seed: '1' });
     expect(violations.map(({ property }) => property)).toEqual(['eventually']);
     const { properties: _, ...silent } = store(deaf).input;

@@ -30,7 +30,7 @@ describe('a scenario', () => {
     [{ faults: [{ do: 'upgrade', whom: 'n1', at: 1, options: { acks: 1 } }] }, 'options.acks: expected leader or all'],
   ])('rejects %j', (more, message) => expect(define(more)).toThrow(message));
 
-  it('accepts boundary values, and a conflict that another option resolves', () => {
+  it('accepts boundary values, and options that would conflict if only one of them were overridden', () => {
     expect(define({ options: { minMs: 1 } })).not.toThrow();
     expect(define({ options: { maxMs: 50 }, nodeOptions: { n1: { minMs: 50 } } })).not.toThrow();
   });

@@ -18,7 +18,7 @@ faults:
   - &crash { do: crash, whom: n1, at: 500ms, for: 50ms }
   - { <<: *crash, whom: n2 }
 `;
-/** Returns the parsed scenario, independent of its spelling. */
+/** Returns the parsed scenario, which does not depend on how the YAML is formatted. */
 const understood = (yaml: string): object => ({ ...readYamlScenario(yaml, 'f.yaml'), input: null });
 
 /** Replaces a substring, which must be present. */

@@ -50,7 +50,7 @@ const github2018: ScenarioDefinition = {
       { says: '22 October, 23:03 UTC: service is fully restored, after 24 hours and 11 minutes.' },
     ],
     assumed:
-      'One database represents many. Its nodes run the election themselves, without separate managers, and fail over after 3 to 4 seconds of ' +
+      'The many databases are modelled as one. Its nodes run the election themselves, without separate managers, and fail over after 3 to 4 seconds of ' +
       'silence.',
   },
   nodes: ['east', 'west', 'cloud'],
@@ -231,7 +231,7 @@ const kafka2013: ScenarioDefinition = {
   summary:
     'A Kafka leader continues without its partitioned followers. When it fails, a follower takes over without its records.',
   teaches:
-    'The leader waits for all in-sync replicas, but removes unresponsive ones from that set. Eventually it waits for none and holds the only copy. ' +
+    'The leader waits for all in-sync replicas, but removes unresponsive replicas from that set. Eventually the leader is the only in-sync replica and holds the only copy. ' +
     'A replica that lacks the records is then allowed to become leader. In outages/kafka-2013-repaired, only an in-sync replica can be elected. ' +
     'Kafka 0.11 later made that the default.',
   published: {

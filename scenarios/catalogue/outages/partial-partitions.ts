@@ -28,7 +28,7 @@ const cloudflare2020: ScenarioDefinition = {
       },
     ],
     assumed:
-      'One minute of the report takes one second. The report does not give etcd’s timeouts or settings. Here PreVote is off, node1 starts ' +
+      'One minute of the incident is simulated as one second. The report does not give etcd’s timeouts or settings. Here PreVote is off, node1 starts ' +
       'elections more often than node3, and node2 never starts one, so no election succeeds. The databases are not modelled.',
   },
   nodes: ['node1', 'node2', 'node3'],

@@ -138,7 +138,7 @@ const riak2013: ScenarioDefinition = {
       { at: '300ms', says: 'Riak resolves concurrent versions by keeping the one with the latest timestamp.' },
       { says: '1,434 of 2,000 acknowledged writes (72%) are lost in a healthy cluster.' },
     ],
-    assumed: 'Two writes represent the 2,000 in the test.',
+    assumed: 'Two writes stand in for the 2,000 writes of the original test.',
   },
   nodes: 3,
   options: { versions: 'timestamps' },

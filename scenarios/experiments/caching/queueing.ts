@@ -92,7 +92,7 @@ function measure(bench: Bench, { queue, threads, load }: Case, virtualSeconds: n
 
 /** Returns the theoretical mean response time. */
 function expectedMs({ queue, threads, load }: Case): number {
-  // Pollaczek-Khinchine formula: constant service times halve the wait.
+  // By the Pollaczek-Khinchine formula, constant service times halve the waiting time.
   if (queue === 'M/D/1') return SERVICE_MS * (1 + load / (2 * (1 - load)));
   return SERVICE_MS * (1 + mustWait(threads, load) / (threads * (1 - load)));
 }
@@ -161,10 +161,10 @@ export const queueing = defineExperiment({
   name: 'caching/queueing',
   summary: 'Response times of a busy store, compared with queueing theory.',
   teaches:
-    'At 80% utilization, a request takes five times as long as at an idle store. Four threads with one shared queue are much faster than four separate queues, and ' +
+    'At 80% utilization, a request takes five times as long as it does when the store is idle. Four threads with one shared queue are much faster than four separate queues, and ' +
     'constant service times halve the wait.',
   protocol: caching,
   source: 'Erlang 1917; Pollaczek 1930; Khinchine 1932; Little 1961',
-  settings: { seconds: { default: 60, summary: 'Virtual seconds for each of the five runs' } },
+  settings: { seconds: { default: 60, summary: 'Virtual duration of each of the five runs, in seconds' } },
   run,
 });

@@ -110,6 +110,6 @@ export const sideBySide = defineExperiment({
     'returns stale values, and the others wait for the store on every write.',
   protocol: caching,
   source: 'Nishtala et al. 2013',
-  settings: { seconds: { default: 10, summary: 'Virtual seconds for each design' } },
+  settings: { seconds: { default: 10, summary: 'Virtual duration of each design’s run, in seconds' } },
   run,
 });

@@ -64,7 +64,7 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
     progress((i + 1) / CASES.length);
     return { one, figures };
   });
-  const [careless, leases, refreshed, together, spread] = all.map(({ figures }) => figures) as [
+  const [withoutLeases, leases, refreshed, together, spread] = all.map(({ figures }) => figures) as [
     Figures,
     Figures,
     Figures,
@@ -83,7 +83,7 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
     ],
     comparisons: [
       compare('one key, leases: peak calls in store', leases.most, 1, 0, 'calls'),
-      compare('one key, no leases: more than 10 calls in store', careless.most > 10 ? 1 : 0, 1, 0, ''),
+      compare('one key, no leases: more than 10 calls in store', withoutLeases.most > 10 ? 1 : 0, 1, 0, ''),
       // A cache hit takes two round trips: client to server, and server to cache.
       compare('one key, refresh-ahead: longest response time', refreshed.longestMs, 4, 0, 'ms'),
       compare(
@@ -105,7 +105,7 @@ export const stampede = defineExperiment({
   name: 'caching/stampede',
   summary: 'The load on the store when popular entries expire, with and without leases, refresh-ahead and jitter.',
   teaches:
-    'When an entry expires, all of its readers hit the store together unless one of them fetches it for the rest. Entries that were fetched together also expire together, ' +
+    'When an entry expires, all of its readers query the store at the same time, unless one reader fetches the value on behalf of the others. Entries that were fetched together also expire together, ' +
     'unless their TTLs are randomized.',
   protocol: caching,
   source: 'Nishtala et al. 2013, section 3.2.1; Vattani et al. 2015',

@@ -2,7 +2,10 @@ import { operationsOf } from '../../../checkers/history/operation.js';
 import type { Operation } from '../../../checkers/index.js';
 import type { History, Micros } from '../../../engine/index.js';
 
-/** The outcomes of the requests sent during a period. `asked` is their number; the other fields are fractions of it. */
+/**
+ * The outcomes of the requests sent during a period. `asked` is the number of requests, and the other fields are
+ * fractions of that number.
+ */
 export interface Answered {
   readonly asked: number;
   /** The fraction that succeeded within the time bound. */
@@ -50,8 +53,8 @@ export function availability(
 }
 
 /**
- * Counts the operations sent to `here` on keys that were written on `there` in the same period. These are the
- * operations that a partition can make inconsistent.
+ * Counts the operations sent to the nodes in `here` whose key was written through the nodes in `there` during the same
+ * period. A partition between the two groups can make these operations inconsistent.
  */
 export function askedAcross(
   history: History,
@@ -72,8 +75,8 @@ export function askedAcross(
 }
 
 /**
- * Rounds down, so that a single unanswered request prevents 100%. The epsilon makes 0.29, which is not an exact double,
- * give 29.
+ * Returns the percentage of successful requests. It is rounded down, so a single unanswered request gives less than
+ * 100%. The epsilon corrects for floating-point error: without it, 0.29 would give 28.
  */
 export function percentAnswered({ ok }: Answered): number {
   return Math.floor(ok * 100 + 1e-9);

@@ -30,14 +30,16 @@ export interface CutReport {
   /** The availability of each side within the first time bound, in the worst seed. */
   readonly bySide: readonly Availability[];
   /**
-   * The availability of each node within the first time bound, in the first seed's run. `sides` says which side each
-   * node was on.
+   * The availability of each node within the first time bound, in the first seed's run. See `sides` for the side that
+   * each node was on.
    */
   readonly byNode: readonly Availability[];
   readonly verdict: 'refuted' | 'not refuted' | 'undecided';
   /** The number of operations checked, over all seeds. */
   readonly operations: number;
-  /** The number of operations sent during the partition on a key that the other side also wrote during it. */
+  /**
+   * The number of operations sent during the partition whose key was also written on the other side of the partition.
+   */
   readonly contended: number;
   /** The seed and counterexample of the first non-linearizable run. */
   readonly evidence: { readonly seed: string; readonly text: string } | null;
@@ -58,8 +60,8 @@ export interface CapReport {
   readonly noFault: Availability;
   readonly cuts: readonly CutReport[];
   /**
-   * The acknowledged elements that were missing at the end, over all partitions and seeds; null if they cannot be
-   * counted.
+   * The number of acknowledged writes and of lost writes, summed over all partitions and seeds; null if losses cannot
+   * be counted for this store.
    */
   readonly losses: Losses | null;
   /** The method used to count losses, or the reason why they cannot be counted. */
@@ -83,7 +85,7 @@ export function measureCap(store: CapStore, seeds: readonly string[], progress: 
     const results = seeds.map((seed) => oneRun(store, cut, seed, READS_AND_WRITES));
     runs += results.length;
     for (const { result, nodes } of results)
-      noFault.push(availability(result.history, CALM, BOUNDS[0], nodes, everyOf(nodes)));
+      noFault.push(availability(result.history, CALM, BOUNDS[0], nodes, allNodes(nodes)));
     if (typeof adding !== 'string') {
       const counted: CapStore = { ...store, options: (nodes) => ({ ...store.options(nodes), ...adding.options }) };
       const oneCount = (seed: string): Losses =>
@@ -136,16 +138,16 @@ function cutReport(cut: CutName, seeds: readonly string[], results: readonly Cut
   const converged = results.map(({ result }) => convergenceIn(result.history, HEAL_AT));
   return {
     cut,
-    sides: sentence(first!),
+    sides: describeSides(first!),
     all: BOUNDS.map((bound) =>
-      worst(results.map(({ result, nodes }) => availability(result.history, JUDGED, bound, nodes, everyOf(nodes)))),
+      worst(results.map(({ result, nodes }) => availability(result.history, JUDGED, bound, nodes, allNodes(nodes)))),
     ),
     bySide: [0, 1].map((side) =>
       worst(
         results.map(({ result, nodes, sides }) => availability(result.history, JUDGED, BOUNDS[0], nodes, sides[side]!)),
       ),
     ),
-    byNode: everyOf(first!.nodes).map((node) =>
+    byNode: allNodes(first!.nodes).map((node) =>
       availability(first!.result.history, JUDGED, BOUNDS[0], first!.nodes, [node]),
     ),
     verdict: refuted >= 0 ? 'refuted' : verdicts.includes('undecided') ? 'undecided' : 'not refuted',
@@ -167,11 +169,11 @@ function contended({ result, nodes, sides: [first, second] }: CutRun): number {
   );
 }
 
-function everyOf(nodes: number): number[] {
+function allNodes(nodes: number): number[] {
   return Array.from({ length: nodes }, (_, i) => i);
 }
 
-function sentence({ sides, oneWay }: CutRun): string {
+function describeSides({ sides, oneWay }: CutRun): string {
   const [first, second] = sides.map((side) => `{${side.map((node) => `n${node + 1}`).join(' ')}}`);
   return oneWay ? `${first} → ${second} cut` : `${first} | ${second}`;
 }

@@ -9,7 +9,11 @@ export interface Losses {
   readonly lost: number;
 }
 
-/** @param history reads, and requests that each add a unique element, so that no write overwrites another */
+/**
+ * Counts the acknowledged writes that are missing from the final reads.
+ *
+ * @param history a history in which each write adds a unique element, so that no write overwrites another
+ */
 export function lossesIn(history: History, { add, read }: Pick<Adding, 'add' | 'read'>): Losses {
   const left = new Set<unknown>();
   for (const value of lastFinalReads(history, read).values()) for (const item of elementsOf(value)) left.add(item);
@@ -31,14 +35,14 @@ function lastFinalReads(history: History, read: string): Map<unknown, unknown> {
 }
 
 /**
- * Reads in this last part of the run define the final state. A node that has stopped answering by then, such as a
+ * The reads in the last second of the run define the final state. A node that has stopped answering by then, such as a
  * deposed leader, is ignored.
  */
 const LAST_US = 1_000_000;
 
 /**
- * Returns how long after `since` some node still returned a value other than the final one, or null if the nodes never
- * agreed.
+ * Returns the time from `since` until the last read that returned a value other than the final value, or null if the
+ * nodes never agreed.
  */
 export function convergenceIn(history: History, since: Micros): Micros | null {
   const reads = operationsOf(history).filter(

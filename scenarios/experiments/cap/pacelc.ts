@@ -35,8 +35,8 @@ const MS = 1_000;
 /** One-way delays between nodes. The delay between clients and nodes does not change. */
 const DELAYS: readonly Micros[] = [1, 5, 10, 20, 40].map((ms) => ms * MS);
 /**
- * Waiting for another node costs at least a round trip, which gives a slope of 2. A slope far below that means no
- * waiting.
+ * The smallest slope that counts as waiting for another node. Such a wait costs at least one round trip, which gives a
+ * slope of 2, so the threshold is well below that.
  */
 const SLOPE_MIN = 0.2;
 const UNTIL: Micros = 12_000 * MS;
@@ -46,7 +46,7 @@ export function pacelcOf(store: CapStore, seeds: readonly string[]): Pacelc {
   const medians = DELAYS.map((delay) => mediansAt(store, delay, seeds[0]!));
   const readSlope = slope(medians.map(({ reads }) => reads));
   const writeSlope = slope(medians.map(({ writes }) => writes));
-  const refuted = seeds.some((seed) => isRefuted(runToEnd(stretched(store, seed))));
+  const refuted = seeds.some((seed) => isRefuted(runToEnd(withVariableDelays(store, seed))));
   return { class: elseClassOf(readSlope, writeSlope, refuted), readSlope, writeSlope, medians, refuted };
 }
 
@@ -55,20 +55,21 @@ export function elseClassOf(readSlope: number, writeSlope: number, refuted: bool
   return !waits ? 'L' : refuted ? 'neither' : 'C';
 }
 
-function calm(store: CapStore, seed: string): SimulationConfig {
+function faultFreeConfig(store: CapStore, seed: string): SimulationConfig {
   const config = probeConfig(store, NODES, seed, READS_AND_WRITES);
   return { ...config, script: [], until: UNTIL, clients: { ...config.clients!, stop: UNTIL - 4_000 * MS } };
 }
 
 /** Clients send directly to the leader, so that only the store's own messages affect the latency. */
 function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
-  const config = calm(store, seed);
+  const config = faultFreeConfig(store, seed);
   const { history } = runToEnd({
     ...config,
     clients: { ...config.clients!, target: 'leader' },
     network: { ...config.network, latency: { constant: delay } },
   });
-  // Count only successful operations. The pause after a redirect does not depend on the delay.
+  // Count only successful operations, because the time that a client waits after a redirect is unrelated to the network
+  // delay.
   const done = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
   const times = (reads: boolean): number[] =>
     done.filter(({ f }) => (f === 'read') === reads).map(({ invokedAt, returnedAt }) => returnedAt! - invokedAt);
@@ -76,9 +77,12 @@ function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
   return { delay, reads: medianUs(times(true)), writes: medianUs(times(false)) };
 }
 
-/** Unpredictable delays without faults: most messages are fast, and some are overtaken by many others. */
-function stretched(store: CapStore, seed: string): SimulationConfig {
-  const config = calm(store, seed);
+/**
+ * Builds a run without faults but with highly variable delays: most messages are fast, and some are slow enough to be
+ * overtaken by many others.
+ */
+function withVariableDelays(store: CapStore, seed: string): SimulationConfig {
+  const config = faultFreeConfig(store, seed);
   const latency = {
     mixture: [
       { weight: 4, of: { uniform: [1_000, 3_000] as const } },

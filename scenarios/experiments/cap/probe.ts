@@ -58,8 +58,9 @@ export function readsAndAdds({ add, read, rate }: Adding): Workload {
 }
 
 /**
- * Each node has two pinned clients on its side of the partition. They follow redirects if the other node is reachable,
- * and send requests at random times without waiting for replies. A third client per node performs the final reads.
+ * Builds the configuration of a run. Each node has two clients that are pinned to it and stay on its side of the
+ * partition. These clients follow redirects to reachable nodes, and send requests at random times without waiting for
+ * replies. A third client per node performs the final reads.
  */
 export function probeConfig(store: CapStore, nodes: number, seed: string, workload: Workload): SimulationConfig {
   const { operations, rate, read } = workload;

@@ -15,15 +15,15 @@ export interface CapStore {
   readonly configuration: string;
   /** Returns the protocol options for a cluster of the given size. */
   readonly options: (nodes: number) => Readonly<Record<string, unknown>>;
-  /** The name of the leader's role, which partitions target. Omitted for leaderless stores. */
+  /** The name of the leader's role, used to choose the leader's side of a partition. Omitted for leaderless stores. */
   readonly leader?: string;
   /** The method for counting lost writes, or the reason why they cannot be counted. */
   readonly losses: Adding | string;
 }
 
 /**
- * A workload in which each write adds an element and replaces none. An acknowledged element that is missing at the end
- * is a lost write.
+ * A workload in which each write adds an element without replacing any other. An acknowledged element that is missing
+ * at the end is a lost write.
  */
 export interface Adding {
   readonly add: 'append' | 'put';
@@ -33,7 +33,7 @@ export interface Adding {
   readonly rate: number;
   /** Additional protocol options for these runs. */
   readonly options: Readonly<Record<string, unknown>>;
-  /** A description of the method. */
+  /** A description of this counting method, for the report. */
   readonly by: string;
 }
 
@@ -70,7 +70,7 @@ const dynamo = (configuration: string, quorums: CapStore['options']): CapStore =
   losses: SIBLINGS,
 });
 
-const copies = (configuration: string, options: object): CapStore => ({
+const primaryBackupStore = (configuration: string, options: object): CapStore => ({
   protocol: primaryBackup,
   configuration,
   options: () => ({ ...options }),
@@ -79,7 +79,7 @@ const copies = (configuration: string, options: object): CapStore => ({
 });
 
 /** A leader-based store that supports the full key-value interface. */
-const led = (protocol: AnyProtocol, configuration: string, options: object = {}): CapStore => ({
+const leaderBased = (protocol: AnyProtocol, configuration: string, options: object = {}): CapStore => ({
   protocol,
   configuration,
   options: () => ({ ...options }),
@@ -92,25 +92,25 @@ const led = (protocol: AnyProtocol, configuration: string, options: object = {})
  * workload is too weak.
  */
 export const capStores: readonly CapStore[] = [
-  led(raft, 'reads by ReadIndex'),
-  led(raft, 'reads by ReadIndex, checking the quorum', { preVote: true, checkQuorum: true }),
-  led(raft, 'reads by lease', { readMode: 'lease', preVote: true, checkQuorum: true }),
-  led(raft, 'reads by any node', { readMode: 'local' }),
-  led(multiPaxos, 'majorities'),
-  // Two votes choose a command, and a new leader needs all nodes but one.
-  { ...led(multiPaxos, 'q1 = N − 1, q2 = 2'), options: (nodes) => ({ q1: nodes - 1, q2: 2 }) },
-  led(viewstampedReplication, 'reads in the log'),
-  led(zab, 'reads by broadcast', { reads: 'broadcast' }),
-  led(zab, 'reads by any node', { reads: 'local' }),
+  leaderBased(raft, 'reads by ReadIndex'),
+  leaderBased(raft, 'reads by ReadIndex, checking the quorum', { preVote: true, checkQuorum: true }),
+  leaderBased(raft, 'reads by lease', { readMode: 'lease', preVote: true, checkQuorum: true }),
+  leaderBased(raft, 'reads by any node', { readMode: 'local' }),
+  leaderBased(multiPaxos, 'majorities'),
+  // Flexible quorums: a command is chosen by two votes, and a new leader needs promises from N − 1 nodes.
+  { ...leaderBased(multiPaxos, 'q1 = N − 1, q2 = 2'), options: (nodes) => ({ q1: nodes - 1, q2: 2 }) },
+  leaderBased(viewstampedReplication, 'reads in the log'),
+  leaderBased(zab, 'reads by broadcast', { reads: 'broadcast' }),
+  leaderBased(zab, 'reads by any node', { reads: 'local' }),
   { protocol: abd, configuration: 'majorities', options: () => ({}), losses: REGISTERS },
   dynamo('R = 1, W = 1', () => ({ r: 1, w: 1 })),
   dynamo('R and W majorities', (nodes) => ({ r: majority(nodes), w: majority(nodes) })),
   dynamo('R = N, W = 1', (nodes) => ({ r: nodes, w: 1 })),
   dynamo('R = 1, W = N', (nodes) => ({ r: 1, w: nodes })),
   dynamo('N = 3, R = W = 2, sloppy', () => ({ n: 3, r: 2, w: 2, sloppy: true, hintedHandoff: true })),
-  copies('synchronous, with witnesses', { mode: 'synchronous', fencing: 'witnesses' }),
-  copies('asynchronous, automatic failover', { mode: 'asynchronous', fencing: 'epochs' }),
-  copies('asynchronous, manual failover, reads by any replica', {
+  primaryBackupStore('synchronous, with witnesses', { mode: 'synchronous', fencing: 'witnesses' }),
+  primaryBackupStore('asynchronous, automatic failover', { mode: 'asynchronous', fencing: 'epochs' }),
+  primaryBackupStore('asynchronous, manual failover, reads by any replica', {
     mode: 'asynchronous',
     fencing: 'epochs',
     failover: 'manual',

@@ -22,7 +22,10 @@ const END = seconds(10);
 
 export const LATENCY_MS_MEAN = 3;
 
-/** High enough to reveal gaps in service, and low enough that no store is saturated. */
+/**
+ * The number of requests per second. It is high enough to reveal gaps in service, and low enough that no store is
+ * saturated.
+ */
 export const RATE = 100;
 export const CLIENTS = 10;
 const KEYS = ['x', 'y', 'z', 'k4', 'k5'];
@@ -34,10 +37,13 @@ export interface Course {
   readonly crashAt: Micros;
 }
 
-/** Plain writes measure what clients observe. Appends make every lost write detectable. */
+/**
+ * The kind of write that clients send. Runs with `write` measure latency and downtime; runs with `append` make every
+ * lost write detectable.
+ */
 export type Writing = 'write' | 'append';
 
-/** Builds the run. It is the same for every store, except for the name of the leader's role. */
+/** Builds the configuration of a run. Only the protocol, its options and the node to crash differ between stores. */
 export function courseOf(store: ComparedStore, writing: Writing, seed: string): Course {
   const choices = new Choices(seed);
   const crashAt = toInteger(choices.draw(choices.stream('compare', 'crash', 0.5)), CRASH_FROM, CRASH_TO);

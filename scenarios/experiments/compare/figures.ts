@@ -15,7 +15,10 @@ export interface Calm {
 export interface Outage {
   /** The fraction of clients whose last reply before the crash came from the node that crashed. */
   readonly clientsHit: number;
-  /** The longest time after the crash without a reply to any of those clients; null if there are none. */
+  /**
+   * The longest time after the crash without a reply to any client of the crashed node; null if that node had no
+   * clients.
+   */
   readonly downtimeOfHit: Micros | null;
   /** The longest time after the crash without a reply to any client. */
   readonly downtime: Micros;
@@ -31,7 +34,8 @@ export function calmOf(result: RunResult, crashAt: Micros): Calm {
   for (const event of result.trace!.events()) {
     if (event.time < CALM_FROM) continue;
     if (event.time >= crashAt) break;
-    // If a protocol manages its disk explicitly, its handler appears as a second `sync` event, which has a name.
+    // If a protocol manages its disk explicitly, each sync produces a second, named `sync` event for its handler. Count
+    // only the unnamed event.
     if (event.kind === 'sync' && event.name === undefined) syncs++;
     if (!isBetweenNodes(event)) continue;
     messages++;

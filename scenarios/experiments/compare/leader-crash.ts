@@ -43,7 +43,7 @@ function runStore(bench: Bench, store: ComparedStore, { config }: Course): RunRe
   return result;
 }
 
-function nothingYet(store: ComparedStore, seed: string, bench: Bench): Measured {
+function initialMeasurements(store: ComparedStore, seed: string, bench: Bench): Measured {
   return {
     store,
     read: operationCost(store, NODES, 'read', seed, bench),
@@ -103,7 +103,7 @@ function costs(all: readonly Measured[]): Table {
   };
 }
 
-function calmFigures(all: readonly Measured[]): Table {
+function baselineTable(all: readonly Measured[]): Table {
   return {
     title:
       'Under load before the crash: all traffic between nodes, including heartbeats, per completed operation (mean ± 95% CI)',
@@ -114,7 +114,7 @@ function calmFigures(all: readonly Measured[]): Table {
   };
 }
 
-function crashFigures(all: readonly Measured[]): Table {
+function crashTable(all: readonly Measured[]): Table {
   return {
     title: 'The crash: median over all seeds (minimum to maximum)',
     columns: [
@@ -137,7 +137,7 @@ function crashFigures(all: readonly Measured[]): Table {
   };
 }
 
-function picture(all: readonly Measured[]): Table {
+function downtimeChart(all: readonly Measured[]): Table {
   const downtimes = all.map(({ store, outages }) => ({
     store,
     ms: median(outages.map(({ downtime }) => downtime / 1_000)),
@@ -175,7 +175,10 @@ function comparisonsOf({ store, read, write, linearizable, appends }: Measured):
   return all;
 }
 
-/** The control should lose the append rate times the replication lag, which includes the mean message latency. */
+/**
+ * Checks the losses of the control store. The expected loss per crash is the append rate multiplied by the replication
+ * lag, including the mean message latency.
+ */
 function controlLoses({ store, appends, outages }: Measured): Comparison {
   const each = (RATE / 2) * ((COPY_DELAY_MS + LATENCY_MS_MEAN) / 1_000);
   const expected = outages.length * each;
@@ -193,7 +196,7 @@ const NOTES = [
     'sticks to the node that last answered it), latencies, disks, crash time and two-second downtime. ' +
     'A node is suspected after 150 to 300 ms of silence. Clients do not retry, because a store without sessions would apply a ' +
     'retried write twice.',
-  `A client times out after ${CLIENT_TIMEOUT / 1_000} ms and then picks a random node, possibly the crashed one again. All crash measurements include this effect. "Recovered" is the time of the last unanswered request. quorum and abd have no leader, so n1 crashes and only its own clients notice.`,
+  `A client times out after ${CLIENT_TIMEOUT / 1_000} ms and then picks a random node, possibly the crashed one again. All crash measurements include this effect. "Recovered" is the time of the last unanswered request. The quorum and abd stores have no leader, so n1 is crashed instead, and only its clients are affected.`,
   'The stores differ in some ways. Zab detects a crash immediately through connection resets, while the others wait for a timeout. Viewstamped Replication does not write to disk, which saves 0.5 to 2 ms, but it loses data if too many nodes fail together (viewstamped-replication/too-many-crashes). Primary-backup waits for the slowest backup rather than the faster half, and can keep serving with a single replica.',
   'For reads, Raft and primary-backup confirm leadership with the other nodes without writing to disk. Multi-Paxos, ' +
     'Viewstamped Replication and Zab order reads like writes. quorum and abd read from a majority, and abd also writes ' +
@@ -209,7 +212,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   const runs = new Bench();
   const bench = new Bench();
   const all = comparedStores.map((store, done) => {
-    const measured = nothingYet(store, seed, bench);
+    const measured = initialMeasurements(store, seed, bench);
     for (let i = 0; i < seeds; i++) {
       addSeed(measured, `${seed} ${i}`, runs);
       progress((done + (i + 1) / seeds) / comparedStores.length);
@@ -220,7 +223,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   digest.text(runs.digest.toString());
   digest.text(bench.digest.toString());
   return {
-    tables: [costs(all), calmFigures(all), crashFigures(all), picture(all)],
+    tables: [costs(all), baselineTable(all), crashTable(all), downtimeChart(all)],
     comparisons: [...all.flatMap(comparisonsOf), controlLoses(all.at(-1)!)],
     notes: NOTES,
     digest: digest.toString(),

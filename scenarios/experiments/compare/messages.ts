@@ -198,7 +198,9 @@ interface Row extends Pick<Course, 'what' | 'formula' | 'source' | 'predicted'> 
   readonly measured: (n: number) => number;
 }
 
-/** The formula for a store's message count, indexed by its count at n = 2. compare/leader-crash also reports delays. */
+/**
+ * The formulas for a store's message count, keyed by their value at n = 2. Delays are reported by compare/leader-crash.
+ */
 const STORE_FORMULAS: Readonly<Record<number, string>> = { 2: '2(n − 1)', 3: '3(n − 1)', 4: '4(n − 1)' };
 
 function rowsOf(seed: string, bench: Bench): readonly Row[] {

@@ -10,7 +10,10 @@ export interface MeasuredCost {
 
 const DELAY = ms(4);
 const OPERATIONS = 5;
-/** Leaves time to elect the first leader. `APART` leaves time for each operation's messages to finish. */
+/**
+ * The time of the first operation, late enough for a leader to have been elected. Operations are then spaced by
+ * `APART`, so that their messages do not overlap.
+ */
 const FIRST_AT = seconds(2);
 const APART = ms(500);
 
@@ -37,7 +40,7 @@ export function operationCost(
     network: { latency: { constant: DELAY } },
     clocks: { offsetMax: 0, driftPpmMax: 0 },
     script: [
-      // The first write only locates the leader.
+      // The first write is not measured; it lets the client find the leader.
       ask(FIRST_AT, 'write', { value: 0 }),
       ...Array.from({ length: OPERATIONS }, (_, i) => ask(FIRST_AT + (i + 1) * APART, request, args)),
     ],
@@ -49,7 +52,7 @@ export function operationCost(
 
 function costIn(events: readonly TraceEvent[]): MeasuredCost {
   const isClient = (endpoint: string | null | undefined): boolean => endpoint?.startsWith('c') === true;
-  /** For each event, the invocation that caused it, or 0. */
+  /** For each event, the ID of the invocation that caused it, or 0 if no invocation did. */
   const roots: number[] = [0];
   const counted = new Map<number, { messages: number; asked: number; answered: number }>();
   for (const { id, kind, cause, node, peer, time } of events) {

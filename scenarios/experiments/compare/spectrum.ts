@@ -115,7 +115,7 @@ function cell(level: string, judged: readonly Verdicts[]): string {
 export const spectrum = defineExperiment({
   name: 'compare/spectrum',
   summary:
-    'Checks four stores against every consistency level and four against every isolation level, showing which they keep and which they ' +
+    'Checks four key-value stores against every consistency level and four transactional stores against every isolation level, showing which levels they keep and which they ' +
     'break.',
   teaches:
     'A store’s guarantee is the level at which its column changes from ✗ to ✓. The levels are only partially ordered: a store with stale reads ' +

@@ -68,7 +68,8 @@ export const comparedStores: readonly ComparedStore[] = [
     promisesLinearizability: false,
   }),
   compared('abd', 'majorities', twoRounds, { noAppends: 'no append: registers cannot solve consensus' }),
-  // Updates are replicated and acknowledged, but the reply does not wait for that.
+  // Updates are still replicated and acknowledged, but the primary replies to the client without waiting for the
+  // acknowledgements.
   compared(
     'primary-backup',
     'asynchronous, automatic failover',

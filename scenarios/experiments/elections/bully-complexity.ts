@@ -7,7 +7,9 @@ import { bar, Bench, exactly } from '../measure.js';
 type Variant = Bully['options']['variant'];
 
 const SIZES = [4, 6, 8, 12, 16];
-/** Longer than a run, so only the starter detects the failure. */
+/**
+ * Longer than a run, so that periodic checks never fire and only the node that starts the election detects the failure.
+ */
 const NEVER_MS = 1_000_000;
 
 /**
@@ -26,7 +28,7 @@ const TYPES: Readonly<Record<Variant, readonly string[]>> = {
   'garcia-molina': ['AreYouThere', 'Halt', 'NewCoordinator', 'Ready', 'Response'],
 };
 
-function hold(bench: Bench, variant: Variant, { n, down, starter }: Case, seed: string): Counts {
+function runElection(bench: Bench, variant: Variant, { n, down, starter }: Case, seed: string): Counts {
   const { result } = bench.run({
     protocol: bully,
     nodes: n,
@@ -54,7 +56,8 @@ function expectedOf(variant: Variant, { n, down, starter }: Case): Counts {
   const up = Array.from({ length: n }, (_, i) => i + 1).filter((node) => !down.has(node));
   const leader = up.at(-1)!;
   if (variant === 'textbook') {
-    // Every live node from the starter upwards holds one election, and answers each election from a lower node.
+    // The starter and every live node above it each hold one election, and answer every ELECTION message from a lower
+    // node.
     const callers = up.filter((node) => node >= starter);
     return {
       Election: callers.reduce((sum, caller) => sum + n - caller, 0),
@@ -84,8 +87,8 @@ function isSame(one: Counts, other: Counts): boolean {
 }
 
 /**
- * Draws a failure probability for the case, then crashes each node with that probability. The highest node is always
- * down, and the starter is always up.
+ * Generates a random case: draws a failure probability, then crashes each node with that probability. The highest node
+ * is always down, and the node that starts the election is always up.
  */
 function drawCase(seed: string, label: string, n: number): Case {
   const choices = new Choices(seed);
@@ -109,10 +112,10 @@ function extremes(bench: Bench, n: number, seed: string): Extremes {
   const down = new Set([n]);
   return {
     n,
-    best: hold(bench, 'textbook', { n, down, starter: n - 1 }, `${seed} best ${n}`),
-    worst: hold(bench, 'textbook', { n, down, starter: 1 }, `${seed} worst ${n}`),
-    paperBest: hold(bench, 'garcia-molina', { n, down, starter: n - 1 }, `${seed} paper ${n}`),
-    paperLow: hold(bench, 'garcia-molina', { n, down, starter: 1 }, `${seed} low ${n}`),
+    best: runElection(bench, 'textbook', { n, down, starter: n - 1 }, `${seed} best ${n}`),
+    worst: runElection(bench, 'textbook', { n, down, starter: 1 }, `${seed} worst ${n}`),
+    paperBest: runElection(bench, 'garcia-molina', { n, down, starter: n - 1 }, `${seed} paper ${n}`),
+    paperLow: runElection(bench, 'garcia-molina', { n, down, starter: 1 }, `${seed} low ${n}`),
   };
 }
 
@@ -135,7 +138,7 @@ function randomCases(bench: Bench, variant: Variant, cases: number, seed: string
     let right = 0;
     for (let i = 0; i < cases; i++) {
       const drawn = drawCase(seed, `${variant} ${n} ${i}`, n);
-      const counts = hold(bench, variant, drawn, `${seed} ${variant} ${n} ${i}`);
+      const counts = runElection(bench, variant, drawn, `${seed} ${variant} ${n} ${i}`);
       if (isSame(counts, expectedOf(variant, drawn))) right++;
     }
     tick();

@@ -18,14 +18,15 @@ const ROUND_MS = 10;
 interface Row {
   readonly topology: TopologyName;
   readonly n: number;
-  /** The diameter of the last graph; random graphs vary. */
+  /** The diameter of the last graph measured. It varies between runs only for random graphs. */
   readonly diameter: number;
   readonly edges: number;
   readonly basic: Mean;
   readonly optimised: Mean;
   readonly expected: Mean;
-  /** The number of runs whose round count matched the prediction. `messagesRight` is the same for messages. */
+  /** The number of runs whose round count matched the prediction. */
   readonly roundsRight: number;
+  /** The number of runs whose message count matched the prediction. */
   readonly messagesRight: number;
   /** The number of runs in which the optimized variant sent no more messages than the basic one. */
   readonly optimisedNoMore: number;
@@ -54,14 +55,14 @@ function measure(bench: Bench, topology: TopologyName, n: number, placements: nu
       const states = simulation.world.nodes.map(({ volatile }) => volatile as FloodMax['volatile']);
       return { messages: result.statistics.sent, rounds: new Set(states.map(({ roundsDone }) => roundsDone)) };
     };
-    const whole = elect('basic');
-    const sparing = elect('optimised');
-    basic.add(whole.messages);
-    optimised.add(sparing.messages);
+    const basicRun = elect('basic');
+    const optimisedRun = elect('optimised');
+    basic.add(basicRun.messages);
+    optimised.add(optimisedRun.messages);
     expected.add(diameter * edges);
-    if (whole.rounds.size === 1 && whole.rounds.has(diameter) && sparing.rounds.has(diameter)) roundsRight++;
-    if (whole.messages === diameter * edges) messagesRight++;
-    if (sparing.messages <= whole.messages) optimisedNoMore++;
+    if (basicRun.rounds.size === 1 && basicRun.rounds.has(diameter) && optimisedRun.rounds.has(diameter)) roundsRight++;
+    if (basicRun.messages === diameter * edges) messagesRight++;
+    if (optimisedRun.messages <= basicRun.messages) optimisedNoMore++;
   }
   return { topology, n, diameter, edges, basic, optimised, expected, roundsRight, messagesRight, optimisedNoMore };
 }
@@ -124,9 +125,10 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
 
 export const floodMaxComplexity = defineExperiment({
   name: 'flood-max/complexity',
-  summary: 'Rounds and messages of FloodMax on seven topologies: diameter rounds, diameter × directed edges messages.',
+  summary:
+    'Rounds and messages of FloodMax on seven topologies, compared with the predictions from diameter and edge count.',
   teaches:
-    'More edges cost messages but save rounds. Sending only when a node has learned something new saves most of the messages, but no rounds.',
+    'Adding edges increases the number of messages but reduces the number of rounds. If nodes send only when they have learned something new, most messages are saved, but the number of rounds stays the same.',
   protocol: floodMax,
   source: 'Lynch 1996, section 4.1: diam rounds, diam · |E| messages',
   settings: { placements: { default: 60, summary: 'Random placements per topology and n' } },

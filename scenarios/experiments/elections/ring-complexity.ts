@@ -189,7 +189,7 @@ export const lcrComplexity = defineExperiment({
   summary:
     'Rounds and messages of an election on a synchronous ring over thousands of placements: n rounds, O(n²) messages.',
   teaches:
-    'The number of rounds does not depend on the placement, but the number of messages does. It equals Chang and Roberts’s count, because the algorithm is the same.',
+    'The number of rounds does not depend on the placement of the identifiers, but the number of messages does. The message count equals that of Chang and Roberts, because the algorithm is the same.',
   protocol: lcrRing.protocol,
   source: 'Lynch 1996, section 3.3: n rounds, O(n²) messages; Chang, Roberts 1979 for the average',
   settings: { placements: { default: 500, summary: 'Random placements per n' } },

@@ -15,8 +15,8 @@ const CRASH_AT = seconds(1);
 const SETTLED_AT = ms(300);
 
 /**
- * The leader n1 crashes while all replicas are in sync, and n2 takes over. Later n1 and n3 crash, n2 continues alone,
- * and n2 crashes just as they come back.
+ * The setup shared by all runs. First the leader n1 crashes while all replicas are in sync, and n2 takes over. Later n1
+ * and n3 crash and n2 continues alone. Finally n2 crashes just as n1 and n3 restart.
  */
 const course = {
   protocol: partitionedLog,
@@ -36,12 +36,12 @@ const course = {
   continueAfterViolation: true,
 } as const satisfies Omit<SimulationConfig, 'seed'>;
 
-interface Way {
+interface Configuration {
   readonly acks: Acks;
   readonly uncleanElection: boolean;
 }
 
-const WAYS: readonly Way[] = (['none', 'leader', 'all'] as const).flatMap((acks) => [
+const CONFIGURATIONS: readonly Configuration[] = (['none', 'leader', 'all'] as const).flatMap((acks) => [
   { acks, uncleanElection: false },
   { acks, uncleanElection: true },
 ]);
@@ -52,7 +52,7 @@ class Outcome {
   readonly gapMs = new Mean();
   readonly lost = new Mean();
   readonly doubled = new Mean();
-  /** Duplicates when producer sequence numbers are ignored. */
+  /** The number of duplicate records when the leader ignores producer sequence numbers. */
   readonly doubledWithout = new Mean();
   losing = 0;
 }
@@ -96,7 +96,7 @@ function longestGap(history: readonly HistoryEvent[]): number {
 class Measurement {
   readonly bench = new Bench();
 
-  add(outcome: Outcome, way: Way, seed: string): void {
+  add(outcome: Outcome, way: Configuration, seed: string): void {
     const { history, log } = this.run(way, seed);
     const held = new Set(log);
     const lost = history.filter(({ type, value }) => type === 'ok' && !held.has(value as number)).length;
@@ -111,7 +111,7 @@ class Measurement {
     outcome.doubledWithout.add(without.length - new Set(without).size);
   }
 
-  private run(way: Way, seed: string, bug?: string) {
+  private run(way: Configuration, seed: string, bug?: string) {
     const options: Partial<PartitionedLogOptions> = {
       ...{ ...way, partitions: 1, minInSync: 1, retainedMax: 10_000, keepsAcknowledged: false },
     };
@@ -122,18 +122,18 @@ class Measurement {
   }
 }
 
-function nameOf({ acks, uncleanElection }: Way): string {
+function nameOf({ acks, uncleanElection }: Configuration): string {
   return `acks ${acks}, ${uncleanElection ? 'unclean' : 'clean'}`;
 }
 
 function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
   const runs = settings['runs']!;
   const measurement = new Measurement();
-  const measured = WAYS.map((way, i) => {
+  const measured = CONFIGURATIONS.map((way, i) => {
     const outcome = new Outcome();
     for (let run = 0; run < runs; run++) {
       measurement.add(outcome, way, `${seed} ${run}`);
-      progress((i + (run + 1) / runs) / WAYS.length);
+      progress((i + (run + 1) / runs) / CONFIGURATIONS.length);
     }
     return { way, name: nameOf(way), outcome };
   });
@@ -177,8 +177,8 @@ export const acknowledgements = defineExperiment({
   name: 'partitioned-log/acknowledgements',
   summary: 'Compares acks=0, 1 and all, with clean and unclean elections, under the same load and crashes.',
   teaches:
-    'Durability needs three kinds of waiting: for the leader’s disk, for the other replicas, and (with clean elections) for a replica that has all ' +
-    'records. If any of them is skipped, acknowledged records are lost.',
+    'Durability requires waiting for three things: the leader’s disk, the other replicas, and (with clean elections) a successor that has all ' +
+    'records. If any of these waits is skipped, acknowledged records are lost.',
   protocol: partitionedLog,
   source: 'Kafka’s documentation: acks, unclean.leader.election.enable, enable.idempotence',
   settings: { runs: { default: 10, summary: 'Runs per measurement' } },

@@ -193,7 +193,7 @@ export const lostWrites = defineExperiment({
   summary:
     'The number of acknowledged writes lost in a failover, by replication lag and by the length of the partition.',
   teaches:
-    'With asynchronous replication, a crash loses the write rate times the lag. Failure detectors, votes and epochs do not reduce ' +
+    'With asynchronous replication, the number of writes lost in a crash is the write rate times the replication lag. Failure detectors, votes and epochs do not reduce ' +
     'this loss; only waiting for a replica does.',
   protocol: primaryBackup,
   source: 'Redis Sentinel’s documentation on lost writes; Poisson arrivals',

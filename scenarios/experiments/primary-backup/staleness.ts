@@ -59,8 +59,8 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
   const found: Staleness = { versions: new Mean(), ageMs: new Mean(), stale: 0 };
   const writtenAt: Micros[] = [];
   const versionOf = new Map<unknown, number>([[null, -1]]);
-  // Requests take equally long to reach n1 and n2, so invocation times give the order and spacing in which they were
-  // served.
+  // Requests take the same time to reach n1 and n2, so they are served in the same order, and at the same intervals, as
+  // they were invoked.
   for (const { type, f, value, time } of history) {
     if (type === 'invoke' && f === 'write') {
       versionOf.set(value, writtenAt.length);
@@ -84,14 +84,15 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
 }
 
 /**
- * The replica shows the primary's state from L ago. The number of writes since then is Poisson-distributed with mean
- * λL.
+ * Predicts the staleness for a lag L and a write rate λ. The replica shows the primary's state from L milliseconds ago,
+ * and the number of writes since then is Poisson-distributed with mean λL.
  */
 function predicted({ copyDelayMs, writesPerSecond }: Case) {
   const lagMs = copyDelayMs + LINK_MS;
   const versions = (writesPerSecond * lagMs) / 1_000;
   const stale = 1 - exp(-versions);
-  // The mean of max(0, L − X), where X is the time until the first of those writes.
+  // The expected staleness is the mean of max(0, L − X), where X is the time from the replica's state to the next
+  // write.
   return { lagMs, versions, stale, ageMs: lagMs - (stale * 1_000) / writesPerSecond };
 }
 
@@ -134,7 +135,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured)),
     notes: [
       `${reads} reads per row. Every message takes ${LINK_MS} ms, so the lag L is the replication delay + ${LINK_MS} ms.`,
-      'Staleness is how long the primary had had a newer version when the replica was read, or 0 if the read was current. The prediction is L − (1 − e^−λL)/λ.',
+      'Staleness is the time since the primary overwrote the value that the replica returned, or 0 if the value was current. The prediction is L − (1 − e^−λL)/λ.',
     ],
     ...bench.totals(),
   };

@@ -40,10 +40,9 @@ interface Gaps {
   /** The time from the crash until another node is primary, without client load. */
   readonly idle: Mean;
   longestMs: number;
-  /**
-   * The failover time under load. `clients` is the time between the last reply before the crash and the first after it.
-   */
+  /** The failover time under client load. */
   readonly busy: Mean;
+  /** The time between the last reply before the crash and the first reply after it. */
   readonly clients: Mean;
 }
 
@@ -88,7 +87,7 @@ function measure(bench: Bench, one: Case, runs: number, seed: string): Gaps {
     const idleMs = (tookOverAt(bench.run(config).result) - crashAt) / 1_000;
     gaps.idle.add(idleMs);
     gaps.longestMs = Math.max(gaps.longestMs, idleMs);
-    // A run with load has a hundred times as many events, so run only a sample.
+    // A run with client load has a hundred times as many events, so repeat only some of the crashes under load.
     if (i % BUSY_EVERY !== 0) continue;
     const { result } = bench.run({ ...config, clients: clientsOf(one) });
     gaps.busy.add((tookOverAt(result) - crashAt) / 1_000);
@@ -112,8 +111,8 @@ function votingMs({ witness, delayMs }: Case): number {
 }
 
 /**
- * The crash happens at a uniformly random time between two heartbeats. The last heartbeat arrives d after it was sent,
- * and the backup times out τ + δ later.
+ * Returns the expected failover time. The crash happens at a uniformly random time between two heartbeats. The last
+ * heartbeat arrives after the message delay d, and the backup times out τ + δ later.
  */
 function expectedMs(one: Case): number {
   return one.delayMs + one.boundMs + one.heartbeatMs / 2 + votingMs(one);
@@ -186,7 +185,7 @@ export const switchOverGap = defineExperiment({
   summary:
     'Failover time when the active site fails, by heartbeat interval, delay bound and distance, with and without a witness.',
   teaches:
-    'The gap is mostly the failure detector’s timeout. A shorter timeout assumes a tighter bound on delays, which is ' +
+    'Most of the failover time is the failure detector’s timeout. A shorter timeout assumes a tighter bound on delays, which is ' +
     'violated more often. A witness makes a false suspicion harmless, at the cost of two round trips.',
   protocol: primaryBackup,
   source: 'Budhiraja, Marzullo, Schneider, Toueg 1993: the failover time of the simple protocol is τ + 2δ',

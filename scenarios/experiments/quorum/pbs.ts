@@ -20,8 +20,8 @@ import { Bench } from '../measure.js';
 import { type LatencyLegs, LNKD_DISK, LNKD_SSD, modelVisibility } from './latency-legs.js';
 
 /**
- * A configuration to measure, with the paper's results. Times are in ms. The published latencies and t are 99.9th
- * percentiles.
+ * A configuration to measure, with the results from the paper. Times are in milliseconds. The published latencies and
+ * the published visibility time `t` are 99.9th percentiles.
  */
 export interface PbsSetting {
   readonly name: string;
@@ -75,11 +75,12 @@ const measured: AnyProtocol = { ...quorum, invariants: [] };
 
 interface Counts {
   readonly setting: PbsSetting;
-  /** For each t, the number of reads that saw the write. */
+  /** For each delay in `setting.ts`, the number of reads that saw the write. */
   readonly found: number[];
   writes: number;
-  /** In microseconds. */
+  /** The latencies of the reads, in microseconds. */
   readonly readLatencies: Micros[];
+  /** The latencies of the writes, in microseconds. */
   readonly writeLatencies: Micros[];
 }
 
@@ -178,8 +179,11 @@ function tally(counts: Counts, history: readonly HistoryEvent[], done: readonly 
   }
 }
 
-/** The published values are also sampled, and they are rounded. Both effects widen the accepted interval. */
-function atOnce({ setting, found, writes }: Counts): Comparison[] {
+/**
+ * Compares the fraction of immediate reads that see the write with the published value. That value was itself sampled
+ * and then rounded, so the accepted interval is widened to allow for both errors.
+ */
+function compareImmediateReads({ setting, found, writes }: Counts): Comparison[] {
   const { atOnce: published } = setting.published;
   if (published === null) return [];
   const share = found[0]! / writes;
@@ -191,7 +195,7 @@ function atOnce({ setting, found, writes }: Counts): Comparison[] {
   return [{ name, measured: share, expected: published, from, to, unit: '', holds: share >= from && share <= to }];
 }
 
-/** Compares the protocol with the sampled model at every t. */
+/** Compares the protocol with the sampled model at every read delay. */
 function againstModel({ setting, found, writes }: Counts, model: readonly number[]): Comparison[] {
   return setting.ts.map((t, i) => {
     const expected = model[i]!;
@@ -206,9 +210,10 @@ function againstModel({ setting, found, writes }: Counts, model: readonly number
 }
 
 /**
- * Compares a published 99.9th-percentile latency with ours. The two sample sizes determine how many of our samples may
- * exceed it, which gives two of our order statistics that it must lie between. The accepted interval allows the same
- * distance around the published value.
+ * Compares the measured 99.9th-percentile latency with the published one. The two sample sizes determine the smallest
+ * and largest plausible number of our samples above the published value. These counts select two of our order
+ * statistics, and the comparison holds if the published value is between them. The reported interval has the same
+ * width, but is placed around the published value.
  *
  * @param latencies in ascending order
  */
@@ -220,7 +225,7 @@ function atQuantile(name: string, latencies: readonly Micros[], published: numbe
   const most = Math.floor((ours.to + theirs.to - 0.001) * count);
   const measured = quantile(latencies, 0.999) / 1_000;
   const low = latencies[count - 1 - most]! / 1_000;
-  // If no sample needs to exceed the published latency, there is no upper limit.
+  // If it is plausible that none of our samples exceeds the published latency, the interval has no upper limit.
   const high = fewest === 0 ? Infinity : latencies[count - fewest]! / 1_000;
   const from = Math.max(0, published - (high - measured));
   const to = published + (measured - low);
@@ -228,8 +233,8 @@ function atQuantile(name: string, latencies: readonly Micros[], published: numbe
 }
 
 /**
- * At the published t, 99.9% of reads should see the write. The true fraction is slightly lower, because the authors
- * report the first crossing of a noisy curve.
+ * Checks that 99.9% of reads see the write after the published delay t. The true fraction is slightly lower, because
+ * the authors report the first point at which a noisy curve reaches 99.9%.
  */
 function atPublishedT({ setting, found, writes }: Counts): Comparison[] {
   const { t } = setting.published;
@@ -246,7 +251,7 @@ function atPublishedT({ setting, found, writes }: Counts): Comparison[] {
 function comparisonsOf(counts: Counts, model: readonly number[]): Comparison[] {
   const { name, published } = counts.setting;
   return [
-    ...atOnce(counts),
+    ...compareImmediateReads(counts),
     ...atPublishedT(counts),
     atQuantile(`${name}: p99.9 read latency`, counts.readLatencies, published.read),
     atQuantile(`${name}: p99.9 write latency`, counts.writeLatencies, published.write),
@@ -305,7 +310,7 @@ export function pbsReport(
     comparisons: all.flatMap((counts, s) => comparisonsOf(counts, models[s]!)),
     notes: [
       `${batches * BATCH} writes per configuration, each read once at every t. The 99.99% intervals combine our sampling error with that of the paper’s 50,000 samples or the model’s ${MODEL_SAMPLES}, and allow for rounding in the paper.`,
-      'The published values of t are the first crossings of noisy curves, so they are slightly too short. The tolerance includes 0.05% for this.',
+      'Each published t is the first point at which a noisy curve reaches 99.9%, so it is slightly too short. The tolerance includes 0.05% to allow for this.',
       'As in the model, the coordinator stores no keys, and read repair, hinted handoff and anti-entropy are off.',
     ],
     ...bench.totals(),

@@ -14,7 +14,7 @@ import { Bench, exactly, Mean } from '../measure.js';
 /** The ring sizes before one more node joins. */
 const SIZES = [2, 4, 8, 16, 32];
 const VIRTUAL_NODES = 64;
-const KEYS_A_RING = 1_000;
+const KEYS_PER_RING = 1_000;
 /** Pairs of node count and virtual nodes per node. */
 const SHARES = [
   [8, 1],
@@ -42,10 +42,9 @@ function members(trial: string, n: number): NodeId[] {
 
 interface Moved {
   readonly n: number;
-  /**
-   * The fraction of keys that move to another node with consistent hashing. `modulo` is the fraction with hash mod n.
-   */
+  /** The fraction of keys that move to another node with consistent hashing. */
   readonly ring: Mean;
+  /** The fraction of keys that move to another node with hash mod n. */
   readonly modulo: Mean;
   /** The number of keys that moved to a node other than the new one. */
   stray: number;
@@ -61,7 +60,7 @@ function measureMoves(n: number, trials: number, seed: string): Moved {
     const after = hashRing(all, VIRTUAL_NODES);
     let ring = 0;
     let modulo = 0;
-    for (let i = 0; i < KEYS_A_RING; i++) {
+    for (let i = 0; i < KEYS_PER_RING; i++) {
       const position = positionOf(`${name} key ${i}`);
       const now = nodesFrom(after, position, 1)[0]!;
       if (now !== nodesFrom(before, position, 1)[0]) {
@@ -70,8 +69,8 @@ function measureMoves(n: number, trials: number, seed: string): Moved {
       }
       if (position % n !== position % (n + 1)) modulo++;
     }
-    moved.ring.add(ring / KEYS_A_RING);
-    moved.modulo.add(modulo / KEYS_A_RING);
+    moved.ring.add(ring / KEYS_PER_RING);
+    moved.modulo.add(modulo / KEYS_PER_RING);
   }
   return moved;
 }
@@ -96,11 +95,11 @@ function measureShares(n: number, v: number, trials: number, seed: string): Spre
 
 interface Changed {
   readonly change: Change;
-  /** The number of key replicas that ended up on a node that did not own them before. */
+  /** The number of replicas that ended up on a node that was not previously responsible for their key. */
   readonly moved: number;
   /** The number of replicas that must move, computed from the old and new rings. */
   readonly expected: number;
-  /** The number of keys that are missing from an owner or present on a non-owner. */
+  /** The number of keys that are missing from a node responsible for them, or present on any other node. */
   readonly misplaced: number;
   readonly messages: number;
 }
@@ -165,7 +164,8 @@ function predictedCv({ n, v }: Pick<Spread, 'n' | 'v'>): number {
 function comparisonOfShares(spread: Spread): Comparison {
   const { n, v, squared } = spread;
   const expected = predictedCv(spread);
-  // The mean of the squares is the unbiased estimate, so compute the interval on squares and then take the root.
+  // The mean of the squares is an unbiased estimate, so compute the interval for the squares and then take square
+  // roots.
   const margin = squared.margin(Z_9999);
   const from = Math.sqrt(Math.max(0, expected * expected - margin));
   const to = Math.sqrt(expected * expected + margin);
@@ -175,8 +175,8 @@ function comparisonOfShares(spread: Spread): Comparison {
 }
 
 /**
- * This measures a single ring, so the tolerance combines the variance of one node's share with the sampling variance of
- * the keys.
+ * Compares one membership change with the prediction. Only a single ring is measured, so the tolerance combines the
+ * variance of one node's share of the ring with the sampling variance of the keys.
  */
 function comparisonsOfChange({ change, moved, expected, misplaced }: Changed): Comparison[] {
   const { n, keys, replicas } = change;
@@ -244,7 +244,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...changes.flatMap(comparisonsOfChange),
     ],
     notes: [
-      `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_A_RING} keys.`,
+      `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_PER_RING} keys.`,
       'Each expected value must be within the 99.99% confidence interval of the mean over the rings.',
       'If each of n nodes has v random positions, a node’s share follows the distribution Beta(v, nv − v).',
     ],

@@ -33,8 +33,8 @@ export const electionTimes = defineExperiment({
 });
 
 /**
- * The tolerances are wide because the thesis gives only its cluster's broadcast time, and the longest of 1,000
- * downtimes varies between seeds.
+ * The tolerances are wide for two reasons: the thesis describes its network only by the broadcast time, and the longest
+ * of 1,000 downtimes varies between seeds.
  */
 const MODEL_TOLERANCE = 0.2;
 const LONGEST_TOLERANCE = 0.4;
@@ -126,8 +126,8 @@ function splitVotes(runs: number, tally: Tally): Part {
 }
 
 /**
- * The vote splits if at least two other servers time out within one latency of the first, because then no candidate
- * gets three votes.
+ * Returns the probability of a split vote. The vote splits if at least two other servers time out within one message
+ * latency of the first candidate, because then no candidate gets three votes.
  */
 function splitProbability(l: number): number {
   const r = 1 - l;

@@ -33,7 +33,9 @@ export interface ElectionOutcome {
   readonly heartbeatAt: Micros;
   readonly firstCandidateAt: Micros | null;
   readonly electedAt: Micros | null;
-  /** 2 if the first election after the crash succeeded; null if no leader was elected. */
+  /**
+   * The term of the new leader: 2 if the first election after the crash succeeded, or null if no leader was elected.
+   */
   readonly electedTerm: number | null;
   readonly digest: string;
   readonly events: number;
@@ -42,18 +44,18 @@ export interface ElectionOutcome {
 const NODES = 5;
 /** The first leader, which has the shortest election timeout. */
 const FIRST = 'n1';
-const FIRST_STANDS_MS = 1;
+const FIRST_TIMEOUT_MS = 1;
 const HEARTBEATS_BEFORE = 3;
 
 /**
  * Simulates one leader crash using the actual protocol and perfect clocks. The initial state is set up in a few
- * milliseconds with zero latency: n1 is elected in term 1 while the `shortLogs` followers are isolated. Afterwards they
- * receive its heartbeats, but it does not receive their replies, so it never sends them the missing entries. The real
- * latencies apply after the first heartbeat.
+ * milliseconds with zero latency: n1 is elected in term 1 while the `shortLogs` followers are isolated. Afterwards
+ * these followers receive heartbeats from n1, but their replies are dropped, so n1 never sends them the missing
+ * entries. The trial's latencies apply after the first heartbeat.
  */
 export function electionTrial(trial: ElectionTrial): ElectionOutcome {
   const heartbeatMs = trial.timeoutMsMin / 2;
-  const lastBeatMs = FIRST_STANDS_MS + HEARTBEATS_BEFORE * heartbeatMs;
+  const lastBeatMs = FIRST_TIMEOUT_MS + HEARTBEATS_BEFORE * heartbeatMs;
   const crashedAt = ms(lastBeatMs + trial.crashAt * heartbeatMs);
   const seen: Seen = { prepared: false, firstCandidateAt: null, electedAt: null, electedTerm: null };
   const simulation = new Simulation(configOf(trial, heartbeatMs, crashedAt, seen));
@@ -105,8 +107,8 @@ interface Seen {
 const SUCCESSOR = 'no successor yet';
 
 /**
- * Records the first candidate and the first leader after the crash. It then reports a violation in order to end the
- * run.
+ * Returns an invariant that records the first candidate and the first leader after the crash. Once there is a new
+ * leader, the invariant reports a violation in order to end the run.
  */
 function successorOf(first: string, seen: Seen): Invariant<Raft> {
   return invariant({
@@ -134,11 +136,11 @@ function configOf(trial: ElectionTrial, heartbeatMs: number, crashedAt: Micros, 
     seed: trial.seed,
     clocks: TRUE_CLOCKS,
     options: { electionTimeoutMsMin: trial.timeoutMsMin, electionTimeoutMsMax: trial.timeoutMsMax, heartbeatMs },
-    nodeOptions: { [FIRST]: { electionTimeoutMsMin: FIRST_STANDS_MS, electionTimeoutMsMax: FIRST_STANDS_MS } },
+    nodeOptions: { [FIRST]: { electionTimeoutMsMin: FIRST_TIMEOUT_MS, electionTimeoutMsMax: FIRST_TIMEOUT_MS } },
     network: { latency: { constant: 0 } },
     faults: [
       ...shorten(trial.shortLogs),
-      ...delays(trial, ms(FIRST_STANDS_MS + 1.5 * heartbeatMs)),
+      ...delays(trial, ms(FIRST_TIMEOUT_MS + 1.5 * heartbeatMs)),
       { do: 'crash', whom: FIRST, at: crashedAt },
     ],
     until: crashedAt + ms(trial.patienceMs),
@@ -149,7 +151,7 @@ function configOf(trial: ElectionTrial, heartbeatMs: number, crashedAt: Micros, 
 function shorten(shortLogs: readonly string[]): Fault[] {
   if (shortLogs.length === 0) return [];
   return [
-    { do: 'partition', shape: { isolate: shortLogs }, at: 0, for: ms(2 * FIRST_STANDS_MS) },
+    { do: 'partition', shape: { isolate: shortLogs }, at: 0, for: ms(2 * FIRST_TIMEOUT_MS) },
     { do: 'partition', shape: { from: shortLogs, to: FIRST }, at: 0 },
   ];
 }

@@ -22,7 +22,7 @@ export const locksOfTransactions = (({ id, durable: { log } }: NodeView<TwoPhase
  */
 export class HalfDone {
   longest: Micros = 0;
-  /** The number of compensated steps, and the longest time for which one was visible before it was compensated. */
+  /** The number of compensated steps, and the longest time that a step was visible before it was compensated. */
   givenBack = { times: 0, longest: 0 };
   private readonly since = new Map<string, Map<string | number, Micros>>();
 

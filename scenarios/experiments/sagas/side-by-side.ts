@@ -8,7 +8,7 @@ import { HalfDone, locksOfTransactions, partsOfSagas } from './half-done.js';
 const DELAY = ms(2);
 const SYNC = ms(1);
 /** The length of each crash of the orders service. */
-const AWAY = ms(500);
+const DOWNTIME = ms(500);
 
 interface Design {
   readonly design: string;
@@ -19,11 +19,9 @@ interface Design {
   readonly request: { readonly request: string; readonly args: Readonly<Record<string, string>> };
   readonly options: Readonly<Record<string, string | number>>;
   readonly nodeOptions?: SimulationConfig['nodeOptions'];
-  /**
-   * The message delays of one uncontended order, including those to and from the customer. `syncs` counts its disk
-   * syncs.
-   */
+  /** The number of message delays for one uncontended order, including the messages to and from the customer. */
   readonly delays: number;
+  /** The number of disk syncs for one uncontended order. */
   readonly syncs: number;
 }
 
@@ -72,7 +70,7 @@ function configOf(seed: string, design: Design, meter: HalfDone, virtualSeconds:
         do: 'crash',
         whom: 'orders',
         at: seconds(1),
-        for: AWAY,
+        for: DOWNTIME,
         times: Math.floor(virtualSeconds / 2),
         every: seconds(2),
       },
@@ -118,10 +116,10 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     progress((i + 1) / DESIGNS.length);
     return figures;
   });
-  const [led, danced, locking] = all as [Figures, Figures, Figures];
+  const [orchestrated, choreographed, locking] = all as [Figures, Figures, Figures];
   const longest = Math.max(...all.map(({ halfDoneMs }) => halfDoneMs));
   const slowest = Math.max(...all.map(({ medianMs }) => medianMs));
-  const away = AWAY / ms(1);
+  const away = DOWNTIME / ms(1);
   return {
     tables: [
       {
@@ -145,10 +143,11 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...all.map(({ design, medianMs, delays, syncs }) =>
         compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
       ),
-      // A participant polls every 100 ms, and may find the coordinator down or still starting once or twice.
+      // A participant polls every 100 ms. Its first one or two polls may reach the coordinator while that is still down
+      // or restarting.
       compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
-      compare('orchestrated: refunds wait for the orchestrator', led.givenBackMs, away, 50, 'ms'),
-      compare('choreographed: refunds do not wait', danced.givenBackMs, 0, 50, 'ms'),
+      compare('orchestrated: refunds wait for the orchestrator', orchestrated.givenBackMs, away, 50, 'ms'),
+      compare('choreographed: refunds do not wait', choreographed.givenBackMs, 0, 50, 'ms'),
     ],
     notes: [
       'Each message takes 2 ms and each disk sync takes 1 ms. Orders that arrive during a sync wait for the next one.',
@@ -164,10 +163,10 @@ export const sideBySide = defineExperiment({
   summary:
     'Compares orchestrated sagas, choreographed sagas and two-phase commit under the same load and coordinator crashes.',
   teaches:
-    'All three designs suffer when the orders service is down. Two-phase commit blocks other orders meanwhile. A saga lets them proceed, but exposes changes that it may later ' +
+    'All three designs are affected when the orders service is down. Two-phase commit blocks other orders during that time. A saga lets them proceed, but exposes changes that it may later ' +
     'undo. A choreographed saga compensates immediately, even while the orders service is down.',
   protocol: sagas,
   source: 'Garcia-Molina and Salem 1987; Bernstein, Hadzilacos and Goodman 1987, section 7.4',
-  settings: { seconds: { default: 10, summary: 'Virtual seconds for each design' } },
+  settings: { seconds: { default: 10, summary: 'Virtual duration of each design’s run, in seconds' } },
   run,
 });

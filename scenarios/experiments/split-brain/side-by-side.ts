@@ -15,7 +15,7 @@ interface Outcome {
   readonly leaders: number;
 }
 
-const WAYS = [
+const CONFIGURATIONS = [
   { way: 'neither', quorum: false, fencing: false },
   { way: 'a quorum', quorum: true, fencing: false },
   { way: 'fencing', quorum: false, fencing: true },
@@ -42,14 +42,14 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
   const runs = settings['runs']!;
   const digest = new Digest();
   let events = 0;
-  const measured = WAYS.map(({ way, quorum, fencing }, i) => {
+  const measured = CONFIGURATIONS.map(({ way, quorum, fencing }, i) => {
     const outcomes: Outcome[] = [];
     for (let run = 0; run < runs; run++) {
       const result = runOnce(`${seed} ${run}`, quorum, fencing);
       digest.text(result.digest);
       events += result.events;
       outcomes.push(result.outcome);
-      progress((i + (run + 1) / runs) / WAYS.length);
+      progress((i + (run + 1) / runs) / CONFIGURATIONS.length);
     }
     return { way, outcomes };
   });
@@ -85,7 +85,7 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
       'With fencing alone, the two leaders depose each other until both reach the same epoch.',
     ],
     digest: digest.toString(),
-    runs: runs * WAYS.length,
+    runs: runs * CONFIGURATIONS.length,
     events,
   };
 }

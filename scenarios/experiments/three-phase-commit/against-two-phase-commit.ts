@@ -22,7 +22,7 @@ const BEGUN = ms(10);
 /** One message delay. */
 const DELAY = ms(1);
 /** The coordinator's downtime. */
-const AWAY = seconds(3);
+const DOWNTIME = seconds(3);
 
 /**
  * The message types to count. Acknowledgements that only allow the coordinator to forget a transaction are excluded.
@@ -41,7 +41,7 @@ export const againstTwoPhaseCommit = defineExperiment({
   summary: 'Compares two- and three-phase commit by messages, delays, and blocking time after a coordinator crash.',
   teaches:
     'The third phase adds 2n messages and two delays to every transaction. In return, no node waits for a ' +
-    'crashed coordinator. In two-phase commit, the participants block if all are uncertain, even if they ask one ' +
+    'crashed coordinator. In two-phase commit, the participants block if none of them knows the decision, even if they ask one ' +
     'another.',
   protocol: threePhaseCommit,
   source: 'Bernstein, Hadzilacos, Goodman 1987, sections 7.4 and 7.5: 3n messages in 3 rounds, 5n in 5',
@@ -57,7 +57,7 @@ type Run = (config: Omit<SimulationConfig, 'seed' | 'until'>) => {
 function report({ seed, progress }: ExperimentContext): ExperimentReport {
   const bench = new Bench();
   const run: Run = (config) => {
-    const result = new Simulation({ ...config, seed, until: BEGUN + AWAY + seconds(1), trace: 'events' }).run();
+    const result = new Simulation({ ...config, seed, until: BEGUN + DOWNTIME + seconds(1), trace: 'events' }).run();
     bench.count(result);
     const events = Array.from({ length: result.trace!.length }, (_, i) => result.trace!.event(i + 1));
     return { result, events };
@@ -76,7 +76,7 @@ function report({ seed, progress }: ExperimentContext): ExperimentReport {
         rows: costs.map(({ name, n, messages, delays }) => [name, n, messages, delays]),
       },
       {
-        title: `The coordinator is down for ${AWAY / 1_000_000} s; its three participants time out after 50 to 100 ms`,
+        title: `The coordinator is down for ${DOWNTIME / 1_000_000} s; its three participants time out after 50 to 100 ms`,
         columns: ['when', 'protocol', 'the last participant decides after', 'decision'],
         rows: waits.map(({ at, name, waitedMs, decision }) => [at, name, `${waitedMs.toFixed(0)} ms`, decision]),
       },
@@ -86,7 +86,13 @@ function report({ seed, progress }: ExperimentContext): ExperimentReport {
         compare(`${name}, n = ${n}: messages`, messages, (2 * phases - 1) * n, 0, ''),
         compare(`${name}, n = ${n}: delays`, delays, 2 * phases - 1, 0, ''),
       ]),
-      compare('two phases, all uncertain: blocked', waited('two-phase-commit', CRASHES[0].at), AWAY / 1_000, 200, 'ms'),
+      compare(
+        'two phases, all uncertain: blocked',
+        waited('two-phase-commit', CRASHES[0].at),
+        DOWNTIME / 1_000,
+        200,
+        'ms',
+      ),
       ...CRASHES.map(({ at }) =>
         compare(`three phases, ${at}: decided without the coordinator`, waited('three-phase-commit', at), 0, 500, 'ms'),
       ),
@@ -117,7 +123,7 @@ function measureWaits(run: Run) {
   return CRASHES.flatMap(({ at, when }) =>
     PROTOCOLS.filter(({ phases }) => phases === 3 || at !== 'one participant is committable').map(
       ({ protocol, options }) => {
-        const crash: Fault = { do: 'crash', whom: 'n1', when: when(n), for: AWAY };
+        const crash: Fault = { do: 'crash', whom: 'n1', when: when(n), for: DOWNTIME };
         const { result, events } = run(oneTransaction(protocol, options, n, [crash]));
         const crashed = events.find(({ kind }) => kind === 'crash')!.time;
         const decided = events.filter(({ kind, name, node }) => kind === 'mark' && isDecision(name) && node !== 'n1');

@@ -80,7 +80,7 @@ function simulate(cell: Cell, runs: number, seed: string, bench: Bench): Counts 
       options: { messengers, acknowledgements },
       network: { loss, latency: { uniform: [ms(1), ms(10)] } },
       until: seconds(2),
-      // A lone attack is a violation, but it is what is being counted, so let the run finish.
+      // A lone attack is a violation, but this experiment counts lone attacks, so let the run finish.
       continueAfterViolation: true,
     }).run();
     const attackers = result.marks.get('attack') ?? 0;

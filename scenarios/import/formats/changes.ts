@@ -28,7 +28,10 @@ export const changes: RecordFormat = {
   },
 };
 
-/** Avoids mistaking a title such as “All were down …” for a state change. */
+/**
+ * True if the cells look like a state change. A longer line must start with a time, so that a title such as “All were
+ * down …” does not match.
+ */
 function isChange([time, , state = '', ...more]: Cells): boolean {
   return /^(up|down)$/i.test(state) && (more.length === 0 || numberIn(time) !== null || dateIn(time) !== null);
 }

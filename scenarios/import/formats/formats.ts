@@ -21,8 +21,8 @@ export interface FormatOptions {
 }
 
 /**
- * Returns the formats in detection order. The most distinctive come first, because a header of host names matches many
- * files.
+ * Returns the formats in the order in which detection tries them. The most distinctive formats come first. The
+ * availability matrix comes last, because almost any line could be its header of host names.
  */
 export function recordFormats(options: FormatOptions): readonly RecordFormat[] {
   const { everySeconds = 600, lastsSeconds = 3_600, untilSeconds = 0 } = options;

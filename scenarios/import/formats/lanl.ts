@@ -18,7 +18,7 @@ export const lanl: RecordFormat = {
       isHeading: true,
       read(row, line) {
         checkWidth(row, first, into, line);
-        // Some programs write 3.0 for 3.
+        // Parse the IDs as numbers, because some programs export 3 as 3.0.
         const [a, b] = [system, number].map((column) => row.number(column) ?? row.cell(column));
         if (a === '' || b === '') into.fail(line, 'expected a system and a node number');
         const node = into.node(`${a}-${b}`);

@@ -70,7 +70,7 @@ function checkRounds(changes: number, into: TraceBuilder, line: number): void {
     );
 }
 
-/** A profile does not contain its host's name, so the file name is used. */
+/** Derives the host's name from the file name, because a profile does not contain it. */
 function nameOf(file: string): string {
   return /([^/\\]+?)(?:\.[^./\\]*)?$/.exec(file)?.[1] ?? file;
 }

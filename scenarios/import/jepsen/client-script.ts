@@ -11,7 +11,7 @@ export interface Asked {
   readonly args: Plain;
 }
 
-/** The key used for histories that have no keys. */
+/** The key to use for operations that do not name a key. */
 const ONLY_KEY = 'x';
 
 /** Translates the client operations of a history into requests of the given protocol. */

@@ -9,8 +9,9 @@ type Faults = NonNullable<ScenarioInput['faults']>;
 export interface HistoryReplayOptions {
   /** The history's node names to map to n1, n2, … Default: all of them, sorted by name. */
   readonly nodes?: readonly string[];
-  /** The start of the window to replay, in microseconds of the history. `length` is its duration. */
+  /** The start of the window to replay, in microseconds since the start of the history. */
   readonly from: Micros;
+  /** The length of the window, in microseconds. */
   readonly length: Micros;
   /** The speed-up factor. */
   readonly speed: number;
@@ -62,14 +63,14 @@ export function reliveHistory(
   };
 }
 
-/** A clock jump is instantaneous, so one that happened before the window is not replayed. */
+/** False for a clock jump, which is instantaneous. A jump that happened before the window is therefore not replayed. */
 function isLasting({ action }: TimedFault): boolean {
   return action.do !== 'clock' || action.driftPpm !== undefined;
 }
 
 /**
- * If all nodes are named n1, n2, …, they keep their names, and nodes without faults are included. Other names are
- * sorted.
+ * Returns the history's node names in the order in which they are mapped to n1, n2, … If the names already have that
+ * form, they are kept, and any gaps in the numbering are filled. Otherwise the names are sorted.
  */
 function usualNames(named: readonly string[]): readonly string[] {
   const names = [...new Set(named)].filter((name) => !isClient(name));

@@ -40,21 +40,22 @@ export function nemesisFaults(history: History): NemesisFaults {
   for (let i = 0; i < events.length; i++) {
     const [at, event] = events[i]!;
     const next = events[i + 1]?.[1];
-    if (next !== undefined && isAnsweredBy(event, next)) continue;
+    if (next !== undefined && isFollowedByResult(event, next)) continue;
     const why = faults.read(event);
     if (why !== null) faults.untold.push({ at, why });
   }
   return faults;
 }
 
-function isAnsweredBy(asked: HistoryEvent, next: HistoryEvent): boolean {
+function isFollowedByResult(asked: HistoryEvent, next: HistoryEvent): boolean {
   if (asked.f !== next.f || ownFault(asked.value) !== undefined) return false;
-  // The result of `{"n1" #{"n2"}}` is `[:isolated {"n1" #{"n2"}}]`.
-  return !isDone(asked.value) || JSON.stringify(next.value).includes(JSON.stringify(asked.value));
+  // A request can look like a result: the request `{"n1" #{"n2"}}` is followed by the result `[:isolated {"n1"
+  // #{"n2"}}]`.
+  return !isResult(asked.value) || JSON.stringify(next.value).includes(JSON.stringify(asked.value));
 }
 
-/** True if the value is a result, which says what was done to which nodes. */
-function isDone(value: Value): boolean {
+/** True if the value looks like the result of a nemesis operation, which lists the affected nodes. */
+function isResult(value: Value): boolean {
   if (Array.isArray(value)) return value[0] === 'isolated';
   return perNode(value) !== undefined || (typeof value === 'string' && HEALED.test(value));
 }
@@ -64,9 +65,12 @@ const HEALED = /healed|fully.connected/;
 const IGNORED = /leader|^check|^stop/;
 const CRASHED = /kill|crash/;
 const PAUSED = /paus/;
-const BACK = /^(re)?start$|^(resume|recover|stop)$|^(re)?(start|resume|stop)-(all|db|kill|node|pause|process)/;
+const RECOVERY = /^(re)?start$|^(resume|recover|stop)$|^(re)?(start|resume|stop)-(all|db|kill|node|pause|process)/;
 
-/** In histories written by splitbrain, the value contains the fault itself as well as its description. */
+/**
+ * Extracts the fault from a nemesis event written by splitbrain, whose value contains both the fault and its
+ * description. Returns undefined for events written by Jepsen.
+ */
 function ownFault(value: Value): Value | undefined {
   return typeof value === 'object' && value !== null && 'says' in value ? (value['fault'] ?? null) : undefined;
 }
@@ -103,7 +107,7 @@ class NemesisReader implements NemesisFaults {
    */
   private processes(f: string, value: Value, time: number): string | null {
     const results = perNode(value) ?? new Map((namesIn(value) ?? []).map((node) => [node, null]));
-    const isEnd = BACK.test(f);
+    const isEnd = RECOVERY.test(f);
     const isOver = ({ do: kind }: FaultAction): boolean => kind === 'crash' || kind === 'pause';
     // `:start :all` and `:stop nil` have no result if the test ended before they completed.
     if (results.size === 0 && isEnd)
@@ -151,8 +155,8 @@ class NemesisReader implements NemesisFaults {
     this.strikes.push({ from: time, to: null, action: { do: 'clock', whom: node, jump: `${ms} ms` } });
   }
 
-  private end(time: number, isIt: (action: FaultAction) => boolean): void {
-    for (const strike of this.strikes) if (strike.to === null && isIt(strike.action)) strike.to = time;
+  private end(time: number, matches: (action: FaultAction) => boolean): void {
+    for (const strike of this.strikes) if (strike.to === null && matches(strike.action)) strike.to = time;
   }
 }
 
@@ -166,8 +170,9 @@ function ownTimedFault(value: Value, time: number): TimedFault {
 }
 
 /**
- * Returns one partition into groups if that describes the grudge exactly. Otherwise returns a one-way partition for
- * each node that drops messages.
+ * Converts a grudge (a map from each node to the nodes whose messages it drops) to faults. Returns a single partition
+ * into groups if that describes the grudge exactly, and otherwise a one-way partition for each node that drops
+ * messages.
  */
 function partitionsOf(grudge: Grudge): FaultAction[] {
   const nodes = [...new Set([...grudge.keys(), ...[...grudge.values()].flat()])].sort();
@@ -180,14 +185,14 @@ function partitionsOf(grudge: Grudge): FaultAction[] {
     if (group === undefined) groups.push([node]);
     else group.push(node);
   }
-  const placeOf = (node: string): number => groups.findIndex((group) => group.includes(node));
-  const isWhole = nodes.every((node) =>
+  const groupOf = (node: string): number => groups.findIndex((group) => group.includes(node));
+  const isExact = nodes.every((node) =>
     nodes.every((other) => {
-      const [mine, its] = [placeOf(node), placeOf(other)];
+      const [mine, its] = [groupOf(node), groupOf(other)];
       return drops(node, other) === (mine !== its && mine !== -1 && its !== -1);
     }),
   );
-  if (isWhole) return [{ do: 'partition', shape: { groups } }];
+  if (isExact) return [{ do: 'partition', shape: { groups } }];
   return [...grudge]
     .filter(([, others]) => others.length > 0)
     .map(([node, others]) => ({ do: 'partition', shape: { from: [...others], to: node } }));

@@ -33,13 +33,13 @@ describe('failure distributions', () => {
       expect([parameter, Math.abs(fitted.law.parameters[parameter]! / value - 1) < 0.15]).toEqual([parameter, true]);
   });
 
-  it('report a poor fit', () => {
+  it('are reported as a poor fit for data that follows none of them', () => {
     const two = [...drawTimes(laws[0]![1], 300, 'b'), ...Array.from({ length: 300 }, (_, i) => 1_000_000 + i)];
     expect(fitDistribution(Float64Array.from(two))!.p).toBeLessThan(0.05);
     expect(fitDistribution(Float64Array.of(1, 2, 3))).toBeNull();
   });
 
-  it('generate traces that fit the same distributions', () => {
+  it('can generate synthetic traces from which the same distributions are recovered', () => {
     const [up, down] = [laws[1]![1], laws[2]![1]];
     const { outages, nodes } = readRecord([...generateRecord({ up, down }, 20, 100_000, 'c')].join('\n'), 'made');
     expect(nodes).toHaveLength(20);

@@ -51,7 +51,7 @@ describe('a SimGrid profile', () => {
     ]);
   });
 
-  it('describes one host, and several combine into one trace', () => {
+  it('describes one host, and several profiles combine into one trace', () => {
     const reader = new RecordReader('hosts/a.profile');
     reader.take('1 0\n2 1\n9 1');
     reader.nextFile('b.profile');

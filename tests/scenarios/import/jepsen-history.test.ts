@@ -23,7 +23,7 @@ describe('partitions', () => {
       ({ action }) => 'shape' in action && action.shape,
     );
 
-  it('halves become groups in every notation that a nemesis uses', () => {
+  it('a split into halves becomes two groups, in every notation that a nemesis uses', () => {
     const halves = { n1: set('n3'), n2: set('n3'), n3: set('n1', 'n2') };
     const groups = [{ groups: [['n1', 'n2'], ['n3']] }];
     expect(shapeOf(['isolated', halves])).toEqual(groups);
@@ -31,7 +31,7 @@ describe('partitions', () => {
     expect(shapeOf('Cut off {:n1 #{:n3}, :n2 #{:n3}, :n3 #{:n1 :n2}}')).toEqual(groups);
   });
 
-  it('a bridge is in no group', () => {
+  it('a bridge node belongs to no group', () => {
     const bridge = { n1: set('n4', 'n5'), n2: set('n4', 'n5'), n3: set(), n4: set('n1', 'n2'), n5: set('n1', 'n2') };
     expect(shapeOf(bridge)).toEqual([
       {
@@ -89,7 +89,7 @@ describe('other faults', () => {
     expect(strikesOf(...clocks).map(([, , action]) => action)).toEqual([jump(250), jump(-50), jump(-200)]);
   });
 
-  it('a strobe alternates jumps for its duration', () => {
+  it('a clock strobe becomes alternating forward and backward jumps', () => {
     const history = historyOf(
       did('check-clock-offsets', null),
       did('strobe-clock', { n1: { delta: 20, period: 100, duration: 1 } }),
@@ -154,7 +154,7 @@ describe('clients', () => {
   });
 });
 
-it('a history can be replayed for a window, faster, and with renamed nodes', () => {
+it('a window of a history can be replayed at a higher speed and with renamed nodes', () => {
   const history = historyOf(
     did('kill', { web1: 'killed' }),
     [0, 'read', null],

@@ -54,7 +54,7 @@ describe('a failure trace', () => {
     ]);
   });
 
-  it('is replayed for a window: outages in progress are truncated, and short ones are counted', () => {
+  it('can be replayed in part: outages that cross the window are truncated, and omitted short outages are counted', () => {
     const part = relive(record, { ...wish, nodes: ['b', 'a'], from: 120, length: 100, means: 'partition' });
     expect(part.faults).toEqual([
       { do: 'partition', shape: { isolate: 'n2' }, at: '0 ms', for: '800 ms' },

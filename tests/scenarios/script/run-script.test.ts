@@ -57,7 +57,7 @@ it.each([
   expect(notChecked.map(({ reason }) => reason)).toEqual(reasons);
 });
 
-it('lists an action that matched nothing, but passes if others were compared', () => {
+it('lists an action that matched nothing, but passes if the output of other actions was compared', () => {
   expect(runScript(ELECTION)).toMatchObject({
     undecided: null,
     notChecked: [{ check: 'line 18, lose RequestVote', reason: 'it matched no message' }],
@@ -66,7 +66,7 @@ it('lists an action that matched nothing, but passes if others were compared', (
   expect(notChecked).toContainEqual({ check: 'line 4, show role', reason: 'the run had already ended' });
 });
 
-it('is undecided if a property had no input (even if that output is expected) or was never checked', () => {
+it('is undecided if a property was never checked or had no input, even if the script expects that output', () => {
   const property = 'properties: [{ property: one leader a term, leads: { mark: became-leader }, term: term }]';
   const { text } = runScript(`protocol: raft\n${property}\n\ntick n1 until candidate\njudge\n`);
   expect(runScript(text)).toMatchObject({

@@ -7,9 +7,9 @@ import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 
 /*
- * Measures what one module of the engine is worth. The library is bundled twice, once as it is and once with the module
- * swapped for an alternative. Both bundles then run the same seeds in alternation, in one process, so that a change in
- * the machine's load affects both alike.
+ * Measures how much faster one engine module is than an alternative implementation. The library is bundled twice, once
+ * unchanged and once with the module swapped for the alternative. Both bundles then run the same seeds in alternation,
+ * in one process, so that changes in the machine's load affect both equally.
  */
 
 type Library = typeof Entry;
@@ -103,7 +103,7 @@ function ratios(ours: Runner, theirs: Runner): number[] {
   const batch = Math.ceil((2 * warmUpSeeds * BATCH_NS) / WARM_UP_NS);
   return Array.from({ length: ROUNDS }, (_, round) => {
     const seeds = Array.from({ length: batch }, (__, i) => String(round * batch + i));
-    // The version that runs first alternates.
+    // Alternate which version runs first.
     if (round % 2 === 0) return time(theirs, seeds) / time(ours, seeds);
     const oursNs = time(ours, seeds);
     return time(theirs, seeds) / oursNs;

@@ -20,7 +20,7 @@ export function checkConfig(config: SimulationConfig): void {
   if (!Number.isInteger(count) || count < 1) {
     throw new UsageError(
       'nodes',
-      `nodes: expected an integer ≥ 1 or a non-empty list of names, got ${String(config.nodes)}`,
+      `nodes: expected an integer of at least 1 or a non-empty list of names, got ${String(config.nodes)}`,
     );
   }
   checkGroups(config);
@@ -40,7 +40,7 @@ export function checkConfig(config: SimulationConfig): void {
   if (config.clients !== undefined) checkClients(config.clients);
   config.script?.forEach(({ at }, i) => checkTime(at, 'script', `script operation ${i + 1}, "at"`));
   config.faults?.forEach(checkFault);
-  config.interventions?.forEach(checkPlace);
+  config.interventions?.forEach(checkIntervention);
   if (config.live === true && config.observer !== undefined) {
     throw new UsageError(
       'live-observer',
@@ -77,7 +77,7 @@ function checkWindow({ latencyWindow, until }: SimulationConfig): void {
 }
 
 function checkName(name: string): void {
-  // Node names appear in choice keys, and c1, c2, … are the clients.
+  // Names are restricted because they appear in choice keys, and because c1, c2, … are reserved for clients.
   if (!/^[A-Za-z][\w.-]*$/.test(name) || /^c\d+$/.test(name) || RESERVED.has(name)) {
     throw new UsageError(
       'node-name',
@@ -164,7 +164,7 @@ function checkFault(fault: Fault, i: number): void {
   if (fault.do === 'disk' && fault.syncLatency !== undefined) checkDistribution(fault.syncLatency);
 }
 
-function checkPlace({ do: what, afterEvent, afterTime }: Intervention, i: number): void {
+function checkIntervention({ do: what, afterEvent, afterTime }: Intervention, i: number): void {
   const name = `intervention ${i + 1} (${what})`;
   if ((afterEvent === undefined) === (afterTime === undefined))
     throw new UsageError('intervention', `${name} must have exactly one of afterEvent and afterTime`);

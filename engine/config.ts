@@ -40,7 +40,7 @@ export interface LinkException extends LinkRule {
 
 /**
  * The action that a client takes after an unsuccessful request: `continue` with the next request, `repeat` the same
- * request, or `restart` by skipping the remaining requests and choosing a new operation.
+ * request, or `restart`, which skips the remaining requests and chooses a new operation.
  */
 export type AfterRequest = 'continue' | 'repeat' | 'restart';
 
@@ -67,11 +67,14 @@ export interface RequestSpec {
    */
   readonly keep?: string;
   /**
-   * Applies if the request definitely had no effect: a node rejected it or replied `false`, or no node accepted it
-   * before the timeout. Default `restart`.
+   * The client's next action if the request definitely had no effect: a node rejected it or replied `false`, or no node
+   * accepted it before the timeout. Default `restart`.
    */
   readonly ifFailed?: AfterRequest;
-  /** Applies if the request timed out, so that it may have taken effect or may do so later. Default `restart`. */
+  /**
+   * The client's next action if the request timed out with an unknown outcome (it may have taken effect, or may do so
+   * later). Default `restart`.
+   */
   readonly ifUnknown?: AfterRequest;
 }
 
@@ -99,7 +102,7 @@ export type TargetPolicy =
   /** Follows redirects to the leader, and picks a random node if no leader is known. */
   | 'leader'
   | 'random'
-  /** The n-th client always uses the n-th node. */
+  /** Each client always uses the same node: the first client uses the first node, and so on. */
   | 'sticky'
   /** Like `sticky`, but follows a redirect for the current operation. */
   | 'pinned'
@@ -125,9 +128,12 @@ export interface ClientsConfig {
   readonly think?: Distribution;
   /** How clients choose a node. Default `leader`. */
   readonly target?: TargetPolicy;
-  /** The time after which an unanswered operation is recorded as unknown and its process is retired. Default 1 s. */
+  /**
+   * The timeout of an operation. An operation with no reply by then is recorded as unknown, and its process is retired.
+   * Default 1 s.
+   */
   readonly timeout?: Micros;
-  /** Retries an unanswered request after `attemptTimeout`, with the same idempotency key. Default false. */
+  /** Retries a request that has had no reply after `attemptTimeout`, using the same idempotency key. Default false. */
   readonly retry?: boolean;
   /** The time to wait for a reply before retrying, if `retry` is set. Default 200 ms. */
   readonly attemptTimeout?: Micros;
@@ -155,7 +161,7 @@ export interface ScriptedOperation {
   readonly target?: string | readonly string[];
 }
 
-/** Resource limits for a run. A run that exceeds one stops and reports it in `RunResult.ending`. */
+/** Resource limits for a run. A run that exceeds a limit stops, and `RunResult.ending` names the limit. */
 export interface Budget {
   /** The maximum number of events. Default 10 million. */
   readonly events?: number;
@@ -177,12 +183,14 @@ export interface HostServices {
   /** Called every few thousand events with the current virtual time. */
   reached?(time: Micros): void;
   /**
-   * Memory shared with a watchdog thread. Element 0 counts steps. Element 1 is the key of the protocol code that is
-   * running (a handler, an invariant or `volatile()`), or 0 if none is.
+   * Memory shared with a watchdog thread. Element 0 counts steps. Element 1 identifies the protocol code that is
+   * currently running (a handler, an invariant or `volatile()`) by its key from `keyOf`, and is 0 when no protocol code
+   * is running.
    */
   readonly progress?: Int32Array;
   /**
-   * Called with a description of a handler, or of other protocol code, before that code first runs in a run.
+   * Registers a handler or other protocol code, given its description. Called once per run, before the code is first
+   * executed.
    * @returns the key (1 or greater) that identifies the code in `progress[1]`
    */
   keyOf?(handler: string): number;
@@ -219,7 +227,9 @@ export interface SimulationConfig {
   readonly nodeOptions?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** The planted bug to enable. */
   readonly bug?: string;
-  /** Switches the planted bug off after the step that contains this event. Default: never. */
+  /**
+   * Disables the planted bug after the step that contains the event with this id. By default, the bug stays enabled.
+   */
   readonly bugUntil?: number;
   /** The seed from which all random choices are derived. */
   readonly seed: string;
@@ -255,8 +265,8 @@ export interface SimulationConfig {
   readonly digest?: 'content' | 'header';
   /**
    * With `measured`, client operations are counted and timed (see `RunResult.latencies`) and then discarded, so memory
-   * does not grow with their number. A run that records a trace or its choices keeps them regardless. This setting does
-   * not affect the digest. Default `kept`.
+   * does not grow with their number. A run that records a trace or its choices always keeps the full history. This
+   * setting does not affect the digest. Default `kept`.
    */
   readonly history?: 'kept' | 'measured';
   /**
@@ -279,8 +289,9 @@ export interface SimulationConfig {
   /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
   /**
-   * Early releases hashed violation messages into the digest. Given the messages stored in such a trace, in order, the
-   * run computes that legacy digest, so that `replay` can still verify the trace.
+   * The violation messages stored in a trace from an early release, in order. Those releases included the messages in
+   * the digest. If this is set, the run computes the digest in the old way, so that `replay` can still verify the
+   * trace.
    *
    * @internal
    */

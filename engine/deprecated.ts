@@ -1,6 +1,6 @@
 /*
  * Internal names that `splitbrain` used to export. They remain so that existing programs keep working. Code in this
- * repository imports them from their own files.
+ * repository imports them directly from the modules that define them.
  */
 
 export { readEntry, readItem, readOnly } from './protocol/read-only.js';

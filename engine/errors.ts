@@ -28,7 +28,7 @@ export class ProtocolFault extends Error {
   }
 }
 
-/** Describes a draft that is used after its step has ended. */
+/** The error text for a draft that is used after its step has ended. */
 export const OUTLIVED =
   'a stale reference to state from an earlier step; copy such values before storing them, e.g. { ...entry }';
 
@@ -45,8 +45,8 @@ export function isOutlived(error: unknown): boolean {
 }
 
 /**
- * Converts an exception from protocol code into a violation that names that code. The engine's own errors are returned
- * unchanged.
+ * Converts an exception thrown by protocol code into a violation. `what` names the code that threw. The engine's own
+ * errors are returned unchanged.
  */
 export function asProtocolFault(error: unknown, what: string): unknown {
   const ours = [InternalError, UsageError, ReplayMismatch, ProtocolFault].some((kind) => error instanceof kind);
@@ -56,7 +56,8 @@ export function asProtocolFault(error: unknown, what: string): unknown {
 }
 
 /**
- * Formats a thrown value. Any value can be thrown, including one that `String` rejects, such as `Object.create(null)`.
+ * Formats a thrown value. JavaScript can throw any value, including values on which `String` fails, such as
+ * `Object.create(null)`.
  */
 function textOfThrown(error: unknown): string {
   try {
@@ -70,9 +71,9 @@ function textOfThrown(error: unknown): string {
 }
 
 /**
- * Thrown during a strict replay when the run's next choice differs from the recorded one. `position` counts the
- * matching choices. `expected` and `came` name the recorded and the requested stream, and are null where that side had
- * ended.
+ * Thrown during a strict replay when the run's next choice differs from the recorded one. `position` is the number of
+ * choices that matched. `expected` names the stream in the recording, or is null if the recording has ended. `came`
+ * names the stream that the run requested, or is null if the run has ended.
  */
 export class ReplayMismatch extends Error {
   override readonly name = 'ReplayMismatch';

@@ -32,7 +32,10 @@ import type { Ending, NotChecked, Violation } from './trace/record.js';
 /** The result of a run. */
 export interface RunResult {
   readonly ending: Ending;
-  /** Details if a budget, a livelock or an observer ended the run; otherwise empty. */
+  /**
+   * A message that explains why the run ended, if it exhausted a budget, livelocked or was stopped by an observer.
+   * Otherwise empty.
+   */
   readonly endingMessage: string;
   /**
    * A 16-digit hexadecimal hash of every event, message content and final state. Violation messages are not included.
@@ -42,28 +45,34 @@ export interface RunResult {
   readonly events: number;
   /** The virtual time at which the run ended. */
   readonly virtualTime: Micros;
-  /** Violations of invariants and of the engine's rules. The engine does not check the history. */
+  /**
+   * Violations of invariants and of the engine's rules for protocol code. Consistency violations are not included,
+   * because the engine does not run the history checkers.
+   */
   readonly violations: readonly Violation[];
-  /** Invariants that the options disabled or that had no input. */
+  /** The invariants that were disabled by the options or had nothing to check. */
   readonly invariantsNotChecked: readonly NotChecked[];
   /** The history of client operations. Empty with `history: 'measured'`. */
   readonly history: readonly HistoryEvent[];
   /** Outcome counts and latency percentiles over time. */
   readonly latencies: Latencies;
-  /** The issued operations as a script, with their times and generated arguments. Empty if the history is empty. */
+  /**
+   * A script that issues the same operations at the same times, with their generated arguments filled in. Empty if the
+   * history is empty.
+   */
   readonly operations: readonly ScriptedOperation[];
   /** The time at which the last fault began or ended. */
   readonly quietSince: Micros;
   /** False if the faults active at the end left no majority of nodes running, connected and reachable by clients. */
   readonly hasMajority: boolean;
-  /** The number of times each mark was reached. */
+  /** The number of times that each mark was recorded, by name. */
   readonly marks: ReadonlyMap<string, number>;
   readonly statistics: Readonly<Statistics>;
   /** The number of messages, by type, that reached a node with no handler for them. */
   readonly notUnderstood: ReadonlyMap<string, number>;
   /** The number of times each fault was injected, by its index in the plan. */
   readonly strikes: readonly number[];
-  /** Every injection as an explicit fault, with a fixed time and node names. */
+  /** Every fault injection, as a fault with a fixed time and named targets. */
   readonly struckFaults: readonly Fault[];
   /** The faults in the plan that were never injected. */
   readonly idleFaults: readonly IdleFault[];
@@ -117,7 +126,7 @@ export class Simulation {
     this.travel = config.live === true ? new TimeTravel(this.system, this.driver, this.planned) : null;
   }
 
-  // Advancing.
+  // Running the simulation.
 
   /** Runs to the end and returns the result. Violations are part of the result and are not thrown. */
   run(): RunResult {
@@ -136,9 +145,10 @@ export class Simulation {
 
   /**
    * Moves to a position in the run. Steps are atomic, so a position inside a step means the end of that step.
-   * @param future the number of the branch to switch to; by default the current one
+   * @param future the number of the branch to switch to; by default the current branch
    * @returns false if the run ends before the position
-   * @throws UsageError for an unknown branch, or if a run that is not live would have to rewind or switch branches
+   * @throws UsageError if the branch is unknown, or if the move needs a rewind or a branch switch and the run is not
+   *   live
    */
   goTo(place: Place, future?: number): boolean {
     const aim = 'event' in place ? afterEvents(place.event) : afterTime(place.time);
@@ -156,10 +166,10 @@ export class Simulation {
     return true;
   }
 
-  // Intervening.
+  // Interventions and branches.
 
   /**
-   * Applies a manual action at the current position of a live run. If the run had already gone further, that part is
+   * Applies a manual action at the current position of a live run. If the run has been rewound, its later events are
    * kept as a separate branch.
    * @returns the action with its position, which can be put in a configuration's `interventions` to reproduce the run
    * @throws UsageError if the run is not live or has ended, or if the action is impossible or has no effect; the run is
@@ -185,7 +195,7 @@ export class Simulation {
     return this.travel?.futures ?? [];
   }
 
-  // Inspecting. These members do not change the run.
+  // Inspection. These members do not change the run.
 
   /** A read-only view of the current state of all nodes. */
   get world(): World {
@@ -259,7 +269,7 @@ export class Simulation {
     return this.system.kernel.recorder.violations;
   }
 
-  /** Returns each invariant's current memory, by invariant name. */
+  /** Returns the state that each invariant has accumulated (see `Invariant.memory`), by invariant name. */
   invariantMemories(): ReadonlyMap<string, unknown> {
     this.travel?.catchUp();
     return this.system.invariants.memories();

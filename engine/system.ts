@@ -31,8 +31,8 @@ const NO_CLIENTS: ClientsConfig = { count: 0, operations: [] };
 const RETRANSMIT: Micros = 200 * US_PER_MS;
 
 /**
- * Creates all components of a run from its configuration and wires them together. No event happens until the run is
- * driven.
+ * Creates all components of a run from its configuration and wires them together. No event happens until the `Driver`
+ * advances the run.
  */
 export class System {
   readonly config: SimulationConfig;
@@ -53,7 +53,7 @@ export class System {
 
   /** @throws UsageError if the configuration is invalid */
   constructor(given: SimulationConfig) {
-    const config = (this.config = withDiskWhereFaulty(given));
+    const config = (this.config = withDiskIfNeeded(given));
     checkConfig(config);
     const ids = nodeNames(config.nodes).map(nodeId);
     const groups = new NodeGroups(ids.length, config.groupSize ?? ids.length);
@@ -73,8 +73,8 @@ export class System {
     this.sender = new MessageSender(kernel);
     this.timers = new NodeTimers(kernel);
     const { sender, timers } = this;
-    const followUp = new FollowUp(kernel);
-    this.steps = new StepRunner(kernel, sender, timers, followUp);
+    const hooks = new PostStepHooks(kernel);
+    this.steps = new StepRunner(kernel, sender, timers, hooks);
     const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
     this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, dispatch, config.disk, config.network?.notice);
     this.receiver = new MessageReceiver(kernel, this.steps, (client, type, body, from, event) => {
@@ -82,7 +82,7 @@ export class System {
       this.faults.flush();
     });
     this.dispatcher = new Dispatcher(kernel, this.receiver, timers, this.steps, this.lifecycle);
-    // Scheduled first, so that faults and clients at time 0 find the nodes running.
+    // Schedule this first, so that the nodes are running before any fault or client operation at time 0.
     kernel.call(0, 0, CALL.startAll, NONE, () => {
       this.invariants.begin();
       this.lifecycle.startAll(new Set(config.standby ?? []));
@@ -97,9 +97,9 @@ export class System {
       versions,
       survivable: config.survivable ?? false,
     });
-    followUp.lifecycle = this.lifecycle;
-    followUp.invariants = this.invariants;
-    followUp.faults = this.faults;
+    hooks.lifecycle = this.lifecycle;
+    hooks.invariants = this.invariants;
+    hooks.faults = this.faults;
   }
 
   private prepareNodes(ids: readonly NodeId[], runtime: Runtime): void {
@@ -151,10 +151,10 @@ export class System {
 }
 
 /**
- * The post-step hooks. They form a class so that the JIT compiler can inline them. The fields are set after
- * construction, because those components depend on the `StepRunner`.
+ * The hooks that run after each step. They are methods of a class so that the JIT compiler can inline them. The fields
+ * are set after construction, because the components that they refer to depend on the `StepRunner`.
  */
-class FollowUp implements StepHooks {
+class PostStepHooks implements StepHooks {
   lifecycle!: Lifecycle;
   invariants!: Invariants;
   faults!: FaultDriver;
@@ -181,7 +181,7 @@ class FollowUp implements StepHooks {
 }
 
 /** Enables simulated disks if the plan contains a disk fault, because perfect disks cannot be damaged. */
-function withDiskWhereFaulty(config: SimulationConfig): SimulationConfig {
+function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
   const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => fault.do === 'disk');
   return faulty ? { ...config, disk: {} } : config;
 }

@@ -56,7 +56,7 @@ export function parseDuration(text: string): Micros | undefined {
   return Number.isSafeInteger(us) ? us : undefined;
 }
 
-/** Formats a duration in the largest fitting unit up to seconds: `1.204 s`, `150 ms`, `37 µs`. */
+/** Formats a duration in seconds, milliseconds or microseconds, depending on its size: `1.204 s`, `150 ms`, `37 µs`. */
 export function formatDuration(us: Micros): string {
   const magnitude = Math.abs(us);
   if (magnitude >= US_PER_SECOND) return `${trim((us / US_PER_SECOND).toFixed(3))} s`;

@@ -19,16 +19,16 @@ export class ClientHistory {
   private readonly noted = new GrowingList<HistoryEvent>();
   private count = 0;
   /**
-   * Set if the history is not kept. Operations are then discarded after they are added to this record and to the
-   * digest.
+   * The latency statistics, if the history is not kept; otherwise null. Without a history, each operation is discarded
+   * once it has been added to these statistics and to the digest.
    */
   private readonly measured: LatencyRecord | null;
 
   constructor(private readonly kernel: Kernel) {
     const { until, history, latencyWindow, trace = 'off', choices } = kernel.config;
     this.window = latencyWindow ?? defaultWindow(until);
-    // A trace contains all operations anyway, and a caller that records every choice needs them to build an explicit
-    // plan.
+    // Keep the history if there is a trace, which contains all operations anyway, or if choices are recorded, because
+    // the caller then needs the operations to build an explicit plan.
     const isKept = history !== 'measured' || trace !== 'off' || choices?.record === true;
     this.measured = isKept ? null : new LatencyRecord(this.window);
   }
@@ -64,7 +64,7 @@ export class ClientHistory {
     const { kernel } = this;
     const { key } = open;
     const { request } = open.operation;
-    // Fields are added in reading order, and empty ones are omitted.
+    // Add the fields in the order in which they should be printed, and omit those without a value.
     const event: Writable<HistoryEvent> = {
       index: this.count++,
       time: kernel.now,
@@ -85,7 +85,7 @@ export class ClientHistory {
   }
 
   /**
-   * Adds a newly issued operation to `asked`.
+   * Appends a newly issued operation to `asked`, the list of script entries that reproduces the workload.
    * @param isTargeted true if the script entry must name the node that received the request
    */
   recordIssued({ client, operation, asked }: OpenOperation, isTargeted: boolean): void {

@@ -5,7 +5,7 @@ import { NONE } from '../trace/log.js';
 import { toInteger } from '../random/choices.js';
 import { nodesByName, resolveWhom, type WhomContext } from '../faults/whom.js';
 
-/** The state of a client when it makes an attempt. */
+/** The client state that determines which node receives the next attempt of a request. */
 interface Attempt {
   readonly client: ClientIndex;
   readonly attempt: number;
@@ -48,10 +48,10 @@ export class ClientTargets {
     if (policy === 'leader' && leader !== NONE) return leader;
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
     // Exclude the node that received the previous attempt.
-    const leftOut = among.length > 1 ? among.indexOf(asked) : -1;
-    const last = leftOut < 0 ? among.length - 1 : among.length - 2;
-    const place = toInteger(draw(), 0, last);
-    return among[leftOut >= 0 && place >= leftOut ? place + 1 : place]!;
+    const excluded = among.length > 1 ? among.indexOf(asked) : -1;
+    const last = excluded < 0 ? among.length - 1 : among.length - 2;
+    const position = toInteger(draw(), 0, last);
+    return among[excluded >= 0 && position >= excluded ? position + 1 : position]!;
   }
 
   private among(whom: Parameters<typeof resolveWhom>[0], own: readonly number[]): readonly number[] {

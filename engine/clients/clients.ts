@@ -25,12 +25,12 @@ const ATTEMPT_TIMEOUT: Micros = 200_000;
 /** Bounds of the backoff between a redirect and the next attempt. */
 const PAUSE_MIN: Micros = 2_000;
 const PAUSE_MAX: Micros = 20_000;
-/** The target list of an operation that leaves the choice of node to the target policy. */
+/** An empty target list, which means that the target policy chooses the node. */
 const BY_POLICY: readonly number[] = [];
 
 /**
  * The client processes of a run and the history of their operations. A process has at most one open operation. If the
- * outcome of that operation is unknown, a new process replaces it, as in Jepsen.
+ * outcome of that operation is unknown, the process is retired and replaced by a new one, as in Jepsen.
  */
 export class Clients {
   readonly seen: ClientHistory;
@@ -224,7 +224,10 @@ export class Clients {
     if (next !== null) this.invoke(index, client.process, next, BY_POLICY, event);
   }
 
-  /** Open loop: issues an operation in an idle process, whether or not earlier operations have completed. */
+  /**
+   * Open loop: issues the next operation whether or not earlier ones have completed, using a new process if the client
+   * is busy.
+   */
   private arrive(event: EventId): void {
     if (!this.mayIssue()) return;
     const index = this.issued % this.config.count;
@@ -301,14 +304,17 @@ export class Clients {
   }
 
   /**
-   * Returns the idempotency key. Requests within a session are sequential, so overlapping operations get separate
-   * sessions.
+   * Returns the request's idempotency key (session and sequence number). Requests within a session must be sequential,
+   * so an operation that overlaps another one from the same client gets its own session.
    */
   private session(open: OpenOperation, client: Client): Session {
     return { client: open.beside ? `${client.name}/${open.process}` : client.name, sequence: open.sequence };
   }
 
-  /** Retries after a redirect, following a short random backoff, unless the operation has timed out by then. */
+  /**
+   * Schedules a retry after a redirect, with a short random backoff. The retry is skipped if the operation times out
+   * first.
+   */
   private pauseThenAsk(open: OpenOperation, cause: EventId): void {
     const client = this.clients[open.client]!;
     const pause = toInteger(this.draw('client.pause', client.name), PAUSE_MIN, PAUSE_MAX);
@@ -389,7 +395,7 @@ export class Clients {
     return think.sample(this.draw('client.think', client.name));
   }
 
-  /** Arrivals of an open loop are a Poisson process. */
+  /** Returns the time until the next open-loop operation. Arrivals follow a Poisson process. */
   private untilArrival(): Micros {
     const u = this.draw('client.arrival', '');
     return Math.round((-ln(1 - u) * US_PER_SECOND) / this.config.rate!);

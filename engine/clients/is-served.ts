@@ -8,6 +8,6 @@ export const MISMATCH = 'mismatch';
  * history because it had no effect. It was still answered correctly, so it counts towards progress and availability.
  */
 export function isServed({ type, error }: Pick<HistoryEvent, 'type' | 'error'>): boolean {
-  // `precondition-failed` is Maelstrom's name for the same answer, which a protocol may pass to `node.fail`.
+  // `precondition-failed` is Maelstrom's name for a failed compare-and-set; a protocol may pass it to `node.fail`.
   return type === 'ok' || (type === 'fail' && (error === MISMATCH || error === 'precondition-failed'));
 }

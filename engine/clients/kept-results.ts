@@ -6,7 +6,7 @@ export class KeptResults {
   /** Keyed by client and name. */
   private readonly results = new Map<string, Plain>();
 
-  /** @param names every name under which a result may be saved */
+  /** @param names all names under which the workload or the script may save a result */
   constructor(private readonly names: ReadonlySet<string>) {}
 
   /** True if the variable refers to a saved result or to one of its fields. */

@@ -12,7 +12,10 @@ export interface AnswerFigures {
   readonly failed: number;
   /** Operations that may or may not have taken effect. */
   readonly unknown: number;
-  /** The `ok` operations, plus the `failed` ones that are a correctly rejected compare-and-set. */
+  /**
+   * The number of `ok` operations, plus the compare-and-set operations that were correctly rejected and so count as
+   * `failed`.
+   */
   readonly served: number;
   readonly p50: Micros | null;
   readonly p90: Micros | null;
@@ -64,8 +67,8 @@ export function latenciesOf(history: readonly HistoryEvent[], window: Micros, en
   return record.finish(end);
 }
 
-/** Tallies for one request type: the current window and all earlier windows. */
-interface Counted {
+/** The counts for one request type, kept separately for the current window and for all earlier windows. */
+interface RequestTallies {
   open: number;
   readonly present: Tally;
   readonly before: Tally;
@@ -77,7 +80,7 @@ interface Counted {
  * run either.
  */
 export class LatencyRecord {
-  private readonly requests = new Map<string, Counted>();
+  private readonly requests = new Map<string, RequestTallies>();
   private readonly windows: WindowFigures[] = [];
   /** The start time of each process's open operation. */
   private readonly begunAt = new Map<HistoryEvent['process'], Micros>();

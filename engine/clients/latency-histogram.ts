@@ -48,14 +48,14 @@ export class LatencyHistogram {
 
   /**
    * Returns the nearest-rank quantiles, or null for each if the histogram is empty.
-   * @param shares fractions from 0 to 1, in ascending order
+   * @param fractions values from 0 to 1, in ascending order
    */
-  quantiles(shares: readonly number[]): (Micros | null)[] {
-    if (this.count === 0) return shares.map(() => null);
+  quantiles(fractions: readonly number[]): (Micros | null)[] {
+    if (this.count === 0) return fractions.map(() => null);
     let bucket = this.begin - 1;
     let below = 0;
-    return shares.map((share) => {
-      const rank = Math.max(1, Math.ceil(share * this.count));
+    return fractions.map((fraction) => {
+      const rank = Math.max(1, Math.ceil(fraction * this.count));
       while (below < rank) below += this.buckets[++bucket]!;
       return Math.min(middleOf(bucket), this.max);
     });
@@ -76,7 +76,7 @@ export class LatencyHistogram {
 function bucketOf(latency: Micros): number {
   let octave = 0;
   let leading = latency;
-  // `clz32` takes 32-bit integers, which long latencies (over 35 minutes) could overflow.
+  // `Math.clz32` works on 32-bit integers, so first scale down latencies of 2^31 µs (about 35 minutes) or more.
   while (leading >= 0x8000_0000) {
     leading = Math.floor(leading / 2);
     octave++;

@@ -16,7 +16,7 @@ export interface OpenOperation {
   /** The client's sequence number for this operation. Together with the client name, it forms the idempotency key. */
   readonly sequence: number;
   readonly deadline: Micros;
-  /** The nodes that successive attempts go to. If empty, the target policy decides. */
+  /** The node to contact on each successive attempt. If the list is empty, the target policy chooses the node. */
   readonly targets: readonly number[];
   /** True if the operation was issued while the same client had another one open. */
   readonly beside: boolean;
@@ -26,7 +26,7 @@ export interface OpenOperation {
   /** True while the current attempt is waiting for a reply. */
   waiting: boolean;
   asked: number;
-  /** The result in the reply. */
+  /** The result that the node returned, once it has replied. */
   result: Plain;
 }
 

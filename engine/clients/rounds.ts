@@ -11,7 +11,7 @@ interface RequestTemplate {
   readonly ifUnknown: NextRequest['ifUnknown'];
 }
 
-/** An operation that clients may choose, with its first request and the follow-up requests from `then`. */
+/** An operation that clients can issue: its first request, followed by the requests listed in `then`. */
 export interface OperationTemplate {
   readonly requests: readonly RequestTemplate[];
   readonly weight: number;
@@ -28,14 +28,14 @@ export interface Round {
   at: number;
 }
 
-/** @param usual returns the default arguments for a request */
+/** @param defaultArgs returns the default arguments for a request */
 export function compileOperation(
   { then = [], weight = 1, times = Infinity, ...first }: OperationSpec,
-  usual: (request: string) => Plain,
+  defaultArgs: (request: string) => Plain,
 ): OperationTemplate {
   const requests = [first, ...then].map(({ request, args, keep, think, ifFailed, ifUnknown }: NextRequest) => ({
     request,
-    args: args ?? usual(request),
+    args: args ?? defaultArgs(request),
     keep,
     pause: think && compileDistribution(think),
     ifFailed,
@@ -55,43 +55,43 @@ export class Rounds {
   private readonly underWay = new Map<string, Round>();
   private readonly done = new Map<OperationTemplate, Map<string, number>>();
 
-  /** Returns the client's round in progress, if any. */
+  /** Returns the multi-request operation that the client is partway through, if any. */
   of(client: string): Round | undefined {
     return this.underWay.get(client);
   }
 
-  begin(client: string, course: OperationTemplate, key: string): Round {
-    const round = { course, key, at: 0 };
+  begin(client: string, template: OperationTemplate, key: string): Round {
+    const round = { course: template, key, at: 0 };
     this.underWay.set(client, round);
     return round;
   }
 
   /** Returns the operations that the client has not yet completed `times` times. */
-  left(client: string, courses: readonly OperationTemplate[]): readonly OperationTemplate[] {
-    if (this.done.size === 0) return courses;
-    return courses.filter((course) => (this.done.get(course)?.get(client) ?? 0) < course.times);
+  left(client: string, templates: readonly OperationTemplate[]): readonly OperationTemplate[] {
+    if (this.done.size === 0) return templates;
+    return templates.filter((template) => (this.done.get(template)?.get(client) ?? 0) < template.times);
   }
 
   /**
-   * Called when a request completes. The client continues with the next request, repeats this one, or abandons the
-   * round.
+   * Called when a request completes. Depending on the outcome, the client continues with the next request, repeats this
+   * one, or abandons the operation.
    */
   advance(client: string, round: Round, outcome: 'ok' | 'fail' | 'info'): void {
-    const { course } = round;
-    const { ifFailed = 'restart', ifUnknown = 'restart' } = course.requests[round.at]!;
+    const { course: template } = round;
+    const { ifFailed = 'restart', ifUnknown = 'restart' } = template.requests[round.at]!;
     const next = outcome === 'ok' ? 'continue' : outcome === 'fail' ? ifFailed : ifUnknown;
     if (next === 'repeat') return;
     if (next === 'continue') {
       round.at += 1;
-      if (round.at < course.requests.length) return;
-      this.count(client, course);
+      if (round.at < template.requests.length) return;
+      this.count(client, template);
     }
     this.underWay.delete(client);
   }
 
-  private count(client: string, course: OperationTemplate): void {
-    let counts = this.done.get(course);
-    if (counts === undefined) this.done.set(course, (counts = new Map<string, number>()));
+  private count(client: string, template: OperationTemplate): void {
+    let counts = this.done.get(template);
+    if (counts === undefined) this.done.set(template, (counts = new Map<string, number>()));
     counts.set(client, (counts.get(client) ?? 0) + 1);
   }
 }

@@ -14,7 +14,7 @@ import { filledIn, mentions } from './template.js';
 /** A request that a client is about to issue. */
 export interface Operation {
   readonly request: string;
-  /** References to saved results are not resolved until the request is issued. */
+  /** The arguments. References to saved results are not resolved until the request is issued. */
   readonly args: Plain;
   readonly keep: string | undefined;
   /** Set if the request is part of a multi-request operation. */
@@ -24,8 +24,8 @@ export interface Operation {
 const FIRST_KEYS = ['x', 'y', 'z'];
 
 /**
- * The variables that `fill` replaces, each with the type of its value; null where the type depends on what the client
- * has read.
+ * The variables that can appear in request arguments, and the type of each one's value. The type is null if it depends
+ * on what the client has read.
  */
 export const ARGUMENT_VARIABLES = {
   $key: 'string',
@@ -43,12 +43,12 @@ const DEFAULT_ARGS: Readonly<Record<string, Plain>> = {
   append: { key: '$key', value: '$unique' },
 };
 
-/** The default arguments of other requests, by argument name. */
+/** The default values of the arguments of all other requests, by argument name. */
 const DEFAULT_ARGS_BY_NAME = { key: '$key', value: '$unique', context: '$context' };
 
 /**
- * Returns the default arguments of a request. If the protocol declares the request's arguments, only those are
- * included.
+ * Returns the default arguments of a request. If the protocol declares the request's arguments, the result includes
+ * only the declared ones.
  */
 export function usualArguments(request: string, kinds: ArgumentKinds | undefined): Plain {
   const usual = Object.hasOwn(DEFAULT_ARGS, request) ? DEFAULT_ARGS[request] : undefined;
@@ -65,10 +65,13 @@ export class Workload {
   private readonly courses: readonly OperationTemplate[];
   private readonly rounds = new Rounds();
   private readonly kept: KeptResults;
-  /** The last value seen, by client and key. Null if no request uses `$seen`, because the map can grow large. */
+  /**
+   * The last value that each client saw for each key. The map can grow large, so it is null unless a request uses
+   * `$seen`.
+   */
   private readonly seen: Map<string, Plain> | null;
   private readonly contexts = new Map<string, Plain>();
-  /** Null if all keys are equally likely. */
+  /** The Zipf distribution of keys, or null if all keys are equally likely. */
   private readonly popular: ZipfKeys | null;
   private uniques = 0;
 
@@ -86,19 +89,19 @@ export class Workload {
     );
     const { keys = 1, skew = 0 } = config;
     this.popular = skew === 0 ? null : new ZipfKeys(keys, skew);
-    const keeping = [...this.courses.flatMap(({ requests }) => requests), ...script];
+    const allRequests = [...this.courses.flatMap(({ requests }) => requests), ...script];
     const templates = [
       ...this.courses.flatMap(({ requests }) => requests.map(({ args }) => args)),
       ...script.map((operation) => this.templateOf(operation)),
     ];
     this.seen = isOpen || templates.some((template) => mentions(template, '$seen')) ? new Map() : null;
-    this.kept = new KeptResults(new Set(keeping.flatMap(({ keep }) => keep ?? [])));
+    this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
   }
 
   /** Returns the client's next operation, or null if it has completed every operation `times` times. */
   next(client: string): Operation | null {
-    const begun = this.rounds.of(client);
-    if (begun !== undefined) return this.request(begun.course, begun.at, client, begun.key, begun);
+    const current = this.rounds.of(client);
+    if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);
     if (left.length === 0) return null;
     const course = this.choose(left, client);
@@ -130,7 +133,7 @@ export class Workload {
   }
 
   private templateOf({ request, args }: Pick<ScriptedOperation, 'request' | 'args'>): Plain {
-    // If the protocol does not declare its arguments, the request may take none, so no defaults are added.
+    // If the protocol does not declare this request's arguments, the request might not take any, so add no defaults.
     const kinds = kindsOf(this.protocol, request);
     return args ?? (kinds === undefined ? {} : usualArguments(request, kinds));
   }
@@ -152,14 +155,14 @@ export class Workload {
     if (round !== undefined) this.rounds.advance(client, round, outcome);
   }
 
-  private choose(courses: readonly OperationTemplate[], client: string): OperationTemplate {
-    const totalWeight = courses.reduce((sum, { weight }) => sum + weight, 0);
+  private choose(candidates: readonly OperationTemplate[], client: string): OperationTemplate {
+    const totalWeight = candidates.reduce((sum, { weight }) => sum + weight, 0);
     let at = this.draw('workload.operation', client) * totalWeight;
-    for (const course of courses) {
+    for (const course of candidates) {
       at -= course.weight;
       if (at < 0) return course;
     }
-    return courses[courses.length - 1]!;
+    return candidates[candidates.length - 1]!;
   }
 
   private request(
@@ -210,7 +213,10 @@ export class Workload {
     }
   }
 
-  /** Returns a key's name. Groups are independent systems, so the name includes the group if there are several. */
+  /**
+   * Returns a key's name. If there are several groups of nodes, the name includes the group (as in `x@n4`), because
+   * each group is an independent system.
+   */
   private keyOf(client: string, index: number): string {
     const { ids, groups } = this.nodes;
     const name = keyName(index);

@@ -3,10 +3,13 @@ import type { Plain } from '../protocol/shape.js';
 /** Copies and measures values like `ContentWalker`, but without hashing them. Used with `digest: 'header'`. */
 export class ContentCopier {
   bytes = 0;
-  /** This class does not write to the trace. */
+  /** Always null, because this class does not serialize values for the trace. */
   readonly tape = null;
 
-  /** @param site a cache hint that is equal for values of similar shape, such as the number of a message type */
+  /**
+   * @param site an optimization hint: values with a similar structure, such as messages of one type, should use the
+   *   same number
+   */
   copy(value: unknown, site = -1): Plain {
     if (typeof value !== 'object' || value === null) {
       this.count(value);
@@ -58,9 +61,9 @@ export class ContentCopier {
 type Fields = Record<string, Plain>;
 
 /**
- * V8 copies an object with spread syntax several times faster than key by key, but only while that call site has seen
- * at most four hidden classes. These identical functions provide separate call sites, and objects of similar shape are
- * sent to the same one.
+ * V8 copies an object with spread syntax several times faster than key by key, but only while the call site has seen at
+ * most four hidden classes. These identical functions provide separate call sites, and objects with a similar structure
+ * are routed to the same function.
  */
 const CLONERS: readonly ((value: object) => object)[] = [
   (value) => ({ ...value }),

@@ -63,7 +63,7 @@ export function formatPlain(value: unknown, limit = 80): string {
   return out.join('');
 }
 
-/** Truncates a string to about `limit` characters, marking the cut with `…`. */
+/** Truncates a string to about `limit` characters, appending `…` if anything was removed. */
 export function shorten(text: string, limit: number): string {
   return text.length > limit + 1 ? `${text.slice(0, Math.max(1, limit))}…` : text;
 }

@@ -3,7 +3,9 @@ export class KnownKey {
   constructor(
     readonly text: string,
     readonly hash: number,
-    /** The key's index in this process, or -1 if the cache was full. It is never part of a digest. */
+    /**
+     * The key's index in the process-wide key cache, or -1 if the cache was full. The index is never part of a digest.
+     */
     readonly number: number,
   ) {}
 }
@@ -30,13 +32,13 @@ const KEYS = 16;
 const SITES = 128;
 
 /**
- * Caches the keys of the last object seen at a site. The next object there probably has the same keys, which saves the
- * map lookups.
+ * Caches the keys of the most recently traversed object of one kind, such as one message type. The next object of that
+ * kind probably has the same keys, so the cache saves a map lookup per key.
  */
-class Shape {
+class KeyCache {
   private readonly keys: KnownKey[] = new Array<KnownKey>(KEYS).fill(NO_KEY);
 
-  /** Returns the key `text`, which is at position `index` in its object. */
+  /** Returns the `KnownKey` for the property name `text`, which is at position `index` among its object's keys. */
   key(index: number, text: string): KnownKey {
     const key = this.keys[index & (KEYS - 1)]!;
     return key.text === text && key !== NO_KEY ? key : this.learn(index, text);
@@ -47,14 +49,17 @@ class Shape {
   }
 }
 
-const shapes = Array.from({ length: SITES }, () => new Shape());
+const keyCaches = Array.from({ length: SITES }, () => new KeyCache());
 
-/** @param site a cache hint that is equal for objects of similar shape */
-export function shapeAt(site: number): Shape {
-  return shapes[site & (SITES - 1)]!;
+/**
+ * Returns the key cache for one kind of object.
+ * @param site an optimization hint: objects with a similar structure should use the same number
+ */
+export function keyCacheAt(site: number): KeyCache {
+  return keyCaches[site & (SITES - 1)]!;
 }
 
-export type { Shape };
+export type { KeyCache };
 
 /** Returns the key with the given `KnownKey.number`. */
 export function keyText(number: number): string {

@@ -3,7 +3,7 @@ import { behindDraft } from '../drafts/part.js';
 import type { Immutable } from '../control/memento.js';
 import type { Digest } from '../kernel/digest.js';
 import { isOutlived, OUTLIVED, ProtocolFault } from '../errors.js';
-import { shapeAt } from './known-key.js';
+import { keyCacheAt } from './known-key.js';
 import type { Plain } from '../protocol/shape.js';
 import type { ContentTape } from '../trace/content-tape.js';
 
@@ -29,25 +29,26 @@ const TAG_SET = 11;
 /** Marks a key whose value is neither an integer nor a string. */
 const TAG_KEY = 12;
 
-/** The type number of a value that is not a message. */
+/** Passed as the message type for values that are not messages. */
 const NO_TYPE = -1;
 
 /**
- * Copies values, hashes them into the digest, measures their size and, if there is a trace, writes them to its tape.
+ * Copies values, hashes them into the digest and measures their size. If the run is traced, it also serializes them to
+ * the trace's content buffer (`ContentTape`).
  */
 export class ContentWalker {
-  /** Snapshots skip the tape because the trace saves it. */
+  /** Snapshots need not copy the content buffer, because the trace saves and restores it. */
   static readonly immutable: Immutable = { tape: 'itself' };
   /**
-   * The size of the values traversed since this was last reset: 8 bytes per number, 1 per character and 1 per key or
-   * item.
+   * The total size of the values traversed since this counter was last reset: 8 bytes per number, 1 per character and 1
+   * per key or item.
    */
   bytes = 0;
 
   /**
-   * @param drafts true if values may contain state drafts
-   * @param tape receives every copied value
-   * @param strict rejects every object with a custom prototype, even if its constructor is `Object`
+   * @param drafts true if values may contain copy-on-write drafts of node state
+   * @param tape the buffer to which every copied value is serialized, if the run is traced
+   * @param strict true to reject every object with a custom prototype, even if its constructor is `Object`
    */
   constructor(
     private readonly digest: Digest,
@@ -57,9 +58,10 @@ export class ContentWalker {
   ) {}
 
   /**
-   * Hashes `value` and returns a deep copy that shares nothing mutable with it. Drafts are read through.
-   * @param type the number of the message's type. The send event already covers it, so the `type` field is not hashed
-   *   again.
+   * Hashes `value` and returns a deep copy that shares nothing mutable with it. A draft is copied as the data that it
+   * currently holds.
+   * @param type the index of the message's type. The send event already adds the type to the digest, so the `type`
+   *   field is not hashed again.
    * @throws an error that `locateProblem` turns into a `plain-data` violation, if part of the value is not plain data
    */
   copy(value: unknown, type = NO_TYPE): Plain {
@@ -75,8 +77,8 @@ export class ContentWalker {
   }
 
   /**
-   * @param site a cache hint for values of similar shape. At the top level, it is a message's type number, or negative
-   *   for other values.
+   * @param site an optimization hint that groups values with a similar structure. At the top level, it is the index of
+   *   the message's type, or negative if the value is not a message.
    */
   private walk(value: unknown, depth: number, tape: ContentTape | null, copying: boolean, site: number): Plain {
     const digest = this.digest;
@@ -162,7 +164,7 @@ export class ContentWalker {
   ): Plain {
     const digest = this.digest;
     const fields = copying ? cloned(value, site) : value;
-    const shape = shapeAt(site);
+    const shape = keyCacheAt(site);
     const begin = tape === null ? 0 : tape.beginObject();
     let keys = 0;
     let bytes = 0;
@@ -180,7 +182,8 @@ export class ContentWalker {
         bytes += item.length;
         if (tape !== null) tape.stringAt(known, item);
         if (depth === 0 && site >= 0 && key === 'type') continue;
-        // Invert the key's hash, so that this differs from an integer field whose value equals the tag.
+        // Invert the key's hash, so that a string field does not hash like an integer field whose value is
+        // `TAG_STRING`.
         digest.pair(~known.hash, TAG_STRING);
         digest.text(item);
         continue;
@@ -234,7 +237,10 @@ function hasPlainPrototype(value: object): boolean {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Thrown during a traversal. `locateProblem` finds the path afterwards, so the traversal does not need to track it. */
+/**
+ * Thrown when a traversal finds a value that is not plain data. `locateProblem` finds the value's path afterwards, so
+ * the traversal does not need to track paths.
+ */
 class ContentProblem extends Error {}
 
 function notPlain(value: unknown): ContentProblem {
@@ -249,9 +255,11 @@ function describe(value: unknown): string {
       return String(value);
     case 'object': {
       if (value === null) return 'null';
-      const maker: unknown = (value as { constructor?: unknown }).constructor;
-      if (maker === Object && !hasPlainPrototype(value)) return 'an object with a custom prototype';
-      return typeof maker === 'function' && maker.name !== '' ? `an instance of ${maker.name}` : 'an exotic object';
+      const constructor: unknown = (value as { constructor?: unknown }).constructor;
+      if (constructor === Object && !hasPlainPrototype(value)) return 'an object with a custom prototype';
+      return typeof constructor === 'function' && constructor.name !== ''
+        ? `an instance of ${constructor.name}`
+        : 'an exotic object';
     }
     default:
       return `a ${typeof value}`;
@@ -351,9 +359,9 @@ export function toJson(value: Plain | bigint): unknown {
 }
 
 /**
- * Reverses `toJson`, except that a bigint becomes the string of its digits, since plain data has no bigints. A
- * malformed `#map` or `#set` stays an ordinary object. Parts that need no conversion are returned as they are, so a
- * large trace is not copied.
+ * Reverses `toJson`, except that a bigint becomes a decimal string, since plain data has no bigints. A malformed `#map`
+ * or `#set` stays an ordinary object. Parts that need no conversion are returned unchanged, so a large trace is not
+ * copied.
  */
 export function fromJson(value: unknown): Plain {
   if (typeof value !== 'object' || value === null) return value as Plain;

@@ -27,8 +27,9 @@ export class Driver {
   }
 
   /**
-   * Advances until `aim.events` events have happened, or until all events up to `aim.time` have. An intervention
-   * planned after exactly that event is not applied yet; an intervention planned at that time is.
+   * Advances until the run has `aim.events` events, or until all events up to `aim.time` have happened. An intervention
+   * planned exactly at the target is applied if the target is a time, but is left for the next call if the target is an
+   * event count.
    * @returns false if the run has ended
    */
   advance(aim: Target, planned: readonly Intervention[]): boolean {

@@ -7,17 +7,22 @@ import type { HandAction, Intervention } from './intervention.js';
 import { nodeIndex } from './looks.js';
 import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
 
-/** Stops a timer that restarts itself with no delay from firing forever. */
+/**
+ * The maximum number of timers that one tick may fire. It prevents an endless loop if a timer restarts itself with no
+ * delay.
+ */
 const TIMERS_MAX = 10_000;
 /** Matches a message name, such as `n2>n4 Vote#1`. */
-const NAMED = /^\S+>\S+ .+#\d+$/;
+const MESSAGE_NAME = /^\S+>\S+ .+#\d+$/;
 
 /** Applies manual actions to a run that is paused between two events. */
 export class ManualActions {
   constructor(private readonly system: System) {}
 
   /**
-   * @returns null, or the reason why the action had no effect, which can happen when an edited run diverges
+   * Applies one action.
+   * @returns null on success, or the reason why the action had no effect (for example, because an edited run has
+   *   diverged and no longer sends the message)
    * @throws UsageError if the action is impossible in any run of this configuration
    */
   act(intervention: Intervention): string | null {
@@ -30,7 +35,7 @@ export class ManualActions {
         return null;
       case 'reseed':
         kernel.choices.fork(action.seed);
-        // The network caches the random generators of its links.
+        // Invalidate the network's cache of random generators, which still refers to the old seed.
         kernel.network.links.changed();
         return null;
       case 'tick':
@@ -86,7 +91,7 @@ export class ManualActions {
   }
 
   private withMessage(name: string, act: (message: MessageInFlight) => string | null): string | null {
-    if (!NAMED.test(name))
+    if (!MESSAGE_NAME.test(name))
       throw new UsageError(
         'message-name',
         `invalid message name ${JSON.stringify(name)}`,
@@ -104,7 +109,7 @@ export class ManualActions {
     const first = this.firstOnConnection(message);
     if (first !== null && first.name !== message.name)
       return `${message.link} delivers in order, and ${first.name} must arrive first`;
-    if (message.entry === null) return staysHeld(message);
+    if (message.entry === null) return heldByFaultReason(message);
     this.record(message, 'is delivered');
     this.system.dispatcher.dispatch(this.system.kernel.pending.detach(message.entry));
     return null;
@@ -113,7 +118,7 @@ export class ManualActions {
   private lose(message: MessageInFlight): string | null {
     if (this.firstOnConnection(message) !== null)
       return `${message.link} is a connection and cannot lose a single message; partition the link instead`;
-    if (message.entry === null) return staysHeld(message);
+    if (message.entry === null) return heldByFaultReason(message);
     this.record(message, 'is lost');
     this.system.receiver.drop(this.system.kernel.pending.detach(message.entry), 'lost by hand');
     return null;
@@ -122,7 +127,7 @@ export class ManualActions {
   private double(message: MessageInFlight): string | null {
     if (this.firstOnConnection(message) !== null)
       return `${message.link} is a connection and cannot duplicate a message`;
-    if (message.entry === null || message.time === null) return staysHeld(message);
+    if (message.entry === null || message.time === null) return heldByFaultReason(message);
     this.record(message, 'is doubled');
     this.system.sender.double(message.entry, message.time);
     return null;
@@ -137,7 +142,7 @@ export class ManualActions {
         `cannot delay a message until ${until} µs: expected a whole number of microseconds, no earlier than ${now}`,
       );
     }
-    if (message.entry === null) return staysHeld(message);
+    if (message.entry === null) return heldByFaultReason(message);
     this.record(message, `arrives at ${formatDuration(until)}`);
     for (const one of this.inOrder(message)) {
       const time = one === message ? until : Math.max(until, one.time!);
@@ -169,6 +174,6 @@ export class ManualActions {
   }
 }
 
-function staysHeld({ name }: MessageInFlight): string {
+function heldByFaultReason({ name }: MessageInFlight): string {
   return `${name} is held by a link fault; end that fault instead`;
 }

@@ -3,15 +3,15 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
 /**
- * A manual action on a paused run. Messages are named like choices, by link, type and ordinal: `n2>n4 Vote#1` is the
- * first `Vote` that n2 sent to n4.
+ * A manual action on a paused run. A message is identified by its link, type and ordinal: `n2>n4 Vote#1` is the first
+ * `Vote` that n2 sent to n4.
  */
 export type HandAction =
   /** Injects a fault. With `for`, the fault ends automatically. */
   | (Action & { readonly for?: Micros })
   /**
-   * Issues a client request, to `target` or to the node that the target policy picks. Using the next unused client name
-   * adds a client.
+   * Issues a client request, to `target` or to the node that the target policy picks. To add a client, pass the next
+   * unused client name, such as `c3` if there are two clients.
    */
   | {
       readonly do: 'request';
@@ -40,8 +40,8 @@ export type HandAction =
  * A manual action and the point in the run at which it is applied. Interventions are plain data: a configuration with
  * the same `interventions` reproduces the run.
  *
- * `afterEvent` applies the action right after that many events. `afterTime` applies it once all events up to that time
- * have happened, which also allows times at which there is no event.
+ * `afterEvent` applies the action as soon as the given number of events have happened. `afterTime` applies it once all
+ * events up to the given time have happened; no event needs to occur at exactly that time.
  */
 export type Intervention = HandAction & (AfterEvent | AfterTime);
 

@@ -11,7 +11,9 @@ import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js'
 /** A pending event, as returned by `Simulation.pendingEvents`. */
 export interface PendingLook {
   readonly kind: 'message' | 'timer' | 'disk' | 'client' | 'fault' | 'connection' | 'node';
-  /** For a message, the name that interventions use. For other events, a short description. */
+  /**
+   * For a message, its name as used in interventions, such as `n2>n4 Vote#1`. For other events, a short description.
+   */
   readonly what: string;
   /** The time at which the event is due, or null if it is waiting for something other than time. */
   readonly time: Micros | null;
@@ -19,11 +21,13 @@ export interface PendingLook {
   readonly onClock?: Micros;
   /** The node or client at which the event happens. */
   readonly at: string | null;
-  /** The event that scheduled this one, or 0 if the configuration did. */
+  /** The id of the event that scheduled this one, or 0 if it was scheduled by the configuration. */
   readonly cause: EventId;
   /** The content of a message or the payload of a timer. */
   readonly body?: Plain;
-  /** The reason why the event could not happen if it were due now, or null. */
+  /**
+   * The reason why the event would be blocked if it were due now, such as a paused receiver. Null if nothing blocks it.
+   */
   readonly obstacle: string | null;
 }
 
@@ -37,7 +41,8 @@ export interface LinkLook {
 }
 
 /**
- * A node's current clock readings. Null until the node first uses a clock, because its offset and drift are drawn then.
+ * A node's current clock readings. Null until the node first uses its clock, because the offset and drift are chosen at
+ * that point.
  */
 export type ClockLook = { readonly wall: Micros; readonly monotonic: Micros; readonly driftPpm: number } | null;
 
@@ -45,7 +50,7 @@ export type ClockLook = { readonly wall: Micros; readonly monotonic: Micros; rea
 export interface DiskLook {
   /** The durable state that survives a crash, unless the disk lied about a sync. */
   readonly synced: Plain;
-  /** The number of later states that have not been synced yet. */
+  /** The number of writes that have not been synced yet. */
   readonly unsynced: number;
   readonly syncing: boolean;
   readonly full: boolean;
@@ -67,7 +72,7 @@ const CALL_KINDS: Readonly<Record<number, PendingLook['kind']>> = {
 
 /** Lists all pending events by due time, followed by the events that have no due time. */
 export function pendingOf(system: System): PendingLook[] {
-  const others = system.kernel.queue.list().flatMap(({ time, item }) => lookAt(system, item, time));
+  const others = system.kernel.queue.list().flatMap(({ time, item }) => describePending(system, item, time));
   const all = [...messagesInFlight(system).map((message) => ofMessage(system, message)), ...others];
   return all.sort((a, b) => (a.time ?? Infinity) - (b.time ?? Infinity) || 0);
 }
@@ -78,7 +83,7 @@ function ofMessage({ kernel, receiver }: System, message: MessageInFlight): Pend
   return { kind: 'message', what, time, at: kernel.endpointName(to), cause, body, obstacle };
 }
 
-function lookAt({ kernel, nodes, timers, clients }: System, entry: PendingIndex, time: Micros): PendingLook[] {
+function describePending({ kernel, nodes, timers, clients }: System, entry: PendingIndex, time: Micros): PendingLook[] {
   const { pending } = kernel;
   const kind = pending.kindOf(entry);
   if (kind === PENDING.deliver) return [];
@@ -99,11 +104,11 @@ function lookAt({ kernel, nodes, timers, clients }: System, entry: PendingIndex,
   if (kind === PENDING.sync) return [{ kind: 'disk', what: 'a disk sync completes', time, at, cause, obstacle: null }];
   if (kind === PENDING.wake) return [{ kind: 'node', what: 'finishes its step', time, at, cause, obstacle: null }];
   const call = pending.subjectOf(entry);
-  const says = CALL_DESCRIPTIONS[call];
-  if (says === undefined) return [];
+  const description = CALL_DESCRIPTIONS[call];
+  if (description === undefined) return [];
   const operation = pending.peerOf(entry);
-  const isMoot = operation !== NONE && !clients.awaits(node - nodes.count, operation, pending.messageOf(entry));
-  return isMoot ? [] : [{ kind: CALL_KINDS[call]!, what: says, time, at, cause, obstacle }];
+  const isObsolete = operation !== NONE && !clients.awaits(node - nodes.count, operation, pending.messageOf(entry));
+  return isObsolete ? [] : [{ kind: CALL_KINDS[call]!, what: description, time, at, cause, obstacle }];
 }
 
 export function linkBetween({ kernel }: System, from: string, to: string, type?: string): LinkLook {
@@ -113,7 +118,7 @@ export function linkBetween({ kernel }: System, from: string, to: string, type?:
   return {
     cut: cut?.name ?? null,
     rule,
-    connected: connection === null ? null : links.connections.speaks(connection, a),
+    connected: connection === null ? null : links.connections.canSend(connection, a),
   };
 }
 

@@ -4,12 +4,15 @@ export interface Restorable {
   save(depth: Depth): () => void;
 }
 
-/** `whole` saves everything. `light` omits the memories of invariants, which grow with the run. */
+/**
+ * How much a snapshot saves. `whole` saves everything. `light` omits the state that invariants accumulate (their
+ * `memory`), which grows with the length of the run.
+ */
 export type Depth = 'whole' | 'light';
 
 /**
- * Declares the fields of a class that snapshots need not copy. `itself`: the value never changes. `items`: the
- * collection changes, but its items never do.
+ * Declares the fields of a class that snapshots need not copy deeply. `itself` means that the field's value is never
+ * mutated. `items` means that the field is a mutable collection of immutable items.
  */
 export type Immutable = Readonly<Record<string, 'itself' | 'items'>>;
 
@@ -17,9 +20,9 @@ type Fields = Record<string, unknown>;
 type Restore = () => void;
 
 /**
- * Saves an object graph by making a shallow copy of each object. Restoring writes the copies back into the same
- * objects, so all references stay valid, including those held by closures. As a result, engine classes need no code of
- * their own to support rewinding.
+ * Saves an object graph by making a shallow copy of each object, and returns a function that restores it. Restoring
+ * writes the copies back into the original objects, so all references stay valid, including those held by closures. As
+ * a result, engine classes need no special code to support rewinding.
  *
  * Functions, frozen objects, fields declared in `static immutable` and the objects in `fixed` are skipped.
  */

@@ -13,7 +13,7 @@ export interface MessageInFlight {
   /** The endpoint indices of the sender and the receiver. */
   readonly from: Endpoint;
   readonly to: Endpoint;
-  /** The message's number within the run. */
+  /** The message's sequence number, which is unique within the run. */
   readonly number: number;
   readonly type: string;
   readonly body: Plain;
@@ -21,7 +21,7 @@ export interface MessageInFlight {
   readonly cause: EventId;
   /** The arrival time, or null if the message is waiting in an inbox or held by a link rule. */
   readonly time: Micros | null;
-  /** The message's index among the pending events, or null if a link rule holds it. */
+  /** The message's index in `PendingEvents`, or null if the message is held by a link rule. */
   readonly entry: PendingIndex | null;
 }
 

@@ -14,7 +14,7 @@ const HOST_CHECK_INTERVAL = 4_096;
 export class RunLoop {
   /** How the run ended, or null while it is running. */
   ending: Ending | null = null;
-  /** Details of the ending, if a budget or an observer caused it. */
+  /** A message that explains why the run ended, if it exhausted a budget or was stopped by an observer. */
   message = '';
   private instantEvents = 0;
   private popped = 0;
@@ -35,9 +35,9 @@ export class RunLoop {
     if (this.wallLeft === Infinity) return this.take(events, time, null);
     const now = this.system.config.host!.now!;
     const begun = now();
-    const goesOn = this.take(events, time, begun + this.wallLeft);
+    const isRunning = this.take(events, time, begun + this.wallLeft);
     this.wallLeft -= now() - begun;
-    return goesOn;
+    return isRunning;
   }
 
   private take(eventsWanted: number, timeWanted: Micros, deadline: number | null): boolean {
@@ -64,10 +64,10 @@ export class RunLoop {
       } else if (++this.instantEvents > perInstantMax) {
         return this.livelock();
       }
-      const isOwn = pending.kindOf(entry) > PENDING.timer;
+      const isInternal = pending.kindOf(entry) > PENDING.timer;
       dispatcher.dispatch(entry);
-      // For messages and timers, the post-step hook already does this.
-      if (isOwn) faults.flush();
+      // Inject any triggered faults. For messages and timers, the post-step hook has already done so.
+      if (isInternal) faults.flush();
       if (recorder.events >= eventsMax) return this.exhausted('events-exhausted', `${eventsMax} events`);
       if (queue.size > queueMax) return this.exhausted('queue-full', `${queueMax} pending events`);
       if ((++this.popped & (HOST_CHECK_INTERVAL - 1)) !== 0) continue;

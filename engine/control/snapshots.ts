@@ -44,7 +44,7 @@ export class Snapshots {
     return (Math.floor(events / this.spacing) + 1) * this.spacing;
   }
 
-  /** True if an earlier visit to this point already took a snapshot. */
+  /** True if a snapshot of this point already exists from an earlier pass through the run. */
   has(events: number, interventions: readonly Intervention[]): boolean {
     return this.all.some((one) => one.events === events && sameList(one.interventions, interventions));
   }
@@ -69,7 +69,8 @@ export class Snapshots {
 }
 
 /**
- * True if the snapshot's interventions are a prefix of `planned`, and the remaining ones all come after the snapshot.
+ * True if the snapshot is on the branch defined by `planned`: its interventions are a prefix of `planned`, and the
+ * remaining interventions all come after it.
  */
 function isOnBranch({ events, time, interventions: made }: Snapshot, planned: readonly Intervention[]): boolean {
   if (!made.every((one, i) => planned[i] === one)) return false;

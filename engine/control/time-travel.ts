@@ -15,8 +15,8 @@ export interface Future {
   readonly time: Micros;
 }
 
-type Followed = { -readonly [K in keyof Future]: Future[K] } & {
-  /** The furthest point at which the invariants are known to hold. */
+type Branch = { -readonly [K in keyof Future]: Future[K] } & {
+  /** The furthest point on this branch up to which the invariants are known to hold. */
   sound: { readonly events: number; readonly time: Micros };
 };
 
@@ -28,13 +28,13 @@ const WHOLE = { spacing: 800, most: 16 } as const;
  * Rewinds a run by restoring the last snapshot before the target and running forward from there. Every branch is kept
  * and can be revisited.
  *
- * Invariant memories grow with the run, so only a few snapshots include them. After any other snapshot is restored, the
- * invariants are out of date. The run can still be inspected, and can advance as far as the invariants are already
- * known to hold. Beyond that point, the invariants must catch up first.
+ * The state that invariants accumulate grows with the run, so only a few (`whole`) snapshots include it. Restoring a
+ * `light` snapshot leaves that state out of date. The run can still be inspected, and can advance as far as the
+ * invariants are already known to hold. To go further, `catchUp` must first rebuild the state from a `whole` snapshot.
  */
 export class TimeTravel {
-  readonly futures: Followed[] = [];
-  private future: Followed;
+  readonly futures: Branch[] = [];
+  private future: Branch;
   private readonly light = new Snapshots(LIGHT.spacing, LIGHT.most);
   private readonly whole = new Snapshots(WHOLE.spacing, WHOLE.most);
   /** Objects reachable from the configuration. They never change, so snapshots skip them. */
@@ -62,25 +62,25 @@ export class TimeTravel {
   }
 
   /** @returns false if the run ends before the target */
-  goTo(aim: Target, number = this.future.number): boolean {
+  goTo(target: Target, number = this.future.number): boolean {
     const future = this.futures[number];
     if (future === undefined) {
       const last = this.futures.length - 1;
       throw new UsageError('unknown-future', `unknown branch ${number}`, `the branches are numbered 0 to ${last}`);
     }
-    const isAhead = future === this.future && !this.needsRewind(aim);
+    const isAhead = future === this.future && !this.needsRewind(target);
     this.future = future;
-    const isKnown = isSound(future, aim);
-    const nearest = this.lastBefore(aim, isKnown);
-    // When moving forward, a snapshot can save work too.
+    const isKnown = isVerified(future, target);
+    const nearest = this.lastBefore(target, isKnown);
+    // Restoring a snapshot can also be the fastest way to move forward.
     if (!isAhead || nearest.events > this.system.kernel.events) nearest.restore();
     else if (!isKnown) this.catchUp();
-    return this.follow(aim);
+    return this.follow(target);
   }
 
   /**
-   * Applies a manual action at the current position. If the run had already gone further, that part is kept and a new
-   * branch starts here.
+   * Applies a manual action at the current position. If the run has been rewound, its later events are kept as a
+   * separate branch, and a new branch starts here.
    * @throws UsageError if the action is impossible or would have no effect; the run is then unchanged
    */
   intervene(action: HandAction): Intervention {
@@ -109,7 +109,7 @@ export class TimeTravel {
     return intervention;
   }
 
-  /** Brings the invariant memories up to the current position. */
+  /** Brings the invariants' accumulated state up to date by re-running from the last snapshot that includes it. */
   catchUp(): void {
     const { invariants } = this.system;
     if (!invariants.areStale) return;
@@ -131,26 +131,26 @@ export class TimeTravel {
     }
   }
 
-  private begin(interventions: readonly Intervention[]): Followed {
+  private begin(interventions: readonly Intervention[]): Branch {
     const { events, now: time } = this.system.kernel;
     const future = { number: this.futures.length, interventions, events, time, sound: { events, time } };
     this.futures.push(future);
     return future;
   }
 
-  private follow(aim: Target): boolean {
+  private follow(target: Target): boolean {
     const { kernel, invariants } = this.system;
     for (;;) {
       const light = this.light.dueAfter(kernel.events);
       const whole = invariants.areStale ? Infinity : this.whole.dueAfter(kernel.events);
-      const stop = { events: Math.min(aim.events, light, whole), time: aim.time };
-      const goesOn = this.driver.advance(stop, this.future.interventions);
-      this.place = goesOn ? aim : { events: Infinity, time: Infinity };
+      const stop = { events: Math.min(target.events, light, whole), time: target.time };
+      const isRunning = this.driver.advance(stop, this.future.interventions);
+      this.place = isRunning ? target : { events: Infinity, time: Infinity };
       this.noteProgress();
-      if (!goesOn) return false;
+      if (!isRunning) return false;
       if (kernel.events >= whole) this.keep('whole', whole);
       if (kernel.events >= light) this.keep('light', light);
-      if (kernel.events >= aim.events || kernel.events < stop.events) return true;
+      if (kernel.events >= target.events || kernel.events < stop.events) return true;
     }
   }
 
@@ -160,27 +160,27 @@ export class TimeTravel {
     const { events, now: time } = kernel;
     future.events = Math.max(events, future.events);
     future.time = Math.max(this.now, future.time);
-    const isSoundHere = !invariants.areStale && kernel.recorder.violations.length === 0;
-    if (isSoundHere && events > future.sound.events) future.sound = { events, time };
+    const isVerifiedHere = !invariants.areStale && kernel.recorder.violations.length === 0;
+    if (isVerifiedHere && events > future.sound.events) future.sound = { events, time };
   }
 
-  /** True if reaching `aim` requires a rewind. */
-  private needsRewind(aim: Target): boolean {
+  /** True if reaching `target` requires a rewind. */
+  private needsRewind(target: Target): boolean {
     const { place } = this;
     const { events, now } = this.system.kernel;
-    if (this.driver.loop.ending !== null) return aim.events < Infinity || aim.time < Infinity;
-    if (aim.time < Infinity) return aim.time < now || (place.time < Infinity && aim.time < place.time);
-    return aim.events < events || (aim.events === events && place.time < Infinity);
+    if (this.driver.loop.ending !== null) return target.events < Infinity || target.time < Infinity;
+    if (target.time < Infinity) return target.time < now || (place.time < Infinity && target.time < place.time);
+    return target.events < events || (target.events === events && place.time < Infinity);
   }
 
   /**
-   * Returns the latest snapshot before `aim`.
-   * @param mayBeLight true if a snapshot without invariant memories is acceptable
+   * Returns the latest snapshot before `target`.
+   * @param mayBeLight true if the snapshot may omit the invariants' accumulated state
    */
-  private lastBefore(aim: Target, mayBeLight: boolean): Snapshot {
+  private lastBefore(target: Target, mayBeLight: boolean): Snapshot {
     const { interventions } = this.future;
-    const whole = this.whole.before(aim, interventions);
-    const light = mayBeLight ? this.light.before(aim, interventions) : undefined;
+    const whole = this.whole.before(target, interventions);
+    const light = mayBeLight ? this.light.before(target, interventions) : undefined;
     const last = light !== undefined && (whole === undefined || light.events > whole.events) ? light : whole;
     assert(last !== undefined, 'the initial snapshot is missing');
     return last;
@@ -199,7 +199,7 @@ export class TimeTravel {
   }
 }
 
-/** True if the invariants are known to hold all the way to `aim`. */
-function isSound({ sound }: Followed, aim: Target): boolean {
-  return aim.events <= sound.events || aim.time < sound.time;
+/** True if the invariants are known to hold all the way to `target`. */
+function isVerified({ sound }: Branch, target: Target): boolean {
+  return target.events <= sound.events || target.time < sound.time;
 }

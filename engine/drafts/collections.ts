@@ -5,7 +5,7 @@ import { isObject, Part, PART, PRINTED, printed } from './part.js';
  * collection, and iteration continues in the copy. Like a native iterator, it therefore visits added entries and skips
  * deleted ones.
  */
-class Walk implements IterableIterator<unknown> {
+class DraftIterator implements IterableIterator<unknown> {
   declare [Symbol.iterator]: () => this;
   private passed = 0;
 
@@ -26,18 +26,18 @@ class Walk implements IterableIterator<unknown> {
   }
 }
 
-abstract class CollectionPart<Whole extends Map<unknown, unknown> | Set<unknown>> extends Part<Whole, unknown> {
-  private walks: Walk[] | null = null;
+abstract class CollectionPart<Container extends Map<unknown, unknown> | Set<unknown>> extends Part<Container, unknown> {
+  private walks: DraftIterator[] | null = null;
 
-  override changing(): Whole {
+  override changing(): Container {
     const copy = super.changing();
     for (const walk of this.walks ?? []) walk.continueIn(copy.keys());
     this.walks = null;
     return copy;
   }
 
-  walk(valueOf: (key: unknown) => unknown): Walk {
-    const walk = new Walk(this.latest().keys(), valueOf);
+  walk(valueOf: (key: unknown) => unknown): DraftIterator {
+    const walk = new DraftIterator(this.latest().keys(), valueOf);
     if (!this.isCopied) (this.walks ??= []).push(walk);
     return walk;
   }
@@ -74,7 +74,7 @@ export class MapPart extends CollectionPart<Map<unknown, unknown>> {
   }
 }
 
-/** Set members are strings and numbers, so they never need drafts. */
+/** The draft state of a Set. Its members are strings and numbers, so they never need drafts themselves. */
 export class SetPart extends CollectionPart<Set<unknown>> {
   protected copyOf(original: Set<unknown>): Set<unknown> {
     return new Set(original);
@@ -85,8 +85,8 @@ export class SetPart extends CollectionPart<Set<unknown>> {
 }
 
 /**
- * Behaves like a Map, including for `instanceof`, but has no internal Map storage. If a future JavaScript version adds
- * a method that is missing here, calling it throws instead of treating the map as empty.
+ * A draft that behaves like a Map, including for `instanceof`, but is not backed by a native Map. If a future
+ * JavaScript version adds a Map method that is missing here, calling it throws instead of treating the map as empty.
  */
 export class DraftMap {
   readonly [PART]: MapPart;
@@ -120,19 +120,19 @@ export class DraftMap {
     this[PART].clear();
   }
 
-  keys(): Walk {
+  keys(): DraftIterator {
     return this[PART].walk((key) => key);
   }
 
-  values(): Walk {
+  values(): DraftIterator {
     return this[PART].walk((key) => this.get(key));
   }
 
-  entries(): Walk {
+  entries(): DraftIterator {
     return this[PART].walk((key) => [key, this.get(key)]);
   }
 
-  [Symbol.iterator](): Walk {
+  [Symbol.iterator](): DraftIterator {
     return this.entries();
   }
 
@@ -170,19 +170,19 @@ export class DraftSet {
     this[PART].clear();
   }
 
-  keys(): Walk {
+  keys(): DraftIterator {
     return this[PART].walk((member) => member);
   }
 
-  values(): Walk {
+  values(): DraftIterator {
     return this.keys();
   }
 
-  entries(): Walk {
+  entries(): DraftIterator {
     return this[PART].walk((member) => [member, member]);
   }
 
-  [Symbol.iterator](): Walk {
+  [Symbol.iterator](): DraftIterator {
     return this.keys();
   }
 
@@ -196,7 +196,7 @@ export class DraftSet {
  * and `filter`.
  */
 const ITERATOR = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]())) as object;
-Object.setPrototypeOf(Walk.prototype, ITERATOR);
+Object.setPrototypeOf(DraftIterator.prototype, ITERATOR);
 for (const [kind, like] of [
   [DraftMap, Map],
   [DraftSet, Set],

@@ -41,12 +41,15 @@ function draftOf(value: object, parent: AnyPart | null, step: Step): object {
   if (value instanceof Set) return new DraftSet(new SetPart(value, parent, step));
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype) return new Proxy(RECORD, new FieldsPart(value, parent, step));
-  // Exclude `Object.prototype`, which `record.__proto__` returns and which also has a null prototype.
+  // `Object.prototype` also has a null prototype, and is reachable as `record.__proto__`, but must not be drafted.
   if (prototype === null && value !== Object.prototype) return new Proxy(BARE, new FieldsPart(value, parent, step));
-  // This is not plain data, which is reported at the end of the run.
+  // The value is not plain data. Return it unchanged; the check at the end of the run reports it.
   return value;
 }
 
-/** The proxy targets supply only the prototype and the console representation. The handler supplies everything else. */
+/**
+ * The proxy targets, which supply only the prototype and the `console.log` output. The proxy handler supplies
+ * everything else.
+ */
 const RECORD: object = { [PRINTED]: printed };
 const BARE = Object.assign(Object.create(null) as object, RECORD);

@@ -18,7 +18,8 @@ export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandle
   }
 
   /**
-   * The trap is looked up on every read, and an own property of the handler is found faster than a prototype method.
+   * The proxy's `get` trap. It is looked up on every read, so it is an own property, which V8 finds faster than a
+   * prototype method.
    */
   readonly get = this.lookUp;
 

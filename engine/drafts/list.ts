@@ -4,18 +4,20 @@ import { isObject, PRINTED, printed, type AnyPart, type Step } from './part.js';
 type List = unknown[];
 type Visit<Result> = (item: unknown, index: number, list: object) => Result;
 
-/** The shared target of all array proxies. It makes `Array.isArray` true and supplies the console representation. */
+/**
+ * The shared target of all array proxies. It makes `Array.isArray` return true and supplies the `console.log` output.
+ */
 const TARGET: object = Object.assign([], { [PRINTED]: printed });
 
 /**
  * The draft state of an array, and the handler of its proxy.
  *
- * The methods here behave exactly like the built-in ones, but avoid going through the proxy for each element. A test
- * runs random programs against both.
+ * The array methods here behave exactly like the built-in ones, but avoid going through the proxy for each element. A
+ * test compares the two implementations on random programs.
  */
 export class ListPart extends FieldsPart {
   readonly draft: object;
-  /** Cached because a step often calls `at` many times. */
+  /** The bound `at` method, cached because a step often calls it many times. */
   private boundAt: ListPart['at'] | null = null;
 
   constructor(original: List, parent: AnyPart | null, step: Step) {
@@ -27,7 +29,8 @@ export class ListPart extends FieldsPart {
     return (original as List).slice();
   }
 
-  // These duplicate the object versions so that the JIT compiler sees only arrays here, which is faster.
+  // These overrides duplicate the methods of `FieldsPart` so that the JIT compiler sees only arrays here, which is
+  // faster.
 
   protected override read(list: object, key: PropertyKey): unknown {
     return (list as List)[key as number];

@@ -1,13 +1,13 @@
 import { OutlivedDraft } from '../errors.js';
 
-/** The lifetime of a set of drafts. They are valid until `over` is set. */
+/** The state shared by all drafts created during one step. The drafts are valid until `over` is set. */
 export interface Step {
   over: boolean;
-  /** Creates a draft for a member of `parent`. */
+  /** Creates a draft for an object nested in `parent`. */
   readonly draftOf: (value: object, parent: AnyPart | null, step: Step) => object;
 }
 
-/** The interface through which parts of any type refer to each other. */
+/** The operations that all `Part` subclasses share, used for references between parents and children. */
 export interface AnyPart {
   readonly step: Step;
   latest(): object;
@@ -27,64 +27,65 @@ export function isObject(value: unknown): value is object {
 }
 
 /**
- * Returns the current data behind a draft, whose members may themselves be drafts. Other objects are returned
- * unchanged.
+ * Returns the data that a draft currently holds, which may itself contain drafts. An object that is not a draft is
+ * returned unchanged.
  */
 export function behindDraft(value: object): object {
   return partOf(value)?.latest() ?? value;
 }
 
-/** A linked list of member drafts, newest first. */
-interface Drafted<Key> {
+/** A linked list of the drafts created for an object's children, newest first. */
+interface ChildDraft<Key> {
   readonly key: Key;
   readonly draft: object;
-  readonly before: Drafted<Key> | null;
+  readonly before: ChildDraft<Key> | null;
   /** The length of the list. */
   readonly count: number;
 }
 
 /**
- * Most steps access only a few members of an object. Up to this many, a linear search is faster than building a Map.
+ * The maximum number of child drafts that are searched linearly. Most steps access only a few children of an object,
+ * and for those a linear search is faster than building a Map.
  */
-const FEW = 8;
+const LINEAR_SEARCH_MAX = 8;
 
 /** The draft state of one array, object, Map or Set: the original and, after the first write, a copy. */
-export abstract class Part<Whole extends object, Key> implements AnyPart {
-  private copy: Whole | null = null;
-  /** Drafts of members, kept here until there is a copy to store them in. */
-  private drafts: Drafted<Key> | null = null;
-  /** An index of `drafts` by key, built once there are more than `FEW`. */
+export abstract class Part<Container extends object, Key> implements AnyPart {
+  private copy: Container | null = null;
+  /** The drafts of child objects. They are kept here until the first write creates a copy in which to store them. */
+  private drafts: ChildDraft<Key> | null = null;
+  /** An index of `drafts` by key, built once there are more than `LINEAR_SEARCH_MAX`. */
   private manyDrafts: Map<Key, object> | null = null;
   /** The keys at which the copy may contain drafts, either directly or inside new objects. */
   private places: Key[] | null = null;
 
   constructor(
-    private readonly original: Whole,
+    private readonly original: Container,
     private readonly parent: AnyPart | null,
     readonly step: Step,
   ) {}
 
-  protected abstract copyOf(original: Whole): Whole;
-  protected abstract read(whole: Whole, key: Key): unknown;
-  protected abstract write(whole: Whole, key: Key, value: unknown): void;
+  protected abstract copyOf(original: Container): Container;
+  protected abstract read(whole: Container, key: Key): unknown;
+  protected abstract write(whole: Container, key: Key, value: unknown): void;
 
   protected get isCopied(): boolean {
     return this.copy !== null;
   }
 
-  latest(): Whole {
+  latest(): Container {
     if (this.step.over) throw new OutlivedDraft();
     return this.copy ?? this.original;
   }
 
   /** Returns the writable copy, creating it if necessary. */
-  changing(): Whole {
+  changing(): Container {
     if (this.copy !== null) return this.copy;
     this.parent?.changing();
     const copy = (this.copy = this.copyOf(this.original));
     if (this.drafts !== null) {
       this.places = [];
-      for (let one: Drafted<Key> | null = this.drafts; one !== null; one = one.before) {
+      for (let one: ChildDraft<Key> | null = this.drafts; one !== null; one = one.before) {
         this.places.push(one.key);
         this.write(copy, one.key, one.draft);
       }
@@ -94,8 +95,8 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
   }
 
   /**
-   * Returns a member for the handler to use: a draft if the value comes from the original, or the value itself if this
-   * step stored it.
+   * Returns the child object at `key` in a form that the handler may mutate. A child of the original is wrapped in a
+   * draft; an object that this step stored is returned as it is.
    */
   protected member(key: Key, value: object): object {
     const { copy, original, step } = this;
@@ -118,7 +119,7 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     const before = this.drafts;
     const count = (before?.count ?? 0) + 1;
     this.drafts = { key, draft, before, count };
-    if (count > FEW) this.index(key, draft);
+    if (count > LINEAR_SEARCH_MAX) this.index(key, draft);
     return draft;
   }
 
@@ -140,7 +141,7 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
     if (isObject(value)) (this.places ??= []).push(key);
   }
 
-  result(): Whole {
+  result(): Container {
     const { copy, places } = this;
     if (copy === null) return this.original;
     this.places = null;
@@ -155,22 +156,25 @@ export abstract class Part<Whole extends object, Key> implements AnyPart {
   }
 }
 
-/** @param met the new objects already visited, because they may form cycles */
-function resultOf(value: object, met: Set<object>): object {
+/**
+ * Replaces the drafts nested in a newly stored object with their final values.
+ * @param visited the objects already visited, to guard against cycles
+ */
+function resultOf(value: object, visited: Set<object>): object {
   const part = partOf(value);
   if (part !== undefined) return part.result();
-  if (met.has(value)) return value;
-  met.add(value);
+  if (visited.has(value)) return value;
+  visited.add(value);
   if (value instanceof Map) {
     for (const [key, member] of value as Map<unknown, unknown>) {
-      const result = isObject(member) ? resultOf(member, met) : member;
+      const result = isObject(member) ? resultOf(member, visited) : member;
       if (result !== member) value.set(key, result);
     }
   } else {
     const fields = value as Record<string, unknown>;
     for (const key in fields) {
       const member = fields[key];
-      const result = isObject(member) ? resultOf(member, met) : member;
+      const result = isObject(member) ? resultOf(member, visited) : member;
       if (result !== member) fields[key] = result;
     }
   }

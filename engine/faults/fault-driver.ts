@@ -20,7 +20,7 @@ import { namesOf, struckFault } from './struck-fault.js';
 import { Survival } from './survival.js';
 import { ascending, resolveWhom, type WhomContext } from './whom.js';
 
-interface Waiting {
+interface ArmedTrigger {
   readonly fault: Fault;
   readonly number: number;
   /**
@@ -63,7 +63,7 @@ export interface FaultDriverOptions {
 
 /** Executes a fault plan: injects each fault at its time or trigger event, and ends it when its duration has passed. */
 export class FaultDriver {
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: ArmedTrigger[] = [];
   private noticed: Triggered[] = [];
   private readonly partitions: Partition[] = [];
   private readonly survival: Survival;
@@ -78,7 +78,7 @@ export class FaultDriver {
    * counted.
    */
   readonly injectionCounts: number[];
-  /** Every injection, as an explicit fault. */
+  /** Every injection so far, as a fault with a fixed time and named targets. */
   readonly struckFaults: Fault[] = [];
   private readonly missing = new MissingRoles();
   /** The time at which the last fault began or ended. */
@@ -142,8 +142,8 @@ export class FaultDriver {
     }
   }
 
-  private begins(at: Micros, cause: EventId, strike: () => void): void {
-    this.kernel.call(at, cause, CALL.faultBegins, NONE, strike);
+  private begins(at: Micros, cause: EventId, injection: () => void): void {
+    this.kernel.call(at, cause, CALL.faultBegins, NONE, injection);
   }
 
   private notice(kind: number, node: Endpoint, peer: Endpoint, name: number, event: EventId): void {
@@ -168,15 +168,15 @@ export class FaultDriver {
   }
 
   /**
-   * Injects a fault immediately, even if that leaves no majority.
+   * Injects a fault immediately, even if no majority of nodes remains available.
    * @param scope the scope for the fault's random choices, such as how to split the nodes
-   * @returns null, or the reason why nothing was injected
+   * @returns null on success, or the reason why nothing was injected
    */
   injectManually(fault: Fault, scope: string): string | null {
-    const strike = ++this.strikes;
-    const began = this.begin(fault, strike, 0, this.context(scope, NONE, NONE), false);
+    const injection = ++this.strikes;
+    const began = this.begin(fault, injection, 0, this.context(scope, NONE, NONE), false);
     if (typeof began === 'string') return `${fault.do}: the selector matches no node`;
-    this.endLater(fault, strike, began);
+    this.endLater(fault, injection, began);
     return null;
   }
 
@@ -186,44 +186,45 @@ export class FaultDriver {
   }
 
   private inject(fault: Fault, number: number, cause: EventId, subject: Endpoint, peer: Endpoint): void {
-    const strike = ++this.strikes;
+    const injection = ++this.strikes;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
-    const began = this.begin(fault, strike, cause, context, this.options.survivable);
+    const began = this.begin(fault, injection, cause, context, this.options.survivable);
     if (began !== 'nobody') this.struck.add(number);
     if (began === 'nobody' || began === 'spared') return;
     this.injectionCounts[number]!++;
-    // A triggered fault came after other events at this instant, so its explicit form is scheduled 1 µs later.
+    // A triggered fault is injected after other events at the same instant. To keep that order when the fault is
+    // replayed at a fixed time, schedule it 1 µs later.
     const at = this.kernel.now + (cause === 0 ? 0 : 1);
     this.struckFaults.push(struckFault(fault, at, began.meant));
-    this.endLater(fault, strike, began);
+    this.endLater(fault, injection, began);
   }
 
-  private endLater(fault: Fault, strike: number, began: Injection): void {
+  private endLater(fault: Fault, injection: number, began: Injection): void {
     if (fault.for === undefined) return;
     this.kernel.call(this.kernel.now + fault.for, began.event, CALL.faultEnds, NONE, () => {
-      const event = this.note('end', strike, fault, began.sentence, began.nodes, began.event);
+      const event = this.note('end', injection, fault, began.sentence, began.nodes, began.event);
       began.end?.(event);
     });
   }
 
-  /** @param spares true if a majority must stay available */
+  /** @param keepsMajority true if a majority must stay available */
   private begin(
     fault: Fault,
-    strike: number,
+    injection: number,
     cause: EventId,
     context: WhomContext,
-    spares: boolean,
+    keepsMajority: boolean,
   ): Injection | 'nobody' | 'spared' {
-    if (fault.do === 'partition') return this.beginPartition(fault, strike, cause, context, spares);
-    if (fault.do === 'heal') return this.heal(fault, strike, cause);
-    if (fault.do === 'link') return this.beginLink(fault, strike, cause, context);
+    if (fault.do === 'partition') return this.beginPartition(fault, injection, cause, context, keepsMajority);
+    if (fault.do === 'heal') return this.heal(fault, injection, cause);
+    if (fault.do === 'link') return this.beginLink(fault, injection, cause, context);
     const asked = resolveWhom(fault.whom, context).filter((index) => index < this.kernel.nodes.count);
-    const nodes = spares ? this.survival.allowed(fault, asked) : asked;
+    const nodes = keepsMajority ? this.survival.allowed(fault, asked) : asked;
     if (nodes.length < asked.length) {
       this.note(
         'skipped',
-        strike,
+        injection,
         fault,
         `${describeFault(fault, this.names(asked))} is left out: no majority would be left`,
         asked,
@@ -231,12 +232,12 @@ export class FaultDriver {
       );
     }
     if (asked.length === 0) {
-      this.note('skipped', strike, fault, `${fault.do}: nobody there to strike`, [], cause);
+      this.note('skipped', injection, fault, `${fault.do}: nobody there to strike`, [], cause);
       return 'nobody';
     }
     if (nodes.length === 0) return 'spared';
     const sentence = describeFault(fault, this.names(nodes));
-    const event = this.note('begin', strike, fault, sentence, nodes, cause);
+    const event = this.note('begin', injection, fault, sentence, nodes, cause);
     const ends = nodes.map((node) => this.nodeFaults.begin(node, fault, event));
     const meant = { whom: namesOf(this.names(nodes)) };
     return { event, sentence, nodes, meant, end: (at) => ends.forEach((end) => end?.(at)) };
@@ -244,24 +245,24 @@ export class FaultDriver {
 
   private beginPartition(
     fault: Extract<Fault, { do: 'partition' }>,
-    strike: number,
+    injection: number,
     cause: EventId,
     context: WhomContext,
-    spares: boolean,
+    keepsMajority: boolean,
   ): Injection | 'nobody' | 'spared' {
     const { kernel } = this;
     const partition = makePartition(fault.shape, fault.name ?? 'partition', context, (i) => kernel.endpointName(i));
     const sentence = `partition ${partition.sentence}`;
-    if (spares && !this.survival.allowsCut(partition)) {
-      this.note('skipped', strike, fault, `${sentence} is left out: no majority would be left`, [], cause);
+    if (keepsMajority && !this.survival.allowsCut(partition)) {
+      this.note('skipped', injection, fault, `${sentence} is left out: no majority would be left`, [], cause);
       return 'spared';
     }
     if (partition.groups.length < 2 || partition.groups.some((group) => group.length === 0)) {
-      this.note('skipped', strike, fault, 'partition: nobody there to part from anybody', [], cause);
+      this.note('skipped', injection, fault, 'partition: nobody there to part from anybody', [], cause);
       return 'nobody';
     }
     const { groups, shape } = partition;
-    const event = this.note('begin', strike, fault, sentence, groups.flat(), cause, {
+    const event = this.note('begin', injection, fault, sentence, groups.flat(), cause, {
       groups: groups.map((group) => this.names(group)),
       ...(fault.name === undefined ? {} : { name: fault.name }),
     });
@@ -279,9 +280,9 @@ export class FaultDriver {
     this.lifecycle.connectionsChanged(event);
   }
 
-  private heal(fault: Extract<Fault, { do: 'heal' }>, strike: number, cause: EventId): Injection {
+  private heal(fault: Extract<Fault, { do: 'heal' }>, injection: number, cause: EventId): Injection {
     const sentence = fault.name === undefined ? 'all partitions heal' : `partition ${fault.name} heals`;
-    const event = this.note('begin', strike, fault, sentence, [], cause);
+    const event = this.note('begin', injection, fault, sentence, [], cause);
     for (const partition of [...this.partitions]) {
       if (fault.name === undefined || partition.name === fault.name) this.endPartition(partition, event);
     }
@@ -290,7 +291,7 @@ export class FaultDriver {
 
   private beginLink(
     fault: Extract<Fault, { do: 'link' }>,
-    strike: number,
+    injection: number,
     cause: EventId,
     context: WhomContext,
   ): Injection | 'nobody' {
@@ -298,7 +299,7 @@ export class FaultDriver {
     const from = fault.from === undefined ? undefined : new Set(resolveWhom(fault.from, context));
     const to = fault.to === undefined ? undefined : new Set(resolveWhom(fault.to, context));
     if (from?.size === 0 || to?.size === 0) {
-      this.note('skipped', strike, fault, 'link: nobody there at one of its ends', [], cause);
+      this.note('skipped', injection, fault, 'link: nobody there at one of its ends', [], cause);
       return 'nobody';
     }
     const types = fault.types === undefined ? {} : { types: new Set(fault.types) };
@@ -310,7 +311,7 @@ export class FaultDriver {
     const arrow = fault.bothWays === true ? '↔' : '→';
     const which = fault.types === undefined ? '' : ` (${fault.types.join(', ')})`;
     const sentence = `links ${name(from)} ${arrow} ${name(to)}${which}: ${describeLinkRule(fault.rule)}`;
-    const event = this.note('begin', strike, fault, sentence, nodes, cause);
+    const event = this.note('begin', injection, fault, sentence, nodes, cause);
     for (const rule of rules) kernel.network.links.addRule(rule);
     // A new rule can also release held messages.
     this.sender.releaseHeld();
@@ -332,7 +333,7 @@ export class FaultDriver {
 
   private note(
     phase: 'begin' | 'end' | 'skipped',
-    strike: number,
+    injection: number,
     fault: Fault,
     sentence: string,
     nodes: readonly number[],
@@ -342,7 +343,7 @@ export class FaultDriver {
     const { kernel } = this;
     if (phase !== 'skipped') this.quietSince = kernel.now;
     const note: Plain = {
-      fault: strike,
+      fault: injection,
       family: familyOf(fault),
       nodes: this.names(ascending(nodes)),
       ...partition,
@@ -368,7 +369,7 @@ export class FaultDriver {
   }
 }
 
-function nameAwaited(waiting: Waiting, kind: number): string | undefined {
+function nameAwaited(waiting: ArmedTrigger, kind: number): string | undefined {
   if (kind === KIND.mark) return waiting.mark;
   if (kind === KIND.send) return waiting.sent;
   return kind === KIND.deliver ? waiting.delivered : undefined;

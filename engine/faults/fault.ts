@@ -33,7 +33,7 @@ export type PartitionShape =
   | { readonly isolate: Whom }
   /** Two random halves. The nodes in `with`, if given, are in the larger half. */
   | { readonly halves: true; readonly with?: Whom }
-  /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same one. */
+  /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same majority. */
   | { readonly ring: 'majorities' }
   /** Two halves that are connected only through the selected node. */
   | { readonly bridge: Whom }
@@ -83,7 +83,10 @@ export type Action =
       readonly do: 'disk';
       readonly whom: Whom;
       readonly how: 'corrupt' | 'misdirected' | 'unreadable' | 'full' | 'slow';
-      /** The field of the durable state to damage; for an array, one element is damaged. Default: a random field. */
+      /**
+       * The field of the durable state to damage. If the field is an array, one of its elements is damaged. Default: a
+       * random field.
+       */
       readonly field?: string;
       /** True if the node's checksum detects the damage. Default true. */
       readonly noticed?: boolean;
@@ -92,7 +95,7 @@ export type Action =
 
 /** Triggers a fault on a protocol event: a mark, a send or a delivery. */
 export interface Trigger {
-  /** The name of a mark made with `node.mark`. */
+  /** The name of a mark. The fault triggers when a node records this mark with `node.mark`. */
   readonly mark?: string;
   /** A message type. The fault triggers when such a message is sent. */
   readonly sent?: string;
@@ -100,7 +103,7 @@ export interface Trigger {
   readonly delivered?: string;
   /** Counts only events at these nodes. */
   readonly node?: Whom;
-  /** Counts only messages whose other end is one of these nodes. */
+  /** Counts only messages sent to or received from these nodes. */
   readonly peer?: Whom;
   /** Triggers from the n-th matching event onwards. Default 1. */
   readonly nth?: number;
@@ -129,11 +132,14 @@ export type Fault = Action & {
   readonly when?: Trigger;
   /** An extra delay after `at` or `when`. */
   readonly after?: Micros;
-  /** Ends the fault after this duration: a crashed node restarts, a partition heals. Default: the fault lasts. */
+  /**
+   * Ends the fault after this duration: for example, a crashed node restarts or a partition heals. By default, the
+   * fault is permanent.
+   */
   readonly for?: Micros;
   /**
-   * The number of injections, either `every` apart or once per trigger event. Selectors are resolved again each time.
-   * Default 1.
+   * The number of injections. A timed fault is repeated at the interval `every`, and a triggered fault is injected once
+   * per trigger event. Selectors are resolved again each time. Default 1.
    */
   readonly times?: number;
   /** The interval between repeated injections of a timed fault. */

@@ -8,13 +8,13 @@ export interface IdleFault {
   /** The number of events, at any node, of the kind that triggers the fault. Null for a timed fault. */
   readonly came: number | null;
   /**
-   * `waiting`: the trigger never fired. `ahead`: the run ended during the `after` delay. `nobody`: the selector matched
-   * no node.
+   * The reason why the fault was not injected. `waiting`: the trigger never fired. `ahead`: the run ended during the
+   * `after` delay. `nobody`: the selector matched no node.
    */
   readonly stage: 'waiting' | 'ahead' | 'nobody';
-  /** Roles that faults selected at a time when no node had them. */
+  /** The roles that a fault selector asked for at a time when no node had them. */
   readonly missing: readonly string[];
-  /** The roles that nodes had at those times. */
+  /** The roles that nodes did have when a selector failed to match. */
   readonly roles: readonly string[];
 }
 

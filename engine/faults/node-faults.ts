@@ -10,7 +10,7 @@ import type { Survival } from './survival.js';
 
 const SLOW_SYNC: Distribution = { constant: 100_000 };
 
-/** Ends an injected fault. Null if there is nothing to undo. */
+/** A function that ends an injected fault, or null if there is nothing to undo. */
 export type End = ((event: EventId) => void) | null;
 
 /** Injects and ends the faults that affect a single node, its clock or its disk. */
@@ -67,8 +67,8 @@ export class NodeFaults {
   }
 
   /**
-   * Crashes a node. No restart is scheduled if it was already down, and the restart is skipped if something else has
-   * restarted it in the meantime.
+   * Crashes a node and returns a function that restarts it, or null if the node was already down. The function does
+   * nothing if something else has restarted the node in the meantime.
    */
   private crash(node: Endpoint, fault: Extract<Action, { do: 'crash' }>, event: EventId): End {
     const { lifecycle, kernel } = this;

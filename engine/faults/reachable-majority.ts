@@ -3,12 +3,12 @@ import type { Endpoint } from '../kernel/numbers.js';
 import { STATUS } from '../nodes/nodes.js';
 
 /**
- * True if the active faults leave a majority that clients can reach. In a system with several groups, one such group is
- * enough.
+ * True if the active faults leave a majority that clients can reach. In a system with several groups, one group with
+ * such a majority is enough.
  *
- * This uses the weakest condition under which a consensus protocol can work, so that it excuses as few failures as
- * possible: some running node can exchange messages with a majority, itself included ("quorum-connected"; Ng et al.,
- * Omni-Paxos, EuroSys 2023).
+ * This uses the weakest condition under which a consensus protocol can work, so that as few liveness failures as
+ * possible are attributed to the faults: some running node can exchange messages with a majority, itself included
+ * ("quorum-connected"; Ng et al., Omni-Paxos, EuroSys 2023).
  */
 export function hasReachableMajority(kernel: Kernel): boolean {
   const { groups } = kernel.nodes;
@@ -20,10 +20,10 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
   const { nodes, network, clientNames, config } = kernel;
   const all = Array.from({ length: to - from }, (_, i) => from + i);
   const standby = new Set(config.standby);
-  const founders = all.filter((node) => !standby.has(nodes.ids[node]!));
+  const initialMembers = all.filter((node) => !standby.has(nodes.ids[node]!));
   const present = all.filter((node) => nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down);
   // A stopped node still counts as a member, unless a standby node has replaced it.
-  const majority = Math.floor(Math.max(founders.length, present.length) / 2) + 1;
+  const majority = Math.floor(Math.max(initialMembers.length, present.length) / 2) + 1;
   const running = present.filter((node) => isSparedByFaults(kernel, node));
   if (running.length < majority) return false;
   const connected = (a: Endpoint, b: Endpoint): boolean => network.links.delivers(a, b) && network.links.delivers(b, a);
@@ -36,7 +36,8 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
 }
 
 /**
- * A node that halted itself on a healthy disk counts as running, because the protocol made it unavailable, not a fault.
+ * True if no fault is keeping the node from running. This includes a node that halted itself on a healthy disk, because
+ * the protocol, rather than a fault, made it unavailable.
  */
 function isSparedByFaults({ nodes }: Kernel, node: Endpoint): boolean {
   const disk = nodes.disks[node]?.disk;

@@ -23,9 +23,11 @@ export class Survival {
     this.lastingLosses.add(node);
   }
 
-  /** Returns the nodes, in order, that the fault can be injected into while a majority stays healthy. */
+  /**
+   * Returns the subset of `nodes`, taken in order, to which the fault can be applied while a majority stays healthy.
+   */
   allowed(action: Action, nodes: readonly number[]): readonly number[] {
-    if (!nodes.some((node) => takesAway(action) || (restarts(action) && this.isDiskless(node)))) return nodes;
+    if (!nodes.some((node) => impairsNode(action) || (restarts(action) && this.isDiskless(node)))) return nodes;
     const impaired = this.impaired();
     const tolerated = this.tolerated();
     const allowed: number[] = [];
@@ -55,7 +57,7 @@ export class Survival {
     for (let i = 0; i < nodes.count; i++) {
       const disk = nodes.disks[i]?.disk;
       if (disk?.lostSynced === true) {
-        // The disk lied about a sync, and the data is now lost.
+        // The disk falsely reported a sync as successful, and a crash has since lost that data.
         disk.lostSynced = false;
         this.lost(i);
       }
@@ -98,20 +100,20 @@ export class Survival {
   /** Returns the healthy nodes outside the largest fully connected set, which is found greedily around each node. */
   private outsiders(impaired: ReadonlySet<number>, extra: Cut | null): readonly number[] {
     const { nodes, network } = this.kernel;
-    const whole = Array.from({ length: nodes.count }, (_, i) => i).filter((i) => !impaired.has(i));
-    const talks = (a: number, b: number): boolean =>
+    const healthy = Array.from({ length: nodes.count }, (_, i) => i).filter((i) => !impaired.has(i));
+    const canCommunicate = (a: number, b: number): boolean =>
       network.links.reachable(a, b) &&
       network.links.reachable(b, a) &&
       !(extra?.blocks(a, b) ?? false) &&
       !(extra?.blocks(b, a) ?? false);
     let best: readonly number[] = [];
-    for (const centre of whole) {
-      const around = whole.filter((other) => talks(centre, other));
+    for (const centre of healthy) {
+      const around = healthy.filter((other) => canCommunicate(centre, other));
       // The nodes must also reach each other. A hub whose spokes cannot communicate is not a working majority.
-      const clique = around.filter((a, i) => around.every((b, j) => j >= i || talks(a, b)));
+      const clique = around.filter((a, i) => around.every((b, j) => j >= i || canCommunicate(a, b)));
       if (clique.length > best.length) best = clique;
     }
-    return whole.filter((node) => !best.includes(node));
+    return healthy.filter((node) => !best.includes(node));
   }
 }
 
@@ -120,7 +122,7 @@ function restarts(action: Action): boolean {
   return action.do === 'restart' || action.do === 'upgrade';
 }
 
-function takesAway(action: Action): boolean {
+function impairsNode(action: Action): boolean {
   switch (action.do) {
     case 'crash':
     case 'pause':

@@ -10,12 +10,12 @@ export interface WhomContext {
   readonly clients: readonly string[];
   readonly zones: Readonly<Record<string, readonly string[]>>;
   readonly choices: Choices;
-  /** The endpoint of the triggering event, if there was one. */
+  /** The node or client at which the triggering event happened, if the fault has a trigger. */
   readonly subject?: number;
   readonly peer?: Endpoint;
   /** The scope of the choices made by `random` selectors. */
   readonly scope: string;
-  /** Called with a role that no node currently has, and with the roles that nodes do have. */
+  /** Called when a selector names a role that no node currently has. `roles` lists the roles that nodes do have. */
   readonly nobody?: (role: string, roles: readonly string[]) => void;
 }
 

@@ -14,9 +14,9 @@ export class Digest {
 
   /**
    * Mixes in two 32-bit integers for the cost of one: each lane takes one integer and is then combined with the other
-   * lane. Every step is invertible, so two hashes that differ stay different on equal input. The mixing is minimal
-   * because each message contributes about a dozen words: the multiplication spreads bits upwards, and the rotation
-   * brings the upper half down for the next round.
+   * lane. Every step is invertible, so two different hash states stay different when given the same input. The mixing
+   * is kept minimal for speed, because each message contributes about a dozen words. The multiplication spreads bits
+   * upwards, and the rotation brings the upper half down for the next round.
    */
   pair(first: number, second: number): void {
     const a = Math.imul(this.high ^ first, 0xcc9e2d51);
@@ -71,7 +71,7 @@ const TWO_TO_MINUS_32 = 1 / 4_294_967_296;
 const doubleView = new Float64Array(1);
 const wordView = new Int32Array(doubleView.buffer);
 doubleView[0] = 1;
-// The index of the word that holds a double's low half, which is zero for 1.0.
+// Detect the byte order: this is the index of the word that holds a double's low half, which is all zeros for 1.0.
 const littleEndian = wordView[0] === 0 ? 0 : 1;
 
 function finish(word: number): number {

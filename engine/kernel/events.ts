@@ -12,7 +12,7 @@ export const PENDING = {
   call: 4,
 } as const;
 
-/** The purposes of `call` events, stored as the event's subject. */
+/** The kinds of internal callbacks. A `call` event stores one of these values in its subject field. */
 export const CALL = {
   startAll: 0,
   faultBegins: 1,
@@ -24,7 +24,7 @@ export const CALL = {
   clientAsksAgain: 7,
   clientGivesUp: 8,
   turnComes: 9,
-  /** A placeholder for an event that an intervention has moved. */
+  /** A no-op that remains in the queue after an intervention has rescheduled the original event. */
   nothing: 10,
 } as const;
 
@@ -57,9 +57,15 @@ export class PendingEvents {
   readonly body: unknown[] = [];
   private words = new Int32Array(FIRST_CAPACITY * WORDS);
   private cause: Int32Array | null;
-  /** Allocated on the first non-zero epoch. With perfect disks and datagram links, there is none. */
+  /**
+   * The epoch of each event, allocated when the first non-zero epoch is stored. Runs with perfect disks and datagram
+   * links never need it.
+   */
   private epoch: Int32Array | null = null;
-  /** Allocated only in interactive runs, which use ordinals to name messages. */
+  /**
+   * The ordinal of each message (the 1 in `Vote#1`). Allocated only in interactive runs, which refer to messages by
+   * name.
+   */
   private ordinal: Int32Array | null = null;
   private capacity = FIRST_CAPACITY;
   /** The head of the free list, which is linked through each slot's first word. */
@@ -76,7 +82,7 @@ export class PendingEvents {
     return this.words[at * WORDS]! & KIND_MASK;
   }
 
-  /** A message's type, or a timer's slot. */
+  /** Returns the type of a message, or the slot of a timer. */
   subjectOf(at: PendingIndex): number {
     return this.words[at * WORDS]! >> KIND_BITS;
   }
@@ -98,7 +104,7 @@ export class PendingEvents {
     return this.cause === null ? 0 : this.cause[at]!;
   }
 
-  /** A connection's epoch, or a node's incarnation. */
+  /** Returns the connection epoch of a message, or the node incarnation for which an event was scheduled. */
   epochOf(at: PendingIndex): number {
     return this.epoch === null ? 0 : this.epoch[at]!;
   }
@@ -191,7 +197,7 @@ export class PendingEvents {
 }
 
 function doNothing(): void {
-  // The event in this slot has been moved.
+  // Placeholder callback for a slot whose event has been moved by `detach`.
 }
 
 function enlarge(old: Int32Array, capacity: number): Int32Array<ArrayBuffer> {

@@ -49,14 +49,15 @@ export class Kernel {
   /** True if states are immutable values that can be inspected and restored later. */
   readonly valueStates: boolean;
   /**
-   * True if handlers work on drafts: of the whole state if `valueStates` is set, otherwise of the durable state, so
-   * that the disk can keep earlier versions.
+   * True if handlers modify copy-on-write drafts. If `valueStates` is set, the whole state is drafted. Otherwise only
+   * the durable state is, so that the simulated disk can keep earlier versions.
    */
   readonly drafts: boolean;
   /** True if messages are numbered per link and type, so that interventions can name them. */
   readonly countsMessages: boolean;
   /**
-   * Copied from the configuration, which is slow to read on every step because its hidden class differs between runs.
+   * Cached from the configuration. Reading the configuration on every step would be slow, because its V8 hidden class
+   * differs between runs.
    */
   readonly bug: string | undefined;
   readonly syncsBeforeSend: boolean;
@@ -90,7 +91,8 @@ export class Kernel {
         : new ContentWalker(this.digest, this.drafts, this.trace?.tape ?? null, this.recorded);
     this.network = new Network(network, this.choices, nameOf, (type) => types.text(type));
     this.clocks = new Clocks(nodes.count, config.clocks ?? {}, this.choices, nameOf);
-    // Events are hashed with the indices of their names, so each name is hashed once, when it is first interned.
+    // The digest of an event includes only the index of its name, so hash each name's text once, when it is first
+    // interned.
     for (let i = 0; i < types.size; i++) this.digest.text(types.text(i));
     types.onNew = (text) => this.digest.text(text);
     this.pending = new PendingEvents(isTraced || config.live === true);
@@ -168,12 +170,12 @@ export class Kernel {
 
   /**
    * Copies and hashes a value.
-   * @param kind a cache hint that is equal for values of similar shape
-   * @param what describes the value, for the error if it is not plain data
+   * @param kind an optimization hint: values with a similar structure should use the same string
+   * @param what describes the value in the error that is thrown if it is not plain data
    */
   copy(value: unknown, kind: string, what: () => string): Plain {
     try {
-      // A negative number is not a message type and serves only as a cache hint.
+      // Pass a negative number, so that the walker uses it only as an optimization hint and not as a message type.
       const copy = this.walker.copy(value, ~kind.length);
       return this.recorded ? freeze(copy, true) : copy;
     } catch (problem) {

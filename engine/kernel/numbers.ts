@@ -1,16 +1,16 @@
 declare const brand: unique symbol;
 
 /**
- * A weakly branded number. Passing one kind where another is expected, such as an event id for a node, does not
- * compile. Plain numbers are accepted, so typed arrays and loops need no casts.
+ * A weakly branded number. Passing one kind where another is expected, such as an event id instead of a node index, is
+ * a compile error. Plain numbers are accepted, so typed arrays and loops need no casts.
  */
 type NumberOf<Kind extends string> = number & { readonly [brand]?: Kind };
 
-/** The index of a node or a client. Nodes come first. */
+/** The index of a node or a client. Nodes are numbered first, followed by clients. */
 export type Endpoint = NumberOf<'endpoint'>;
 /** A zero-based index among the clients. */
 export type ClientIndex = NumberOf<'client'>;
-/** The one-based id of a recorded event. As a cause, 0 means the configuration. */
+/** The one-based id of a recorded event. A cause of 0 means that the event was scheduled by the configuration. */
 export type EventId = NumberOf<'event'>;
 /** An index into `PendingEvents`. */
 export type PendingIndex = NumberOf<'pending'>;

@@ -2,27 +2,28 @@ import { InternalError } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /*
- * The queue has two parts.
+ * The queue has two tiers, `near` and `far`.
  *
- * *Near* holds the items before `nearLimit` in a short sorted array. A queue of a few dozen items needs nothing else.
+ * The near tier holds the items due before `nearLimit` in a short sorted array. A queue of a few dozen items uses only
+ * this tier.
  *
- * *Far* holds the rest in the multi-level buckets of Denardo and Fox (1979), with the radix heap's redistribution
- * around the minimum (Ahuja, Mehlhorn, Orlin and Tarjan 1990). A time is read as eleven five-bit digits. An item's
- * level is the highest digit in which its time differs from `base`, and its slot is the value of that digit. Each slot
- * is a list in push order. As a result:
+ * The far tier holds the remaining items in the multi-level buckets of Denardo and Fox (1979), with the radix heap's
+ * redistribution around the minimum (Ahuja, Mehlhorn, Orlin and Tarjan 1990). A time is read as eleven five-bit digits.
+ * An item's level is the highest digit in which its time differs from `base`, and its slot is the value of that digit.
+ * Each slot is a list in push order. As a result:
  *
  * - Equal times always share a slot, so ties pop in push order without sequence numbers.
- * - The next items are in the lowest used slot of the lowest used level, which two bit scans find.
- * - When near is empty, that slot moves to near if it is small. Otherwise it is redistributed around its minimum. An
- *   item moves at most ten times, and in practice once or twice.
- * - A slot on level 0 is a single instant, so its items pop from the head however many there are.
+ * - The next items are in the lowest occupied slot of the lowest occupied level, which can be found with two bit scans.
+ * - When the near tier is empty, it is refilled from that slot if the slot is small. A large slot is redistributed
+ *   around its minimum instead. An item moves at most ten times, and in practice once or twice.
+ * - All items in a slot on level 0 have the same time, so they are popped directly from the list, however long it is.
  *
- * Two invariants connect the parts. Far items are filed correctly for any base in [time, nearLimit), so near can spill
- * back into far with `time` as the new base (`spill`). Near is refilled only by `pop`, when time moves into the slot
- * being loaded (`popFar`).
+ * Two invariants connect the tiers. Far items are in the correct slots for any base in [time, nearLimit), so near items
+ * can be moved back to the far tier with `time` as the new base (`spill`). The near tier is refilled only by `pop`,
+ * when time advances into the slot being loaded (`popFar`).
  *
  * This design was chosen over the ladder queue (Tang, Goh and Thng 2005) because its worst case does not depend on the
- * distribution of times. bench/queue.ts measures it.
+ * distribution of times. bench/queue.ts measures its performance.
  */
 
 const DIGIT_BITS = 5;
@@ -39,21 +40,21 @@ const LEVELS = 11;
 const SPANS = powers(SLOTS);
 const SPANS_INVERSE = powers(1 / SLOTS);
 
-// Lower levels and slots use higher bits, so counting leading zeros finds the lowest one.
+// Lower levels and slots use higher bits, so counting leading zeros finds the lowest level or slot in use.
 const LEVEL_0_BIT = 29;
 const LEVEL_ZEROS = 31 - LEVEL_0_BIT;
 const SLOT_0 = 1 << 31;
 
-/** Near spills when it has this many items. */
+/** When the sorted array reaches this many items, they are all moved to the buckets of the far tier. */
 const NEAR_MAX = 64;
-/** The near array has spare capacity, so its items rarely need to be shifted to the front. */
+/** The sorted array has spare capacity, so its items rarely need to be shifted to the front. */
 const NEAR_CAPACITY = 256;
-/** A slot with at most this many items moves to near without redistribution. */
+/** A slot with at most this many items is loaded into the sorted array without being redistributed. */
 const LOAD_MAX = 24;
-/** Slots are loaded until near has this many items. */
+/** When the sorted array is refilled, slots are loaded until it has at least this many items. */
 const LOAD_ENOUGH = 8;
 
-/** A far item stores its time (8 bytes), its value (4) and its successor (4) contiguously. */
+/** The size of a record in the far tier: its time (8 bytes), its item (4) and the index of the next record (4). */
 const RECORD_BYTES = 16;
 const CAPACITY_INITIAL = 64;
 /** Beyond this capacity, memory grows by a quarter instead of doubling, to stay below 20 bytes per item. */
@@ -61,7 +62,9 @@ const CAPACITY_DOUBLING_MAX = 1 << 16;
 const CAPACITY_MAX = 1 << 28;
 const NONE = -1;
 
-/** Maps the number of leading zeros of (time XOR base) to the level within one half. */
+/**
+ * Maps the number of leading zeros of (time XOR base) to a level, counted within the low or the high half of the time.
+ */
 const LEVEL_BY_ZEROS = Uint8Array.from({ length: 33 }, (_, zeros) => Math.floor(Math.max(0, 31 - zeros) / DIGIT_BITS));
 
 function powers(factor: number): Float64Array {
@@ -73,18 +76,19 @@ function powers(factor: number): Float64Array {
 /**
  * A priority queue ordered by time. Items with equal times always pop in the order in which they were pushed.
  *
- * Times are whole microseconds in [0, 2^53) and must not precede the last popped time. Items are integers in [0, 2^31),
- * such as indices into an event table. Both operations take amortized constant time for any distribution of times: a
- * single `pop` may redistribute a whole slot, and a single `push` may grow the memory. The queue uses 12 kB plus 16 to
- * 20 bytes per item at its peak size (up to 32 bytes below 100,000 items). `clear` releases the memory.
+ * Times are integer microseconds in [0, 2^53) and must not precede the last popped time. Items are integers in [0,
+ * 2^31), such as indices into an event table. `push` and `pop` take amortized constant time for any distribution of
+ * times, although a single `pop` may redistribute a whole slot and a single `push` may grow the storage. The queue uses
+ * 12 kB plus 16 to 20 bytes per item at its peak size (up to 32 bytes per item below 100,000 items). `clear` releases
+ * the memory.
  */
 export class EventQueue {
-  /** The last popped time, and the time from which items go to far. */
+  /** `now` is the last popped time. Items due at or after `nearLimit` are stored in the far tier. */
   private readonly now = new Float64Array(1);
   private readonly nearLimit = new Float64Array(1).fill(Infinity);
   private readonly nearTimes = new Float64Array(NEAR_CAPACITY);
   private readonly nearItems = new Int32Array(NEAR_CAPACITY);
-  /** The near items are at the indices [nearHead, nearEnd). */
+  /** The items of the near tier occupy the indices [nearHead, nearEnd). */
   private nearHead = 0;
   private nearEnd = 0;
 
@@ -95,7 +99,7 @@ export class EventQueue {
   private levelsInUse = 0;
   /** For each level, bit 31 − s is set if slot s is in use. */
   private readonly slotsInUse = new Int32Array(LEVELS);
-  // One entry per slot of every level. The entries of unused slots are meaningless.
+  // These arrays have one entry per slot of every level. The entries of unused slots hold stale values.
   private readonly heads = new Int32Array(LEVELS * SLOTS);
   private readonly tails = new Int32Array(LEVELS * SLOTS);
   private readonly counts = new Int32Array(LEVELS * SLOTS);
@@ -135,7 +139,7 @@ export class EventQueue {
   private pushNear(time: number, item: number): void {
     if (this.nearEnd === NEAR_CAPACITY) this.shiftNear();
     const end = this.nearEnd;
-    this.nearTimes[end] = time + 0; // never -0
+    this.nearTimes[end] = time + 0; // adding 0 turns -0 into 0
     this.nearItems[end] = item;
     this.nearEnd = end + 1;
     if (end === this.nearHead) return;
@@ -192,7 +196,7 @@ export class EventQueue {
     this.fresh = 0;
   }
 
-  /** Moves the last near item to its sorted position, after any items with the same time. */
+  /** Moves the last item of the near tier to its sorted position, after any items with the same time. */
   private moveUp(last: number): void {
     const times = this.nearTimes;
     const items = this.nearItems;
@@ -216,7 +220,10 @@ export class EventQueue {
     this.nearHead = 0;
   }
 
-  /** Moves all near items to far, with the current time as the base. Called when near is too long to keep sorted. */
+  /**
+   * Moves all items from the near tier to the far tier, with the current time as the base. Called when the array has
+   * become too long to keep sorted cheaply.
+   */
   private spill(): void {
     this.setBase(this.now[0]!);
     this.nearLimit[0] = this.now[0]!;
@@ -229,7 +236,7 @@ export class EventQueue {
     this.nearEnd = 0;
   }
 
-  /** Pops an item when near is empty. */
+  /** Pops an item when the near tier is empty, refilling that tier from the buckets. */
   private popFar(): number {
     this.nearHead = 0;
     this.nearEnd = 0;
@@ -254,7 +261,7 @@ export class EventQueue {
     return this.nearEnd === 0 ? NONE : this.pop();
   }
 
-  /** Moves an unlinked slot to the end of near, sorting it. */
+  /** Appends the items of an unlinked slot to the near tier, in sorted order. */
   private load(level: number, slot: number): void {
     const nearTimes = this.nearTimes;
     const nearItems = this.nearItems;
@@ -284,7 +291,10 @@ export class EventQueue {
     this.nearLimit[0] = (Math.floor(time * SPANS_INVERSE[level]!) + 1) * SPANS[level]!;
   }
 
-  /** Pops from the head of a long slot on level 0. */
+  /**
+   * Pops the first item of a level-0 slot that is too long to load into the near tier. All its items have the same
+   * time.
+   */
   private popInstant(slot: number, digit: number): number {
     const words = this.words;
     const head = this.heads[slot]!;
@@ -364,7 +374,7 @@ export class EventQueue {
       if (this.fresh === this.capacity) this.grow();
       record = this.fresh++;
     }
-    this.times[2 * record] = time + 0; // never -0
+    this.times[2 * record] = time + 0; // adding 0 turns -0 into 0
     this.words[4 * record + 2] = item;
     this.farCount += 1;
     return record;

@@ -23,9 +23,9 @@ interface Columns {
   /** The index of an interned string. */
   readonly name?: InternedString;
   readonly body?: Plain;
-  /** The offset of the body on the trace's tape, if it is stored there. */
+  /** The offset of the serialized body in the trace's content buffer, if the body is stored there. */
   readonly taped?: number;
-  /** The index of the interned reason. */
+  /** The index of the interned string that gives the event's reason. */
   readonly why?: number;
   readonly place?: number;
 }
@@ -42,19 +42,19 @@ export interface MessageIds {
 }
 
 /**
- * Assigns each event an id and adds it to the digest and to the trace, if there is one. It also notifies observers and
- * fault triggers. There is one method per event kind. Each returns the event's id, which later events use as their
- * `cause`.
+ * Assigns each event an id and adds it to the digest and, in a traced run, to the trace. It also notifies observers and
+ * fault triggers. There is one method per event kind. Each method returns the event's id, which later events use as
+ * their `cause`.
  */
 export class Recorder {
   /** The number of events so far, which is also the id of the last one. */
   events = 0;
   readonly violations: Violation[] = [];
-  /** The number of times each mark was reached. */
+  /** The number of times that each mark was recorded, by name. */
   readonly marks = new Map<string, number>();
   /** True if the run must end after the current event. */
   stopping = false;
-  /** True if an observer requested the stop. */
+  /** True if the run is ending because an observer returned `'stop'`. */
   stopped = false;
   private readonly compare: boolean;
   private readonly observer: SimulationConfig['observer'];
@@ -118,7 +118,9 @@ export class Recorder {
 
   // Messages.
 
-  /** @param taped the offset of the content on the trace's tape, or `NONE` to store `body` directly */
+  /**
+   * @param taped the offset of the serialized message in the trace's content buffer, or `NONE` to store `body` directly
+   */
   recordSend({ from, to, type, message }: MessageIds, cause: EventId, body: Plain, taped: number): number {
     if (taped === NONE && this.trace !== null)
       return this.add(KIND.send, from, cause, { peer: to, message, name: type, body });
@@ -133,12 +135,15 @@ export class Recorder {
     return this.add(KIND.duplicate, from, cause, { peer: to, message, name: type });
   }
 
-  /** @param body the content that will arrive */
+  /** @param body the message content as the receiver will get it */
   recordCorrupt({ from, to, type, message }: MessageIds, cause: EventId, body: Plain): number {
     return this.add(KIND.corrupt, from, cause, { peer: to, message, name: type, body });
   }
 
-  /** A drop is attributed to the sender if it happened on sending, and to the receiver if it happened on arrival. */
+  /**
+   * Records a dropped message. The event belongs to the sender if the message was dropped on sending, and to the
+   * receiver if it was dropped on arrival.
+   */
   recordDrop({ from, to, type, message }: MessageIds, cause: EventId, reason: string, place: number): number {
     const isAtSender = place === LOST_WHEN.sent;
     const columns = { peer: isAtSender ? to : from, message, name: type, why: this.types.index(reason), place };
@@ -183,8 +188,9 @@ export class Recorder {
   }
 
   /**
-   * @param taped the offset of the detail on the trace's tape
-   * @param why an explanation that is not part of the digest
+   * Records a call to `node.mark`.
+   * @param taped the offset of the serialized `detail` in the trace's content buffer
+   * @param why an explanation for readers of the trace; it is not part of the digest
    */
   recordMark(node: Endpoint, cause: EventId, name: string, detail: Plain, taped: number, why?: string): EventId {
     this.marks.set(name, (this.marks.get(name) ?? 0) + 1);

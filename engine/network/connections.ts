@@ -9,7 +9,10 @@ export interface Connection {
   open: boolean;
   /** True while the connection is being re-established. */
   opening: boolean;
-  /** The epoch that each end knows about. An end that has not yet handled a reset still sends on the old connection. */
+  /**
+   * The latest epoch that each end knows about. An end that has not yet handled a reset still sends on the old
+   * connection.
+   */
   knownToA: number;
   knownToB: number;
 }
@@ -19,7 +22,9 @@ export interface ConnectionSupervisor {
   up(index: number): boolean;
   /** Called when a new connection cannot be established. */
   refused(connection: Connection): void;
-  /** Called when a connection breaks because a message was lost repeatedly, with no partition between its ends. */
+  /**
+   * Called when a connection breaks because a message ran out of retransmissions, rather than because of a partition.
+   */
   gaveUp(connection: Connection): void;
 }
 
@@ -54,8 +59,10 @@ export class Connections {
   }
 
   /**
-   * Closes the connections that a partition or a crash has broken, and finds those that can be re-established.
-   * @param opening must call `open` once both ends have had time to notice the reset
+   * Closes the connections that a partition or a crash has broken, and finds the closed connections that can be
+   * re-established.
+   * @param opening called for each connection that can be re-established; it must call `open` once both ends have had
+   *   time to notice the reset
    */
   update(broke: (c: Connection) => void, opening: (c: Connection) => void): void {
     for (const connection of this.all.values()) {
@@ -86,13 +93,16 @@ export class Connections {
     else connection.knownToB = Math.max(connection.knownToB, epoch);
   }
 
-  /** Breaks a connection after a message was lost too many times, because later messages must not arrive without it. */
+  /**
+   * Breaks a connection after a message has run out of retransmissions. Delivering later messages without the lost one
+   * would violate the ordering guarantee.
+   */
   giveUp(connection: Connection): void {
     this.break(connection);
     this.supervisor?.gaveUp(connection);
   }
 
-  /** Messages in flight are lost, and no later connection delivers them. */
+  /** Closes the connection. Messages in flight are lost and are not redelivered after a reconnection. */
   private break(connection: Connection): void {
     connection.open = false;
     connection.epoch++;
@@ -107,7 +117,7 @@ export class Connections {
   }
 
   /** True if this end can send on the connection. */
-  speaks({ open, a, epoch, knownToA, knownToB }: Connection, end: number): boolean {
+  canSend({ open, a, epoch, knownToA, knownToB }: Connection, end: number): boolean {
     return open && (end === a ? knownToA : knownToB) === epoch;
   }
 

@@ -6,14 +6,16 @@ import type { Sampler } from '../random/distribution.js';
 import type { Micros } from '../time.js';
 
 /**
- * A fast path for links on which a message can only be delayed. For each message type, a flat array holds the latency
- * generator of each such link. This takes one number per link instead of five objects, so a hundred fully connected
- * nodes still fit in the CPU cache.
+ * A fast path for links that add latency but never lose, duplicate, corrupt or hold a message. For each message type, a
+ * flat array holds the index of each such link's random generator. This takes one number per link instead of five
+ * objects, so the links of a hundred fully connected nodes still fit in the CPU cache.
  *
- * The cache is cleared whenever a rule or a partition changes, or the run is reseeded.
+ * The arrays are cleared whenever a rule or a partition changes, or the run is reseeded.
  */
 export class LatencyOnlyLinks {
-  /** Indexed by type, then by link. Holds the generator + 1, or 0 if the link is not cached. */
+  /**
+   * Indexed by message type, then by link. Each entry is the generator's index plus 1, or 0 if the link is not cached.
+   */
   private readonly generators: (Int32Array | undefined)[] = [];
   private version = 0;
   /** The latency distribution shared by all cached links: the first one seen since the cache was cleared. */
@@ -37,7 +39,10 @@ export class LatencyOnlyLinks {
     return generator === 0 ? -1 : this.sampler!.sample(this.choices.next(generator - 1));
   }
 
-  /** Caches a link on which messages can only be delayed. `latencies` must already have been drawn from. */
+  /**
+   * Adds a latency-only link to the cache. At least one choice must have been drawn from `latencies`, so that the
+   * stream has a generator.
+   */
   learn(from: Endpoint, to: Endpoint, type: InternedString, sampler: Sampler, latencies: Stream): void {
     const { side } = this;
     if (!this.choices.plain || from >= side || to >= side) return;

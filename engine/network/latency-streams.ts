@@ -3,11 +3,12 @@ import type { Choices, Stream } from '../random/choices.js';
 import { LinkNumbers } from './link-numbers.js';
 
 /**
- * The latency streams, one per link and message type. In a large system, most links carry only one or two messages and
- * see no faults. Such a link stores only a generator index instead of objects, which takes 50 bytes instead of 600.
+ * The random streams for message latencies, one per link and message type. In a large system, most links carry only one
+ * or two messages and see no faults. For these links, only a generator index is stored, rather than `Link`, `Route` and
+ * `Stream` objects. This takes 50 bytes per link instead of 600.
  */
 export class LatencyStreams {
-  /** The generators of links that have no objects, by message type. */
+  /** For each message type, the generator indices of the links that have no `Link` object yet. */
   private generators: (LinkNumbers | undefined)[] = [];
   private generation = 0;
 
@@ -17,7 +18,10 @@ export class LatencyStreams {
     private readonly scopeOf: (from: Endpoint, to: Endpoint, type: InternedString) => string,
   ) {}
 
-  /** Draws the next choice for a link that has no objects. Valid only if `choices.plain` is true. */
+  /**
+   * Draws the next latency choice for a link that is stored only as a generator index. Requires `choices.plain`, that
+   * is, a run that does not record, replay or override choices.
+   */
   next(from: Endpoint, to: Endpoint, type: InternedString): number {
     const { choices } = this;
     if (this.generation !== choices.generation) this.forget();
@@ -31,8 +35,8 @@ export class LatencyStreams {
   }
 
   /**
-   * Converts a link's generator to a full stream when the link gets objects. `next` must not be called for it
-   * afterwards.
+   * Returns a `Stream` that continues from the link's generator, for use once the link has a `Link` object. `next` must
+   * not be called for that link and message type afterwards.
    */
   stream(from: Endpoint, to: Endpoint, type: InternedString, dull: number): Stream {
     const stream = this.choices.stream('net.latency', this.scopeOf(from, to, type), dull);
@@ -40,7 +44,7 @@ export class LatencyStreams {
     return stream;
   }
 
-  /** Discards all generators, because a fork reseeds every stream. */
+  /** Discards all generators. Called after a fork, which reseeds every stream. */
   private forget(): void {
     this.generators = [];
     this.generation = this.choices.generation;

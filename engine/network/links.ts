@@ -43,7 +43,10 @@ export interface Cut {
 /** The effective rule and the choice streams for one message type on one link. */
 export interface Route {
   version: number;
-  /** The version at which the rules last changed. Partitions change more often and do not affect the rule. */
+  /**
+   * The value of `Links.version` at the last rule change. It is tracked separately because partitions change more often
+   * and do not require the rules to be merged again.
+   */
   rulesVersion: number;
   sampler: Sampler;
   loss: number;
@@ -52,10 +55,10 @@ export interface Route {
   noticed: boolean;
   bandwidth: number;
   hold: boolean;
-  /** True for a datagram route on which messages can only be delayed. */
+  /** True for a datagram route that only adds latency, and never drops, duplicates, corrupts or holds a message. */
   plain: boolean;
   readonly latencies: Stream;
-  // Created on first use, because most links never lose, duplicate or corrupt a message.
+  // These streams are created on first use, because most links never lose, duplicate or corrupt a message.
   losses: Stream | null;
   duplicates: Stream | null;
   corruptions: Stream | null;
@@ -70,13 +73,16 @@ export interface Link {
   /** The time at which the last queued byte leaves, if bandwidth is limited. */
   busyUntil: Micros;
   /**
-   * The earliest allowed arrival time. It keeps messages in order on a connection, and keeps new datagrams behind held
-   * ones.
+   * The earliest time at which the next message may arrive. This keeps the messages of a connection in order, and keeps
+   * held datagrams in order when they are released.
    */
   lastArrival: Micros;
   /** The number of messages held on the link. */
   held: number;
-  /** The last release round in which a message stayed held. On a connection, later messages must then stay too. */
+  /**
+   * The last pass of `releaseHeld` in which a message on this link remained held. On a connection, all later messages
+   * must remain held in that pass too.
+   */
   stuckIn: number;
   readonly connection: Connection | null;
 }
@@ -97,7 +103,7 @@ export type Names = (index: number) => string;
 
 export const DEFAULT_LATENCY: Distribution = { uniform: [1_000, 10_000] };
 
-/** Links between the first `SIDE_MAX` endpoints are stored in flat tables. */
+/** Links between endpoints with indices below this limit are stored in flat arrays. */
 export const SIDE_MAX = 128;
 
 /**
@@ -114,7 +120,8 @@ export class Links {
   readonly cuts: Cut[] = [];
   private readonly all: (Map<number, Link> | undefined)[] = [];
   /**
-   * A flat table of the links between the first endpoints, which avoids hashing. In a small system it holds every link.
+   * A flat array of the links between the first `SIDE_MAX` endpoints, which avoids map lookups. In a small system it
+   * holds every link.
    */
   private readonly near: (Link | undefined)[];
   private readonly side: number;
@@ -145,8 +152,8 @@ export class Links {
   }
 
   /**
-   * Fast path for links outside the flat table. Returns the message's latency if the link needs no objects, that is, if
-   * this message and all earlier ones could only be delayed. Otherwise returns -1.
+   * Fast path for links outside the flat array. If this message and all earlier ones on the link were subject only to
+   * latency, returns the latency without allocating a `Link`. Otherwise returns -1.
    */
   latencyOfFar(from: Endpoint, to: Endpoint, type: InternedString): Micros {
     const { side } = this;
@@ -306,8 +313,8 @@ export class Links {
   }
 
   /**
-   * Returns the latency sampler for a message type if all links share it and only a partition can otherwise affect the
-   * message. Otherwise returns null.
+   * Returns the latency sampler for a message type if all links use the same one, and if no rule can drop, duplicate,
+   * corrupt, throttle or hold such a message. Otherwise returns null. Partitions are not considered.
    */
   private commonSampler(type: InternedString): Sampler | null {
     if (this.common.version !== this.version) this.common = { version: this.version, samplers: [] };

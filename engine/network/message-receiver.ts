@@ -26,21 +26,21 @@ export class MessageReceiver {
     private readonly toClient: ClientReceiver,
   ) {}
 
-  /** Handles a message whose arrival time has come. */
+  /** Handles a message that has reached its destination. */
   arrive(entry: PendingIndex): void {
     const { pending, nodes, network } = this.kernel;
     const to = pending.nodeOf(entry);
     const nothingInTheWay =
       to < nodes.count && nodes.isFree(to) && pending.epochOf(entry) === 0 && network.links.cuts.length === 0;
     if (nothingInTheWay) this.handle(entry, to);
-    else this.judge(entry, to);
+    else this.arriveSlowPath(entry, to);
   }
 
   /**
-   * The slow path: the receiver may be a client, down or paused, the message may be corrupted, or the link may have
-   * been partitioned.
+   * The slow path of `arrive`. It covers receivers that are clients or are down or paused, corrupted messages, and
+   * links that may have been partitioned or reset.
    */
-  private judge(entry: PendingIndex, to: Endpoint): void {
+  private arriveSlowPath(entry: PendingIndex, to: Endpoint): void {
     const { kernel } = this;
     const { pending, nodes } = kernel;
     const lost = this.whyLost(pending.peerOf(entry), to, pending.epochOf(entry));

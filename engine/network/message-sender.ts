@@ -39,7 +39,7 @@ export class MessageSender {
 
   /**
    * Sends a message whose content has already been copied.
-   * @param taped the content's offset on the trace's tape, or `NONE`
+   * @param taped the offset of the serialized content in the trace's content buffer, or `NONE`
    */
   send(
     from: Endpoint,
@@ -127,7 +127,7 @@ export class MessageSender {
     return this.held;
   }
 
-  /** Schedules the held messages that no rule holds any longer. */
+  /** Schedules the delivery of held messages to which a `hold` rule no longer applies. */
   releaseHeld(): void {
     const { network, now } = this.kernel;
     const held = this.held;

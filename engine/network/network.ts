@@ -25,7 +25,10 @@ export class Network {
   arrival: Micros = 0;
   /** The arrival time of a duplicate, or -1. */
   secondArrival: Micros = -1;
-  /** The choice that selects the value to corrupt, or -1. */
+  /**
+   * The random choice in [0, 1) that selects which value in the message to corrupt, or -1 if the message is not
+   * corrupted.
+   */
   damage = -1;
   damageNoticed = true;
   /** The connection's epoch at the time of sending, or 0 on datagram links. */
@@ -50,11 +53,11 @@ export class Network {
    */
   offer(from: Endpoint, to: Endpoint, type: InternedString, bytes: number, now: Micros): Micros {
     const latency = this.latencyOnly.latency(from, to, type);
-    return latency >= 0 ? latency : this.judge(from, to, type, bytes, now);
+    return latency >= 0 ? latency : this.offerSlowPath(from, to, type, bytes, now);
   }
 
   /** The slow path of `offer`, for links that are not in the latency-only cache. */
-  private judge(from: Endpoint, to: Endpoint, type: InternedString, bytes: number, now: Micros): Micros {
+  private offerSlowPath(from: Endpoint, to: Endpoint, type: InternedString, bytes: number, now: Micros): Micros {
     if (from === to) return 0;
     const { links } = this;
     const far = links.latencyOfFar(from, to, type);
@@ -78,7 +81,7 @@ export class Network {
     if (link.cut !== null) return link.cut.name;
     const connection = link.connection;
     if (connection !== null) {
-      if (!this.links.connections.speaks(connection, link.from)) return 'not connected';
+      if (!this.links.connections.canSend(connection, link.from)) return 'not connected';
       this.epoch = connection.epoch;
     }
     let departure = now;
@@ -119,8 +122,8 @@ export class Network {
   }
 
   /**
-   * Returns the reason why a message is lost on arrival, or null. A message in flight when its link is partitioned is
-   * lost.
+   * Returns the reason why a message is lost on arrival, or null if it is delivered. For example, a message is lost if
+   * its link was partitioned while the message was in flight.
    */
   verdictAtDelivery(from: Endpoint, to: Endpoint, epoch: number): string | null {
     const { links } = this;
@@ -133,7 +136,10 @@ export class Network {
     return null;
   }
 
-  /** Starts a release round. Call this before passing the held messages to `release` in sending order. */
+  /**
+   * Starts a pass over the held messages. Call this once, then call `release` for each held message in the order of
+   * sending.
+   */
   beginReleases(): void {
     this.releases++;
   }
@@ -147,7 +153,8 @@ export class Network {
     const link = this.links.link(from, to);
     const route = this.links.route(link, type);
     const { connection } = link;
-    // The message was lost with its connection. The receiver detects this from the epoch.
+    // The connection has broken since the message was sent. Schedule the message now, and the receiver will drop it
+    // because of its old epoch.
     if (connection !== null && connection.epoch !== epoch) return now;
     if (route.hold || (connection !== null && link.stuckIn === this.releases)) {
       link.stuckIn = this.releases;

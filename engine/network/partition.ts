@@ -88,14 +88,14 @@ function oneWay(from: readonly number[], to: readonly number[], name: string, na
 }
 
 /**
- * Each node reaches just enough neighbours on both sides of a ring to see a majority, and no two nodes see the same
- * one.
+ * Builds a ring in which each node reaches just enough neighbours on either side to see a majority, and no two nodes
+ * see the same majority.
  */
 function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
   const count = all.length;
   const reach = Math.ceil(Math.floor(count / 2) / 2);
-  // A closed ring of three is fully connected, so leave it open: each end sees two nodes, and the middle sees all
-  // three.
+  // A ring of three nodes would be fully connected, so use a line instead: each end node sees two nodes (including
+  // itself), and the middle node sees all three.
   const closed = count > 3;
   const place = new Map(all.map((index, i) => [index, i]));
   const near = (a: number, b: number): boolean => {

@@ -10,8 +10,8 @@ export interface ClockConfig {
   /** The maximum drift in either direction, in parts per million. Default 50. */
   readonly driftPpmMax?: number;
   /**
-   * Manual clocks: every clock starts at 0 and moves only on a `tick` intervention. A node's timers follow its clock.
-   * Default false.
+   * Enables manual clocks: every clock starts at 0 and advances only on a `tick` intervention. A node's timers follow
+   * its clock. Default false.
    */
   readonly byHand?: boolean;
 }
@@ -115,7 +115,7 @@ export class Clocks {
     this.ppm[node] = ppm;
   }
 
-  /** Sets the offset of the wall clock. Drift and jumps change it from there. */
+  /** Sets the wall clock's initial offset from true time. Drift and jumps are added to this offset. */
   setOffset(node: Endpoint, offset: Micros): void {
     if (this.made[node] === 0) this.make(node);
     this.wallOffset[node] = offset;
@@ -145,7 +145,7 @@ export class Clocks {
     if (this.perfect || this.areManual) return;
     const offsetMax = this.config.offsetMax ?? OFFSET_MAX;
     const driftMax = this.config.driftPpmMax ?? DRIFT_PPM_MAX;
-    // A clock draws only these three choices, so the stream is not kept.
+    // A clock draws only these three choices, so the stream can be released afterwards.
     const stream = this.choices.stream('clock', this.nameOf(node), DEFAULT_CHOICE.middle);
     this.anchorLocal[node] = toInteger(this.choices.draw(stream), 0, BOOT_MAX);
     this.wallOffset[node] = toInteger(this.choices.draw(stream), -offsetMax, offsetMax);

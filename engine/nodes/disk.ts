@@ -8,8 +8,8 @@ import type { Plain } from '../protocol/shape.js';
 /** Disk behaviour. Without this configuration, disks are perfect and every write is synced immediately. */
 export interface DiskConfig {
   /**
-   * The duration of a sync in microseconds. One sync runs at a time and covers all writes made before it began. Default
-   * 0.
+   * The duration of a sync in microseconds. Only one sync runs at a time, and it covers all writes made before it
+   * began. Default 0.
    */
   readonly syncLatency?: Distribution;
   /** Allows a crash to lose unsynced writes. Default true. */
@@ -37,8 +37,8 @@ export type Durable = Readonly<Record<string, Plain>>;
 export type Draw = (label: string, dull: number) => number;
 
 /**
- * One node's disk: the persisted image and the writes that are not yet persisted. Durable states are immutable, and a
- * write is represented by the state that results from it.
+ * One node's disk: the persisted state (the image) and the writes that are not yet persisted. Durable states are
+ * immutable, so each write is stored as the complete state after that write.
  */
 export class Disk {
   static readonly immutable: Immutable = { image: 'itself', writes: 'items', spoiled: 'items' };
@@ -81,7 +81,7 @@ export class Disk {
     return this.writes.length - this.lied;
   }
 
-  /** True if there are writes that no sync covers yet. */
+  /** True if there are unsynced writes that the running sync, if any, does not cover. */
   get dirty(): boolean {
     return this.writes.length > Math.max(this.covered, this.lied);
   }
@@ -155,9 +155,9 @@ export class Disk {
   }
 
   /**
-   * Damages the content. The node can detect this at its next start at the earliest, and not at all if it overwrites
-   * the location first.
-   * @param only the field to damage; by default a random one
+   * Damages one location on the disk. The node cannot detect the damage before its next start, and never detects it if
+   * the location is overwritten first.
+   * @param only the field to damage; by default a random field
    * @returns the path of the damaged location, or null if there was nothing to damage
    */
   spoil(kind: 'corrupt' | 'misdirected' | 'unreadable', noticed: boolean, draw: Draw, only?: string): string | null {
@@ -190,8 +190,8 @@ export class Disk {
   }
 
   /**
-   * Tears a write. Each changed field is either written or not. Of an append, a prefix is written, followed by one
-   * half-written element.
+   * Simulates a torn write. Each changed field is independently written or not. If elements were appended to an array,
+   * only a prefix of them is written, followed by one half-written element.
    */
   private tear(before: Durable, after: Durable, draw: Draw): Durable {
     const torn: Record<string, Plain> = { ...before };
@@ -250,7 +250,7 @@ function isAppend(old: readonly Plain[], now: readonly Plain[]): boolean {
 }
 
 /**
- * Returns a zeroed value of the same shape. A protocol that does not check for damage reads this from an unreadable or
+ * Returns a zeroed value with the same structure. This is the value that a node reads from an unreadable or
  * half-written location.
  */
 function blank(value: Plain): Plain {

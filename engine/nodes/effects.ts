@@ -16,8 +16,8 @@ export const EFFECT = {
 } as const;
 
 /**
- * The effects requested by a handler, stored in parallel arrays. They are executed in order when the step ends. Entries
- * that an effect does not use hold stale values from earlier steps.
+ * The effects requested by a handler, stored in parallel arrays. They are executed in order when the step ends. The
+ * arrays are not cleared, so an entry that an effect does not use may hold a value from an earlier step.
  */
 export class Effects {
   count = 0;
@@ -37,13 +37,13 @@ export class Effects {
   readonly timerKey: (string | undefined)[] = [];
   readonly timerAfter: Micros[] = [];
 
-  // These are filled in when the contents are copied at the end of the step.
+  // The following arrays are filled in at the end of the step, when each effect's content is copied.
 
   /** The interned message type, or `NONE` if the content is not a message. */
   readonly type: number[] = [];
-  /** The content's offset on the trace's tape, or `NONE`. */
+  /** The offset of the serialized content in the trace's content buffer, or `NONE`. */
   readonly taped: number[] = [];
-  /** The size of the content. */
+  /** The size of the content in bytes. */
   readonly bytes: number[] = [];
 
   clear(): void {

@@ -8,14 +8,17 @@ import { REQUEST_PREFIX } from '../protocol/runtime.js';
 /** The number of recent steps searched for a livelock cycle. It must be a power of two. */
 const RECENT = 64;
 
-/** Tracks recent handlers, to describe a livelock, and the running handler, to identify it if it hangs. */
+/**
+ * Tracks the most recent handlers, so that a livelock can be described, and the running handler, so that it can be
+ * identified if it hangs.
+ */
 export class HandlerLog {
   private steps = 0;
   /** A ring buffer of (node, handler name) pairs. */
   private readonly recent = new Int32Array(RECENT * 2);
   /**
-   * The host's keys, by node and handler. They start at 1: 0 means that no handler is running, and the host reserves
-   * negative keys.
+   * The keys by which the watchdog identifies handlers, indexed by node and handler. Keys start at 1, because 0 means
+   * that no handler is running and negative keys are reserved by the host.
    */
   private readonly keys: (number | undefined)[][] = [];
   private readonly progress: Int32Array | undefined;
@@ -29,8 +32,9 @@ export class HandlerLog {
   }
 
   /**
-   * @param name the interned message type or handler title. A timer name is passed as its bitwise complement, because
-   *   it may equal a message type.
+   * Records that a handler has started.
+   * @param name the interned message type or handler name. A timer name is passed as its bitwise complement, because it
+   *   may equal a message type.
    */
   began(node: Endpoint, name: number): void {
     const at = (this.steps++ & (RECENT - 1)) * 2;

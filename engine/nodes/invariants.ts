@@ -9,10 +9,10 @@ import { NONE } from '../trace/log.js';
 import type { NotChecked } from '../trace/record.js';
 import { TableWorld } from './nodes.js';
 
-interface Checked {
+interface CheckedInvariant {
   readonly invariant: Invariant<object>;
   readonly afterStep: Invariant<object>['afterStep'];
-  /** True if this invariant calls `note` on behalf of all invariants that share its memory. */
+  /** True for the first of the invariants that share a `note` function. Only that invariant calls the function. */
   readonly notes: boolean;
   /** The invariant's name in messages, and its key for the watchdog thread. */
   readonly title: string;
@@ -25,11 +25,13 @@ interface Checked {
 /** A group of nodes that forms an independent system. */
 interface Group {
   readonly world: World<object>;
-  /** The memory of each invariant for this group, in invariant order. */
+  /**
+   * The state (`Invariant.memory`) of each invariant for this group, in the order in which the invariants are declared.
+   */
   readonly memories: readonly unknown[];
 }
 
-function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): Checked[] {
+function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): CheckedInvariant[] {
   const noting = new Set<unknown>();
   return invariants.map((invariant) => {
     const note: unknown = Reflect.get(invariant, 'note');
@@ -41,8 +43,8 @@ function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode)
   });
 }
 
-/** Invariants with the same `note` share one memory. */
-function memoriesOf(all: readonly Checked[], code: ProtocolCode): unknown[] {
+/** Creates the initial state of each invariant. Invariants with the same `note` function share one state object. */
+function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode): unknown[] {
   const shared = new Map<unknown, unknown>();
   return all.map(({ invariant, title, notes }) => {
     const note: unknown = Reflect.get(invariant, 'note');
@@ -56,13 +58,17 @@ function memoriesOf(all: readonly Checked[], code: ProtocolCode): unknown[] {
 /** Checks a protocol's invariants during a run. Each invariant is reported at most once. */
 export class Invariants implements Restorable {
   /**
-   * True if the run was rewound to a snapshot without invariant memories. Invariants are not checked while this is set.
+   * True if the run was rewound to a snapshot that omits the invariants' accumulated state. Invariants are not checked
+   * while this is set.
    */
   areStale = false;
   private readonly exist: boolean;
-  private all: readonly Checked[] = [];
+  private all: readonly CheckedInvariant[] = [];
   private groups: readonly Group[] = [];
-  /** The options that were last passed to `disabled`. Nodes usually share one object, until an upgrade replaces it. */
+  /**
+   * The options object most recently passed to `Invariant.disabled`, cached to avoid repeating the call. Nodes usually
+   * share one options object until an upgrade replaces it.
+   */
   private lastOptions: object | null = null;
 
   constructor(
@@ -78,7 +84,8 @@ export class Invariants implements Restorable {
   }
 
   /**
-   * Creates the invariant memories. This runs protocol code, so it happens during the run and not in the constructor.
+   * Creates the initial state of the invariants. This calls protocol code, so it is done during the run rather than in
+   * the constructor.
    */
   begin(): void {
     const invariants = (this.protocol.invariants ?? []) as readonly Invariant<object>[];
@@ -129,7 +136,8 @@ export class Invariants implements Restorable {
   }
 
   /**
-   * Returns each invariant's current memory, by name. With several groups of nodes, only the first group is included.
+   * Returns each invariant's accumulated state, by invariant name. If there are several groups of nodes, only the first
+   * group's state is returned.
    */
   memories(): ReadonlyMap<string, unknown> {
     return new Map(this.all.map(({ invariant }, i) => [invariant.name, this.groups[0]!.memories[i]]));
@@ -155,7 +163,10 @@ export class Invariants implements Restorable {
       this.all.forEach((checked, i) => this.checkAtEnd(checked, memories[i], world));
   }
 
-  /** The invariants that checked nothing in a run that has ended. `isFinished` is false if the run was cut short. */
+  /**
+   * Returns the invariants that checked nothing during the run, each with the reason. `isFinished` is false if the run
+   * ended early.
+   */
   notChecked(isFinished: boolean): NotChecked[] {
     return this.all.flatMap((checked, i) => {
       if (checked.broken) return [];
@@ -165,7 +176,10 @@ export class Invariants implements Restorable {
     });
   }
 
-  /** An invariant is vacuous if it had no input in any group of nodes. */
+  /**
+   * Returns the reason why an invariant held vacuously, or null if it had something to check in at least one group of
+   * nodes.
+   */
   private vacuity(index: number): string | null {
     const checked = this.all[index]!;
     if (checked.invariant.vacuous === undefined) return null;
@@ -177,13 +191,13 @@ export class Invariants implements Restorable {
     return reason;
   }
 
-  private checkAtEnd(checked: Checked, memory: unknown, world: World<object>): void {
+  private checkAtEnd(checked: CheckedInvariant, memory: unknown, world: World<object>): void {
     if (checked.broken || checked.disabled !== null) return;
     const message = this.callAtEnd(checked, () => checked.invariant.atEnd?.(memory, world));
     if (message !== null) this.broke(checked, NONE, this.kernel.events, message);
   }
 
-  private callAtEnd(checked: Checked, hook: () => string | null | undefined): string | null {
+  private callAtEnd(checked: CheckedInvariant, hook: () => string | null | undefined): string | null {
     try {
       const answer = this.kernel.nodes.code.call(checked.title, hook);
       return typeof answer === 'string' ? answer : null;
@@ -193,14 +207,14 @@ export class Invariants implements Restorable {
     }
   }
 
-  private threw(checked: Checked, node: Endpoint, event: EventId, error: unknown): void {
+  private threw(checked: CheckedInvariant, node: Endpoint, event: EventId, error: unknown): void {
     const fault = asProtocolFault(error, checked.title);
     if (!(fault instanceof ProtocolFault)) throw fault;
     checked.broken = true;
     this.kernel.recorder.recordViolation(fault.property, fault.message, node, event);
   }
 
-  private broke(checked: Checked, node: Endpoint, event: EventId, message: string): void {
+  private broke(checked: CheckedInvariant, node: Endpoint, event: EventId, message: string): void {
     checked.broken = true;
     this.kernel.recorder.recordViolation(checked.invariant.name, message, node, event);
   }

@@ -123,7 +123,7 @@ export class Lifecycle {
     if (state !== undefined) {
       lost = state.disk.crash(this.disk!, this.draw(node));
       nodes.disks[node] = idleState(state.disk);
-      // Only the content of the disk survives.
+      // Reset the durable state to what actually reached the disk.
       nodes.durables[node] = state.disk.content;
     }
     nodes.status[node] = STATUS.down;
@@ -190,7 +190,7 @@ export class Lifecycle {
     this.crash(node, cause, 'crash', 'upgrade');
     if (runtime !== null) this.nodes.runtimes[node] = runtime;
     const { protocol } = this.nodes.runtimes[node]!;
-    // An option that only the new version has takes its default.
+    // Options that are new in this version take their default values.
     this.nodes.options[node] = { ...(protocol.options as object), ...this.nodes.options[node], ...options };
     if (wasUp) this.start(node, 'upgrade', cause);
   }
@@ -364,11 +364,11 @@ export class Lifecycle {
       [connection.a, connection.b],
       [connection.b, connection.a],
     ] as const;
-    const lives = ends.map(([node]) => (nodes.isUp(node) ? nodes.incarnation[node] : -1));
+    const incarnations = ends.map(([node]) => (nodes.isUp(node) ? nodes.incarnation[node] : -1));
     const { epoch } = connection;
     kernel.call(kernel.now + this.notice, cause, CALL.resetIsNoticed, connection.a, () => {
       ends.forEach(([node, peer], i) => {
-        if (nodes.incarnation[node] !== lives[i]) return;
+        if (nodes.incarnation[node] !== incarnations[i]) return;
         kernel.inTurn(node, cause, (at) => {
           kernel.network.links.connections.heard(connection, node, epoch);
           this.connectionEvent(node, peer, 'reset', at);
@@ -407,7 +407,7 @@ export class Lifecycle {
     }
   }
 
-  /** True if the engine still has to sync writes on the protocol's behalf. */
+  /** True if the node has unsynced writes and the engine, rather than the protocol, is responsible for syncing them. */
   private owes(node: Endpoint, state: DiskState): boolean {
     return !this.nodes.runtimes[node]!.drivesDisk && state.synced < state.written;
   }
@@ -426,7 +426,7 @@ export class Lifecycle {
     const inbox = this.nodes.inboxes[node];
     if (inbox === undefined) return;
     this.nodes.inboxes[node] = undefined;
-    // The node is already down, so dispatching drops each message with that reason.
+    // The node is already marked as down, so dispatching a message records it as dropped ("receiver is down").
     for (const entry of inbox) this.dispatch(entry);
   }
 

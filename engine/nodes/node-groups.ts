@@ -18,7 +18,7 @@ export class NodeGroups {
     return this.count === 1 ? 0 : Math.floor(node / this.size);
   }
 
-  /** Clients are assigned to groups round-robin. */
+  /** Returns the group of a client. Clients are assigned to groups round-robin. */
   ofClient(client: ClientIndex): number {
     return client % this.count;
   }

@@ -7,7 +7,8 @@ import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 
 /**
- * The engine services that take effect immediately while a handler runs: clocks, randomness, names, timers and marks.
+ * The engine services that a handler uses synchronously, rather than through queued effects: clocks, randomness, node
+ * names, timers and marks.
  */
 export class NodeServices implements StepHost {
   readonly choices: Kernel['choices'];

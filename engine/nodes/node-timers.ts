@@ -22,7 +22,7 @@ interface FiredTimer {
 export interface RunningTimer {
   readonly name: string;
   readonly key: string | undefined;
-  /** With manual clocks, this is a time on the node's clock. */
+  /** The time at which the timer fires. With manual clocks, it is measured on the node's clock. */
   readonly due: Micros;
   readonly payload: Plain;
   /** The event that set the timer. */
@@ -70,8 +70,8 @@ export class NodeTimers {
   }
 
   /**
-   * With manual clocks: advances a node's clock to its next timer, if that timer is due by `until` on that clock. Ties
-   * go to the timer that was set first.
+   * With manual clocks: advances a node's clock to its next timer, if that timer is due by `until` on that clock. If
+   * several timers are due at the same time, the one that was set first is chosen.
    * @returns the timer as a pending event that is due now, or `NONE`
    */
   takeNext(node: Endpoint, until: Micros): PendingIndex {
@@ -79,7 +79,8 @@ export class NodeTimers {
     const { timers } = this;
     let next: { readonly slot: number; readonly due: Micros } | null = null;
     for (const one of timers.running(node)) {
-      // A timer due before `MANUAL_TIMER_BASE` has already been taken and is waiting for its paused node.
+      // Skip timers that are due after `until`, and timers that have already fired (due before `MANUAL_TIMER_BASE`) but
+      // are waiting for a paused node.
       if (one.due < MANUAL_TIMER_BASE || one.due > MANUAL_TIMER_BASE + until) continue;
       const isSooner =
         next === null ||

@@ -41,7 +41,10 @@ export interface DiskState {
   /** The last write covered by the running sync. */
   covering: number;
   held: HeldOutbox[];
-  /** The tokens of requested syncs: those still waiting, and those covered by the running sync. */
+  /**
+   * The tokens passed to `node.sync`. `tokens` are waiting for a sync to start, and `coveredTokens` belong to the
+   * running sync.
+   */
   tokens: Plain[];
   coveredTokens: Plain[];
 }
@@ -59,7 +62,7 @@ export class NodeTable {
   readonly count: number;
   readonly status: Uint8Array;
   readonly paused: Uint8Array;
-  /** 1 for a node whose last stop was its own `halt`, not a fault. */
+  /** 1 if the node is down because it called `node.halt`, rather than because of a fault. */
   readonly haltedItself: Uint8Array;
   /** Incremented on every crash, so that events scheduled for an earlier incarnation are ignored. */
   readonly incarnation: Int32Array;
@@ -101,7 +104,8 @@ export class NodeTable {
 
   /** @returns -1 if there is no node with this name */
   index(id: string): number {
-    // Broadcasts visit nodes in order, and conversations repeat the same node, so try those two cases first.
+    // A broadcast looks up nodes in order, and an exchange of messages looks up the same node repeatedly, so try the
+    // previous result and its successor before the map.
     const { ids, latest } = this;
     if (ids[latest] === id) return latest;
     const next = latest + 1 < this.count ? latest + 1 : 0;

@@ -9,8 +9,8 @@ import type { StepHooks } from './step-hooks.js';
 
 import { NONE } from '../trace/log.js';
 
-/** Names the content of each kind of effect, for `plain-data` violations. */
-const CONTENT_WORDS = [
+/** The noun that a `plain-data` violation uses for the content of each kind of effect. */
+const CONTENT_NAMES = [
   'message',
   'message',
   'timer payload',
@@ -35,7 +35,7 @@ export class StepEffects {
   ) {}
 
   wordFor(effect: number): string {
-    return CONTENT_WORDS[this.effects.kind[effect]!]!;
+    return CONTENT_NAMES[this.effects.kind[effect]!]!;
   }
 
   /** Executes the effects of a node with a perfect disk. */

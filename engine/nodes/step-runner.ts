@@ -20,8 +20,9 @@ import { NONE } from '../trace/log.js';
 import { StateChanges } from '../trace/changes.js';
 
 /**
- * Runs steps. In a step, one handler runs to completion at one instant: on a draft of the node's state in recorded
- * mode, and on the state itself in direct mode. When the step ends, its messages are copied and then sent.
+ * Runs steps. In a step, one handler runs to completion at a single virtual instant. The handler modifies a draft of
+ * the node's state in recorded mode, and the state itself in direct mode. When the step ends, its messages are copied
+ * and then sent.
  */
 export class StepRunner {
   readonly handlers: HandlerLog;
@@ -29,7 +30,10 @@ export class StepRunner {
   private readonly performer: StepEffects;
   /** The draft of the whole state, if states are immutable values. */
   private draft: { durable: object; volatile: object } | null = null;
-  /** True with a simulated disk, which needs durable states to be immutable so that it can lose writes. */
+  /**
+   * True if disks are simulated. Durable states must then be immutable, so that the disk can revert to an earlier state
+   * when it loses writes.
+   */
   private readonly draftDurable: boolean;
   private readonly statesLevel: boolean;
   private readonly roles: (Role | undefined)[] = [];
@@ -51,7 +55,10 @@ export class StepRunner {
     this.performer = new StepEffects(kernel, this.step.effects, sender, timers, hooks);
   }
 
-  /** @param name the handler's name, encoded as for `HandlerLog.began` */
+  /**
+   * Runs one handler on a node, as one step.
+   * @param name the handler's name, encoded as for `HandlerLog.began`
+   */
   run(node: number, event: number, handler: AnyHandler, first: unknown, second: unknown, name: number): void {
     const { kernel, handlers } = this;
     assert(kernel.current === 0, 'a step began before the previous one ended');
@@ -68,9 +75,9 @@ export class StepRunner {
       this.handlerThrew(error, node, event, name);
     }
     kernel.current = 0;
-    // Outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
+    // This call is outside the `try`, because an error in a hook is an engine bug and not a violation by the protocol.
     this.hooks.afterStep(node, event);
-    // After the invariants, because they can hang too.
+    // Mark the handler as finished only now, because the invariants can hang too.
     handlers.ended();
   }
 
@@ -210,11 +217,12 @@ export class StepRunner {
   private traceStates(node: number, event: number, durable: object, volatile: object): void {
     const { nodes, trace } = this.kernel;
     const { durables, volatiles } = nodes;
-    // A node starts from its initial state or from its disk, so there is no earlier state to compare with.
+    // On a node's first step after a start there is no earlier state to compare with, so record the whole state.
     const changes = this.fresh.delete(node)
       ? this.changes.whole(durables[node]!, volatiles[node]!)
       : this.changes.between(durable, volatile, durables[node]!, volatiles[node]!);
-    // A node that is about to halt may not have a valid state, for example after finding its disk unreadable.
+    // Do not call `role` on a node that is about to halt. Its state may be invalid, for example if its disk was
+    // unreadable.
     const role = this.halts() ? undefined : nodes.role(node);
     const before = this.roles[node];
     const roleChanged = role !== undefined && (before?.name !== role.name || before.term !== role.term);

@@ -31,8 +31,8 @@ export class StepNode implements Node<object> {
   /** Between steps these fields hold stale values, so snapshots skip them. */
   static readonly immutable: Immutable = { options: 'itself', durable: 'itself', volatile: 'itself' };
   /**
-   * The node that is stepping, or -1 between steps. A call between steps means that a handler kept the node after
-   * returning.
+   * The index of the node whose handler is running, or -1 between steps. A method call while this is -1 means that a
+   * handler kept a reference to `node` after returning.
    */
   index = -1;
   id = '' as NodeId;

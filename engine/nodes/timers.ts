@@ -9,9 +9,9 @@ const DOUBLING_MAX = 1 << 16;
 const STOPPED = -1;
 
 /**
- * The timers of all nodes, stored in parallel arrays. A timer that is reset often, such as an election timeout on every
- * heartbeat, keeps its queue entry, and the entry is pushed again if it pops too early. This is twice as fast as
- * cancelling and pushing each time.
+ * The timers of all nodes, stored in parallel arrays. Some timers are reset often: an election timeout is reset on
+ * every heartbeat. A reset timer keeps its queue entry, and the entry is pushed again if it pops before the new due
+ * time. This is twice as fast as cancelling the entry and pushing a new one on every reset.
  */
 export class Timers {
   static readonly immutable: Immutable = { payloads: 'items' };
@@ -19,7 +19,7 @@ export class Timers {
   name = new Int32Array(FIRST_CAPACITY);
   /** The event that last set the timer. */
   cause = new Int32Array(FIRST_CAPACITY);
-  /** The due time in true time, or `STOPPED`. */
+  /** The due time in virtual time (not on the node's clock), or `STOPPED`. */
   private due = new Float64Array(FIRST_CAPACITY);
   /** The time and index of the timer's queue entry. The index is `NONE` if there is no entry. */
   private queuedAt = new Float64Array(FIRST_CAPACITY);
@@ -28,8 +28,8 @@ export class Timers {
   private readonly payloads = new Map<number, Plain>();
   private slots = 0;
   /**
-   * The slots of unkeyed timers: index node × names + name holds slot + 1, or 0 if there is none. Keyed timers are in
-   * `keyed`.
+   * The slots of timers without a key. Element `node × names + name` holds the slot plus 1, or 0 if no slot is
+   * allocated. The slots of keyed timers are in `keyed`.
    */
   private plainSlots: Int32Array;
   private namesKnown: number;
@@ -82,9 +82,9 @@ export class Timers {
   }
 
   /**
-   * Handles a queue entry for this slot.
-   * @returns `fire`, `ignore` (the timer was cancelled or has an earlier entry), or the time at which to push the entry
-   *   again
+   * Called when a queue entry for this slot pops.
+   * @returns `fire` if the timer is due; `ignore` if it was cancelled or rescheduled with a different entry; or, if it
+   *   was postponed, the time at which to push the entry again
    */
   popped(slot: number, entry: PendingIndex, now: Micros): 'fire' | 'ignore' | Micros {
     if (this.entry[slot] !== entry) return 'ignore';

@@ -4,16 +4,17 @@ import type { AnyProtocol } from './protocol.js';
 import { describeRule, optionRuleOf, satisfiesRule } from './valid-options.js';
 
 /**
- * A protocol's default options, overridden by `given`.
+ * Returns a protocol's default options with the overrides in `given` applied.
  *
- * @throws UsageError for an unknown option, a value outside `validOptions`, or an `optionConflict`.
+ * @throws UsageError if an option is unknown, a value is not allowed by `validOptions`, or `optionConflict` rejects the
+ *   combination.
  */
 export function mergedOptions(protocol: AnyProtocol, given: Readonly<Record<string, unknown>> | undefined): object {
   const defaults = protocol.options as object;
   if (given === undefined) return defaults;
   for (const [name, value] of Object.entries(given)) checkOption(protocol, name, value);
-  // Using two spreads would give each run's options a different hidden class, which slows down the handlers that read
-  // them.
+  // Use `Object.assign` because spread syntax would give each run's options a different V8 hidden class, which slows
+  // down the handlers that read them.
   const merged = Object.assign({}, defaults, given);
   const conflict = protocol.optionConflict?.(merged);
   if (typeof conflict === 'string') throw new UsageError('bad-option', `options of ${protocol.name}: ${conflict}`);
@@ -30,8 +31,8 @@ function checkOption(protocol: AnyProtocol, name: string, value: unknown): void 
       `known options: ${known}`,
     );
   }
-  // Do not check against the type of the default: a program may pass any member of a union type, such as `number |
-  // null`.
+  // Check only options that have a declared rule. The type of the default value is not a reliable rule, because a
+  // program may pass any member of a union type such as `number | null`.
   if (!Object.hasOwn(protocol.validOptions ?? {}, name)) return;
   const rule = optionRuleOf(protocol, name);
   if (rule === undefined || satisfiesRule(value, rule)) return;

@@ -23,7 +23,8 @@ import type { Micros } from '../time.js';
  */
 export interface Random {
   /**
-   * Returns a uniform integer in [min, max]. Bounds that are not integers with min ≤ max cause a `random` violation.
+   * Returns a uniformly random integer in [min, max]. Both bounds must be integers with min ≤ max; otherwise the run
+   * ends with a `random` violation.
    */
   integer(label: string, min: number, max: number): number;
   /** Returns true with the given probability, from 0 to 1. */
@@ -96,7 +97,7 @@ type TimerArguments<T> = [T] extends [void]
 export interface Node<P = Shape> {
   /** This node's name. */
   readonly id: NodeId;
-  /** The members that this node was started with, including itself, in a fixed order. */
+  /** The cluster members that this node was started with, including itself, in a fixed order. */
   readonly members: readonly NodeId[];
   /** `members` without this node. */
   readonly peers: readonly NodeId[];
@@ -119,9 +120,9 @@ export interface Node<P = Shape> {
   readonly volatile: VolatileOf<P>;
 
   /**
-   * Sends a copy of the message once the step has ended and its durable changes are synced. A protocol with `onDisk`
-   * does not wait for the sync. The message must be plain data. An unknown receiver causes a `known-receivers`
-   * violation.
+   * Sends a copy of the message once the step has ended and its durable changes are synced. If the protocol defines
+   * `onDisk`, the message does not wait for a sync. The message must be plain data. Sending to an unknown node causes a
+   * `known-receivers` violation.
    */
   send(to: NodeId, message: Message<P>): void;
   /** Sends the message to every peer, in the order of `peers`. */
@@ -141,8 +142,8 @@ export interface Node<P = Shape> {
   /** Rejects a client's request. Use it only if the request definitely had no effect and never will. */
   fail(ref: RequestRef<P>, reason: string): void;
   /**
-   * Tells the client to retry at the node `to`, or at any other node if `to` is null. The request must have had no
-   * effect here.
+   * Tells the client to retry at the node `to`, or at any other node if `to` is null. The request must not have had any
+   * effect on this node.
    */
   redirect(ref: RequestRef<P>, to: NodeId | null): void;
 
@@ -171,8 +172,8 @@ export interface Node<P = Shape> {
    * Records that something notable happened, such as `became-leader`. Marks appear in traces, are counted per run and
    * per campaign, and can trigger faults.
    * @param detail plain data that is stored in the trace and included in the digest
-   * @param why explains the mark, typically by naming the rule under which the node rejects something. It is shown in
-   *   explanations and in the visualizer, and is not part of the digest.
+   * @param why a human-readable explanation, such as the protocol rule that made the node reject a message. It is shown
+   *   in explanations and in the visualizer, and is not part of the digest.
    */
   mark(name: string, detail?: Plain, why?: string): void;
   /** Stops this node as if it had crashed (fail-stop). Effects requested later in the same step are dropped. */
@@ -188,8 +189,8 @@ export interface NodeView<P = Shape> {
   readonly options: DeepReadonly<OptionsOf<P>>;
   readonly durable: DeepReadonly<DurableOf<P>>;
   /**
-   * The part of `durable` that the disk has reported as synced. Later changes are not yet visible to other nodes, and a
-   * crash may lose them.
+   * The latest version of `durable` that the disk has reported as synced. Later changes are not yet visible to other
+   * nodes, and a crash may lose them.
    */
   readonly synced: DeepReadonly<DurableOf<P>>;
   /** The volatile state. It is empty while the node is down. */

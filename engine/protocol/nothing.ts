@@ -1,2 +1,4 @@
-/** The state of a protocol that declares none. It is frozen and shared by all nodes. */
+/**
+ * The empty state used when a protocol declares no durable or no volatile state. It is frozen and shared by all nodes.
+ */
 export const NOTHING = Object.freeze({});

@@ -1,12 +1,12 @@
 import type { HostServices } from '../config.js';
 import { asProtocolFault } from '../errors.js';
 
-/** The key used for all code if the host does not assign keys. */
+/** The watchdog key used for all protocol code if the host does not provide `keyOf`. */
 export const NAMELESS = 1;
 
 /**
  * Runs protocol code other than handlers: `durable()`, `volatile()`, `role`, `recovered` and invariants. Only another
- * thread can detect a hung function, so this class publishes which one is running.
+ * thread can detect a hung function, so this class tells the watchdog thread which function is running.
  */
 export class ProtocolCode {
   private readonly progress: Int32Array | undefined;
@@ -15,12 +15,15 @@ export class ProtocolCode {
     this.progress = host?.progress;
   }
 
-  /** Returns the host's key for the named code. */
+  /** Returns the key by which the watchdog identifies the named function. */
   keyOf(name: string): number {
     return this.host?.keyOf?.(name) ?? NAMELESS;
   }
 
-  /** @returns the key of the previously running code, to be passed to `leave` */
+  /**
+   * Tells the watchdog that the code with this key is running.
+   * @returns the key of the previously running code, to be passed to `leave`
+   */
   enter(key: number): number {
     const { progress } = this;
     if (progress === undefined) return 0;

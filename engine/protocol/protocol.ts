@@ -25,8 +25,9 @@ import type { ValidOptions } from './valid-options.js';
 export type Nothing = void | undefined;
 
 /**
- * A safety property that must hold after every step of every run. An invariant keeps its own memory (ghost state) and
- * is called with the node that just stepped, so its cost depends on the change and not on the size of the system.
+ * A safety property that must hold after every step of every run. An invariant keeps its own state between steps (ghost
+ * state, called its memory) and is called with the node that just took a step. The cost of a check therefore depends on
+ * what changed, not on the size of the system.
  */
 export interface Invariant<P, Memory = unknown> {
   /** The property name under which violations are reported. */
@@ -57,10 +58,10 @@ export interface Invariant<P, Memory = unknown> {
    */
   disabled?(options: DeepReadonly<OptionsOf<P>>): string | null | undefined;
   /**
-   * Called when the run has ended, to find out whether the invariant held only because it had no input. Reports then
-   * list it as not checked. The verdict stays the same.
+   * Called after the run to find out whether the invariant held vacuously, because it had nothing to check. If so,
+   * reports list it as not checked. This does not affect the verdict.
    *
-   * @returns the reason, such as `no order was confirmed`, or nothing if the invariant compared something.
+   * @returns the reason, such as `no order was confirmed`, or nothing if the invariant checked something.
    */
   vacuous?(memory: Memory, world: World<P>): string | null | undefined;
 }
@@ -125,13 +126,14 @@ export interface Role {
 }
 
 /**
- * Candidate values for a set of options; each seed of a swarm picks one value per option. Put options that depend on
- * each other in the same set. Every combination must be valid, and if a scenario sets one of the options, none in the
- * set is varied.
+ * Candidate values for a set of options. For each seed, the swarm picks one value per option. Put options that depend
+ * on each other in the same set, and make sure that every combination is valid. If a scenario sets any option in a set,
+ * the whole set is left unchanged.
  */
 export type OptionsToTry<Options> = { readonly [K in keyof Options]?: readonly Options[K][] };
 
-// A part is required if the shape declares it, and must be empty otherwise.
+// A field of the definition is required if the protocol's `Shape` declares the corresponding part. Otherwise it must be
+// omitted or empty.
 type When<Condition, Key extends string, T, Absent = Record<string, never>> = Condition extends true
   ? { readonly [K in Key]: T }
   : { readonly [K in Key]?: Absent };
@@ -150,7 +152,10 @@ export type TimerHandlers<P> = {
     key: string | undefined,
   ) => Nothing;
 };
-/** One handler per client request. Answer with `node.reply`, `node.fail` or `node.redirect`, now or in a later step. */
+/**
+ * One handler per client request type. A handler responds with `node.reply`, `node.fail` or `node.redirect`, either
+ * immediately or in a later step.
+ */
 export type RequestHandlers<P> = {
   readonly [K in RequestName<P>]: (node: Node<P>, request: Request<P, K>) => Nothing;
 };
@@ -162,7 +167,7 @@ export type RequestHandlers<P> = {
 export interface DiskHandlers<P> {
   /** Called when a sync completes, with the token given to `node.sync`. */
   synced(node: Node<P>, token: Plain): Nothing;
-  /** Called if the sync failed. None of its changes is guaranteed to be durable. */
+  /** Called if a sync fails. The writes that it covered are not guaranteed to be durable. */
   failed(node: Node<P>, token: Plain, error: 'full' | 'io'): Nothing;
 }
 
@@ -196,8 +201,8 @@ interface ProtocolCore<P> {
   readonly requests?: RequestKinds<P>;
   /**
    * Returns true if a node that lost synced data (through a wiped or damaged disk) has recovered all of it from its
-   * peers. Without this hook, a survivable fault plan treats such a loss as permanent. For a protocol without durable
-   * state, it returns true once the node has recovered its state after a start.
+   * peers. Without this hook, a survivable fault plan treats such a loss as permanent. If the protocol has no durable
+   * state, return true once a restarted node has rebuilt its state.
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
   /** The invariants to check after every step. */
@@ -214,9 +219,9 @@ interface ProtocolCore<P> {
    */
   readonly validOptions?: ValidOptions<OptionsOf<P>>;
   /**
-   * Checks a node's options together, after each one has passed `validOptions`.
+   * Checks that a node's options are consistent with each other. Called after each option has passed `validOptions`.
    *
-   * @returns a message that names the conflicting options and their values, or nothing.
+   * @returns a message that names the conflicting options and their values, or nothing if there is no conflict.
    */
   optionConflict?(options: DeepReadonly<OptionsOf<P>>): string | null | undefined;
 }
@@ -239,7 +244,9 @@ export type Definition<P> = ProtocolCore<P> & {
  * A complete protocol, as returned by `defineProtocol`. `options` holds the defaults, which a scenario may override.
  */
 export interface Protocol<P = Shape> extends ProtocolCore<P> {
-  /** `source` and `summary` are empty if the definition omits them. */
+  /**
+   * The paper that describes the protocol. Both `source` and `summary` are empty strings if the definition omits them.
+   */
   readonly source: string;
   readonly summary: string;
   readonly options: OptionsOf<P>;

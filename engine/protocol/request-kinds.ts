@@ -1,8 +1,8 @@
 import type { ArgsOf, RequestName } from './shape.js';
 
 /**
- * The kind of a request argument. A list of strings enumerates the allowed values. A nested list describes an array of
- * tuples and enumerates the allowed first elements.
+ * The type of a request argument. A list of strings enumerates the allowed values. A nested list, such as `[['r',
+ * 'w']]`, describes an array of tuples and enumerates the allowed first elements of those tuples.
  */
 export type ArgumentKind =
   'string' | 'number' | 'boolean' | 'array' | 'any' | readonly string[] | readonly [readonly string[]];
@@ -30,9 +30,9 @@ type KindsOf<A> = [A] extends [never]
         };
 
 /**
- * The arguments of each request as data, for validation at run time. Each argument name maps to its kind, and optional
- * names end in `?`. For example: `{ read: { key: 'string', 'level?': ['one', 'all'] }, write: { key: 'string', value:
- * 'any' } }`.
+ * A description of each request's arguments, used for validation at run time. Each argument name maps to its type, and
+ * the names of optional arguments end in `?`. For example:
+ * `{ read: { key: 'string', 'level?': ['one', 'all'] }, write: { key: 'string', value: 'any' } }`.
  */
 export type RequestKinds<P> = { readonly [K in RequestName<P>]: KindsOf<ArgsOf<P, K>> };
 /** The argument kinds of one request, independent of the protocol's type. */

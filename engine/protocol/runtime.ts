@@ -17,7 +17,9 @@ export class Runtime {
    * True if the protocol defines `onDisk`. The engine then syncs only on request, and messages do not wait for syncs.
    */
   readonly drivesDisk: boolean;
-  /** The name of the `role` function in messages. It is precomputed because every step may need it. */
+  /**
+   * The name by which error messages refer to the `role` function. It is precomputed because every step may need it.
+   */
   readonly roleTitle: string;
 
   constructor(

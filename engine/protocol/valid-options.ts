@@ -10,14 +10,14 @@ export interface NumberRange {
   readonly integer?: boolean;
 }
 
-/** A rule for an option that is neither a number nor one of a few values, such as a list of node names. */
+/** A rule for an option that a numeric range or a list of values cannot describe, such as a list of node names. */
 export interface CustomOptionRule {
   /** The valid values as a noun phrase, such as `a list of node names`, for error messages and `splitbrain list`. */
   readonly expected: string;
   accepts(value: unknown): boolean;
 }
 
-/** The valid values of one option: a list of them, a numeric range, or a predicate. */
+/** The valid values of one option, given as a list, a numeric range or a predicate. */
 export type OptionRule<Value = Plain> = readonly Value[] | NumberRange | CustomOptionRule;
 
 /** The valid values of a protocol's options, by name. An option without a rule must have the type of its default. */
@@ -61,7 +61,7 @@ export function satisfiesRule(value: unknown, rule: OptionRule): boolean {
   );
 }
 
-/** Describes a rule as a noun phrase, such as `a whole number from 1` or `a number above 0 and up to 1`. */
+/** Describes a rule as a noun phrase, such as `an integer of at least 1` or `a number greater than 0 and at most 1`. */
 export function describeRule(rule: OptionRule): string {
   if (isValueList(rule)) {
     const values = rule.map((value) => formatPlain(value));
@@ -69,10 +69,10 @@ export function describeRule(rule: OptionRule): string {
   }
   if ('accepts' in rule) return rule.expected;
   const { min, above, max, below, integer = false } = rule;
-  const kind = integer ? 'a whole number' : 'a number';
+  const kind = integer ? 'an integer' : 'a number';
   if (min !== undefined && max !== undefined) return `${kind} from ${min} to ${max}`;
-  const bounds = Object.entries({ from: min, above, 'up to': max, below }).flatMap(([word, bound]) =>
-    bound === undefined ? [] : [`${word} ${bound}`],
-  );
-  return `${kind} ${bounds.join(' and ')}`.trim();
+  const bounds = Object.entries({ 'at least': min, 'greater than': above, 'at most': max, 'less than': below })
+    .flatMap(([words, bound]) => (bound === undefined ? [] : [`${words} ${bound}`]))
+    .join(' and ');
+  return `${kind} ${bounds.startsWith('at ') ? 'of ' : ''}${bounds}`.trim();
 }

@@ -8,9 +8,10 @@ const TWO_TO_32 = 4_294_967_296;
 const TWO_TO_MINUS_32 = 1 / TWO_TO_32;
 
 /**
- * An inlined version of seedrandom's Alea generator (Johannes Baagøe, 2010), for the streams of a run. A test checks
- * that both produce the same numbers. States are stored in one typed array, which takes 32 bytes per generator instead
- * of about 430 and lets snapshots copy them. `bench/random.ts` measures the effect on campaigns.
+ * An inlined version of seedrandom's Alea generator (Johannes Baagøe, 2010), used for the random streams of a run. A
+ * test checks that both versions produce the same numbers. All generator states are stored in one typed array, which
+ * takes 32 bytes per generator instead of about 430 and lets snapshots copy them. `bench/random.ts` measures the effect
+ * on campaign speed.
  */
 export class AleaGenerators {
   private states = new Float64Array(FIRST_CAPACITY * WORDS);
@@ -59,9 +60,9 @@ export class AleaGenerators {
 }
 
 /**
- * Baagøe's Mash string hash, continued from an earlier hash value. Seeding is a large part of a short run, and
- * truncating with `>>> 0`, as the original does, takes three times as long. All values here are in [0, 2^32), so
- * `floor` gives the same result.
+ * Baagøe's Mash string hash, continued from an earlier hash value. The original truncates with `>>> 0`, which takes
+ * three times as long as `Math.floor`; this matters because seeding is a large part of a short run. All values here are
+ * in [0, 2^32), so both give the same result.
  */
 function mash(text: string, before: number): number {
   let hash = before;

@@ -3,8 +3,9 @@ import { ReplayMismatch } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /**
- * Common default choices. A stream's default choice is its least eventful value, which depends on how the choice is
- * used. For example, a loss with probability p happens if the choice is below p, so its default is `last`.
+ * Common values for a stream's default choice, which is the value that causes the least disruption. The right value
+ * depends on how the choice is used. For example, a message is lost if its choice is below the loss probability, so the
+ * default for losses is `last`.
  */
 export const DEFAULT_CHOICE = { first: 0, middle: 0.5, last: 0.999_999 } as const;
 
@@ -18,15 +19,17 @@ export interface Stream {
   readonly label: string;
   /** The node, link or client that the decision applies to, such as `n1>n2 AppendEntries`. */
   readonly scope: string;
-  /** The default choice, such as "not lost". The shrinker tries it first. */
+  /** The default choice, for example a value that means "not lost". The shrinker tries this value first. */
   readonly dull: number;
-  /** `label scope`. It is computed when a choice is first recorded, replayed or overridden. */
+  /** The stream's full name, `label scope`. It is computed when a choice is first recorded, replayed or overridden. */
   name: string | undefined;
   /** The number of choices drawn. It is maintained only if choices are recorded, replayed or overridden. */
   count: number;
   /** The index of the stream's generator, or -1 before the first draw. */
   generator: number;
-  /** The fork count at which the generator was seeded. After another fork, it is reseeded. */
+  /**
+   * The number of forks that had happened when the generator was seeded. The generator is reseeded after another fork.
+   */
   generation: number;
   /** The index in `ChoiceLog.streams`, or -1 until a choice is recorded. */
   recorded: number;
@@ -60,7 +63,8 @@ export interface ChoicesOptions {
    */
   readonly missing?: 'usual' | 'dull';
   /**
-   * Called for each choice that is not replayed, until the run forks. Returns the value to use.
+   * A callback that can replace choices. It is called for each choice that is not replayed, until the run forks, and
+   * returns the value to use.
    * @param stream the stream's name, as `label scope`
    */
   readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
@@ -132,7 +136,7 @@ export class Choices {
     return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
   }
 
-  /** Returns the cached stream for a label and scope, for callers that do not keep their own. */
+  /** Returns the stream for a label and scope from a cache, for callers that do not store their streams themselves. */
   sharedStream(label: string, scope: string, dull: number): Stream {
     let streams = this.shared.get(label);
     if (streams === undefined) this.shared.set(label, (streams = new Map<string, Stream>()));

@@ -206,7 +206,7 @@ function wholeMicros(value: unknown, path: string, min: number, max: number = DU
 }
 
 function positive(value: unknown, path: string, max: number): number {
-  const expected = `a number above 0 and up to ${max}`;
+  const expected = `a number greater than 0 and at most ${max}`;
   if (value === 0) throw new DistributionError(path, value, expected);
   return number(value, path, 0, max, expected);
 }

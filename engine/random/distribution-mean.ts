@@ -4,8 +4,8 @@ import type { Micros } from '../time.js';
 
 /**
  * Returns the mean of min(X, limit) in closed form, before rounding to whole microseconds.
- * @returns null for a heavy tail that is bounded only by `DURATION_MAX`, because the result would depend on that
- *   arbitrary limit
+ * @returns null for a heavy-tailed distribution that is bounded only by `DURATION_MAX`, because the mean would depend
+ *   on that arbitrary limit
  */
 export function meanOf(d: Distribution, limit: Micros = DURATION_MAX): number | null {
   const max = Math.min(d.max ?? DURATION_MAX, limit);
@@ -24,8 +24,8 @@ function uniformMean(low: number, high: number, max: number): number {
   const middle = low + (high - low) / 2;
   if (max >= high) return middle;
   if (max <= low) return max;
-  const shareBelow = (max - low + 1) / (high - low + 1);
-  return shareBelow * (low + (max - low) / 2) + (1 - shareBelow) * max;
+  const fractionBelow = (max - low + 1) / (high - low + 1);
+  return fractionBelow * (low + (max - low) / 2) + (1 - fractionBelow) * max;
 }
 
 function exponentialMean(mean: number, min: number, max: number): number {
@@ -68,8 +68,8 @@ function empiricalMean(table: readonly (readonly [number, number])[], max: numbe
     if (v1 <= max) area += width * (v0 + (v1 - v0) / 2);
     else if (v0 >= max) area += width * max;
     else {
-      const shareBelow = (max - v0) / (v1 - v0);
-      area += width * (shareBelow * (v0 + (max - v0) / 2) + (1 - shareBelow) * max);
+      const fractionBelow = (max - v0) / (v1 - v0);
+      area += width * (fractionBelow * (v0 + (max - v0) / 2) + (1 - fractionBelow) * max);
     }
   }
   return area;

@@ -22,10 +22,11 @@ export class Sampler {
   constructor(
     quantiles: Quantiles | UniformRange,
     /**
-     * The default choice, which gives the median. For a mixture, it gives the default value of the first heaviest part.
+     * The default choice: the value of u that gives the median. For a mixture, it selects the default sample of the
+     * part with the highest weight (the first such part if there is a tie).
      */
     readonly dull: number,
-    /** The mean after clamping and before rounding, or null if it is unbounded without a `max`. */
+    /** The mean after clamping and before rounding, or null if the mean is infinite and no `max` is set. */
     readonly mean: number | null,
     /** True if every sample has the same value, so that no choice needs to be drawn. */
     readonly constant: boolean,
@@ -91,7 +92,7 @@ type Simple = Exclude<Distribution, { readonly mixture: unknown } | { readonly u
 
 function quantilesOf(d: Simple, max: Micros): Quantiles {
   if ('constant' in d) {
-    const value = Math.min(d.constant, max) + 0; // never -0
+    const value = Math.min(d.constant, max) + 0; // adding 0 turns -0 into 0
     return () => value;
   }
   if ('exponential' in d) {
@@ -135,10 +136,10 @@ function tableLookup(table: readonly (readonly [number, number])[], max: Micros)
       if (quantiles[middle]! <= u) low = middle;
       else high = middle;
     }
-    // This is never 0 / 0: the search takes the last of equal quantiles, and u is below the final 1. A precomputed
-    // slope could be infinite.
-    const share = (u - quantiles[low]!) / (quantiles[low + 1]! - quantiles[low]!);
-    const value = values[low]! + share * (values[low + 1]! - values[low]!);
+    // This is never 0 / 0, because the search finds the last of several equal quantiles and u is less than the final
+    // quantile, 1. Slopes are not precomputed because they could be infinite.
+    const fraction = (u - quantiles[low]!) / (quantiles[low + 1]! - quantiles[low]!);
+    const value = values[low]! + fraction * (values[low + 1]! - values[low]!);
     return roundAndClamp(Math.min(value, values[low + 1]!), max);
   };
 }

@@ -3,8 +3,9 @@
  * use only + − × ÷ √ and bit operations, because the language allows `Math.log` and `Math.exp` to differ between
  * engines.
  *
- * The error bounds are empirical, not proven. They exceed the largest errors seen against 160-bit references, at
- * 250,000 points each for ln, exp and pow (0.86, 0.65 and 1.10 ulp) and at 40,000 points for the normal distribution.
+ * The error bounds are empirical, not proven. Each is above the largest error measured against 160-bit
+ * reference values: 0.86 ulp for ln, 0.65 for exp and 1.10 for pow, at 250,000 points each. The normal distribution
+ * functions were measured at 40,000 points.
  */
 
 /** Two views of one double. The word order depends on the machine; for 1.0, only the high word is non-zero. */
@@ -63,7 +64,7 @@ export function ln(x: number): number {
   if (shift !== 0) x *= TWO_54;
   const scaledExponent = exponentOf(x);
   const exponent = scaledExponent - shift;
-  const f = x * POWERS[POWER_0 - scaledExponent]! - 1; // exact
+  const f = x * POWERS[POWER_0 - scaledExponent]! - 1; // this subtraction is exact
   // ln(1 + f) = 2 artanh(s) = 2s + s·rest, where s = f / (2 + f), and 2s = f − half + s·half, where half = f²/2. The
   // leading term f is exact, so only the smaller terms are rounded.
   const s = f / (2 + f);
@@ -72,12 +73,12 @@ export function ln(x: number): number {
   if (exponent === 0) return f + correction;
   const scale = exponent * LN_2_HIGH;
   const sum = scale + f;
-  return sum + (f - (sum - scale) + correction); // |scale| > |f|, so the rounding error of the sum is exact
+  return sum + (f - (sum - scale) + correction); // |scale| > |f|, so this recovers the sum's rounding error exactly
 }
 
 /**
- * Computes 2 · (z/3 + z²/5 + …) up to z¹¹, for z in [0, 0.0295] (Gregory's series). The two chains can run in parallel
- * on the CPU.
+ * Computes 2 · (z/3 + z²/5 + …) up to z¹¹, for z in [0, 0.0295] (Gregory's series). The odd and even terms are summed
+ * separately, so that the CPU can evaluate them in parallel.
  */
 function artanhRest(z: number): number {
   const w = z * z;
@@ -102,7 +103,7 @@ function expOfSum(x: number, low: number): number {
   if (x < EXP_MIN) return 0;
   // x = k ln 2 + r + tail, where |r| ≤ (ln 2) / 2.
   const k = Math.floor(x * LN_2_INVERSE + 0.5);
-  const reduced = x - k * LN_2_HIGH; // exact
+  const reduced = x - k * LN_2_HIGH; // this subtraction is exact
   const subtracted = k * LN_2_LOW - low;
   const r = reduced - subtracted;
   const tail = reduced - r - subtracted;
@@ -114,8 +115,8 @@ function expOfSum(x: number, low: number): number {
 }
 
 /**
- * Computes (e^r − 1 − r) / r² by Taylor series up to r¹², for |r| ≤ 0.35. The two chains can run in parallel on the
- * CPU.
+ * Computes (e^r − 1 − r) / r² by Taylor series up to r¹², for |r| ≤ 0.35. The odd and even terms are summed separately,
+ * so that the CPU can evaluate them in parallel.
  */
 function expRest(r: number): number {
   const w = r * r;
@@ -157,13 +158,13 @@ function lnDoubleDouble(x: number): void {
   const scaledExponent = exponentOf(x);
   const exponent = scaledExponent - shift;
   const f = x * POWERS[POWER_0 - scaledExponent]! - 1;
-  // s = f / (2 + f) in two parts.
+  // Compute s = f / (2 + f) in double-double precision, as s + sLow.
   const g = 2 + f;
   const gLow = f - (g - 2);
   const s = f / g;
   multiply(s, g);
   const sLow = (f - product - productLow - s * gLow) / g;
-  // z = s² and the cubic term s·z/3 need two parts each. The remaining terms need only one.
+  // z = s² and the cubic term s·z/3 need double-double precision. Ordinary doubles are enough for the remaining terms.
   multiply(s, s);
   const z = product;
   const zLow = productLow + 2 * s * sLow;
@@ -215,10 +216,7 @@ export function pow(x: number, y: number): number {
   return negative && odd ? -power : power;
 }
 
-/**
- * With a larger exponent, every base other than 1 overflows or underflows, because its logarithm is at least 2^−53 in
- * magnitude.
- */
+/** The exponent beyond which x^y overflows or underflows for every x other than 1, because |ln x| is at least 2^−53. */
 const EXPONENT_LIMIT = 2 * TWO_54 * 1024;
 
 function positivePower(x: number, y: number): number {

@@ -36,8 +36,8 @@ export class StateChanges {
 }
 
 /**
- * The maximum depth of a state. A deeper or cyclic state is reported at the end of the run, but must be traceable until
- * then.
+ * The maximum nesting depth of a state. A deeper or cyclic state is reported as a violation at the end of the run, so
+ * tracing must tolerate it until then.
  */
 const DEPTH_MAX = 100;
 class StateTooDeep extends Error {}
@@ -47,7 +47,8 @@ const TOO_DEEP = '… (a cycle, or nesting deeper than 100)';
 function withDepthLimit(changes: Change[]): Change[] {
   for (let i = 0; i < changes.length; i++) {
     const { path, to } = changes[i]!;
-    if (typeof to === 'object' && isTooDeep(to, path.length)) changes[i] = { path, to: cut(to, path.length) };
+    if (typeof to === 'object' && isTooDeep(to, path.length))
+      changes[i] = { path, to: withPlaceholders(to, path.length) };
   }
   return changes;
 }
@@ -63,7 +64,7 @@ function isTooDeep(value: Plain, depth: number): boolean {
 }
 
 /** Returns the placeholder for a value that is too deep. */
-function cut(value: Plain, depth: number): Plain {
+function withPlaceholders(value: Plain, depth: number): Plain {
   const member = (item: Plain): Plain => (isTooDeep(item, depth + 1) ? TOO_DEEP : item);
   // A top-level state must stay an object, because readers expect its fields. Only its deep members are replaced.
   if (depth > 1 || value === null || typeof value !== 'object' || value instanceof Map) return TOO_DEEP;
@@ -94,15 +95,16 @@ interface Location {
 }
 
 /**
- * An object with more keys than this is probably a dictionary whose keys come and go, so further keys are not cached.
+ * The maximum number of cached keys per object. An object with more keys is probably a dictionary whose keys keep
+ * changing.
  */
 const FIELDS_MAX = 64;
 
-function fieldOf(place: Location, key: string): Location {
-  const fields = (place.fields ??= new Map<string, Location>());
+function fieldOf(location: Location, key: string): Location {
+  const fields = (location.fields ??= new Map<string, Location>());
   const known = fields.get(key);
   if (known !== undefined) return known;
-  const field = itemOf(place, key);
+  const field = itemOf(location, key);
   if (fields.size < FIELDS_MAX) fields.set(key, field);
   return field;
 }
@@ -111,67 +113,70 @@ function itemOf({ path }: Location, key: string | number): Location {
   return { path: [...path, key], fields: null };
 }
 
-function collect(before: Plain, after: Plain, place: Location, changes: Change[]): void {
+function collect(before: Plain, after: Plain, location: Location, changes: Change[]): void {
   if (Object.is(before, after)) return;
   const kind = kindOf(after);
   if (kind === 'scalar' || kind === 'set' || kind !== kindOf(before)) {
     if (kind !== 'set' || !sameMembers(before, after as ReadonlySet<string | number>))
-      changes.push({ path: place.path, to: after });
+      changes.push({ path: location.path, to: after });
     return;
   }
-  if (place.path.length > DEPTH_MAX) throw new StateTooDeep();
+  if (location.path.length > DEPTH_MAX) throw new StateTooDeep();
   if (kind === 'array') {
-    collectItems(before as readonly Plain[], after as readonly Plain[], place, changes);
+    collectItems(before as readonly Plain[], after as readonly Plain[], location, changes);
     return;
   }
-  if (kind === 'map') collectEntries(before as PlainMap, after as PlainMap, place, changes);
-  else collectFields(before as PlainRecord, after as PlainRecord, place, changes);
+  if (kind === 'map') collectEntries(before as PlainMap, after as PlainMap, location, changes);
+  else collectFields(before as PlainRecord, after as PlainRecord, location, changes);
 }
 
 type PlainMap = ReadonlyMap<string | number, Plain>;
 type PlainRecord = Readonly<Record<string, Plain>>;
 
-function collectEntries(before: PlainMap, after: PlainMap, place: Location, changes: Change[]): void {
+function collectEntries(before: PlainMap, after: PlainMap, location: Location, changes: Change[]): void {
   for (const [key, value] of after) {
     const old = before.get(key);
-    if (old === undefined && !before.has(key)) changes.push({ path: [...place.path, key], to: value });
-    else if (old !== value) collect(old, value, itemOf(place, key), changes);
+    if (old === undefined && !before.has(key)) changes.push({ path: [...location.path, key], to: value });
+    else if (old !== value) collect(old, value, itemOf(location, key), changes);
   }
-  for (const key of before.keys()) if (!after.has(key)) changes.push({ path: [...place.path, key] });
+  for (const key of before.keys()) if (!after.has(key)) changes.push({ path: [...location.path, key] });
 }
 
 /** Compares two objects without allocating anything for unchanged fields. */
-function collectFields(before: PlainRecord, after: PlainRecord, place: Location, changes: Change[]): void {
+function collectFields(before: PlainRecord, after: PlainRecord, location: Location, changes: Change[]): void {
   for (const key in after) {
     const value = after[key];
     const old = before[key];
     if (old === value && old !== undefined) continue;
-    if (!Object.hasOwn(before, key)) changes.push({ path: fieldOf(place, key).path, to: value });
-    else if (old !== value) collectField(old, value, fieldOf(place, key), changes);
+    if (!Object.hasOwn(before, key)) changes.push({ path: fieldOf(location, key).path, to: value });
+    else if (old !== value) collectField(old, value, fieldOf(location, key), changes);
   }
-  for (const key in before) if (!Object.hasOwn(after, key)) changes.push({ path: fieldOf(place, key).path });
+  for (const key in before) if (!Object.hasOwn(after, key)) changes.push({ path: fieldOf(location, key).path });
 }
 
-/** Comparing two cyclic values would never end. In that case, the whole top-level field is reported as changed. */
-function collectField(before: Plain, after: Plain, place: Location, changes: Change[]): void {
+/**
+ * Compares one field. Comparing two cyclic values would never terminate, so at the depth limit the whole top-level
+ * field is reported as changed.
+ */
+function collectField(before: Plain, after: Plain, location: Location, changes: Change[]): void {
   const changeCount = changes.length;
   try {
-    collect(before, after, place, changes);
+    collect(before, after, location, changes);
   } catch (error) {
-    if (!(error instanceof StateTooDeep) || place.path.length > 2) throw error;
+    if (!(error instanceof StateTooDeep) || location.path.length > 2) throw error;
     changes.length = changeCount;
-    changes.push({ path: place.path, to: after });
+    changes.push({ path: location.path, to: after });
   }
 }
 
-function collectItems(before: readonly Plain[], after: readonly Plain[], place: Location, changes: Change[]): void {
+function collectItems(before: readonly Plain[], after: readonly Plain[], location: Location, changes: Change[]): void {
   const shared = Math.min(before.length, after.length);
   // `Object.is` is faster here than `!==`, which must inspect each value to rule out NaN.
   for (let i = 0; i < shared; i++)
-    if (!Object.is(before[i], after[i])) collect(before[i], after[i], itemOf(place, i), changes);
-  for (let i = shared; i < after.length; i++) changes.push({ path: [...place.path, i], to: after[i] });
+    if (!Object.is(before[i], after[i])) collect(before[i], after[i], itemOf(location, i), changes);
+  for (let i = shared; i < after.length; i++) changes.push({ path: [...location.path, i], to: after[i] });
   // Remove from the end, so that the remaining indices stay valid.
-  for (let i = before.length - 1; i >= shared; i--) changes.push({ path: [...place.path, i] });
+  for (let i = before.length - 1; i >= shared; i--) changes.push({ path: [...location.path, i] });
 }
 
 function kindOf(value: Plain): 'scalar' | 'array' | 'map' | 'set' | 'object' {

@@ -7,7 +7,7 @@ const CHUNK_BITS = 15;
 const CHUNK_WORDS = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_WORDS - 1;
 
-/** The low bits of a word give its kind. The remaining bits hold a size or a string index. */
+/** The low bits of each 32-bit word give the type of a value. The remaining bits hold a size or a string index. */
 const KIND_BITS = 4;
 const KIND_MASK = (1 << KIND_BITS) - 1;
 
@@ -25,15 +25,15 @@ const OBJECT = 9;
 const MAP = 10;
 const SET = 11;
 
-// A key takes one word: its number, and a low bit that says whether a raw integer or a tagged word follows. A key
-// without a number is written as `KEY_BY_TEXT`, followed by its string index.
+// An object key is written as one word: its `KnownKey.number`, and a low bit that says whether the value is a raw
+// integer or a tagged word. A key that has no number is written as `KEY_BY_TEXT`, followed by its string index.
 const INTEGER_FOLLOWS = 1;
 const KEY_BY_TEXT = -1;
 
 /**
- * Stores the message contents of a trace. Values are serialized into chunks of words and a string list while they are
- * copied and hashed. Keeping the copied objects instead would make the garbage collector trace every message of the
- * run.
+ * An append-only buffer (a "tape") that stores the message contents of a trace. Values are serialized into chunks of
+ * 32-bit words and a list of strings, in the same pass that copies and hashes them. Keeping the copied objects instead
+ * would force the garbage collector to scan every message of the run.
  */
 export class ContentTape {
   /** The offset at which the next value starts. */
@@ -169,7 +169,7 @@ export class ContentTape {
     return copy;
   }
 
-  /** Takes over the contents of another tape, which must not be used afterwards. */
+  /** Takes over the contents of another `ContentTape`, which must not be used afterwards. */
   become({ length, chunks, chunk, texts, latest }: ContentTape): void {
     this.length = length;
     this.chunks = chunks;
@@ -191,7 +191,8 @@ export class ContentTape {
   }
 
   private textIndex(text: string): number {
-    // The same string, such as a type or a node name, often repeats.
+    // Consecutive strings are often equal (a message type or a node name, for example), so reuse the last entry if
+    // possible.
     if (text !== this.latest || this.texts.length === 0) {
       this.latest = text;
       this.texts.push(text);

@@ -37,7 +37,7 @@ export const KINDS = [
 
 export const KIND = Object.fromEntries(KINDS.map((kind, i) => [kind, i])) as Readonly<Record<TraceKind, number>>;
 
-/** No endpoint, message or name. */
+/** A sentinel for a missing endpoint, message number or name. */
 export const NONE = -1;
 
 const PLACES = ['sending', 'delivery'] as const;
@@ -46,8 +46,8 @@ const CHUNK_BITS = 10;
 const CHUNK_EVENTS = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_EVENTS - 1;
 /**
- * Each event takes seven words: kind, place and name (packed); node; peer; cause; message; the low half of the time;
- * and a detail.
+ * Each event takes seven 32-bit words: its kind, drop location and name (packed together); node; peer; cause; message
+ * number; the low half of its time; and a detail word (see `IS_WHY`).
  */
 const WORDS = 7;
 const KIND_BITS = 5;
@@ -59,7 +59,10 @@ const NAME_SHIFT = KIND_BITS + PLACE_BITS;
 const TWO_TO_32 = 4_294_967_296;
 const TWO_TO_MINUS_32 = 1 / TWO_TO_32;
 
-/** The detail word holds either an interned reason or the body's offset on the tape. No event has both. */
+/**
+ * The low bit of an event's detail word. If it is set, the word holds an interned reason; otherwise it holds the offset
+ * of the event's body in the content buffer. No event has both.
+ */
 const IS_WHY = 1;
 
 /** Encodes an interned reason as a detail word. */
@@ -67,7 +70,7 @@ export function why(reason: number): number {
   return (reason << 1) | IS_WHY;
 }
 
-/** Encodes a tape offset as a detail word. `NONE` stays `NONE`. */
+/** Encodes an offset in the content buffer as a detail word. `NONE` is returned unchanged. */
 export function taped(at: number): number {
   return at === NONE ? NONE : at << 1;
 }
@@ -75,12 +78,12 @@ export function taped(at: number): number {
 /** A block of consecutive events. Rare fields are stored in maps keyed by event id. */
 interface Chunk {
   readonly words: Int32Array;
-  /** Bodies that are not on the tape. */
+  /** The event bodies that are not serialized in the content buffer. */
   readonly bodies: Map<number, Plain>;
   /** Text that is not part of the digest: violation messages, and the reasons given with marks. */
   readonly explanations: Map<number, string>;
   readonly details: Map<number, { changes: readonly Change[]; role?: Role }>;
-  /** The digest's lanes after each event, if `compare` is set. */
+  /** The two 32-bit halves of the digest after each event, if `compare` is set. */
   readonly lanes: number[];
 }
 
@@ -109,7 +112,8 @@ export class TraceLog implements Restorable {
   private chunks: Chunk[] = [];
   private latest = emptyChunk();
   /**
-   * The current time in two 32-bit halves. `highs` lists each value of the high half with the first event that has it.
+   * The current time, split into two 32-bit halves. Events store only the low half; `highs` records the event at which
+   * each value of the high half takes effect.
    */
   private timeLow = 0;
   private timeHigh = 0;
@@ -160,7 +164,7 @@ export class TraceLog implements Restorable {
     words[first + 6] = detail;
   }
 
-  /** Sets the body of the last event, for a body that is not on the tape. */
+  /** Sets the body of the last event. Used for bodies that are not serialized in the content buffer. */
   addBody(body: Plain): void {
     this.latest.bodies.set(this.length, body);
   }
@@ -181,8 +185,8 @@ export class TraceLog implements Restorable {
   }
 
   /**
-   * Returns the id of the first event at which two runs differ, or null if they are identical. Both runs need `compare:
-   * true`.
+   * Returns the id of the first event at which two runs differ, or null if they are identical. Both runs must have been
+   * configured with `compare: true`.
    */
   firstDifference(other: TraceLog): number | null {
     const length = Math.min(this.length, other.length);
@@ -225,7 +229,9 @@ export class TraceLog implements Restorable {
     return last < 0 ? 0 : this.highs[last]!.high;
   }
 
-  /** Yields all events, or only those of the given kinds, which avoids creating objects for the others. */
+  /**
+   * Yields all events, or only those of the given kinds. Filtering here avoids creating objects for unwanted events.
+   */
   *events(kinds?: readonly TraceKind[]): Generator<TraceEvent> {
     const wanted = kinds === undefined ? null : new Set(kinds.map((kind) => KIND[kind]));
     for (let id = 1; id <= this.length; id++) {

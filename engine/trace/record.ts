@@ -53,11 +53,11 @@ export type TraceKind =
   | 'fail'
   | 'info'
   /**
-   * Protocol code made the mark `name` with the detail `body`. The optional explanation `why` is not part of the
+   * Protocol code recorded the mark `name` with the detail `body`. The optional explanation `why` is not part of the
    * digest.
    */
   | 'mark'
-  /** A fault begins, ends or is skipped (`name`). `why` describes it, and `body` is a `FaultNote`. */
+  /** A fault begins, ends or is skipped; `name` says which. `why` describes the fault, and `body` is a `FaultNote`. */
   | 'fault'
   /** The property `name` is violated. The message `why` is not part of the digest. */
   | 'violation';
@@ -140,7 +140,10 @@ export interface TraceHeader {
   readonly settings: { readonly [key: string]: string };
   /** The explicit plan of a repro, which replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: object;
-  /** Additions to and overrides of the scenario, such as those made by a swarm, in scenario syntax. */
+  /**
+   * The faults, operations and overrides that were applied on top of the scenario (by a swarm, for example), in
+   * scenario syntax.
+   */
   readonly added?: {
     readonly nodes?: number;
     readonly options?: object;
@@ -154,7 +157,7 @@ export interface TraceHeader {
   readonly clients: readonly string[];
 }
 
-/** A check that was disabled, had no input or compared nothing. */
+/** A check that did not verify anything in a run, because it was disabled or had nothing to compare. */
 export interface NotChecked {
   readonly check: string;
   readonly reason: string;
@@ -194,7 +197,7 @@ export interface TraceFooter {
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly violations: readonly Violation[];
   readonly marks: { readonly [name: string]: number };
-  /** Absent if every check compared something. */
+  /** The checks that did not verify anything. Omitted if there are none. */
   readonly notChecked?: readonly NotChecked[];
 }
 

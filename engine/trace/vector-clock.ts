@@ -1,8 +1,8 @@
 import type { TraceEvent } from './record.js';
 
 /**
- * For each endpoint, the number of its events in an event's causal past, including the event itself. Endpoints with no
- * such events are omitted.
+ * A vector clock. It maps each node or client to the number of its events that are in the causal past of a given event,
+ * including that event itself. Entries with a count of zero are omitted.
  */
 export type VectorClock = Readonly<Record<string, number>>;
 

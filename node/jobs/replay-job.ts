@@ -33,7 +33,10 @@ import { linesOf, TextPieces } from '../files/text-pieces.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
-/** Replays a trace, which must match choice by choice, or a repro, whose choices are looked up by key. */
+/**
+ * Replays a trace or a repro. A trace's choices must match the run exactly and in order, whereas a repro's choices are
+ * looked up by key.
+ */
 export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
   const text = job.source ?? new TextPieces(job.file);
   const [beginning = ''] = text;
@@ -107,9 +110,9 @@ async function replayTrace(
 }
 
 /**
- * Early releases hashed violation messages into the digest. Returns true if the run has the trace's digest when the
- * trace's own messages are hashed that way. This check is as strict as comparing current digests: it covers message
- * contents and final states, which a comparison of events would miss.
+ * Returns true if the run matches a trace from an early release, which included violation messages in the digest. The
+ * digest is recomputed in the old way, using the messages stored in the trace. This check is as strict as comparing
+ * current digests: it covers message contents and final states, which a comparison of events would miss.
  */
 function hasLegacyDigest(
   { footer }: TraceFrame,
@@ -250,8 +253,8 @@ function inFile<T>(file: string, read: () => T): T {
 }
 
 /**
- * Describes where a replay diverges from the trace. The trace's events are needed only in this case, so the file is
- * read again.
+ * Describes where a replay diverges from the trace. The trace's events were not kept in memory, because they are needed
+ * only when a replay diverges, so this reads the file again.
  */
 function differenceFrom(trace: TraceFrame, text: Iterable<string>, run: ScenarioRun, mismatch: string | null): string {
   const log = run.result.trace!;

@@ -11,8 +11,8 @@ export const REPRO_FORMAT = 'splitbrain-repro';
 export const REPRO_VERSION = 1;
 
 /**
- * The seed of the random choices in a recovery period. Files call it `recovery`, or `peace` in older releases. In
- * memory it stays `peace`, because the seed determines the random stream.
+ * The seed from which random choices are drawn during a recovery period. Repro files spell it `recovery` (`peace` in
+ * older releases). Internally it is still `peace`, because changing the seed would change the random numbers.
  */
 export const RECOVERY_SEED = { written: 'recovery', internal: 'peace' } as const;
 
@@ -44,21 +44,21 @@ export const reproSchema = z.strictObject({
   interventions: z
     .array(intervention.transform(withInternalSeed))
     .optional()
-    .describe('Manual actions, applied in order, each right after an event or a time'),
+    .describe('Manual actions, applied in order, each after a given event or at a given time'),
   network: network.optional().describe("Overrides individual fields of the scenario's network"),
   disk: disk.optional().describe("Overrides individual fields of the scenario's disk"),
   overrides: z
     .record(name, z.union([z.number().min(0).lt(1), z.enum(['default', 'dull']).transform(() => 'dull' as const)]))
     .optional()
     .describe(
-      'Random choices by key, each a number in [0, 1) or "default" for the least eventful value ("dull" is an older name for "default")',
+      'Random choices by key, each a number in [0, 1) or "default" for the least disruptive value ("dull" is an older name for "default")',
     ),
   others: z
     .enum(['usual', 'default', 'dull'])
     .transform((others) => (others === 'usual' ? others : 'dull'))
     .optional()
     .describe(
-      'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default" (formerly "dull") takes the least eventful value',
+      'How to make the choices that are not in overrides: "usual" draws them from the seed, and applies if this field is omitted; "default" (formerly "dull") uses the least disruptive value',
     ),
   online: z.boolean().optional().describe('Stop the run as soon as its history shows a violation'),
   property: name.optional().describe('The property that the run is expected to violate'),

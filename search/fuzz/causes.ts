@@ -19,7 +19,7 @@ export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'
 /**
  * Brings the failure messages of a stored campaign up to date by running the failed seeds again. Failures are grouped
  * by message, so if a message was reworded after the campaign was saved, a resumed campaign would list one cause twice.
- * Only the first failure of each cause is run, unless its message has changed.
+ * The first seed of each cause is always re-run; the remaining seeds are re-run only if its message has changed.
  *
  * @param run runs one seed of the campaign; returns undefined if it was interrupted
  */
@@ -28,7 +28,8 @@ export async function withCurrentMessages(
   run: (seed: string) => Promise<SeedOutcome | undefined>,
 ): Promise<CampaignTally> {
   const updated = new Map<SeedOutcome, SeedOutcome>();
-  // A failure without a digest is a hung handler, which is not worth waiting for again.
+  // Skip failures without a digest. They are hung handlers, and re-running one would mean waiting for the timeout
+  // again.
   for (const group of byCause(tally.failures.filter(({ digest }) => digest !== null))) {
     for (const stored of group) {
       const current = await run(stored.seed);

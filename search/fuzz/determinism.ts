@@ -7,8 +7,8 @@ const MESSAGE =
   'the run differs between direct and recorded mode: the protocol keeps data outside its node state, or its nodes share memory';
 
 /**
- * Compares two runs of the same choices, one in each execution mode, and returns the first. If their digests differ, a
- * determinism violation is added ahead of any others.
+ * Compares two runs of the same choices, one in each execution mode, and returns the first run. If their digests
+ * differ, a determinism violation is added at the front of its violations.
  */
 export function comparedSpeeds(run: ScenarioRun, again: ScenarioRun): ScenarioRun {
   const { result } = run;

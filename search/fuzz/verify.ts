@@ -55,7 +55,7 @@ const RULES: ReadonlySet<string> = new Set(['determinism', 'no-waiting', 'plain-
 export type Poison = <T>(body: () => T) => T;
 
 /**
- * Checks that a scenario is deterministic. It runs twice in direct mode and once in recorded mode, with the
+ * Checks that a scenario is deterministic. Runs the scenario twice in direct mode and once in recorded mode, with the
  * nondeterministic globals disabled, and reports the first difference.
  */
 export function verifyScenario(

@@ -4,7 +4,10 @@ import { addedBy } from '../../scenarios/run/added.js';
 import type { Added, RunPlan } from '../../scenarios/index.js';
 import { reproOf, type Repro } from './repro.js';
 
-/** Returns a repro for the run in a trace. It reproduces that run only if all choices were drawn from the seed. */
+/**
+ * Returns a repro for the run in a trace. The repro reproduces the run only if all of its choices were drawn from the
+ * seed, with no overrides.
+ */
 export function reproOfTrace({ header, footer }: Pick<TraceFrame, 'header' | 'footer'>): Repro {
   const { scenario, file, seed, bug, settings, plan, added = {} } = header;
   const [violation] = footer.violations;

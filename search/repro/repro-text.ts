@@ -3,8 +3,8 @@ import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type * as Schema from '../../scenarios/schema/repro-schema.js';
 import type { Repro } from './repro.js';
 
-// Repeated here because importing the schema would add zod to the visualizer's start-up script. The type keeps the two
-// copies equal.
+// This constant is duplicated because importing the schema would add zod to the visualizer's start-up script. The type
+// annotation ensures that the two copies stay equal.
 const RECOVERY_SEED: typeof Schema.RECOVERY_SEED = { written: 'recovery', internal: 'peace' };
 
 /** Fields that hold times, except inside request arguments and protocol options. */
@@ -44,7 +44,10 @@ const NO_TIMES: ReadonlySet<string> = new Set(['args', 'options', 'nodeOptions',
 /** Fields whose items are written one per line. */
 const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interventions', 'overrides', 'clients']);
 
-/** Identifying fields come first, and faults and operations start with their time. */
+/**
+ * The fields that are written first, in this order: those that identify the repro, and the time of a fault or
+ * operation.
+ */
 const FIRST: readonly string[] = [
   ...['format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'digest'],
   'at',
@@ -61,7 +64,7 @@ export function readable(repro: Repro): object {
   return withUnits(withWrittenNames(repro), '') as object;
 }
 
-/** Files say `default` and `recovery` for the values that a `Repro` calls `dull` and `peace`. */
+/** Renames the internal values `dull` and `peace` to `default` and `recovery`, the names used in repro files. */
 function withWrittenNames(repro: Repro): object {
   const { others, overrides, interventions } = repro;
   const written = <T>(value: T): T | 'default' => (value === 'dull' ? 'default' : value);

@@ -35,13 +35,13 @@ export interface Repro extends Added {
   readonly digest?: string;
 }
 
-/** The facts about a failed run that a repro records. */
+/** The details of a failed run that a repro records. */
 export interface FailedRun {
   readonly scenario: { readonly name: string; readonly file?: string | undefined; readonly plan?: RunPlan | undefined };
   readonly seed: string;
   readonly bug: string | undefined;
   readonly property: string | undefined;
-  /** Null if the run never ended. */
+  /** The run's digest, or null if the run never finished. */
   readonly digest: string | null;
   readonly online?: boolean;
 }
@@ -53,7 +53,7 @@ export function makeRepro(run: ScenarioRun, settings: Settings): Repro {
   return reproOf({ scenario, seed, bug, ...shown }, settings, added);
 }
 
-/** Creates a repro from the facts about a run, its settings and its additions to the scenario. */
+/** Creates a repro from the details of a run, its settings and anything that was added to its scenario. */
 export function reproOf(
   { scenario, seed, bug, property, digest, online }: FailedRun,
   settings: Settings,

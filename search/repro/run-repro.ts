@@ -16,7 +16,8 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
   return {
     seed,
     ...(bug === undefined ? {} : { bug }),
-    // A repro asks whether one failure is still there. After a fix, its few operations may leave a check without input.
+    // A repro tests only whether one failure still occurs. It has so few operations that, once the bug is fixed, a
+    // check may have nothing to compare, and that must not count as a failure.
     requireChecks: false,
     ...addedBy(repro),
     ...(online === undefined ? {} : { online }),

@@ -12,7 +12,8 @@ export function causeOf({ verdict, violations }: ScenarioRun): string | null {
 
 /** Returns the cause key of a violation: its property, and its message with names and numbers masked. */
 export function causeIn(property: string, message: string): string {
-  // A progress message varies with what started the waiting period, which is irrelevant to the cause.
+  // The message of a progress violation depends on what started the waiting period, which is irrelevant to the cause,
+  // so use only the property.
   if (property === 'progress') return property;
   return `${property}: ${withoutNames(message)}`;
 }

@@ -5,15 +5,16 @@ import { nodesOf } from '../../scenarios/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
-/** The facts about a run that the shrinker needs. */
+/** The summary of a run that the shrinker uses. */
 export interface Outcome {
   /** See `causeOf`. Null if the run did not fail. */
   readonly cause: string | null;
   /** The time at which the run failed or ended. */
   readonly at: Micros;
   /**
-   * True for a liveness failure, in which something should have happened by the end. The shrinker must take care with
-   * these: an endless partition or a shorter run causes the same symptom for a different reason.
+   * True for a liveness failure, in which something should have happened by the end of the run but did not. The
+   * shrinker must treat these carefully, because a permanent partition or a shorter run causes the same symptom for a
+   * different reason.
    */
   readonly isMissing: boolean;
   /** For a liveness failure: the start of the recovery period. */
@@ -22,7 +23,7 @@ export interface Outcome {
   readonly marks: readonly string[];
   /** The number of events in the run. */
   readonly events: number;
-  /** The choices made by a failing candidate that inherited its choices from another run. */
+  /** The choices that the run made. Set only for a failing candidate that reused the choices of another run. */
   readonly choices?: TimedChoices;
 }
 
@@ -32,12 +33,12 @@ export function outcomeOf(run: ScenarioRun): Outcome {
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
   if (first !== undefined && isMissing(run, first)) {
-    // A failure to converge is the same failure regardless of the replicas' values.
+    // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
     return { ...counted, cause, isMissing: true, ...recoveryPeriod(run, first) };
   }
-  // A history violation depends on several operations, some of which may complete after the ones it names, so keep the
-  // whole run.
+  // A violation found in the history depends on several operations, and some may complete later than the operations
+  // named in its message, so keep the whole run.
   const isOfHistory = first?.evidence !== undefined && first.event === undefined;
   const at = (isOfHistory ? undefined : first?.time) ?? virtualTime;
   return { ...counted, isMissing: false, at, peaceFrom: at };
@@ -58,8 +59,8 @@ function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violat
 }
 
 /**
- * Returns the period that the system had for recovery: the time that the scenario allows, or else everything after the
- * last fault and request.
+ * Returns the recovery period of a liveness failure. If the scenario sets a time limit, this is the period of that
+ * length before the violation. Otherwise it is the time after the last fault and the last request.
  */
 function recoveryPeriod(
   { scenario, result }: ScenarioRun,

@@ -6,15 +6,20 @@ import type { Outcome } from './outcome.js';
 
 /*
  * When shrinking a liveness failure, default choices cannot be used for the whole run. A node would always gossip with
- * the same peer and never converge, with or without the bug. The bug does its damage before the recovery period, so
- * default choices are used until then, and random choices afterwards.
+ * the same peer and never converge, with or without the bug. The bug takes effect before the recovery period, so the
+ * shrinker uses default choices until that period starts, and random choices afterwards.
  */
 
 const SEED = RECOVERY_SEED.internal;
-/** The last fault or operation may need a few more messages to trigger the bug. */
+/**
+ * Extra time allowed before random choices resume, because the last fault or operation may need a few more messages to
+ * trigger the bug.
+ */
 const MARGIN: Micros = 100 * US_PER_MS;
 
-/** Returns the latest time at which random choices must resume for a run with this outcome to be fair. */
+/**
+ * Returns the latest time at which random choices may resume while still giving the system a fair chance to recover.
+ */
 export function latestPeace({ peaceFrom }: Outcome): Micros {
   return (Math.floor(peaceFrom / MARGIN) + 2) * MARGIN;
 }

@@ -8,7 +8,7 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-/** Writes a repro as a user would. Its scenario has a stale read only if the planted bug is enabled. */
+/** Writes a repro file as a user would. Its scenario has a stale read only if the planted bug is enabled. */
 function repro(fields: object): string {
   const about = { format: 'splitbrain-repro', version: 1, scenario: 'raft/bug-stale-read', seed: '1' };
   return place.write('repro.json', JSON.stringify({ ...about, ...fields }));

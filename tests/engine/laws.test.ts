@@ -79,7 +79,7 @@ describe.each(configs)('a %s run', (_, config) => {
   });
 });
 
-describe('the laws detect mistakes', () => {
+describe('the determinism checks detect mistakes', () => {
   let outside = 0;
   const ticking = (
     onTimer: NonNullable<Parameters<typeof probe>[0]['onTimer']>['tick'],

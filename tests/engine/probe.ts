@@ -55,7 +55,7 @@ export function probe(parts: {
   return defineProtocol<ProbeShape>(untyped);
 }
 
-/** Adds defaults that need no random choices: true clocks and a constant latency of 1 ms. */
+/** Adds defaults that need no random choices: perfect clocks and a constant latency of 1 ms. */
 export function quiet(config: Partial<SimulationConfig> & Pick<SimulationConfig, 'protocol'>): SimulationConfig {
   return {
     nodes: 3,

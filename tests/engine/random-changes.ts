@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 
-/* Generates random plain data, and random programs that read and modify it using all of JavaScript's methods. */
+/*
+ * Generates random plain data, and random programs that read and modify it with the built-in methods of arrays,
+ * objects, Maps and Sets.
+ */
 
 export type Data = unknown;
 type Container = Record<string, Data> | Data[] | Map<Data, Data> | Set<Data>;

@@ -3,18 +3,18 @@ import { runSwarm } from '../../search/fuzz/fuzz-seed.js';
 import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
-/** Returns a variant of a protocol that lacks one of its guarantees. */
+/** A function that returns a variant of a protocol with one of its guarantees broken. */
 export type Sabotage = (protocol: AnyProtocol) => AnyProtocol;
 
-/** The engine reports these when the sabotage itself is faulty. */
+/** Violations of these properties mean that the sabotage code itself has a bug. */
 const MISTAKES = ['no-exceptions', 'plain-data'];
 
 type Handler = (node: Node<never>, ...rest: never[]) => void;
 type Handlers = Readonly<Record<string, Handler>>;
 
 /**
- * Law: a storm fails if its protocol lacks the guarantee that the storm is meant to test. The seeds run as in a
- * campaign, each with its own swarm, until one finds a violation. For example, `paxos/stormy` with
+ * Asserts that a storm scenario fails if its protocol lacks the guarantee that the storm is meant to test. The seeds
+ * run as in a campaign, each with its own swarm, until one finds a violation. For example, `paxos/stormy` with
  * `dropsMessages('Accept')` violates `Termination`.
  * @param storm a scenario, or its name in the catalogue
  * @returns the name of the first violated property
@@ -39,7 +39,7 @@ export function assertFailsWithoutGuarantee(
   throw new Error(`${scenario.name} finds no violation in the sabotaged protocol (${verdicts.join(', ')})`);
 }
 
-/** Receivers ignore all messages of these types. */
+/** Returns a sabotage that makes receivers ignore all messages of these types. */
 export function dropsMessages(...types: readonly string[]): Sabotage {
   return replacesHandlers({ onMessage: Object.fromEntries(types.map((type) => [type, () => {}])) });
 }
@@ -68,10 +68,11 @@ export function replacesHandlers(handlers: {
   };
 }
 
-/** Requests with these names are processed as usual, but `reply` does nothing for them. */
+/** Returns a sabotage in which requests with these names are processed as usual but never get a successful reply. */
 export function swallowsReplies(...requests: readonly string[]): Sabotage {
   return (protocol) => {
-    // Runs reuse references. Each run overwrites an entry before it reads it, so runs stay independent.
+    // Different runs reuse the same request references. Each run overwrites an entry before reading it, so the runs
+    // stay independent.
     const names = new Map<string, string>();
     const onRequest = wrapAll(protocol.onRequest, (handler) => (node, request: { ref: string; name: string }) => {
       names.set(request.ref, request.name);

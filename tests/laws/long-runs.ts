@@ -1,7 +1,10 @@
 import type { ClientsConfig, Fault, Micros, SimulationConfig } from '../../engine/index.js';
 import { catalogue, simulationConfig, type Scenario } from '../../scenarios/index.js';
 
-/** Overrides that compact logs early and uniformly, and avoid checks that assume a final period without faults. */
+/**
+ * Protocol options for long runs. They compact logs early and at regular intervals, and disable the checks that assume
+ * a final period without faults.
+ */
 const OPTIONS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   raft: { snapshotAfter: 20 },
   'multi-paxos': { snapshotAfter: 20 },
@@ -17,13 +20,13 @@ const OPTIONS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   bully: { repairedAfterMs: null },
 };
 
-/** Each fault of a storm is made rarer by this factor. */
+/** The factor by which each fault of a storm is made less frequent. */
 const CALMER = 5;
 
-/** Storms that are not named `stormy`. */
+/** The storm scenarios whose names do not end in `stormy`. */
 const ALSO = ['quorum/always-writeable', 'quorum/last-writer-wins'];
 
-/** The catalogue's storms that stay busy throughout, with client load or with coordinator elections. */
+/** The storms in the catalogue that stay busy for the whole run, with either client load or coordinator elections. */
 export const storms: readonly Scenario[] = catalogue.filter(
   (entry): entry is Scenario =>
     entry.kind === 'scenario' && (/\/stormy(-|$)/.test(entry.name) || ALSO.includes(entry.name)) && isBusy(entry),
@@ -33,7 +36,7 @@ function isBusy({ clients, protocol }: Scenario): boolean {
   return clients !== undefined || protocol.name === 'bully';
 }
 
-/** Extends a storm into a long, somewhat calmer run whose load and fault rate are constant. */
+/** Extends a storm into a long run with less frequent faults, in which the load and the fault rate are constant. */
 export function longRun(scenario: Scenario, until: Micros, seed: string): SimulationConfig {
   const config = simulationConfig(scenario, { seed });
   const { name } = scenario.protocol;
@@ -55,7 +58,7 @@ function lasting(fault: Fault, until: Micros): readonly Fault[] {
 }
 
 function steady({ stop: _, ...clients }: ClientsConfig, protocol: string): ClientsConfig {
-  // Appends would make the stored lists grow by design.
+  // Avoid appends, because they legitimately make the stored lists grow.
   return protocol === 'transactions'
     ? { ...clients, operations: clients.operations.map(({ args, ...one }) => ({ ...one, args: written(args) })) }
     : clients;

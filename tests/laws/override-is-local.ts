@@ -3,9 +3,10 @@ import { choicesByKey, keysInOrder, recordChoices } from './replays-identically.
 import { describeEvent } from './describe.js';
 
 /**
- * Law: overriding one choice does not affect any other. The run is identical up to the changed choice. After it, every
- * choice that both runs make has the same value, because a choice depends only on its stream and position.
- * @param position the index of the choice to change, in drawing order
+ * Asserts that overriding one choice does not affect any other choice. The run must be identical up to the changed
+ * choice. After that, every choice that both runs make must have the same value, because a choice depends only on its
+ * stream and position.
+ * @param position the index of the choice to change, in the order in which the choices were drawn
  * @throws Error that names the differing event or choice
  */
 export function assertOverrideIsLocal(config: SimulationConfig, position: number, value: number): void {

@@ -2,8 +2,8 @@ import { withPoisonedGlobals } from '../../node/jobs/poison.js';
 import { Simulation, type SimulationConfig } from '../../engine/index.js';
 
 /**
- * Law: a run uses no nondeterministic globals.
- * @throws the error from a disabled global, or an Error if the digest changes
+ * Asserts that a run uses no nondeterministic globals.
+ * @throws the error from a disabled global, or an Error if disabling the globals changes the digest
  */
 export function assertRunsPoisoned(config: SimulationConfig): void {
   const usual = new Simulation(config).run().digest;

@@ -2,8 +2,9 @@ import { choiceKey, Simulation, type ChoiceLog, type RunResult, type SimulationC
 import { assertSameRun } from './same-at-both-speeds.js';
 
 /**
- * Law: the choices determine the run. A strict replay reproduces it, and so does a replay by key in which all other
- * choices take their defaults. This shows that keys are unique and that there is no other source of randomness.
+ * Asserts that the recorded choices determine the run. A strict replay must reproduce it, and so must a replay by key
+ * in which all other choices take their defaults. This shows that keys are unique and that there is no other source of
+ * randomness.
  * @throws Error, or the engine's `ReplayMismatch`
  */
 export function assertReplaysIdentically(config: SimulationConfig): void {
@@ -38,7 +39,7 @@ export function choicesByKey(log: ChoiceLog): Map<string, number> {
   return new Map(keysInOrder(log).map((key, i) => [key, log.values[i]!]));
 }
 
-/** Returns the keys of a log's choices in drawing order. */
+/** Returns the keys of a log's choices, in the order in which they were drawn. */
 export function keysInOrder(log: ChoiceLog): string[] {
   const counts = new Map<string, number>();
   return log.which.map((which) => {

@@ -2,8 +2,8 @@ import { Simulation, type RunResult, type SimulationConfig, type TraceEvent } fr
 import { describeEvent, shown } from './describe.js';
 
 /**
- * Law: the execution mode does not affect a run. Both modes give the same events, history, marks, violations and final
- * states. Tracing and per-event digests do not affect the run either.
+ * Asserts that the execution mode does not affect a run: both modes must give the same events, history, marks,
+ * violations and final states. Tracing and per-event digests must not affect the run either.
  * @throws Error that names the seed and the first differing event
  */
 export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly string[]): void {
@@ -38,11 +38,13 @@ export function assertSameRun(one: RunResult, other: RunResult, what: string): v
     throw new Error(`${what} differ in the final states: ${one.digest}, ${other.digest}`);
   for (const part of ['ending', 'history', 'marks', 'violations', 'virtualTime', 'statistics'] as const) {
     if (shown(one[part]) !== shown(other[part])) {
-      throw new Error(`${what} have one digest, but their ${part} differ: ${shown(one[part])}, ${shown(other[part])}`);
+      throw new Error(
+        `${what} have the same digest, but their ${part} differ: ${shown(one[part])}, ${shown(other[part])}`,
+      );
     }
   }
   const lines = (run: RunResult): string[] => [...run.trace!.events()].map((event: TraceEvent) => shown(event));
   const [left, right] = [lines(one), lines(other)];
   const at = left.findIndex((line, i) => line !== right[i]);
-  if (at >= 0) throw new Error(`${what} have one digest, but event ${at + 1} differs: ${left[at]}, ${right[at]}`);
+  if (at >= 0) throw new Error(`${what} have the same digest, but event ${at + 1} differs: ${left[at]}, ${right[at]}`);
 }

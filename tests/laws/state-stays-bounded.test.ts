@@ -10,8 +10,8 @@ import { longRun, storms } from './long-runs.js';
  */
 const asked = process.env['VIRTUAL_TIME'];
 /**
- * These sizes settle slowly: configuration entries are rare in a log, and the table of updates for lagging backups
- * fills late.
+ * These parts of the state take a long time to reach a steady size: configuration entries are rare in a log, and the
+ * table of updates for lagging backups fills up late.
  */
 const LONGER = ['raft/stormy-membership', 'primary-backup/stormy-local'];
 const untilOf = (name: string) => seconds(Number(asked ?? (LONGER.includes(name) ? 180 : 60)));

@@ -1,6 +1,6 @@
 import { Simulation, type Fault, type Micros, type RunResult, type SimulationConfig } from '../../engine/index.js';
 
-/** The average size of something in the second and in the last quarter of a run. */
+/** The average size of one part of the state in the second quarter and in the last quarter of a run. */
 export interface Growth {
   /** A path such as `volatile.waiting.*`. Sizes are summed over all nodes and include nested values. */
   readonly path: string;
@@ -13,7 +13,10 @@ export interface Measured {
   readonly growths: readonly Growth[];
 }
 
-/** Averages vary randomly, and a table that is bounded by its options may not be full yet in the second quarter. */
+/**
+ * Allow some growth, because averages vary randomly and a table with a configured limit may not be full yet in the
+ * second quarter.
+ */
 const RATIO_MAX = 1.25;
 const SLACK = 12;
 const SAMPLES = 400;
@@ -21,17 +24,18 @@ const SAMPLES = 400;
 const FIELD = /^[a-zA-Z]+$/;
 
 /**
- * Law: the size of a node's state does not depend on how long it has run. The number of values in every part of the
- * state, and the number of `pending` events, must be about the same in the last quarter of the run as in the second.
- * This requires a constant load and fault rate.
+ * Asserts that the size of a node's state does not depend on how long the node has run. The number of values in every
+ * part of the state, and the number of `pending` events, must be about the same in the last quarter of the run as in
+ * the second. This requires a constant load and fault rate.
  * @throws Error that names what grows and by how much, such as `volatile.waiting.*: 120.5 values, and 280.3 later`
  */
 export function assertStateStaysBounded(config: SimulationConfig): Measured {
   const measured = measureState(config);
   const { result, growths } = measured;
-  if (result.ending !== 'finished') throw new Error(`${result.ending}: ${result.endingMessage}${said(result)}`);
+  if (result.ending !== 'finished')
+    throw new Error(`${result.ending}: ${result.endingMessage}${describeViolations(result)}`);
   const growing = growths.filter(grows);
-  // The ancestors of a growing value grow too.
+  // Report only the deepest paths, because the ancestors of a growing value grow too.
   const told = growing.filter(({ path }) => !growing.some((other) => other.path.startsWith(`${path}.`)));
   if (told.length > 0) {
     throw new Error(
@@ -47,15 +51,18 @@ function grows({ early, late }: Growth): boolean {
   return late > early * RATIO_MAX + SLACK;
 }
 
-function said({ violations }: RunResult): string {
+function describeViolations({ violations }: RunResult): string {
   return violations.map(({ message }) => ` ${message}`).join('');
 }
 
-/** Runs the configuration and samples all states at regular times, at the first mark, fault or operation after each. */
+/**
+ * Runs the configuration and samples the state of all nodes at regular intervals. Each sample is taken at the first
+ * mark, fault or client operation after it is due.
+ */
 export function measureState(config: SimulationConfig): Measured {
   const early = new Tally();
   const late = new Tally();
-  const strikes = (config.faults ?? []).flatMap(strikesOf);
+  const strikes = (config.faults ?? []).flatMap(injectionTimes);
   let next = 0;
   const simulation: Simulation = new Simulation({
     ...config,
@@ -64,7 +71,7 @@ export function measureState(config: SimulationConfig): Measured {
       next = time + config.until / SAMPLES;
       const quarter = Math.floor((4 * time) / config.until);
       if (quarter !== 1 && quarter !== 3) return;
-      // Future faults are in the same queue, and their number decreases over the run.
+      // Exclude future faults, which are in the same queue and whose number decreases over the run.
       const planned = strikes.filter((strike) => strike > time).length;
       (quarter === 1 ? early : late).look(simulation, simulation.pending - planned);
     },
@@ -75,7 +82,7 @@ export function measureState(config: SimulationConfig): Measured {
   return { result, growths };
 }
 
-function strikesOf({ at, every = 0, times = 1 }: Fault): Micros[] {
+function injectionTimes({ at, every = 0, times = 1 }: Fault): Micros[] {
   return at === undefined ? [] : Array.from({ length: times }, (_, i) => at + i * every);
 }
 

@@ -18,7 +18,10 @@ import { assertKeepsStructuredValues, structuredValues, type StoreSetup } from '
 
 const stores = protocols.filter(({ onRequest }) => 'read' in onRequest && 'write' in onRequest);
 
-/** Deviations from three nodes with default options. Logs are compacted early so that values pass through snapshots. */
+/**
+ * The stores that need a setup other than three nodes with default options. Logs are compacted early so that values
+ * pass through snapshots.
+ */
 const SETUPS: Readonly<Record<string, Partial<StoreSetup>>> = {
   raft: { options: { snapshotAfter: 3 } },
   'multi-paxos': { options: { snapshotAfter: 3 } },
@@ -47,7 +50,10 @@ describe('lists and maps as values', () => {
 
   const value = { id: '$unique', tags: ['a', { n: [1] }] };
 
-  /** The first 1.5 s of a storm. In recorded mode handlers see drafts, which must not pass from one state to the other. */
+  /**
+   * The first 1.5 s of a storm. In recorded mode, handlers see drafts, which must not leak between the durable and the
+   * volatile state.
+   */
   it.each([...stores.map(({ name }) => `${name}/stormy`), 'abd/stormy-single-writer'])(
     'raise no false alarm in %s',
     (name) => {

@@ -3,7 +3,8 @@ import { defineScenario, runScenario, type Scenario } from '../../scenarios/inde
 import { shown } from './describe.js';
 
 /**
- * The requests that a store serves, and the options under which it keeps acknowledged writes and reads the latest one.
+ * The requests that a store serves, and the options under which it keeps acknowledged writes and its reads return the
+ * latest write.
  */
 export interface StoreSetup {
   readonly nodes: number;
@@ -11,7 +12,7 @@ export interface StoreSetup {
   readonly hasCas: boolean;
 }
 
-/** Each call returns new objects, so values are equal but never identical. */
+/** Returns sample lists and maps. Each call creates new objects, so the values are equal but never identical. */
 export function structuredValues(): Plain[] {
   return [[1, 2], { items: ['a', 'b'], owner: 'c1' }, [], {}, [[1, [2]], { deep: { list: [null, true, 'x'] } }]];
 }
@@ -19,7 +20,7 @@ export function structuredValues(): Plain[] {
 interface Step {
   readonly request: string;
   readonly args: Plain;
-  /** The outcome in the history, and for a read its value. */
+  /** The expected outcome in the history and, for a read, the expected value. */
   readonly outcome: 'ok' | 'fail';
   readonly value?: Plain;
 }
@@ -28,10 +29,10 @@ const STEP_MS = 200;
 const START_MS = 1_000;
 
 /**
- * Law: a store treats lists and maps as values. It returns them unchanged, even after every node has restarted from a
- * slow disk, and compare-and-set compares them by content. No invariant is violated, and both execution modes give the
- * same run.
- * @throws Error that names the first violation or wrong answer
+ * Asserts that a store treats lists and maps as values. The store must return them unchanged, even after every node has
+ * restarted from a slow disk, and compare-and-set must compare them by content. No invariant may be violated, and both
+ * execution modes must give the same run.
+ * @throws Error that names the first violation or wrong response
  */
 export function assertKeepsStructuredValues(protocol: AnyProtocol, setup: StoreSetup): void {
   const keys = structuredValues().map((_, i) => `k${i}`);
@@ -72,7 +73,7 @@ function compareAndSets(): Step[] {
   ];
 }
 
-/** Nodes restart one at a time, because a store without disks cannot survive more. */
+/** Nodes restart one at a time, because a store without disks cannot survive simultaneous restarts. */
 function scenarioOf(
   protocol: AnyProtocol,
   { nodes, options }: StoreSetup,

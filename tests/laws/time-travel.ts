@@ -1,7 +1,7 @@
 import { Simulation, type SimulationConfig } from '../../engine/index.js';
 import { shown } from './describe.js';
 
-/** Serializes everything that can be observed of a run at its current position. */
+/** Serializes all observable state of a run at its current position. */
 export function look(simulation: Simulation): string {
   const { digest, events, now, ending, history, violations, world } = simulation;
   const nodes = world.nodes.map(({ id, up, members, durable, synced, volatile }) => {
@@ -36,9 +36,9 @@ export function places(below: number, count: number): number[] {
 }
 
 /**
- * Law: a live run behaves like a normal one. Inspecting it changes nothing, rewinding restores exactly the earlier
- * state, and continuing from there gives the same result.
- * @throws Error that names the position
+ * Asserts that a live run behaves like a normal run. Inspecting it must change nothing, rewinding must restore exactly
+ * the earlier state, and continuing from there must give the same result.
+ * @throws Error that names the position at which the run differs
  */
 export function assertTravelsInTime(config: SimulationConfig, visits = 12): void {
   const usual = new Simulation(config).run();

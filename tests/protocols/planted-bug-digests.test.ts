@@ -3,8 +3,8 @@ import { Simulation } from '../../engine/index.js';
 import { protocols, scenarioNamed, simulationConfig } from '../../scenarios/index.js';
 
 /*
- * Stored traces of failing runs replay only while these digests stay the same. A digest covers which property was
- * violated, where and when, but not the message, so rewording an invariant does not affect this test.
+ * Stored traces of failing runs can be replayed only as long as these digests stay the same. A digest covers which
+ * property was violated, where and when, but not the message, so rewording an invariant does not affect this test.
  */
 it('runs that show a planted bug keep their digests (-u updates them after an intended change)', async () => {
   const digests: Record<string, string> = {};

@@ -13,7 +13,7 @@ describe('a context returned by the store', () => {
   const telling = defineProtocol<Telling>({
     name: 'telling',
     source: 'tests/engine/clients/client-contexts.test.ts',
-    summary: 'Answers each put with a number to pass back.',
+    summary: 'Replies to each put with a number that the client must send back.',
     durable: () => ({ puts: 0 }),
     onRequest: {
       put(node, { ref, args }) {
@@ -25,7 +25,7 @@ describe('a context returned by the store', () => {
     },
   });
 
-  it('becomes $context for that client and key, and the history omits the consistency argument', () => {
+  it('is passed back as $context for the same client and key, and the history omits the consistency argument', () => {
     const put = (at: number) => ({
       ...{ at: ms(at), client: 'c1', request: 'put' },
       args: { key: 'x', value: at, context: '$context' },

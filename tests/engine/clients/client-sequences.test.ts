@@ -3,7 +3,10 @@ import { ms, seconds, type AfterRequest, type ClientsConfig, type OperationSpec 
 import { assertReplaysIdentically, assertSameAtBothSpeeds, assertTravelsInTime } from '../../laws/index.js';
 import { probe, quiet, runQuiet } from '../probe.js';
 
-/** A single lock that gives each holder a new token, plus a few requests with other outcomes. */
+/**
+ * A single lock that gives each holder a new token. The protocol also has requests that always fail or never get a
+ * reply.
+ */
 const lock = probe({
   volatile: () => ({ token: 0, held: false }),
   onRequest: {
@@ -49,7 +52,7 @@ describe('a multi-request operation', () => {
     const released = run.history.filter(({ f, type }) => f === 'release' && type !== 'invoke');
     expect(released.length).toBeGreaterThan(15);
     expect(released.map(({ type }) => type)).toEqual(released.map(() => 'ok'));
-    // Other clients found the lock held and restarted.
+    // Other clients found the lock held and restarted their operation.
     expect(run.history.some(({ f, type }) => f === 'acquire' && type === 'fail')).toBe(true);
   });
 
@@ -95,7 +98,7 @@ describe('a multi-request operation', () => {
     expect(written.slice(0, 2).map(({ value }) => value)).toEqual([7, null]);
   });
 
-  it('uses one key and respects think times', () => {
+  it('uses the same key in all its requests and respects think times', () => {
     const pairs = asked([{ request: 'read', then: [{ request: 'write', think: { constant: ms(3) } }] }], { keys: 5 });
     const keys = pairs.map(({ args }) => (args as { key: string }).key);
     expect(new Set(keys).size).toBeGreaterThan(2);

@@ -14,9 +14,9 @@ function assertWellFormed(history: readonly HistoryEvent[]): void {
   history.forEach((event, i) => {
     const process = event.process as number;
     if (event.index !== i) throw new Error(`index ${event.index} at ${i}`);
-    if (event.time < time) throw new Error(`time falls at ${i}`);
+    if (event.time < time) throw new Error(`time decreases at ${i}`);
     ({ time } = event);
-    if (retired.has(process)) throw new Error(`process ${process} acts after its info, at ${i}`);
+    if (retired.has(process)) throw new Error(`process ${process} acts after its info event, at ${i}`);
     const before = open.get(process);
     if (event.type === 'invoke') {
       if (before !== undefined) throw new Error(`process ${process} has two open operations at ${i}`);
@@ -25,7 +25,7 @@ function assertWellFormed(history: readonly HistoryEvent[]): void {
     }
     if (before === undefined) throw new Error(`process ${process} closes nothing at ${i}`);
     if (before.f !== event.f || before.key !== event.key)
-      throw new Error(`process ${process} closes another operation at ${i}`);
+      throw new Error(`process ${process} completes a different operation at ${i}`);
     open.delete(process);
     if (event.type === 'info') retired.add(process);
     if (event.type !== 'ok' && event.error === undefined) throw new Error(`no reason for ${event.type} at ${i}`);
@@ -159,7 +159,7 @@ describe('a closed loop', () => {
       args: { key: 'x' },
     }));
     const { history } = runQuiet({ protocol: register, nodes: 1, clients, script });
-    // A 52 ms loop makes 19 operations per second. The script must not double that.
+    // With one operation every 52 ms, the client issues 19 per second. Scripted operations must not double that rate.
     expect(history.filter(({ type }) => type === 'invoke').length).toBeLessThan(30);
   });
 
@@ -183,7 +183,7 @@ describe('a closed loop', () => {
 });
 
 describe('an open loop', () => {
-  it('issues operations at the given rate, whether or not they are answered', () => {
+  it('issues operations at the given rate, whether or not they get a reply', () => {
     const clients: ClientsConfig = { count: 2, operations: [{ request: 'never' }], rate: 500, timeout: seconds(10) };
     const { history } = runQuiet({ protocol: register, clients, until: seconds(4) });
     expect(Math.abs(history.length - 2_000)).toBeLessThan(225);
@@ -192,7 +192,7 @@ describe('an open loop', () => {
     const gaps = history.map(({ time }, i) => time - (history[i - 1]?.time ?? 0));
     const mean = gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length;
     const deviation = Math.sqrt(gaps.reduce((sum, gap) => sum + (gap - mean) * (gap - mean), 0) / gaps.length);
-    // The standard deviation of exponential gaps equals their mean.
+    // The gaps between arrivals are exponential, so their standard deviation equals their mean.
     expect(deviation / mean).toBeGreaterThan(0.9);
     expect(deviation / mean).toBeLessThan(1.1);
   });
@@ -213,7 +213,9 @@ describe('retries', () => {
   const retrying: ClientsConfig = { count: 1, operations: [], retry: true, attemptTimeout: ms(50), timeout: ms(400) };
   const write = (at: number): ScriptedOperation => ({ at, client: 'c1', request: 'do', args: { value: at } });
 
-  /** Answers the n-th attempt of every operation as `plan` specifies: after a delay, with ok, fail or no reply. */
+  /**
+   * Responds to the n-th attempt of every operation as `plan` specifies: with ok or fail after a delay, or not at all.
+   */
   const answering = (...plan: readonly (readonly [afterMs: number, how: 'ok' | 'fail' | 'redirect'] | null)[]) =>
     probe({
       volatile: () => ({ attempts: {} }),
@@ -255,7 +257,7 @@ describe('retries', () => {
     expect(lines.map(([type]) => type)).toEqual(['invoke', 'ok', 'invoke', 'ok']);
   });
 
-  it('are required for a request to have a key', () => {
+  it('must be enabled for a request to have an idempotency key', () => {
     const result = runQuiet({ protocol: register, clients: usual });
     expect(details(result, 'asked').every(({ session }) => session === null)).toBe(true);
   });
@@ -297,7 +299,7 @@ describe('retries', () => {
     expect(history(doubtful).lines.at(-1)).toEqual(['info', 400, 'timed out']);
   });
 
-  it('a process with an unknown outcome never acts again', () => {
+  it('a process issues no more operations after one with an unknown outcome', () => {
     const { result } = history(answering(null), [write(0), write(ms(10))]);
     expect(result.history.map(({ type, process }) => [type, process])).toEqual([
       ['invoke', 0],

@@ -15,7 +15,7 @@ function histogramOf(latencies: readonly number[]): LatencyHistogram {
 }
 
 describe('a latency histogram', () => {
-  // From microseconds to a month.
+  // Latencies range from microseconds to a month.
   const latency = fc.tuple(fc.nat(41), fc.double({ min: 1, max: 2, noNaN: true })).map(([octave, share]) => {
     let value = share;
     for (let i = 0; i < octave; i++) value *= 2;
@@ -72,7 +72,7 @@ describe('the latencies of a run', () => {
     expect(windows.at(-1)).toMatchObject({ ok: 0, p50: null, max: null });
   });
 
-  it('are the same, as is the digest, with a measured history in both execution modes', () => {
+  it("are unchanged by history: 'measured' in both execution modes, and so is the digest", () => {
     for (const speed of ['direct', 'recorded'] as const) {
       const measured = new Simulation({ ...config, speed, trace: 'off', history: 'measured' }).run();
       expect([measured.history, measured.operations]).toEqual([[], []]);

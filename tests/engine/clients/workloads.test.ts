@@ -55,7 +55,7 @@ describe('targets', () => {
 });
 
 describe('workloads', () => {
-  it('write unique values, and use all keys and operations according to their weights', () => {
+  it('write unique values, use every key, and choose operations according to their weights', () => {
     const clients: ClientsConfig = { ...usual, rate: 2_000, keys: 5 };
     const { history } = runQuiet({ protocol: register, nodes: 1, clients });
     const invokes = history.filter(({ type }) => type === 'invoke');
@@ -95,7 +95,7 @@ describe('workloads', () => {
     }
   });
 
-  it('with a request that no node handles are dropped with a reason', () => {
+  it('record a drop, with the reason, for a request that no node handles', () => {
     const result = runQuiet({
       protocol: register,
       nodes: 1,

@@ -15,7 +15,7 @@ const pingPong = probe({
 const instant: Partial<SimulationConfig> = { network: { latency: { constant: 0 } } };
 
 describe('a run ends', () => {
-  it('as finished when no events remain or its time is up', () => {
+  it('as finished when no events remain or the time limit is reached', () => {
     const idle = runQuiet({ protocol: probe({}) });
     expect([idle.ending, idle.endingMessage, idle.violations]).toEqual(['finished', '', []]);
     const busy = runQuiet({ protocol: pingPong, until: ms(77) + 500 });

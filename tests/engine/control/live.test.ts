@@ -6,7 +6,7 @@ import { probe, quiet } from '../probe.js';
 
 const clients = { count: 2, operations: [{ request: 'read' }, { request: 'write' }] };
 
-/** Gossip with every kind of fault. */
+/** A run of the gossip protocol with every kind of fault. */
 const busy: SimulationConfig = {
   protocol: gossip,
   nodes: 4,

@@ -21,7 +21,7 @@ const config: SimulationConfig = {
   trace: 'events',
 };
 
-function standing(more: Partial<SimulationConfig> = {}): Simulation {
+function withManualClocks(more: Partial<SimulationConfig> = {}): Simulation {
   const simulation = new Simulation({ ...config, live: true, ...more });
   simulation.goTo({ time: ms(500) });
   return simulation;
@@ -32,12 +32,12 @@ const fired = (simulation: Simulation): unknown[] =>
 
 describe('manual clocks', () => {
   it('do not advance or fire timers on their own', () => {
-    expect(fired(standing())).toEqual([]);
-    expect(standing().run().ending).toBe('finished');
+    expect(fired(withManualClocks())).toEqual([]);
+    expect(withManualClocks().run().ending).toBe('finished');
   });
 
   it('advance one node at a time and fire the timers that become due', () => {
-    const simulation = standing();
+    const simulation = withManualClocks();
     simulation.intervene({ do: 'tick', node: 'n1', by: ms(25) });
     expect(fired(simulation)).toEqual([
       ['n1', ms(10), ms(10)],
@@ -54,7 +54,7 @@ describe('manual clocks', () => {
   });
 
   it('reproduce the run from the same interventions', () => {
-    const simulation = standing();
+    const simulation = withManualClocks();
     simulation.intervene({ do: 'tick', node: 'n2', by: ms(25) });
     const { interventions } = simulation;
     const { digest } = simulation.run();
@@ -63,7 +63,7 @@ describe('manual clocks', () => {
   });
 
   it('defer the timers of a paused node', () => {
-    const simulation = standing();
+    const simulation = withManualClocks();
     simulation.intervene({ do: 'pause', whom: 'n1' });
     simulation.intervene({ do: 'tick', node: 'n1', by: ms(25) });
     simulation.intervene({ do: 'tick', node: 'n1', by: ms(25) });
@@ -72,17 +72,23 @@ describe('manual clocks', () => {
     expect(fired(simulation)).toEqual([['n1', ms(50), ms(50)]]);
   });
 
-  it('reject invalid actions', () => {
+  it('reject invalid ticks and drift faults', () => {
     const restless = probe({
       onStart: (node) => node.setTimer('look', 1),
       onTimer: { look: (node) => node.setTimer('look', 0) },
     });
     const tick = { do: 'tick', node: 'n1', by: ms(1) } as const;
-    expect(() => standing({ protocol: restless }).intervene(tick)).toThrow('the timers of n1 keep firing without end');
-    expect(() => standing({ clocks: {} }).intervene(tick)).toThrow('the clocks of this run advance automatically');
-    expect(() => standing().intervene({ ...tick, by: -1 })).toThrow(
+    expect(() => withManualClocks({ protocol: restless }).intervene(tick)).toThrow(
+      'the timers of n1 keep firing without end',
+    );
+    expect(() => withManualClocks({ clocks: {} }).intervene(tick)).toThrow(
+      'the clocks of this run advance automatically',
+    );
+    expect(() => withManualClocks().intervene({ ...tick, by: -1 })).toThrow(
       'expected a whole number of microseconds ≥ 0, got -1',
     );
-    expect(() => standing().intervene({ do: 'clock', whom: 'n1', driftPpm: 10 })).toThrow('cannot set a clock drift');
+    expect(() => withManualClocks().intervene({ do: 'clock', whom: 'n1', driftPpm: 10 })).toThrow(
+      'cannot set a clock drift',
+    );
   });
 });

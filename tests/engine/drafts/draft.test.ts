@@ -6,7 +6,7 @@ import { OutlivedDraft } from '../../../engine/errors.js';
 import { createDraft, finishDraft } from '../../../engine/drafts/draft.js';
 import { isContainer, randomProgram, randomState, run, text, type Data } from '../random-changes.js';
 
-/** Lists each object in `after` by path, and whether it is shared with `before`. */
+/** Lists the path of each object in `after`, and whether that object is shared with `before`. */
 function sharing(before: Data, after: Data, path = ''): string[] {
   if (!isContainer(after)) return [];
   if (before === after) return [`${path} shared`];

@@ -127,7 +127,8 @@ function apply(node: ProbeNode, [what, where, key, n]: Op): void {
       for (const value of map.values()) if (typeof value === 'object') (value as { n: number }).n += n;
       break;
     case 'share':
-      // Copy explicitly, as a protocol must: an object stored in two locations becomes two objects in the next step.
+      // Copy explicitly, as protocol code must. In recorded mode, an object stored in two locations becomes two
+      // separate objects in the next step.
       fields[key] = list.slice(0, 2).map((item) => ({ ...item }));
       break;
     case 'swap':

@@ -44,7 +44,7 @@ describe('a durable draft stored in the volatile state, with a disk', () => {
   });
 });
 
-describe('node state that is kept outside and used by another node', () => {
+describe('node state that is stored outside the node and used by another node', () => {
   it('causes a violation in recorded mode', () => {
     let kept: { n: number } | null = null;
     const protocol = probe({
@@ -58,7 +58,7 @@ describe('node state that is kept outside and used by another node', () => {
     expect(violation!.message).toMatch(/onStart at n2 used a stale reference to state from an earlier step/);
   });
 
-  it('is not reachable through a kept Node, which always refers to the stepping node', () => {
+  it('is not reachable through a saved Node, which always refers to the node that is taking a step', () => {
     let kept: { volatile: { n?: number } } | null = null;
     const protocol = probe({
       volatile: () => ({ n: 0 }),

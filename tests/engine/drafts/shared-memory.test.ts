@@ -71,13 +71,13 @@ describe('shared memory', () => {
         list: [1, 2],
       })),
     );
-    // In direct mode both receivers share the list, which the comparison of the modes detects.
+    // In direct mode both receivers share the list. Comparing the two execution modes detects this.
     expect(() => assertSameAtBothSpeeds(quiet({ protocol, until: ms(20) }), ['1'])).toThrow(
       /direct and recorded differ at event/,
     );
   });
 
-  it('modifying a sent message changes it only within the same step', () => {
+  it('modifying a message after sending it affects the message only if done in the same step', () => {
     const protocol = doing(
       (node) => {
         const list = [1];

@@ -3,7 +3,9 @@ import { ms, Simulation, UsageError, type Fault, type SimulationConfig } from '.
 import { gossip } from '../gossip.js';
 import { eventsOf, marks, probe, quiet, runQuiet } from '../probe.js';
 
-/** n1 is the leader. It pings the others at 10, 20, … ms and marks each round, and they reply. */
+/**
+ * n1 is the leader. It pings the other nodes at 10, 20, … ms and records a mark for each round. The other nodes reply.
+ */
 const rounds = probe({
   volatile: () => ({ round: 0 }),
   onStart: (node) => (node.id === 'n1' ? node.setTimer('tick', ms(10)) : undefined),
@@ -22,7 +24,7 @@ const rounds = probe({
   role: (node) => ({ name: node.id === 'n1' ? 'leader' : 'follower' }),
 });
 
-function struck(faults: readonly Fault[], config: Partial<SimulationConfig> = {}) {
+function faultEvents(faults: readonly Fault[], config: Partial<SimulationConfig> = {}) {
   const result = runQuiet({ protocol: rounds, until: ms(100), faults, ...config });
   return eventsOf(result, 'fault').map(({ time, name, why }) => `${time / 1_000} ${name} ${why}`);
 }
@@ -33,15 +35,15 @@ const upon = (when: NonNullable<Fault['when']>, rest: Partial<Fault> = {}): Faul
   ({ do: 'crash', whom: 'n3', when, ...rest }) as Fault;
 
 describe('times', () => {
-  it('at, after, for', () => {
-    expect(struck([crash('n2' as never, { after: ms(2), for: ms(20) })])).toEqual([
+  it('at, after and for set the start and the duration', () => {
+    expect(faultEvents([crash('n2' as never, { after: ms(2), for: ms(20) })])).toEqual([
       '17 begin crash n2',
       '37 end crash n2',
     ]);
   });
 
-  it('times and every repeat the fault', () => {
-    expect(struck([crash('n2' as never, { for: ms(5), times: 3, every: ms(10) })])).toEqual([
+  it('`times` and `every` repeat the fault', () => {
+    expect(faultEvents([crash('n2' as never, { for: ms(5), times: 3, every: ms(10) })])).toEqual([
       '15 begin crash n2',
       '20 end crash n2',
       '25 begin crash n2',
@@ -53,7 +55,7 @@ describe('times', () => {
 
   it('each injection makes its own random choices', () => {
     const whom = { random: 1 } as never;
-    const seen = new Set(struck([crash(whom, { for: ms(1), times: 8, every: ms(10) })], { nodes: 5 }));
+    const seen = new Set(faultEvents([crash(whom, { for: ms(1), times: 8, every: ms(10) })], { nodes: 5 }));
     expect(
       new Set([...seen].filter((line) => line.includes('begin')).map((line) => line.split(' ').at(-1))).size,
     ).toBeGreaterThan(2);
@@ -69,24 +71,24 @@ describe('triggers', () => {
   });
 
   it('mark: on the nth occurrence, after a delay', () => {
-    expect(struck([upon({ mark: 'round', nth: 3 }, { after: ms(2) })])).toEqual(['32 begin crash n3']);
+    expect(faultEvents([upon({ mark: 'round', nth: 3 }, { after: ms(2) })])).toEqual(['32 begin crash n3']);
   });
 
   it('sent and delivered, filtered by node and peer', () => {
-    expect(struck([upon({ sent: 'Pong', node: 'n2', nth: 2 })])).toEqual(['21 begin crash n3']);
-    expect(struck([upon({ delivered: 'Pong', peer: 'n2', nth: 2 })])).toEqual(['22 begin crash n3']);
-    expect(struck([upon({ delivered: 'Pong', node: 'n2' })])).toEqual([]);
-    expect(struck([upon({ delivered: 'Ping', node: { not: 'n2' } })])).toEqual(['11 begin crash n3']);
+    expect(faultEvents([upon({ sent: 'Pong', node: 'n2', nth: 2 })])).toEqual(['21 begin crash n3']);
+    expect(faultEvents([upon({ delivered: 'Pong', peer: 'n2', nth: 2 })])).toEqual(['22 begin crash n3']);
+    expect(faultEvents([upon({ delivered: 'Pong', node: 'n2' })])).toEqual([]);
+    expect(faultEvents([upon({ delivered: 'Ping', node: { not: 'n2' } })])).toEqual(['11 begin crash n3']);
   });
 
-  it('from ignores earlier events', () => {
-    expect(struck([upon({ mark: 'round', from: ms(45) })])).toEqual(['50 begin crash n3']);
+  it('`from` ignores earlier events', () => {
+    expect(faultEvents([upon({ mark: 'round', from: ms(45) })])).toEqual(['50 begin crash n3']);
     // Events before `from` do not count towards `nth`.
-    expect(struck([upon({ mark: 'round', from: ms(45), nth: 2 })])).toEqual(['60 begin crash n3']);
+    expect(faultEvents([upon({ mark: 'round', from: ms(45), nth: 2 })])).toEqual(['60 begin crash n3']);
   });
 
-  it('times repeats the fault on each matching event from the nth onwards', () => {
-    expect(struck([upon({ mark: 'round', nth: 2 }, { times: 3, for: ms(5) })])).toEqual([
+  it('`times` repeats the fault on each matching event from the nth onwards', () => {
+    expect(faultEvents([upon({ mark: 'round', nth: 2 }, { times: 3, for: ms(5) })])).toEqual([
       '20 begin crash n3',
       '25 end crash n3',
       '30 begin crash n3',
@@ -98,19 +100,19 @@ describe('triggers', () => {
 
   it('client requests and replies trigger faults immediately', () => {
     const script = [{ at: ms(3), client: 'c1', request: 'ask', target: 'n2' }];
-    expect(struck([upon({ sent: 'request:ask' })], { script })).toEqual(['3 begin crash n3']);
-    expect(struck([upon({ delivered: 'reply:ok' })], { script })).toEqual(['5 begin crash n3']);
+    expect(faultEvents([upon({ sent: 'request:ask' })], { script })).toEqual(['3 begin crash n3']);
+    expect(faultEvents([upon({ delivered: 'reply:ok' })], { script })).toEqual(['5 begin crash n3']);
   });
 
   it('can target the subject or the peer of the event', () => {
-    expect(struck([{ do: 'crash', whom: 'subject', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
+    expect(faultEvents([{ do: 'crash', whom: 'subject', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
       '12 begin crash n1',
     ]);
-    expect(struck([{ do: 'crash', whom: 'peer', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
+    expect(faultEvents([{ do: 'crash', whom: 'peer', when: { delivered: 'Pong', peer: 'n3' } }])).toEqual([
       '12 begin crash n3',
     ]);
     // A timed fault has no triggering event, and so no subject.
-    expect(struck([crash('subject' as never)])).toEqual(['15 skipped crash: nobody there to strike']);
+    expect(faultEvents([crash('subject' as never)])).toEqual(['15 skipped crash: nobody there to strike']);
   });
 
   it('are injected after the triggering step has sent its messages', () => {
@@ -128,7 +130,7 @@ describe('triggers', () => {
 describe('whom', () => {
   const zones = { east: ['n1', 'n2'], west: ['n3', 'n4'] };
   const whom = (selector: unknown, more: readonly Fault[] = []) =>
-    struck([...more, crash(selector as never)], { nodes: 5, zones }).filter((line) => line.startsWith('15'));
+    faultEvents([...more, crash(selector as never)], { nodes: 5, zones }).filter((line) => line.startsWith('15'));
 
   it.each([
     ['a name', 'n4', 'n4'],
@@ -154,7 +156,9 @@ describe('whom', () => {
   it('rejects unknown names', () => {
     expect(() => whom('n6')).toThrow(/unknown node or client "n6"/);
     expect(() => whom({ zone: 'north' })).toThrow(/unknown zone "north"/);
-    expect(() => struck([{ do: 'upgrade', whom: 'n1', version: 'three', at: 0 }])).toThrow(/unknown version "three"/);
+    expect(() => faultEvents([{ do: 'upgrade', whom: 'n1', version: 'three', at: 0 }])).toThrow(
+      /unknown version "three"/,
+    );
   });
 });
 
@@ -169,7 +173,7 @@ describe('invalid plans', () => {
     ['an empty trigger', { do: 'heal', when: { nth: 2 } }],
     ['a loss probability of 2', { do: 'link', at: 0, rule: { loss: 2 } }],
   ] as [string, Fault][])('%s', (_, fault) => {
-    expect(() => struck([fault])).toThrow(UsageError);
+    expect(() => faultEvents([fault])).toThrow(UsageError);
   });
 });
 

@@ -3,8 +3,8 @@ import { ms, type Fault, type IdleFault } from '../../../engine/index.js';
 import { probe, runQuiet } from '../probe.js';
 
 /**
- * n1 is the leader, and marks and sends a round every 10 ms. An upgraded node sends a type that the others cannot
- * handle.
+ * n1 is the leader. Every 10 ms it records a mark and sends a round of messages. An upgraded node sends a message type
+ * that the other nodes cannot handle.
  */
 const rounds = probe({
   onStart: (node) => node.setTimer('tick', ms(10)),
@@ -25,7 +25,7 @@ const idle = (...faults: Fault[]): Omit<IdleFault, 'fault'>[] =>
 const upon = (when: NonNullable<Fault['when']>): Fault => ({ do: 'pause', whom: 'n3', for: ms(1), when });
 
 describe('a fault that is never injected', () => {
-  it('is reported with the existing roles if it selects a missing one', () => {
+  it('is reported, along with the roles that do exist, if it selects a role that no node has', () => {
     expect(idle({ do: 'pause', whom: 'leader', at: ms(1) }, { do: 'pause', whom: 'leeder', at: ms(2) })).toEqual([
       { number: 1, came: null, stage: 'nobody', missing: ['leeder'], roles: ['leader', 'follower'] },
     ]);

@@ -10,7 +10,7 @@ import {
 } from '../../../engine/index.js';
 import { eventsOf, probe, quiet, runQuiet } from '../probe.js';
 
-/** All nodes write and ping continuously. A node that lost its data asks the others for it after 30 ms. */
+/** All nodes write and ping continuously. A node that has lost its data asks its peers for it after 30 ms. */
 const busy = probe({
   durable: () => ({ n: 0, whole: false }),
   onStart(node, { reason, damage }) {
@@ -33,7 +33,7 @@ const busy = probe({
   recovered: (node) => node.durable['whole'] === true,
 });
 
-/** Has no durable state, and asks the others for its data after 30 ms. */
+/** A protocol with no durable state. After 30 ms, a node asks its peers for its data. */
 const diskless = probe({
   volatile: () => ({ whole: true }),
   onStart(node, { reason }) {
@@ -55,7 +55,7 @@ const base = (nodes: number): SimulationConfig => ({
   survivable: true,
 });
 
-function told(faults: readonly Fault[], nodes = 5, config: Partial<SimulationConfig> = {}): string[] {
+function faultEvents(faults: readonly Fault[], nodes = 5, config: Partial<SimulationConfig> = {}): string[] {
   const result = new Simulation({ ...base(nodes), faults, ...config }).run();
   return eventsOf(result, 'fault').map(({ name, why }) => `${name} ${why}`);
 }
@@ -64,8 +64,8 @@ const crash = (whom: string | string[], at: number, rest: object = {}): Fault =>
   ({ do: 'crash', whom, at: ms(at), ...rest }) as Fault;
 
 describe('a survivable plan', () => {
-  it('skips faults that would leave no majority, and records that', () => {
-    expect(told([crash('n1', 10), crash(['n2', 'n3', 'n4'], 20)])).toEqual([
+  it('skips faults that would leave no majority, and records them as skipped', () => {
+    expect(faultEvents([crash('n1', 10), crash(['n2', 'n3', 'n4'], 20)])).toEqual([
       'begin crash n1',
       'skipped crash n2 n3 n4 is left out: no majority would be left',
       'begin crash n2',
@@ -73,11 +73,11 @@ describe('a survivable plan', () => {
   });
 
   it('skips nothing if survivable is false', () => {
-    expect(told([crash('all', 10)], 3, { survivable: false })).toEqual(['begin crash n1 n2 n3']);
+    expect(faultEvents([crash('all', 10)], 3, { survivable: false })).toEqual(['begin crash n1 n2 n3']);
   });
 
   it('allows further faults after earlier ones have ended', () => {
-    expect(told([crash(['n1', 'n2'], 10, { for: ms(10) }), crash(['n3', 'n4'], 30)])).toEqual([
+    expect(faultEvents([crash(['n1', 'n2'], 10, { for: ms(10) }), crash(['n3', 'n4'], 30)])).toEqual([
       'begin crash n1 n2',
       'end crash n1 n2',
       'begin crash n3 n4',
@@ -93,7 +93,7 @@ describe('a survivable plan', () => {
     ];
     const allowed = others.map(
       (fault) =>
-        told([fault, crash('n2', 6)], 3)
+        faultEvents([fault, crash('n2', 6)], 3)
           .at(-1)!
           .split(' ')[0],
     );
@@ -102,33 +102,31 @@ describe('a survivable plan', () => {
 
   it('allows another fault on a node that is already impaired', () => {
     const faults: Fault[] = [{ do: 'partition', shape: { isolate: 'n1' }, at: ms(5) }, crash('n1', 6)];
-    expect(told(faults, 3)).toEqual(['begin partition {n1} | {n2 n3}', 'begin crash n1']);
+    expect(faultEvents(faults, 3)).toEqual(['begin partition {n1} | {n2 n3}', 'begin crash n1']);
   });
 
   it('considers a partition together with the nodes that are down', () => {
     const isolate = (whom: string, at: number): Fault => ({ do: 'partition', shape: { isolate: whom }, at: ms(at) });
-    expect(told([crash('n1', 5), isolate('n2', 6)], 3).at(-1)).toMatch(/^skipped/);
-    expect(told([crash('n1', 5), isolate('n2', 6), isolate('n3', 7)], 5).map((line) => line.split(' ')[0])).toEqual([
-      'begin',
-      'begin',
-      'skipped',
-    ]);
+    expect(faultEvents([crash('n1', 5), isolate('n2', 6)], 3).at(-1)).toMatch(/^skipped/);
+    expect(
+      faultEvents([crash('n1', 5), isolate('n2', 6), isolate('n3', 7)], 5).map((line) => line.split(' ')[0]),
+    ).toEqual(['begin', 'begin', 'skipped']);
     // The hub reaches every node, but no majority is fully connected.
-    expect(told([{ do: 'partition', shape: { hub: 'n1' }, at: ms(5) }], 5)[0]).toMatch(/^skipped/);
-    expect(told([{ do: 'partition', shape: { bridge: 'n3' }, at: ms(5) }], 5)[0]).toMatch(/^begin/);
+    expect(faultEvents([{ do: 'partition', shape: { hub: 'n1' }, at: ms(5) }], 5)[0]).toMatch(/^skipped/);
+    expect(faultEvents([{ do: 'partition', shape: { bridge: 'n3' }, at: ms(5) }], 5)[0]).toMatch(/^begin/);
   });
 
   it('counts a wiped node until it has recovered', () => {
     const wiped = crash('n1', 10, { disk: 'wiped', for: ms(1) });
-    expect(told([wiped, crash('n2', 30)], 3).at(-1)).toMatch(/^skipped/);
-    expect(told([wiped, crash('n2', 60)], 3).at(-1)).toMatch(/^begin/);
+    expect(faultEvents([wiped, crash('n2', 30)], 3).at(-1)).toMatch(/^skipped/);
+    expect(faultEvents([wiped, crash('n2', 60)], 3).at(-1)).toMatch(/^begin/);
     const { recovered: _, ...forgetful } = busy;
-    expect(told([wiped, crash('n2', 300)], 3, { protocol: forgetful as never }).at(-1)).toMatch(/^skipped/);
+    expect(faultEvents([wiped, crash('n2', 300)], 3, { protocol: forgetful as never }).at(-1)).toMatch(/^skipped/);
   });
 
   it('does not count a slow node as impaired, even while it is busy', () => {
     const slow: Fault = { do: 'slow', whom: 'n1', processing: { constant: ms(100) }, at: ms(1) };
-    expect(told([slow, crash('n2', 20), crash('n1', 21)], 3).at(-1)).toMatch(/^skipped crash n1/);
+    expect(faultEvents([slow, crash('n2', 20), crash('n1', 21)], 3).at(-1)).toMatch(/^skipped crash n1/);
   });
 
   it('without durable state, counts a crash as data loss until the node has recovered', () => {
@@ -136,11 +134,11 @@ describe('a survivable plan', () => {
     const first = crash('n1', 10, { for: ms(1) });
     const upgrade: Fault = { do: 'upgrade', whom: 'n2', at: ms(30) };
     for (const second of [crash('n2', 30), restart, upgrade]) {
-      expect(told([first, second], 3, { protocol: diskless }).at(-1)).toMatch(/^skipped/);
-      expect(told([first, { ...second, at: ms(60) }], 3, { protocol: diskless }).at(-1)).toMatch(/^begin/);
+      expect(faultEvents([first, second], 3, { protocol: diskless }).at(-1)).toMatch(/^skipped/);
+      expect(faultEvents([first, { ...second, at: ms(60) }], 3, { protocol: diskless }).at(-1)).toMatch(/^begin/);
     }
-    // With durable state, a crash loses nothing important.
-    expect(told([first, restart], 3).at(-1)).toMatch(/^begin/);
+    // With durable state, a crash does not count as data loss.
+    expect(faultEvents([first, restart], 3).at(-1)).toMatch(/^begin/);
   });
 
   it('counts a node that lost writes which its disk had reported as synced', () => {
@@ -151,8 +149,8 @@ describe('a survivable plan', () => {
       choices: { overrides: new Map([['disk.survivors n1#1', 0]]) },
     };
     const faults = [crash('n1', 20, { for: ms(1) }), crash('n2', 100)];
-    expect(told(faults, 3, config).at(-1)).toMatch(/^skipped/);
-    expect(told(faults, 3, { ...config, disk: { syncLatency: { constant: ms(1) } } }).at(-1)).toMatch(/^begin/);
+    expect(faultEvents(faults, 3, config).at(-1)).toMatch(/^skipped/);
+    expect(faultEvents(faults, 3, { ...config, disk: { syncLatency: { constant: ms(1) } } }).at(-1)).toMatch(/^begin/);
   });
 
   it('keeps a healthy majority at all times, for any plan', () => {
@@ -212,12 +210,12 @@ describe('a survivable plan', () => {
       }),
       { seed: 1, numRuns: 120 },
     );
-    // Guard against a vacuous pass: many faults were injected and many were skipped.
+    // Make sure that the test did not pass vacuously: many faults must have been injected, and many skipped.
     expect(skipped).toBeGreaterThan(50);
     expect(taken).toBeGreaterThan(80);
   });
 
-  it('the property above fails without survivable', () => {
+  it('is needed for the property above, which fails if survivable is false', () => {
     const faults = [crash(['n1', 'n2'], 10)];
     expect(watched({ ...base(3), faults, survivable: false }).worst).toBe(1);
     const cut: Fault[] = [{ do: 'partition', shape: { hub: 'n2' }, at: ms(5) }];
@@ -226,8 +224,8 @@ describe('a survivable plan', () => {
   });
 
   /**
-   * Returns the minimum over the run of the largest fully connected set of healthy nodes, measured independently of the
-   * engine's own check.
+   * Returns the smallest size that the largest fully connected set of healthy nodes had during the run. This is
+   * measured independently of the engine's own check.
    */
   function watched(config: SimulationConfig) {
     const nodes = config.nodes as number;

@@ -31,8 +31,8 @@ const plain: fc.Arbitrary<Plain> = fc.letrec<{ value: Plain }>((tie) => ({
 })).value;
 
 /**
- * A canonical form with exactly the distinctions that the digest must make: types, key order, and undefined versus
- * missing.
+ * Returns a canonical form that makes exactly the distinctions that the digest must make: types, key order, and
+ * undefined versus missing fields.
  */
 function canonical(value: Plain): string {
   if (value instanceof Map)
@@ -171,7 +171,7 @@ describe('the digest of a run', () => {
     expect(digestOf(parts)).toBe(other);
   });
 
-  it('covers key order and halt reasons on their own, but not the sign of zero', () => {
+  it('changes if only the key order or the halt reason changes, but ignores the sign of zero', () => {
     expect(digestOf({ message: { a: 2, b: 1 } })).not.toBe(digestOf({ message: { b: 1, a: 2 } }));
     expect(digestOf({ halt: 'one' })).not.toBe(digestOf({ halt: 'two' }));
     expect(digestOf({ message: { n: 0 } })).toBe(digestOf({ message: { n: -0 } }));
@@ -192,7 +192,7 @@ describe('the digest of a run', () => {
   });
 
   // These digests are the same on every machine and in every JavaScript engine. They change only if the simulator's
-  // behaviour does, which needs an explanation.
+  // behaviour changes, so explain any update in the commit message.
   const golden: SimulationConfig = {
     protocol: gossip,
     nodes: 5,

@@ -107,7 +107,7 @@ describe('EventQueue', () => {
     fc.assert(fc.property(fc.array(step, { maxLength: 300, size: 'max' }), compare), { numRuns: 100, seed: 7 });
   });
 
-  it('handles repeated filling beyond the near part and draining', () => {
+  it('can repeatedly be filled beyond the near tier and drained', () => {
     const steps: Step[] = [];
     for (let round = 0; round < 12; round++) {
       const push = Array.from({ length: 400 }, (_, i) => ((i * 7_919 + round) % 400) * [1, 33, 1_025, 0][round % 4]!);
@@ -116,7 +116,7 @@ describe('EventQueue', () => {
     compare(steps);
   });
 
-  it('orders pushes between the current time and a peeked far time', () => {
+  it('orders items pushed between the current time and a later time returned by peekTime', () => {
     compare([
       { push: [2 ** 40 + 5, 2 ** 40 + 3, 7, 2 ** 40 + 3], pop: 1, peek: true },
       { push: Array.from({ length: 200 }, (_, i) => (i * 37) % 101), pop: 3, peek: true },
@@ -124,7 +124,7 @@ describe('EventQueue', () => {
     ]);
   });
 
-  it('pops ties in push order across the near and far parts', () => {
+  it('pops ties in push order across the near and far tiers', () => {
     const queue = new EventQueue();
     const at = 5_000;
     let item = 0;
@@ -152,7 +152,7 @@ describe('EventQueue', () => {
     expect(queue.pop()).toBe(3);
   });
 
-  it('rejects a time before the last popped one, and names both', () => {
+  it('rejects a time before the last popped time, and reports both times', () => {
     const queue = new EventQueue();
     queue.push(150, 1);
     queue.pop();
@@ -201,7 +201,7 @@ describe('EventQueue', () => {
     const times = new Float64Array(2 * count);
     let item = 0;
     const push = (from: number): void => {
-      // Half of the times are within a second, with ties, and half are spread over days.
+      // Half of the times fall within one second, with ties, and the other half are spread over days.
       times[item] = from + (item % 2 === 0 ? (random() >>> 12) % second : random() * 100);
       queue.push(times[item]!, item);
       item += 1;

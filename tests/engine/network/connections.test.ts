@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { ms, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, runQuiet } from '../probe.js';
 
-/** Every node sends numbered items to every other node, and marks deliveries, resets and reconnections. */
+/**
+ * Every node sends numbered items to every other node, and records a mark for each delivery, reset and reconnection.
+ */
 const chatter = probe({
   transport: 'connection',
   volatile: () => ({ sent: 0 }),
@@ -23,7 +25,7 @@ function chat(config: Partial<SimulationConfig> = {}) {
 }
 
 /** Returns the items that n2 received from n1, with `|` for each reset and each restart of n2. */
-function story(result: ReturnType<typeof chat>, at = 'n2', from = 'n1'): (number | '|')[] {
+function received(result: ReturnType<typeof chat>, at = 'n2', from = 'n1'): (number | '|')[] {
   return eventsOf(result, 'mark', 'start')
     .filter(({ node }) => node === at)
     .flatMap(({ kind, name, body, why }): (number | '|')[] => {
@@ -37,16 +39,16 @@ function story(result: ReturnType<typeof chat>, at = 'n2', from = 'n1'): (number
 describe('a connection', () => {
   it('preserves order regardless of latency', () => {
     const shuffled = { latency: { uniform: [0, ms(20)] as const } };
-    const got = story(chat({ network: shuffled }));
+    const got = received(chat({ network: shuffled }));
     expect(got.length).toBeGreaterThan(70);
     expect(got).toEqual(got.map((_, i) => i + 1));
-    const datagrams = story(chat({ network: { ...shuffled, transport: 'datagram' } }));
+    const datagrams = received(chat({ network: { ...shuffled, transport: 'datagram' } }));
     expect(datagrams).not.toEqual([...datagrams].sort((a, b) => Number(a) - Number(b)));
   });
 
   it('retransmits lost and corrupted messages, and never duplicates', () => {
     const result = chat({ network: { loss: 0.3, corrupt: 0.2, duplicate: 0.5, retransmit: ms(2) }, until: ms(400) });
-    const got = story(result);
+    const got = received(result);
     expect(got.length).toBeGreaterThan(300);
     expect(got).toEqual(got.map((_, i) => i + 1));
     expect(eventsOf(result, 'drop', 'duplicate')).toEqual([]);
@@ -58,13 +60,13 @@ describe('a connection', () => {
 
   it('delivers undetected corruption', () => {
     const result = chat({ network: { corrupt: 0.3, corruptionNoticed: false } });
-    const got = story(result);
+    const got = received(result);
     expect(got).not.toEqual(got.map((_, i) => i + 1));
   });
 
   it('that exceeds its retransmission limit resets, notifies both ends and reopens', () => {
     const result = chat({ network: { loss: 0.9, retransmit: 100 }, until: ms(400) });
-    const got = story(result);
+    const got = received(result);
     expect(got).toContain('|');
     for (const node of ['n1', 'n2']) {
       const resets = marks(result, 'reset').filter((mark) => mark.node === node).length;
@@ -88,7 +90,7 @@ describe('a connection', () => {
       ['n1', 52_500],
       ['n2', 52_500],
     ]);
-    const got = story(result);
+    const got = received(result);
     const broken = got.indexOf('|');
     expect(got.slice(0, broken)).toEqual(Array.from({ length: 15 }, (_, i) => i + 1));
     // No in-flight message arrives later, even though the link has healed by then.
@@ -97,7 +99,7 @@ describe('a connection', () => {
     expect(lost!.why).toBe('partition');
   });
 
-  it('that is reset loses an in-flight message even if the link has healed by its arrival', () => {
+  it('loses an in-flight message on a reset, even if the link has healed by the time it would arrive', () => {
     const result = chat({
       network: { latency: { constant: ms(10) } },
       faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: 20_500, for: ms(2) }],
@@ -121,7 +123,7 @@ describe('a connection', () => {
     expect(refused.length).toBe(21);
   });
 
-  it('of an earlier incarnation is not reported to a node that restarted immediately', () => {
+  it('is not reported as reset to a node that crashed and restarted immediately', () => {
     const result = chat({ faults: [{ do: 'restart', whom: 'n2', at: 20_500 }] });
     expect(marks(result, 'reset').map(({ node }) => node)).toEqual(['n1']);
     expect(marks(result, 'open').map(({ node }) => node)).toEqual(['n1', 'n2']);
@@ -131,8 +133,8 @@ describe('a connection', () => {
     const result = chat({ faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: 0, for: ms(10) }] });
     expect(marks(result, 'reset').map(({ node }) => node)).toEqual(['n1', 'n2']);
     expect(marks(result, 'open').map(({ node }) => node)).toEqual(['n1', 'n2']);
-    expect(story(result)[0]).toBe('|');
-    expect(story(result)[1]).toBe(11);
+    expect(received(result)[0]).toBe('|');
+    expect(received(result)[1]).toBe(11);
   });
 
   it('delivers the messages sent in onStart to all nodes', () => {
@@ -147,7 +149,7 @@ describe('a connection', () => {
     expect(result.marks.get('reset')).toBeUndefined();
   });
 
-  it('queues messages behind a held one, and loses them on a reset', () => {
+  it('queues messages behind a held message, and loses them on a reset', () => {
     const mixed = probe({
       transport: 'connection',
       onStart: (node) => (node.id === 'n1' ? node.setTimer('go', 1_000) : undefined),
@@ -169,7 +171,7 @@ describe('a connection', () => {
     expect(eventsOf(lost, 'drop').map(({ why }) => why)).toEqual(new Array(4).fill('connection reset'));
   });
 
-  it('that reopens does not wait for messages held on the previous one', () => {
+  it('that reopens does not wait for messages held on the previous connection', () => {
     const hold: Fault = { do: 'link', types: ['Item'], rule: { hold: true }, at: 20_500, for: ms(60) };
     const reset: Fault = { do: 'partition', shape: { isolate: 'n1' }, at: ms(30), for: ms(5) };
     const two = probe({
@@ -193,11 +195,11 @@ describe('a connection', () => {
     const result = runQuiet({ protocol: two, nodes: 2, until: ms(100), network, faults: [hold, reset] });
     const later = marks(result, 'got').filter(({ node, detail }) => node === 'n2' && detail.n >= 30);
     expect(later[0]).toMatchObject({ time: 37_000, detail: { n: 36 } });
-    expect(story(result).slice(-2)).toEqual([98, 99]);
-    expectPrefixes(story(result));
+    expect(received(result).slice(-2)).toEqual([98, 99]);
+    expectPrefixes(received(result));
   });
 
-  it('that reopens carries nothing from a slow end that has not yet handled the reset', () => {
+  it('that reopens delivers no messages from a slow node until that node has handled the reset', () => {
     const faults: Fault[] = [
       { do: 'slow', whom: 'n1', processing: { constant: ms(7) }, at: ms(5), for: ms(80) },
       { do: 'partition', shape: { from: 'n2', to: 'n1' }, at: ms(30), for: ms(2) },
@@ -232,7 +234,7 @@ describe('a connection', () => {
         const result = chat({ faults, seed, network, nodes: 3 });
         for (const at of ['n2', 'n3'])
           expectPrefixes(
-            story(result, at, 'n1'),
+            received(result, at, 'n1'),
             faults.some((f) => 'whom' in f && f.whom === 'n1'),
           );
       }),

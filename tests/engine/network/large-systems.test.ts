@@ -27,15 +27,18 @@ const disturbances: Record<string, Fault> = {
   'another latency': { do: 'link', rule: { latency: { constant: ms(3) } }, at: ms(25), for: ms(30) },
 };
 
-it.each(Object.entries(disturbances))('links without objects keep their choice streams after %s', (_, fault) => {
-  const config: SimulationConfig = { protocol: neighbours, nodes: 150, seed: '7', until: ms(90), faults: [fault] };
-  const usual = new Simulation(config).run();
-  // When choices are recorded, every link has objects.
-  expect(new Simulation({ ...config, choices: { record: true } }).run().digest).toBe(usual.digest);
-  expect(new Simulation({ ...config, faults: [] }).run().digest).not.toBe(usual.digest);
-});
+it.each(Object.entries(disturbances))(
+  'links stored only as generator indices keep their choice streams after %s',
+  (_, fault) => {
+    const config: SimulationConfig = { protocol: neighbours, nodes: 150, seed: '7', until: ms(90), faults: [fault] };
+    const usual = new Simulation(config).run();
+    // Recording choices disables the compact representation, so every link has a `Link` object.
+    expect(new Simulation({ ...config, choices: { record: true } }).run().digest).toBe(usual.digest);
+    expect(new Simulation({ ...config, faults: [] }).run().digest).not.toBe(usual.digest);
+  },
+);
 
-it('a fork reseeds links without objects', () => {
+it('a fork reseeds links that are stored only as generator indices', () => {
   const interventions = [{ do: 'reseed', seed: 'another', afterTime: ms(45) }] as const;
   const config: SimulationConfig = { protocol: neighbours, nodes: 150, seed: '7', until: ms(90) };
   const forked = new Simulation({ ...config, interventions }).run();

@@ -8,7 +8,7 @@ import {
 } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, quiet, runQuiet } from '../probe.js';
 
-/** n1 sends `count` messages to n2, one per millisecond, and n2 marks each arrival. */
+/** n1 sends `count` messages to n2, one per millisecond, and n2 records a mark for each arrival. */
 function stream(count: number, text = 'x', everyUs = 1_000) {
   return probe({
     volatile: () => ({ sent: 0 }),
@@ -35,8 +35,8 @@ function streamed(count: number, network: NetworkConfig, config: Partial<Simulat
 
 describe('loss, duplication, latency', () => {
   const COUNT = 4_000;
-  // Allow five standard deviations of the binomial. A wrong probability falls far outside that, and a correct one
-  // almost never does.
+  // Allow five standard deviations of the binomial distribution. A wrong probability gives a count far outside that
+  // range, and the correct probability almost never does.
   const within = (observed: number, probability: number): void => {
     const deviation = Math.sqrt(COUNT * probability * (1 - probability));
     expect(Math.abs(observed - COUNT * probability)).toBeLessThan(5 * deviation);
@@ -269,7 +269,7 @@ describe('hold and release', () => {
 describe('a partition', () => {
   it.each<NetworkConfig>([
     { latency: { constant: 5_000 } },
-    // A link with only latency uses the fast path, so test both paths.
+    // A link that only adds latency takes a fast path, so test both the fast and the slow path.
     { latency: { uniform: [5_000, 5_400] } },
   ])('is checked on sending and on delivery, and the trace records where and why: %j', (network) => {
     const result = streamed(30, network, {
@@ -373,8 +373,8 @@ describe('large systems', () => {
     const { simulation } = quietGiant(NODES, 1);
     const perNode = (heap() - before) / NODES;
     expect(simulation.world.node('n200000' as never)!.up).toBe(true);
-    // The budget covers two state objects, a name in a map and some array entries. A Node object, a peer list or a
-    // stream per node would exceed it.
+    // The memory budget allows for two state objects, a name in a map and some array entries per node. Allocating a
+    // Node object, a peer list or a stream per node would exceed it.
     expect(perNode).toBeLessThan(700);
   });
 

@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { ms, type Fault, type PartitionShape, type SimulationConfig } from '../../../engine/index.js';
 import { eventsOf, marks, probe, runQuiet } from '../probe.js';
 
-/** Every node pings all others at 10, 20, … ms, and receivers mark the sender. n1 is the leader and n2 a deputy. */
+/**
+ * Every node pings all other nodes at 10, 20, … ms, and each receiver records a mark with the sender's name. n1 is the
+ * leader and n2 is a deputy.
+ */
 const ping = probe({
   onStart: (node) => node.setTimer('tick', ms(10)),
   onTimer: {
@@ -142,7 +145,7 @@ describe('overlapping partitions', () => {
     expect(shown(hearing(4, timed, 40).heard)).toEqual(new Array(4).fill('1 2 3 4'));
   });
 
-  it('are unaffected by the scheduled end of one that was already healed', () => {
+  it('are unaffected when a partition that was already healed reaches its scheduled end', () => {
     const faults: Fault[] = [
       cut({ isolate: 'n1' }, { for: ms(20) }),
       { do: 'heal', at: ms(20) },

@@ -50,7 +50,7 @@ describe('clocks', () => {
     expect(marks(result, 'clock').map(({ detail, time }) => detail.wall - time)).toEqual([-ms(3), ms(7)]);
   });
 
-  it('drift: timers come early or late by the exact factor', () => {
+  it('drift: timers fire early or late by exactly the drift factor', () => {
     const perNode = (driftPpm: number) => ({ clocks: { ...TRUE_CLOCKS, perNode: { n1: { driftPpm } } } });
     expect(ticks(ms(100), perNode(0)).slice(0, 3)).toEqual([ms(100), ms(200), ms(300)]);
     expect(ticks(ms(100), perNode(250_000)).slice(0, 3)).toEqual([ms(80), ms(160), ms(240)]);
@@ -94,11 +94,11 @@ describe('clocks', () => {
   });
 
   it('temporary drift: clocks stay continuous and running timers are rescheduled', () => {
-    // At 40 ms, 60 ms remain. Running 25% fast until 80 ms uses 50 of them, which leaves 10.
+    // At 40 ms, the timer has 60 ms left. Running 25% fast until 80 ms uses up 50 ms, which leaves 10 ms.
     const fast: Fault[] = [{ do: 'clock', whom: 'n1', at: ms(40), driftPpm: 250_000, for: ms(40) }];
     expect(ticks(ms(100), { faults: fast }).slice(0, 2)).toEqual([ms(90), ms(190)]);
     const slow: Fault[] = [{ do: 'clock', whom: 'n1', at: ms(40), driftPpm: -500_000, for: ms(30) }];
-    // At 40 ms, 60 ms remain. Running at half speed until 70 ms uses 15 of them, which leaves 45.
+    // At 40 ms, the timer has 60 ms left. Running at half speed until 70 ms uses up 15 ms, which leaves 45 ms.
     expect(ticks(ms(100), { faults: slow }).slice(0, 2)).toEqual([ms(115), ms(215)]);
     const clock = marks(runQuiet({ protocol: looking, nodes: 1, faults: slow, until: ms(200) }), 'clock');
     const readings = clock.map(({ detail }) => detail.monotonic as number);

@@ -5,7 +5,7 @@ import { Disk, type Durable } from '../../../engine/nodes/disk.js';
 describe('Disk, against a model', () => {
   type Op = 'write' | 'begin' | 'end' | 'lie' | 'crash';
 
-  it('keeps a prefix of the writes that includes everything honestly synced', () => {
+  it('keeps a prefix of the writes that includes every write that was really synced', () => {
     const op: fc.Arbitrary<Op> = fc.constantFrom('write', 'write', 'write', 'begin', 'end', 'lie', 'crash');
     fc.assert(
       fc.property(
@@ -14,8 +14,8 @@ describe('Disk, against a model', () => {
         (ops, chance) => {
           const draw = (): number => chance.next().value as number;
           const disk = new Disk(state([]));
-          // The model tracks this incarnation's writes, how many are definitely synced, and how many the running sync
-          // covers.
+          // The model tracks the writes since the last crash, how many of them are definitely synced, and how many the
+          // running sync covers.
           let written: number[] = [];
           let sure = 0;
           let covered: number | null = null;

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { ms, type DiskConfig, type Fault, type SimulationConfig } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, runQuiet, told } from '../probe.js';
 
-/** n1 appends to its log every 2 ms, notifies n2, and answers clients. It marks its state on each start. */
+/**
+ * n1 appends to its log every 2 ms, notifies n2, and replies to clients. On each start, it records its state in a mark.
+ */
 const logger = probe({
   durable: () => ({ log: [], term: 0 }),
   onStart(node, { reason, damage }) {
@@ -69,7 +71,7 @@ describe('a sync', () => {
     ]);
   });
 
-  it('does not delay messages without syncBeforeSend, so announced writes can be lost', () => {
+  it('does not delay messages if syncBeforeSend is false, so a write can be lost after it was announced', () => {
     const lost = (syncBeforeSend: boolean) => {
       const result = logged({
         disk: { syncLatency: { constant: ms(5) }, syncBeforeSend },
@@ -332,7 +334,7 @@ describe('a full disk', () => {
   it('halts a node that relies on automatic syncs', () => {
     const result = logged({ faults: [full], disk: { syncLatency: { constant: ms(1) } } });
     expect(eventsOf(result, 'halt').map(told)).toEqual([`${ms(22)} n1 halt the disk is full`]);
-    // Writes that could not be synced were not announced either.
+    // The node also sent no messages about the writes that it could not sync.
     expect(details(result, 'told')).toEqual(upTo(10));
   });
 

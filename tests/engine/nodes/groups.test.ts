@@ -38,7 +38,7 @@ describe('nodes in groups', () => {
       expect(groupOf(other)).toBe(groupOf(node));
       expect(key).toBe(`x@n${groupOf(node) * 3 + 1}`);
     }
-    // Each node in a group of three sends to two peers. A node that is alone sends nothing.
+    // Each node in a group of three sends to two peers. A node that is alone in its group sends nothing.
     expect(statistics.sent - 2 * answers.length).toBe(12);
   });
 

@@ -14,7 +14,7 @@ function ticking(invariants: readonly object[]): ReturnType<typeof probe> {
   });
 }
 
-describe('invariants with the same note function', () => {
+describe('invariants with the same `note` function', () => {
   const noting = (say: (seen: Seen) => string | null) => {
     const memory = (): Seen => ({ noted: [] });
     const note = ({ noted }: Seen, node: { id: string }, world: { now: number }): void =>
@@ -27,7 +27,7 @@ describe('invariants with the same note function', () => {
   const run = (invariants: readonly object[]) =>
     runQuiet({ protocol: ticking(invariants), nodes: 1, until: ms(2), continueAfterViolation: true }).violations;
 
-  it('share one memory, which is updated once per step', () => {
+  it('share one memory object, which is updated once per step', () => {
     expect(run(noting(() => null))).toMatchObject([{ property: 'second', message: 'n1 0, n1 1000, n1 2000' }]);
   });
 
@@ -36,12 +36,12 @@ describe('invariants with the same note function', () => {
     expect(found[0]).toMatchObject({ property: 'first', message: 'knows n1 1000' });
   });
 
-  it('keep updating the memory after one of them is violated', () => {
+  it('keep updating the shared memory after one of the invariants is violated', () => {
     const found = run(noting(() => 'broken at once'));
     expect(found).toMatchObject([{ property: 'first' }, { property: 'second', message: 'n1 0, n1 1000, n1 2000' }]);
   });
 
-  it('are required for sharing: the same memory function alone gives separate memories', () => {
+  it('are the only ones that share memory: the same `memory` function alone gives separate objects', () => {
     const memory = () => ({ steps: 0 });
     const counting = (name: string) => ({
       ...{ name, says: '', memory },

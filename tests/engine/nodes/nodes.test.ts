@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type Fault } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, quiet, runQuiet, told } from '../probe.js';
 
-/** Increments a durable and a volatile counter every 10 ms, and marks each start. */
+/** Increments a durable and a volatile counter every 10 ms, and records a mark on each start. */
 const counter = probe({
   durable: () => ({ kept: 0 }),
   volatile: () => ({ lost: 0 }),
@@ -19,7 +19,7 @@ const counter = probe({
   },
 });
 
-/** n1 broadcasts a numbered item every millisecond, and receivers mark it. */
+/** n1 broadcasts a numbered item every millisecond, and each receiver records a mark for it. */
 const sender = probe({
   volatile: () => ({ n: 0 }),
   onStart: (node) => (node.id === 'n1' ? node.setTimer('next', ms(1)) : undefined),
@@ -251,7 +251,7 @@ describe('members', () => {
     },
   });
 
-  it('on standby start on request and know the other members', () => {
+  it('on standby are started by a start fault and know the other members', () => {
     const faults: Fault[] = [{ do: 'start', whom: 'n3', at: ms(5) }];
     const starts = marks(runQuiet({ protocol: membership, standby: ['n3'], faults }), 'start');
     expect(starts.map(({ node, time, detail }) => [node, time, detail.reason, detail.members, detail.peers])).toEqual([
@@ -261,7 +261,7 @@ describe('members', () => {
     ]);
   });
 
-  it('exist for isNode before they start and after they stop', () => {
+  it('are recognized by isNode before they start and after they stop', () => {
     const asks = probe({
       onStart: (node) => node.setTimer('ask', ms(10)),
       onTimer: {

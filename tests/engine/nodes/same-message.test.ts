@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { ms, type SimulationConfig } from '../../../engine/index.js';
 import { eventsOf, marks, probe, runQuiet, type ProbeNode } from '../probe.js';
 
-/* An object that a step sends to several nodes is copied and hashed once. This must not be observable. */
+/*
+ * If a step sends the same object to several nodes, the engine copies and hashes it only once. This optimization must
+ * not be observable.
+ */
 
 const [N2, N3] = ['n2', 'n3'] as never[];
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation } from '../../../engine/index.js';
 import { details, eventsOf, marks, probe, quiet, runQuiet, type ProbeNode } from '../probe.js';
 
-/** A single node that performs one action per `go` timer, at 10, 20, 30, … ms. */
+/** Returns a single-node protocol that performs the next action each time its `go` timer fires, at 10, 20, 30, … ms. */
 function script(...actions: readonly ((node: ProbeNode) => void)[]) {
   const fire = (name: string) => (node: ProbeNode, payload: unknown, key: string | undefined) =>
     node.mark('fired', { name, payload: payload ?? null, key: key ?? null });
@@ -120,7 +120,7 @@ describe('timers', () => {
     ]);
   });
 
-  it('obey the last call in a step, with or without a payload', () => {
+  it('follow the last set or cancel call in a step, with or without a payload', () => {
     const payload = { n: 1 };
     expect(
       fired((n) => {

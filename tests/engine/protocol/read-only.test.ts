@@ -13,7 +13,7 @@ const worlds: Record<string, Partial<SimulationConfig>> = {
   'in recorded mode': { speed: 'recorded' },
 };
 
-/** Marks the result of `look` on a node whose log starts as [1, 2, 3]. */
+/** Calls `look` on a node whose log starts as [1, 2, 3], and returns the result. */
 function seen(world: Partial<SimulationConfig>, look: (node: ProbeNode) => unknown): unknown {
   const protocol = probe({
     durable: () => ({ log: [{ n: 1 }, { n: 2 }, { n: 3 }], term: 0 }),
@@ -28,7 +28,10 @@ function seen(world: Partial<SimulationConfig>, look: (node: ProbeNode) => unkno
 const logOf = (node: ProbeNode): Item[] => node.durable['log'] as Item[];
 const numbers = (items: readonly Item[]): number[] => items.map(({ n }) => n);
 
-/* The deprecated read helpers date from when reading a draft was slow. Protocols that use them must keep working. */
+/*
+ * The deprecated read helpers date from a time when reading a draft was slow. Protocols that use them must keep
+ * working.
+ */
 describe.each(Object.entries(worlds))('the read helpers, %s', (_, world) => {
   it('return the content', () => {
     expect(seen(world, (node) => numbers(readOnly(logOf(node))))).toEqual([1, 2, 3]);

@@ -21,7 +21,7 @@ describe('streams', () => {
       }),
       { seed: 1, numRuns: 500 },
     );
-    // Plain concatenation would make these equal.
+    // Plain concatenation would give these streams the same seed.
     const cuts = [
       ['s', 'ab', 'c'],
       ['s', 'a', 'bc'],
@@ -46,7 +46,7 @@ describe('streams', () => {
     expect(values.every((value) => value >= 0 && value < 1)).toBe(true);
     const buckets = new Array<number>(10).fill(0);
     for (const value of values) buckets[toInteger(value, 0, 9)]!++;
-    // Each bucket expects 2000 with a standard deviation of 42. Allow five deviations.
+    // The expected count per bucket is 2000, with a standard deviation of 42. Allow five standard deviations.
     for (const count of buckets) expect(Math.abs(count - 2000)).toBeLessThan(212);
   });
 

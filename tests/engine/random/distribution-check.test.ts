@@ -32,11 +32,11 @@ describe('validation', () => {
     [{ normal: { mean: 5, deviation: -1 } }, 'normal.deviation', -1, '[0, '],
     [{ normal: { mean: NaN, deviation: 1 } }, 'normal.mean', NaN, '[0, '],
     [{ normal: { mean: 5, deviation: 1, min: 9 }, max: 8 }, 'normal.min', 9, '[0, 8]'],
-    [{ logNormal: { median: 0, sigma: 1 } }, 'logNormal.median', 0, 'above 0'],
+    [{ logNormal: { median: 0, sigma: 1 } }, 'logNormal.median', 0, 'greater than 0'],
     [{ logNormal: { median: 1, sigma: 21 } }, 'logNormal.sigma', 21, '[0, 20]'],
-    [{ pareto: { min: 0, alpha: 1 } }, 'pareto.min', 0, 'above 0'],
-    [{ pareto: { min: 1, alpha: -1 } }, 'pareto.alpha', -1, 'above 0'],
-    [{ pareto: { min: 1, alpha: Infinity } }, 'pareto.alpha', Infinity, 'above 0'],
+    [{ pareto: { min: 0, alpha: 1 } }, 'pareto.min', 0, 'greater than 0'],
+    [{ pareto: { min: 1, alpha: -1 } }, 'pareto.alpha', -1, 'greater than 0'],
+    [{ pareto: { min: 1, alpha: Infinity } }, 'pareto.alpha', Infinity, 'greater than 0'],
     [{ empirical: [[0, 1]] }, 'empirical', [[0, 1]], 'at least two pairs'],
     [{ empirical: [[0, 1], 5] }, 'empirical[1]', 5, 'a pair'],
     [
@@ -86,7 +86,7 @@ describe('validation', () => {
       'at least 5 µs',
     ],
     [{ mixture: [] }, 'mixture', [], 'at least one'],
-    [{ mixture: [{ weight: 0, of: { constant: 1 } }] }, 'mixture[0].weight', 0, 'above 0'],
+    [{ mixture: [{ weight: 0, of: { constant: 1 } }] }, 'mixture[0].weight', 0, 'greater than 0'],
     [{ mixture: [{ weight: 1 }] }, 'mixture[0].of', undefined, 'one of constant'],
     [
       {

@@ -22,7 +22,7 @@ function quantile(sampler: Sampler, share: number, points = 200_000): number {
   return values[Math.floor(share * points)]!;
 }
 
-/** One distribution of each kind, with quantiles from its closed form. */
+/** One distribution of each kind, with quantiles computed from its closed form. */
 const kinds: Readonly<
   Record<string, { d: Distribution; quantiles: readonly (readonly [u: number, value: number])[] }>
 > = {
@@ -340,8 +340,9 @@ describe('mixtures', () => {
     expect([sampler.sample(0), sampler.sample(0.9), sampler.mean]).toEqual([50, 80, 65]);
   });
 
-  // The fits to LinkedIn's disks and SSDs from PBS (Bailis et al., VLDB 2012): a fraction p is exponential with rate λ
-  // per ms, and the rest is Pareto. This solves P(X > x) = p e^(−λx) + (1 − p)(x_m / x)^α for x by bisection.
+  // The latency distributions that the PBS paper (Bailis et al., VLDB 2012) fits to LinkedIn's disks and SSDs: a
+  // fraction p is exponential with rate λ per ms, and the rest is Pareto. This solves P(X > x) = p e^(−λx) + (1 −
+  // p)(x_m / x)^α for x by bisection.
   const legs = {
     'LNKD-SSD': { p: 0.0878, lambda: 1.66, xm: 0.235, alpha: 10 },
     'LNKD-DISK, writes': { p: 0.62, lambda: 0.183, xm: 1.05, alpha: 1.51 },

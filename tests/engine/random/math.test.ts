@@ -14,7 +14,7 @@ function ulps(a: number, b: number): number {
   return Math.abs(Number(first - bits[0]!));
 }
 
-/** The next double above a positive one. */
+/** Returns the smallest double that is greater than the given positive number. */
 function next(x: number): number {
   double[0] = x;
   bits[0] = bits[0]! + 1n;
@@ -48,7 +48,7 @@ function worst(
 }
 
 describe('ln', () => {
-  // Math.log can itself be off by 1 ulp. Together with our 0.9 ulp, the results can be 2 doubles apart.
+  // Math.log can itself be off by 1 ulp. Together with our error of 0.9 ulp, the two results can be 2 ulp apart.
   it('agrees with Math.log everywhere, to 2 ulp', () => {
     expect(worst(400_000, (u) => [u()], ln, Math.log)).toBeLessThanOrEqual(2);
     expect(worst(300_000, (u) => [1 + (u() - 0.5) * 2 ** -Math.floor(40 * u())], ln, Math.log)).toBeLessThanOrEqual(2);
@@ -169,14 +169,15 @@ describe('pow', () => {
         if (!same) expect.fail(`pow(${x}, ${y}) is ${got}, not ${wanted}`);
       }
     }
-    // The nearest double to (1 − 2^−53)^(2^62), which is e^−512 (1 − 2^−45). This needs the low half of the logarithm.
+    // The expected value is the nearest double to (1 − 2^−53)^(2^62) = e^−512 (1 − 2^−45). Getting it right requires
+    // the low half of the double-double logarithm.
     expect(pow(1 - 2 ** -53, 2 ** 62)).toBe(4.377491037052927e-223);
   });
 });
 
 describe('inverseNormal', () => {
   it('matches tabulated quantiles', () => {
-    // Computed with 40 digits and rounded to 16.
+    // The reference values were computed to 40 digits and rounded to 16.
     const table: readonly (readonly [number, number])[] = [
       [0.5, 0],
       [0.75, 0.6744897501960817],
@@ -194,7 +195,7 @@ describe('inverseNormal', () => {
 
   it('inverts the distribution function', () => {
     for (let z = -6; z <= 6; z += 1 / 64) {
-      // The probability is accurate only to 2e-15, which is a large error in z in the upper tail.
+      // The probability is accurate only to 2e-15, and in the upper tail that causes a large error in z.
       const allowed = 1e-14 + 4e-15 / normalDensity(z);
       expect(Math.abs(inverseNormal(normalCdf(z)) - z)).toBeLessThanOrEqual(allowed);
     }

@@ -31,8 +31,8 @@ function walkerOnTape(): { readonly walker: ContentWalker; readonly tape: Conten
   return { walker: new ContentWalker(new Digest(), true, tape), tape };
 }
 
-describe('the content tape', () => {
-  it('returns every copied value', () => {
+describe('ContentTape', () => {
+  it('reads back every value that was written while copying', () => {
     fc.assert(
       fc.property(fc.array(content, { maxLength: 30 }), (contents) => {
         const { walker, tape } = walkerOnTape();

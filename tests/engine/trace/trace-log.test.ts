@@ -28,8 +28,8 @@ const stormy: SimulationConfig = {
   ],
 };
 
-describe('the columns of a trace', () => {
-  it('return the stored values', () => {
+describe('the compact storage of a trace', () => {
+  it('returns the stored values', () => {
     const optional = (names: readonly string[]) => fc.option(fc.constantFrom(...names), { nil: undefined });
     const event = fc.record({
       time: fc.integer({ min: 0, max: 1e12 }),
@@ -58,7 +58,7 @@ describe('the columns of a trace', () => {
           log.add(KINDS.indexOf(e.kind), end(e.node), e.cause, end(e.peer), e.msg ?? NONE, text(e.name), detail, place);
           if (e.body !== undefined) log.addBody(e.body);
         };
-        // Enough events to make the columns grow sometimes.
+        // Use enough events that the trace's storage sometimes has to grow.
         for (let i = 0; i < padding; i++) add({ time: i, kind: 'mark', node: null, cause: 0 });
         for (const one of events) add(one as Omit<TraceEvent, 'id'>);
         const back = [...log.events()].slice(padding);
@@ -68,7 +68,7 @@ describe('the columns of a trace', () => {
     );
   });
 
-  it('omit absent fields', () => {
+  it('omits absent fields', () => {
     const log = new TraceLog(() => '', new Interner());
     log.add(0, NONE, 0, NONE, NONE, NONE, NONE, NONE);
     expect(Object.keys(log.event(1))).toEqual(['id', 'time', 'kind', 'node', 'cause']);
@@ -104,7 +104,7 @@ describe('the events of a run', () => {
       expect(cause).toBeGreaterThanOrEqual(0);
       expect(cause).toBeLessThan(id);
     }
-    // There are few roots: initial starts, first client operations and planned faults.
+    // Only a few events have no cause: initial starts, the first client operations and planned faults.
     const roots = events.filter(({ cause }) => cause === 0);
     expect(new Set(roots.map(({ kind }) => kind))).toEqual(new Set(['start', 'invoke', 'fault']));
     expect(roots.length).toBeLessThan(30);

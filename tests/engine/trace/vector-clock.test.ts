@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { happenedBefore, runsOf } from '../vector-clock-runs.js';
 
-test('a delivery includes the clock of its sender, and partitioned sides share nothing', () => {
+test('a delivery merges the clock of its sender, and the sides of a partition learn nothing from each other', () => {
   const { clocks, deliveries } = runsOf('together');
   expect(deliveries.length).toBeGreaterThan(50);
   for (const { sent, delivered } of deliveries) expect(happenedBefore(sent, delivered)).toBe(true);

@@ -6,7 +6,7 @@ import { findCycle, type Finding, type Search } from './finding.js';
 import { lastBelow, type ClientHistory } from './client-history.js';
 import { INITIAL, THIN_AIR, type RegisterHistory } from './registers/register-history.js';
 
-/** The number of vector clock entries whose comparison counts as one step. */
+/** Comparing this many vector clock entries costs one step of the budget. */
 export const CLOCK_ENTRIES_PER_STEP = 16;
 
 /**
@@ -126,9 +126,10 @@ export function isBefore(history: ClientHistory, { clock }: CausalOrder, a: numb
 }
 
 /**
- * Computes vector clocks of the reads that each operation knows about: earlier reads of its own client, and reads that
- * preceded an update it saw. Each entry is the length of the shortest prefix of a client's session that contains all of
- * those reads. The layout is the same as for `CausalOrder.clock`.
+ * Computes, for each operation, a vector clock of the reads that it depends on: the earlier reads of its own client,
+ * and the reads that a writer made before an update that the operation saw. Each entry is the length of the shortest
+ * prefix of a client's session that contains all such reads by that client. The layout is the same as for
+ * `CausalOrder.clock`.
  */
 export function knownReads(history: ClientHistory, order: CausalOrder | undefined): Int32Array {
   const { session, position, sessions, firstSource, sources } = history;
@@ -160,8 +161,8 @@ export function chargeForPast(history: RegisterHistory, meter: BudgetMeter): Exh
 }
 
 /**
- * For each read, yields every client's last write to the same key in the read's causal past, except the write that the
- * read returned.
+ * For each read, yields each client's last write to the same key within the read's causal past. The write that the read
+ * returned is skipped.
  */
 export function* writesInPast(
   history: RegisterHistory,

@@ -5,8 +5,8 @@ import { ValueMap } from '../value-map.js';
 import { canonical } from '../values.js';
 
 /**
- * The operations of a history, numbered in invocation order and grouped by client and key. Each subclass adds what the
- * reads of its data type reveal about the updates.
+ * The operations of a history, numbered in invocation order and grouped by client and key. Each subclass handles one
+ * data type, and records which updates each read is known to have seen.
  */
 export abstract class ClientHistory {
   readonly size: number;
@@ -20,7 +20,7 @@ export abstract class ClientHistory {
   readonly sessions: readonly (readonly number[])[];
   readonly keys: readonly string[];
   /**
-   * The updates that each read definitely saw, keeping only the last one per client. The entries for read i are
+   * The updates that each read definitely saw, limited to the last update of each client. The entries for read i are
    * `sources[firstSource[i]]` up to, but excluding, `sources[firstSource[i + 1]]`.
    */
   abstract readonly firstSource: Int32Array;
@@ -33,8 +33,8 @@ export abstract class ClientHistory {
     readonly model: AnyModel,
     readonly operations: readonly Operation[],
     /**
-     * Updates that failed, and indeterminate updates that no read observed. They are only used to explain reads of
-     * unexpected values.
+     * The updates excluded from the check: failed updates, and indeterminate updates that no read observed. They are
+     * kept to explain a read of an unexpected value.
      */
     readonly leftOut: readonly Operation[],
     isUpdate: (operation: Operation, i: number) => boolean,

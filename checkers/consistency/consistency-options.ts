@@ -16,7 +16,8 @@ export interface ConsistencyOptions {
   /** The levels to check. Defaults to all levels. */
   readonly levels?: readonly ConsistencyLevel[];
   /**
-   * The budget for each level. Levels do not share it, so a level gets the same verdict alone as together with others.
+   * The budget for each level. Every level gets the full budget, so its verdict does not depend on which other levels
+   * are checked.
    */
   readonly budget?: Partial<Budget>;
   /** The bound for `bounded-staleness`. Without a bound, staleness is only measured. */

@@ -61,9 +61,15 @@ export interface ConsistencyResult extends Spent {
   readonly levels: readonly LevelVerdict[];
   /** The requested levels that hold and are not implied by another requested level that holds. */
   readonly strongest: readonly ConsistencyLevel[];
-  /** Null if the history has operations other than reads and writes, or is too large for the step budget. */
+  /**
+   * The measured staleness of the reads. Null if the history does not consist of reads and updates of registers, sets
+   * or lists, or is too large for the step budget.
+   */
   readonly staleness: Staleness | null;
-  /** Null unless the history consists of register reads and writes and fits the step budget. */
+  /**
+   * The measured convergence time. Null if the history does not consist of register reads and writes, or is too large
+   * for the step budget.
+   */
   readonly convergence: Convergence | null;
   /** The full result for `linearizable`, if that level had to be checked. */
   readonly linearizability?: LinearizabilityResult;
@@ -105,7 +111,8 @@ export function consistency(history: History, model: AnyModel, options: Consiste
   const budget = { ...DEFAULT_BUDGET, ...options.budget };
   const judge = new LevelChecker(history, model, operations, clients, budget, options);
   const verdicts = new Map<CurrentLevel, OwnVerdict>();
-  // Start with the weakest level. A violation of it also violates every stronger level, with the same minimal evidence.
+  // Start with the weakest level. If a level is violated, so is every stronger level, and the same minimal evidence
+  // applies.
   for (const level of [...new Set(CONSISTENCY_LEVELS.map(currentName))].reverse()) {
     if (!levels.includes(level)) continue;
     const below = [...verdicts.values()].find(
@@ -116,7 +123,7 @@ export function consistency(history: History, model: AnyModel, options: Consiste
       below === undefined ? checkLevel(level) : { level, verdict: 'violation', follows: below.follows ?? below.level },
     );
   }
-  const settled = levels.map((level) => fromAbove(verdicts.get(level) as OwnVerdict, verdicts));
+  const settled = levels.map((level) => resolveByStrongerLevel(verdicts.get(level) as OwnVerdict, verdicts));
   const holding = settled.filter(({ verdict }) => verdict === 'ok').map(({ level }) => level);
   const measurable = clients !== undefined && clients.weight <= budget.steps ? clients : undefined;
   return {
@@ -166,8 +173,8 @@ export function consistency(history: History, model: AnyModel, options: Consiste
 type OwnVerdict = LevelVerdict & { readonly level: CurrentLevel };
 
 /**
- * Returns a level's verdict under the requested name. If both an alias and the current name were requested, the alias
- * only refers to the current name.
+ * Returns a level's verdict under the requested name. If both an alias and the current name were requested, the alias's
+ * entry has no evidence of its own and points to the current name.
  */
 function underRequestedName(
   name: ConsistencyLevel,
@@ -184,8 +191,8 @@ function underRequestedName(
 const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['linearizable', 'sequential'];
 
 /**
- * Returns the history as reads and writes. If it has other operations, returns undefined unless a requested level needs
- * reads and writes.
+ * Returns the history as register reads and writes. If it has other operations, throws a `HistoryError` when an
+ * explicitly requested level needs reads and writes, and otherwise returns undefined.
  */
 function readsAndWrites(
   model: AnyModel,
@@ -202,7 +209,7 @@ function readsAndWrites(
 }
 
 /** Resolves an undecided level to `ok` if a stronger level holds. */
-function fromAbove(verdict: OwnVerdict, all: ReadonlyMap<CurrentLevel, OwnVerdict>): OwnVerdict {
+function resolveByStrongerLevel(verdict: OwnVerdict, all: ReadonlyMap<CurrentLevel, OwnVerdict>): OwnVerdict {
   if (verdict.verdict !== 'undecided') return verdict;
   const above = [...all.values()].find(
     ({ level, verdict: v }) => v === 'ok' && impliesConsistency(level, verdict.level),

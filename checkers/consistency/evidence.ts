@@ -30,9 +30,16 @@ export interface LevelEvidence {
   readonly minimal: boolean;
 }
 
-// These levels depend on the absence of other operations in an interval, so removing operations could create a false
-// violation. Their evidence is therefore not minimized. The same applies to counters.
-const BY_TIME: readonly ConsistencyLevel[] = ['eventual', 'strong-eventual', 'regular', 'bounded-staleness', 'safe'];
+// Evidence for these levels is not minimized. They depend on which operations happened in a time interval, so
+// removing operations could create a false violation. Evidence for counters is not minimized either, because removing
+// an update changes the sums.
+const TIME_BASED_LEVELS: readonly ConsistencyLevel[] = [
+  'eventual',
+  'strong-eventual',
+  'regular',
+  'bounded-staleness',
+  'safe',
+];
 
 /** Minimizes the evidence for a violated level. Returns undefined if another checker supplies the evidence. */
 export function evidenceOf(
@@ -42,7 +49,7 @@ export function evidenceOf(
   check: (part: ClientHistory) => Finding | Unjudged | undefined,
 ): LevelEvidence | undefined {
   if (finding === undefined || history === undefined) return undefined;
-  if (BY_TIME.includes(level) || history instanceof CounterHistory) {
+  if (TIME_BASED_LEVELS.includes(level) || history instanceof CounterHistory) {
     return shown(
       history,
       finding,

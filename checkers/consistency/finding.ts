@@ -44,7 +44,7 @@ export interface Finding {
 /** The result of looking for a violation: the violation, the exhausted resource, or undefined if there is none. */
 export type Search = Finding | Exhausted | undefined;
 
-/** A mask that matches every edge kind used by the consistency checks. */
+/** A mask that matches every kind of edge used by the consistency checks. */
 export const ANY_EDGE = WW | WR | RW | PROCESS;
 
 /**
@@ -52,7 +52,7 @@ export const ANY_EDGE = WW | WR | RW | PROCESS;
  * above are auxiliary nodes that represent no operation.
  *
  * @param meter is charged one step per edge visited.
- * @param via explains a WW or RW edge in words.
+ * @param via returns the explanation of a WW or RW edge.
  */
 export function findCycle(
   history: ClientHistory,

@@ -1,10 +1,11 @@
 import type { ClientHistory } from './client-history.js';
 
 /**
- * Returns each client's last read of each key, provided that it was invoked after all updates of the key had been
+ * Returns each client's last read of each key, provided that the read was invoked after all updates of the key had been
  * acknowledged.
  *
- * @param asks returns the element that a membership query is about. The last query of each element is included.
+ * @param asks returns the element that a membership query tests for. Such queries are tracked per element, so the
+ *   result includes the client's last query for each element.
  */
 export function lastReads(
   history: ClientHistory,

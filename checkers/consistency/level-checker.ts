@@ -42,7 +42,7 @@ export interface Open {
 export interface Broken {
   readonly finding: Finding | undefined;
   readonly history: ClientHistory | undefined;
-  /** Set instead of `finding` and `history`: operations for which no valid order exists. */
+  /** A set of operations that has no valid order. If present, it replaces `finding` and `history`. */
   readonly part?: readonly Operation[];
 }
 
@@ -67,7 +67,11 @@ export class LevelChecker {
     if (clients instanceof RegisterHistory && clients.repeats) this.repeated = new RepeatedValues(clients);
   }
 
-  /** @param meter is not used for `linearizable`, which tracks its own budget. */
+  /**
+   * Checks one level.
+   *
+   * @param meter is not used for `linearizable`, which tracks its own budget.
+   */
   judge(level: CurrentLevel, meter: BudgetMeter): LevelOutcome {
     const { clients } = this;
     this.longest = undefined;
@@ -112,14 +116,14 @@ export class LevelChecker {
   }
 
   /**
-   * The level is violated if the certain part of the history violates it. Otherwise, the level holds if it does so for
-   * one assignment of the ambiguous reads.
+   * Checks a history of sets or lists. The level is violated if the unambiguous reads alone violate it. It holds if all
+   * reads satisfy it under some assumption about which updates the ambiguous reads saw.
    */
   private collection(level: WeakLevel, history: CollectionHistory, meter: BudgetMeter): LevelOutcome {
     const certain = certainPart(history, level);
     const found = this.again(level, certain, meter);
     if (found !== undefined) return this.judged(certain, found);
-    // The assignment tried here is that a read of an element saw the element's first add.
+    // Try one assumption: every read that contains an element saw the first add of that element.
     const isKept = !isOpen(history, level) && (certain === history || this.again(level, history, meter) === undefined);
     return isKept || this.isLinearizable(meter) ? 'ok' : { unjudged: meter.out ?? 'hidden' };
   }
@@ -136,7 +140,10 @@ export class LevelChecker {
     return outcome.verdict === 'ok' ? 'ok' : { unjudged: outcome.exhausted, longest: outcome.longest };
   }
 
-  /** Checks a history or a sub-history. */
+  /**
+   * Checks the history, or a sub-history of it, against a level. Memory charged during the check is released
+   * afterwards.
+   */
   again(level: CurrentLevel, part: ClientHistory, whole: BudgetMeter): Finding | Unjudged | undefined {
     const meter = whole.part();
     const found = meter.take(part.weight) ?? this.checkPart(level, part, meter);
@@ -220,8 +227,8 @@ export class LevelChecker {
   }
 
   /**
-   * Linearizability implies the weaker levels, and is usually quick to check because keys are independent and monitors
-   * often apply.
+   * Tests for linearizability as a shortcut, because it implies every other level. The test is usually quick: keys are
+   * checked independently, and many data types have a specialized algorithm.
    */
   private isLinearizable(meter: BudgetMeter): boolean {
     const { memoryBytes } = this.budget;

@@ -75,11 +75,11 @@ export const consistencyLevels = Object.freeze({
   },
   regular: {
     says: 'a read returns the last value written before it, or the value of a concurrent write',
-    source: 'Lamport, 1986; several writers: Shao et al., 2011 (weak)',
+    source: 'Lamport, 1986; weak regularity for several writers: Shao et al., 2011',
   },
   'bounded-staleness': {
     says: 'a read lags behind by at most a given number of versions or a given time',
-    source: 'Golab et al., 2011 (both as lower bounds)',
+    source: 'Golab et al., 2011 (both measures are lower bounds)',
   },
   safe: {
     says: 'a read that overlaps no write returns the last value written',
@@ -111,7 +111,10 @@ export function currentName(level: ConsistencyLevel): CurrentLevel {
   return level === 'causal-memory' ? consistencyLevels[level].oldNameOf : level;
 }
 
-/** The implications between levels. `tests/checkers/consistency/consistency-oracle.test.ts` verifies them on random histories. */
+/**
+ * The implications between levels. `tests/checkers/consistency/consistency-oracle.test.ts` verifies them on random
+ * histories.
+ */
 export const consistencyLattice = new Lattice<CurrentLevel>({
   linearizable: ['sequential', 'strong-eventual', 'regular'],
   sequential: ['causal', 'causal-convergence'],

@@ -36,8 +36,8 @@ export function minimisePart(broken: BrokenPart, check: (part: ClientHistory) =>
 }
 
 /**
- * Returns candidate sub-histories of increasing size: the operations in the violation, all operations of their clients
- * on their keys, and all operations of their clients.
+ * Returns three candidate sub-histories, smallest first: (1) the operations involved in the violation; (2) all
+ * operations by the same clients on the same keys; (3) all operations by the same clients.
  */
 function guesses({ part: history, finding: { involved } }: BrokenPart): number[][] {
   const whole = new Set(involved);

@@ -40,7 +40,10 @@ export class OnlineReads {
   private place = 0;
   private answer: OnlineAnswer = 'ok';
 
-  /** @param bound applies to `bounded-staleness`. If it sets neither limit, every value is kept in memory. */
+  /**
+   * @param bound the limits for `bounded-staleness`. If neither limit is set, no value can be forgotten, so all values
+   *   stay in memory.
+   */
   constructor(
     private readonly model: AnyModel,
     private readonly level: ReadLevel,
@@ -48,9 +51,9 @@ export class OnlineReads {
   ) {}
 
   /**
-   * Processes the next event of a well-formed history. Returns `violation` from the first event that violates the level
-   * onwards. Returns `gave-up` if some key has a repeated value or operations other than reads and writes; violations
-   * on other keys are still detected.
+   * Processes the next event of a well-formed history. Once an event has violated the level, this and all later calls
+   * return `violation`. Returns `gave-up` if some key has a repeated value or operations other than reads and writes;
+   * violations on other keys are still detected.
    */
   feed(event: HistoryEvent): OnlineAnswer {
     const at = this.place++;
@@ -103,7 +106,7 @@ interface Source {
   missedTime: Micros;
   /** The history position at which `later` exceeded the bound. */
   tooManyAt: number;
-  /** True if some read is only valid provided that this pending write does not fail. */
+  /** True if an earlier read becomes a violation should this pending write fail. */
   needed: boolean;
 }
 
@@ -112,8 +115,8 @@ type Moment = Pick<Operation, 'call' | 'invokedAt'>;
 class OnlineRegister {
   private readonly sources = new ValueMap<Source>();
   /**
-   * Completed writes, in three groups: not yet superseded, superseded, and superseded more often than the bound allows.
-   * The last two are in the order in which writes entered them.
+   * The completed writes, in three groups: not yet overwritten (`latest`), overwritten (`behind`), and overwritten more
+   * often than the bound allows (`tooFar`). The last two sets are ordered by when each write entered the set.
    */
   private readonly latest = new Set<Source>();
   private readonly behind = new Set<Source>();
@@ -124,7 +127,8 @@ class OnlineRegister {
   private readonly versions: number;
   private readonly us: Micros;
   /**
-   * The position at which the last write completed. Infinity after an indeterminate write, which may still be running.
+   * The history position at which the last write completed. It becomes Infinity after an indeterminate write, because
+   * that write may still be running.
    */
   private lastEnd = -1;
   private gaveUp = false;
@@ -195,7 +199,10 @@ class OnlineRegister {
     return isRight ? 'ok' : 'violation';
   }
 
-  /** A safe register may return anything during a write, but a write that ends up failing does not count. */
+  /**
+   * Checks a completed read at the `safe` level. A read that overlaps a write may return anything, unless that write
+   * later fails.
+   */
   private endSafeRead(read: Operation, isRight: boolean): OnlineAnswer {
     if (isRight || this.lastEnd > read.call) return 'ok';
     const last = [...this.writes.values()].at(-1);
@@ -206,7 +213,8 @@ class OnlineRegister {
 
   private endWrite(write: Source, { id, outcome }: Operation, time: Micros, at: number): OnlineAnswer {
     if (outcome === 'failed') return this.failed(write, id);
-    // This write did not fail, so reads that overlapped it no longer depend on later pending writes.
+    // This write did not fail, so it justifies the reads that overlapped it. They no longer rely on pending writes
+    // that were invoked later.
     if (this.level === 'safe')
       for (const open of this.writes.values()) if (open.call >= write.call) open.needed = false;
     this.writes.delete(id);
@@ -238,8 +246,8 @@ class OnlineRegister {
     this.writes.delete(id);
     this.sources.delete(write.value);
     if (!write.needed) return 'ok';
-    // Reads that relied on the failed write may rely on an earlier write that is still pending. Use the most recent
-    // one.
+    // Under `safe`, reads that were justified by overlapping the failed write also overlap any earlier write that is
+    // still pending. They now rely on the most recent such write.
     const other =
       this.level === 'safe' ? [...this.writes.values()].findLast(({ call }) => call < write.call) : undefined;
     if (other === undefined) return 'violation';

@@ -24,7 +24,8 @@ export interface Wanted {
   readonly pattern: 'any' | 'apart' | 'paired';
 }
 
-// Search state flags: the last edge was an rw edge, and the path has an rw edge other than the first.
+// Bit flags for the search state. AFTER_RW: the last edge was an rw edge. SECOND_RW: the path has an rw edge besides
+// its first edge.
 const AFTER_RW = 1;
 const SECOND_RW = 2;
 
@@ -143,9 +144,9 @@ export function rwApart(kinds: readonly number[]): boolean {
 }
 
 /**
- * Reduces a closed walk to a simple cycle by splitting it at each repeated node and keeping one half. If the walk had
- * no adjacent rw edges, at least one half has none either. If both halves joined two rw edges at the split, those edges
- * would already have been adjacent in the original walk.
+ * Reduces a closed walk to a simple cycle by splitting it at each repeated node and keeping one half. If the walk has
+ * no adjacent rw edges, the same is true of at least one half: for both halves to have an rw edge on each side of the
+ * split, the original walk must have had two adjacent rw edges.
  */
 function simple(walk: Cycle): Cycle {
   const first = new Map<number, number>();

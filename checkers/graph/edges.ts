@@ -9,15 +9,19 @@ export const REALTIME = 16;
 /** An ordering inferred from what a transaction read and what it was required to see. */
 export const INFERRED = 32;
 
-/** The key of session and real-time edges, which concern no key. */
+/** The placeholder key for session and real-time edges, which are not associated with a key. */
 export const NO_KEY = -1;
 
-// Among parallel edges, the search takes the first in this order, which puts the most direct evidence first.
+// If several edges connect the same two nodes, the search picks the first kind in this list. The kinds that give the
+// most direct evidence come first.
 const ORDER: readonly number[] = [WW, WR, PROCESS, REALTIME, INFERRED, RW];
 
-/** Peak memory per edge: in the list, in the graph built from it, and in the subgraph being searched. */
+/**
+ * Peak memory per edge, in bytes. It covers the edge list, the graph built from that list, and the subgraph being
+ * searched.
+ */
 export const EDGE_BYTES = 40;
-/** Peak memory per node, including the component and cycle searches. */
+/** Peak memory per node, in bytes, including the searches for components and cycles. */
 export const NODE_BYTES = 64;
 const INITIAL_CAPACITY = 64;
 
@@ -94,8 +98,8 @@ function filled<T extends Int32Array | Uint8Array>(from: T, to: T): T {
 }
 
 /**
- * A graph in compressed sparse row form. The edges of node n are at indices `start[n]` up to, but excluding, `start[n +
- * 1]`.
+ * A graph in compressed sparse row form. Each node's edges are stored contiguously: those of node n begin at index
+ * `start[n]`, and end just before those of the next node.
  */
 export interface Graph {
   readonly nodes: number;

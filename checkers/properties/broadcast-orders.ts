@@ -50,7 +50,7 @@ export class Integrity extends OnlineProperty<BroadcastEvent, BroadcastProperty>
   }
 }
 
-/** The last message that two nodes have both delivered, and the position of each delivery. */
+/** The last message that a pair of nodes have both delivered, and the trace position of each node's delivery. */
 interface Common {
   readonly message: string;
   readonly mine: number;
@@ -103,9 +103,9 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
   private readonly isCausal: boolean;
   private readonly delivered: Delivered;
   /**
-   * Only direct predecessors are stored, because a missing indirect one is detected when the direct one is delivered.
-   * Each set reaches back only to the sender's previous broadcast, so the total size is bounded by the number of
-   * events.
+   * The direct predecessors of each message. Indirect predecessors need not be stored: if m1 precedes m2 and m2
+   * precedes m3, a missing m1 is detected when m2 is delivered. Each set reaches back only to the sender's previous
+   * broadcast, so the total size is bounded by the number of events.
    */
   private readonly causes = new Map<string, ReadonlySet<string>>();
   private readonly past = new Map<string, Set<string>>();
@@ -141,8 +141,8 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
   }
 
   /**
-   * If a node delivered the message before it was broadcast, its predecessors were unknown then, so that delivery is
-   * checked now.
+   * Checks any deliveries of a message that happened before its broadcast. They could not be checked earlier, because
+   * the message's predecessors were not known yet.
    */
   private deliveredTooEarly(message: string, sent: number): Found {
     this.spend(this.delivered.size);

@@ -107,7 +107,7 @@ function indexTrace(trace: readonly BroadcastEvent[], nodes: readonly string[], 
   return { sent, delivered };
 }
 
-/** If a correct node broadcasts m, it eventually delivers m. */
+/** Validity: if a correct node broadcasts m, it eventually delivers m. */
 function validity(
   { sent, delivered }: Run,
   correct: readonly string[],
@@ -127,7 +127,10 @@ interface Bound {
   readonly complete: boolean;
 }
 
-/** If a correct node (uniform: any node) delivers m, all correct nodes eventually do. */
+/**
+ * Agreement: if a correct node delivers m, all correct nodes eventually deliver m. Uniform agreement also requires this
+ * when a faulty node delivers m.
+ */
 function agreement(
   property: BroadcastProperty,
   { delivered }: Run,

@@ -15,7 +15,7 @@ export interface ElectionEvent {
   readonly node: string;
   /** The time of the event, in microseconds. */
   readonly time: Micros;
-  /** The term, ballot or view of the candidacy. */
+  /** The term, ballot or view in which the node is a candidate. */
   readonly term?: string;
 }
 
@@ -32,12 +32,12 @@ export interface ElectionBounds {
   readonly from?: Micros;
   /** The maximum time without a leader, in microseconds. */
   readonly within: Micros;
-  /** The maximum number of terms with candidates before one of them becomes the leader. */
+  /** The maximum number of terms in which nodes may become candidates before a leader is elected. */
   readonly termsMax: number;
 }
 
 /**
- * Checks that, after the last fault, a leader is elected within the bounds whenever there is none. An election still in
+ * Checks that, after the last fault, every period without a leader ends within the bounds. An election still in
  * progress at the end of the trace is a violation only if it has already exceeded a bound.
  */
 export function shortElections(

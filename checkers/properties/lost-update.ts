@@ -26,8 +26,8 @@ export function noLostUpdate(
 }
 
 /**
- * The incremental form of `noLostUpdate`. It stores each client's reads that have no write yet, and the first client to
- * replace each value.
+ * The incremental form of `noLostUpdate`. It stores each read until the same client writes that key, and remembers the
+ * first client to replace each value.
  */
 export class NoLostUpdate extends OnlineProperty<UpdateEvent, 'no lost update'> {
   private readonly read = new Map<string, Value>();

@@ -54,7 +54,7 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
     this.meter.spend(steps);
   }
 
-  /** Charges memory for new map entries, or releases it if `names` is negative. */
+  /** Charges the memory budget for `names` new map entries. A negative count releases memory. */
   protected remember(names: number): void {
     this.meter.memory.take(names * ENTRY_BYTES);
   }

@@ -84,7 +84,7 @@ export function leadsTo<State>(
   options: PropertyOptions = {},
 ): PropertyVerdict<'leadsTo'> {
   return checkStates('leadsTo', trace, options, (meter) => {
-    const exceeded = meter.take(trace.states.length, trace.states.length * PLACE_BYTES);
+    const exceeded = meter.take(trace.states.length, trace.states.length * INDEX_BYTES);
     if (exceeded !== undefined) return exceeded;
     // For each position, the first state at or after it in which q holds.
     const next: number[] = [];
@@ -95,7 +95,8 @@ export function leadsTo<State>(
       const answer = next[at] as number;
       const until = Math.max(time, from) + within;
       if (answer !== Infinity && trace.states[answer]!.time <= until) continue;
-      // Later occurrences of p have the same or a later deadline, so if this one is undecided, they are too.
+      // Later states that satisfy p have the same or a later deadline, so if the result for this state is undecided,
+      // theirs are too.
       return late(
         'leadsTo',
         trace.end,
@@ -136,7 +137,7 @@ export function eventuallyAlways<State>(
   });
 }
 
-const PLACE_BYTES = 8;
+const INDEX_BYTES = 8;
 
 /** Charges one step per state, then runs the check. */
 function checkStates<State, Name extends string>(

@@ -49,7 +49,7 @@ export class Accesses {
     return found;
   }
 
-  /** Returns the transactions that read `writer`'s write of the key. */
+  /** Returns the transactions that read the version of `key` written by `writer`. */
   readonly readersOf = (key: number, writer: number): readonly number[] => {
     let byWriter = this.readers.get(key);
     if (byWriter === undefined) {

@@ -18,8 +18,9 @@ import { Table, type Read } from './table.js';
 import type { Transaction, TransactionKind } from './transaction.js';
 
 /**
- * The order in which levels are checked. The strong levels come first because they usually hold and imply the others.
- * The rest follow weakest first, because a violation also refutes the stronger levels.
+ * The order in which levels are checked. Three strong levels come first, because they usually hold and then imply the
+ * weaker levels. The rest follow from weakest to strongest, because violating a level also violates every stronger
+ * level.
  */
 const CHECK_ORDER: ReadonlySet<IsolationLevel> = new Set([
   'strict-serializable',
@@ -66,7 +67,8 @@ export class Analysis {
     const graph = this.edges.graph(transactions.length);
     const half = meter.part({ steps: Math.ceil(meter.left / 2) });
     const { ranOut } = findCycles(graph, this.findings.refuted, half, ({ name, cycle }) => this.addCycle(name, cycle));
-    // A phase that ran out is charged its whole share. Otherwise a larger budget could leave less for the later phases.
+    // If the cycle search ran out of steps, charge its entire allocation. Otherwise, increasing the budget could
+    // leave fewer steps for the later phases.
     if (ranOut === 'steps') half.spend(half.left);
     half.release();
     const { table, dependencies, accesses } = this;
@@ -116,8 +118,8 @@ export class Analysis {
       const judged = this.judge?.judge(level, share) ?? { verdict: 'undecided', unjudged: 'memory' };
       verdicts.note(level, judged);
       if (judged.verdict === 'violation') this.withoutOrder.push([level, judged]);
-      // Charge at most the share, and exactly the share if it ran out. Otherwise a larger budget could leave less for
-      // the next level.
+      // Never charge more than this level's allocation, and charge all of it if the search ran out of steps.
+      // Otherwise, increasing the budget could leave fewer steps for the next level.
       const ranOut = judged.verdict === 'undecided' && judged.unjudged === 'steps';
       meter.spend(ranOut ? steps : Math.min(steps, share.spent.steps));
       meter.memory.take(share.spent.memoryBytes);
@@ -131,8 +133,8 @@ export class Analysis {
 }
 
 /**
- * Returns the level that is refuted even if the anomaly is really a dirty read. Only read uncommitted allows dirty
- * reads.
+ * Replaces read uncommitted with read committed, for an anomaly that might really be a dirty read. Read uncommitted is
+ * the only level that allows dirty reads, so such an anomaly cannot refute it.
  */
 function orDirtyRead(level: IsolationLevel): IsolationLevel {
   return level.replace('read-uncommitted', 'read-committed') as IsolationLevel;
@@ -147,8 +149,8 @@ function missesCausalPast({ kinds }: Cycle): boolean {
 }
 
 /**
- * True if a transaction read null for a key that the next one in the cycle wrote. This counts as a phantom, because the
- * predicate "the item exists" changed.
+ * True if a transaction in the cycle read null for a key that the next transaction wrote. This counts as a phantom,
+ * because the predicate "the item exists" changed.
  */
 function isPhantom(table: Table, { nodes, kinds, keys }: Cycle): boolean {
   return nodes.some(

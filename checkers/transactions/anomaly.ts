@@ -64,7 +64,10 @@ export interface Anomaly {
    * The edges of the cycle, or an empty list if the anomaly is not a cycle. The last edge ends where the first begins.
    */
   readonly cycle: readonly CycleStep[];
-  /** If the order of some writes is unknown and every possible order leads to a cycle, one case for each order. */
+  /**
+   * Present if the order of some writes is unknown and every possible order leads to a cycle. It has one entry per
+   * order.
+   */
   readonly cases?: readonly RefutedCase[];
 }
 
@@ -86,8 +89,10 @@ export class Findings {
   constructor(private readonly table: Table) {}
 
   /**
+   * Records one occurrence of an anomaly.
+   *
    * @param involved the indices of the transactions.
-   * @param says is only called if the anomaly is kept.
+   * @param says builds the description. It is called only if the anomaly is kept as an example.
    */
   add(
     name: AnomalyName,
@@ -137,8 +142,8 @@ export class Findings {
   }
 
   /**
-   * Returns the index at which to store an anomaly: at the end, or in place of a larger one that refutes no other
-   * levels. Undefined means discard it.
+   * Returns the index at which to store an anomaly, or undefined to discard it. Once there are enough examples, a new
+   * anomaly can replace a larger one of the same name, provided that it refutes at least the same levels.
    */
   private placeFor(
     name: AnomalyName,

@@ -13,7 +13,7 @@ export interface IsolationVerdict {
   readonly follows?: IsolationLevel;
   /** The smallest anomaly found that violates the level. */
   readonly evidence?: Anomaly;
-  /** A commit order that proves the level. It may come from the level in `follows`. */
+  /** A commit order that proves the level. If `follows` is set, the order was found for that stronger level. */
   readonly certificate?: CommitOrder;
   /**
    * The reason the level is undecided: the exhausted resource, or `not asked for` if only another level was requested.
@@ -73,7 +73,10 @@ export class IsolationVerdicts {
     return this.refuted.has(level) || this.judged.get(level)?.verdict === 'violation';
   }
 
-  /** Adds snapshots to a serial order for a snapshot level: each transaction sees all its predecessors. */
+  /**
+   * Converts a serial commit order into a certificate for a snapshot level, by giving each transaction a snapshot that
+   * contains all its predecessors.
+   */
   private fitted(certificate: CommitOrder, level: IsolationLevel): CommitOrder {
     if (certificate.snapshots !== undefined || guaranteeOf(level).sees !== 'snapshot') return certificate;
     let fitted = this.serial.get(certificate);

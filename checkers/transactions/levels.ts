@@ -29,10 +29,11 @@ export type AnomalyName = AnomalyClass | `${CycleClass}-process` | `${CycleClass
 export const isolationLevels = Object.freeze({
   'read-uncommitted': 'two transactions never overwrite each other in opposite orders (Adya PL-1)',
   'read-committed': 'reads see only the final versions of committed transactions (Adya PL-2)',
-  'monotonic-atomic-view': 'after seeing one write of a transaction, later reads see all its writes',
-  'read-atomic': "a transaction's writes are seen all or not at all, and reads are repeatable",
+  'monotonic-atomic-view': "once a transaction has seen one write of T, its later reads see all of T's writes",
+  'read-atomic': "either all of a transaction's writes are seen or none are, and reads are repeatable",
   'repeatable-read': 'no dependency cycle through items that were read (Adya PL-2.99)',
-  'parallel-snapshot-isolation': 'causal snapshots and no lost updates; snapshots may fork',
+  'parallel-snapshot-isolation':
+    'snapshots are causally consistent and updates are never lost, but long forks are allowed',
   'snapshot-isolation': 'reads come from one snapshot; concurrent writers of a key cannot both commit',
   serializable: 'equivalent to running the transactions one at a time (Adya PL-3)',
   'serializable-with-linearizable-keys': 'serializable, and each key on its own is linearizable',
@@ -40,7 +41,7 @@ export const isolationLevels = Object.freeze({
   'strong-session-read-committed': 'read committed, respecting session order',
   'strong-session-monotonic-atomic-view': 'monotonic atomic view, respecting session order',
   'strong-session-read-atomic': "read atomic, and a transaction sees its session's earlier writes",
-  causal: 'a transaction sees its whole causal past, and writes have one order',
+  causal: 'a transaction sees its whole causal past, and all transactions agree on the order of writes',
   'strong-session-repeatable-read': 'repeatable read, respecting session order',
   'strong-session-snapshot-isolation': "snapshot isolation, and a snapshot includes its session's earlier commits",
   'strong-session-serializable': 'serializable, respecting session order',
@@ -92,16 +93,17 @@ export const isolationLattice = new Lattice<IsolationLevel>({
 });
 
 /**
- * The earlier transactions that a transaction must see. It may not read a version that one of them overwrote.
+ * Specifies which earlier transactions a transaction T must see. T may not read a version that any of them overwrote.
  *
- * - `anything`: none, and it may read uncommitted writes.
- * - `committed`: none, but it may only read committed writes.
- * - `read before`: the transactions that its earlier steps read from.
- * - `read`: all transactions that it reads from.
- * - `causes`: those it reads from, its session's earlier transactions, and transitively everything they must see.
- * - `versions`: those it reads from, earlier writers of the keys it writes, and transitively everything they must see.
- * - `snapshot`: all that had committed at one point, after which no other transaction wrote the keys it writes.
- * - `latest`: all of them.
+ * - `anything`: none, and T may read uncommitted writes.
+ * - `committed`: none, but T may read only committed writes.
+ * - `read before`: the transactions that T's earlier steps read from.
+ * - `read`: all transactions that T reads from.
+ * - `causes`: the transactions that T reads from, its session predecessors, and everything that they must see.
+ * - `versions`: the transactions that T reads from, earlier writers of keys that T writes, and all that they must see.
+ * - `snapshot`: all transactions committed before T's snapshot. No other transaction may write T's keys between that
+ *   snapshot and T's commit.
+ * - `latest`: all earlier transactions.
  */
 export type Sees = 'anything' | 'committed' | 'read before' | 'read' | 'causes' | 'versions' | 'snapshot' | 'latest';
 /**
@@ -171,8 +173,8 @@ const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
   'garbage-read': ['read-uncommitted'],
   'duplicate-append': ['read-uncommitted'],
   G0: ['read-uncommitted'],
-  // If neither of two lists is a prefix of the other, one of them contains an aborted write (Kingsbury and Alvaro,
-  // Elle, 2020).
+  // Two lists, neither of which is a prefix of the other, imply that one of the reads saw an aborted write
+  // (Kingsbury and Alvaro, Elle, 2020).
   'incompatible-order': ['read-committed'],
   'cyclic-versions': ['read-committed'],
   'cyclic-commits': ['causal'],
@@ -207,7 +209,7 @@ export function forbiddenAt(name: AnomalyName): readonly IsolationLevel[] {
   return FORBIDDEN_AT[name];
 }
 
-/** The position of a history in the lattice of isolation levels. */
+/** The isolation levels that a history does and does not rule out. */
 export interface Standing {
   /** The strongest levels that were not refuted. */
   readonly strongest: readonly IsolationLevel[];
@@ -223,6 +225,8 @@ export function countsTime(level: IsolationLevel): boolean {
 }
 
 /**
+ * Derives the strongest possible and the weakest refuted levels from a set of violations.
+ *
  * @param broken the levels that were refuted directly.
  * @param levels the levels to include in the result.
  */
@@ -243,7 +247,7 @@ export type WeakLevel = 'read-committed' | 'read-atomic' | 'causal';
 
 /** A description of each `WeakLevel`. */
 export const weakLevels = Object.freeze({
-  'read-committed': 'after reading from a transaction, a transaction reads nothing that the first one overwrote',
+  'read-committed': 'once a transaction has read from T, it never reads a version that T overwrote',
   'read-atomic':
     "a transaction sees all writes of the transactions it reads from and of its session's earlier transactions",
   causal: 'a transaction sees its whole causal past, and one order of all transactions explains every overwrite',

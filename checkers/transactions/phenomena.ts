@@ -20,7 +20,7 @@ export type Phenomenon = keyof typeof phenomena;
 /** The codes of all SQL phenomena. */
 export const PHENOMENA = Object.freeze(Object.keys(phenomena)) as readonly Phenomenon[];
 
-const OF: Readonly<Partial<Record<AnomalyName, Phenomenon>>> = {
+const PHENOMENON_OF_ANOMALY: Readonly<Partial<Record<AnomalyName, Phenomenon>>> = {
   G0: 'P0',
   G1a: 'P1',
   G1b: 'P1',
@@ -34,7 +34,7 @@ const OF: Readonly<Partial<Record<AnomalyName, Phenomenon>>> = {
 
 /** Returns the SQL phenomenon that corresponds to an anomaly, if there is one. */
 export function phenomenonOf(name: AnomalyName): readonly Phenomenon[] {
-  const one = OF[name];
+  const one = PHENOMENON_OF_ANOMALY[name];
   return one === undefined ? [] : [one];
 }
 

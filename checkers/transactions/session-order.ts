@@ -22,8 +22,8 @@ export function addProcessEdges(
 }
 
 /**
- * Adds the transitive reduction of real-time order. A transaction gets an edge from each one that completed before it
- * began, unless that edge is implied by others. This gives at most one incoming edge per client.
+ * Adds the transitive reduction of real-time order. There is an edge from T1 to T2 if T1 completed before T2 began,
+ * unless other edges already imply it. Each transaction therefore has at most one incoming edge per client.
  */
 export function addRealTimeEdges(
   table: Table,
@@ -32,7 +32,7 @@ export function addRealTimeEdges(
 ): void {
   const { transactions } = table;
   const counted = [...transactions.keys()].filter(counts);
-  const returnedAt = placesOfReturns(table, counted);
+  const returnedAt = transactionsByReturn(table, counted);
   const predecessors = new Array<readonly number[] | undefined>(transactions.length);
   const impliedBy = new Int32Array(transactions.length).fill(NOBODY);
   let frontier: number[] = [];
@@ -57,7 +57,7 @@ const NOBODY = -1;
 const NOTHING: readonly number[] = [];
 
 /** Maps each history position to the transaction that returned there. */
-function placesOfReturns(table: Table, transactions: readonly number[]): Int32Array {
+function transactionsByReturn(table: Table, transactions: readonly number[]): Int32Array {
   let last = 0;
   for (const t of transactions) {
     const end = table.transaction(t).return;

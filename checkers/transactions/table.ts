@@ -5,14 +5,17 @@ import type { MicroOperation, Transaction } from './transaction.js';
 
 type Atom = string | number | bigint | boolean | null;
 
-/** Returns a primitive Map key that is equal for exactly the equal values. */
+/**
+ * Converts a value to a primitive that can be used as a Map key. Two values give the same primitive if and only if they
+ * are equal.
+ */
 export function atomOf(value: Value): Atom {
   if (typeof value === 'object' && value !== null) return `\u0000${canonical(value)}`;
   if (typeof value === 'string' && value.startsWith('\u0000')) return `\u0000${canonical(value)}`;
   return value;
 }
 
-/** One write. Each value of a key has at most one. */
+/** One write by a transaction. A key and a value identify at most one write. */
 export interface Write {
   /** The index of the writing transaction, in invocation order. */
   readonly by: number;
@@ -28,7 +31,10 @@ export interface Write {
   seen: boolean;
   /** For lists: the position in the version order, or -1 if it has none. */
   place: number;
-  /** For lists: the number of the last read scan that saw this value, used to detect duplicates. */
+  /**
+   * For lists: the id of the last scan of a read result that encountered this value. Meeting the value twice in one
+   * scan reveals a duplicate.
+   */
   look: number;
 }
 
@@ -75,7 +81,8 @@ export class Table {
   }
 
   private enter(transaction: Transaction, t: number): void {
-    // Most transactions only read or only write, so the unused list is a shared empty array.
+    // Most transactions only read or only write, so both lists start as shared empty arrays and are allocated on
+    // demand.
     let writes: Write[] = NO_WRITES;
     let reads: Read[] = NO_READS;
     let returns = false;

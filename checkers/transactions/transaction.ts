@@ -13,7 +13,7 @@ export interface MicroOperation {
   readonly f: MicroName;
   readonly key: Value;
   readonly value: Value;
-  /** For a read of an initial value other than null: the value in the history. `value` is then null. */
+  /** The value recorded in the history, if this step read a non-null initial value. In that case, `value` is null. */
   readonly recorded?: Value;
 }
 
@@ -81,8 +81,8 @@ function guessedKind(transactions: readonly Transaction[]): TransactionKind {
 }
 
 /**
- * Parses transactions while their events are being paired. In a long history, a second pass would spend more time on
- * cache misses than on parsing.
+ * Parses transactions in the same pass that matches invocations with completions. In a long history, a second pass
+ * would spend more time on cache misses than on parsing.
  */
 class TransactionReader implements EndVisitor {
   private readonly problems: HistoryProblem[] = [];
@@ -220,7 +220,10 @@ class TransactionReader implements EndVisitor {
   }
 }
 
-/** A fast shallow comparison of the steps. If it succeeds, the invocation does not need to be parsed. */
+/**
+ * Quickly compares the steps of an invocation and its completion, without parsing them. If they match, only the
+ * completion needs to be parsed.
+ */
 function isShallowlySame(asked: Value, done: Value): boolean {
   if (!isList(asked) || !isList(done) || asked.length !== done.length) return false;
   for (let i = 0; i < asked.length; i++) {

@@ -62,8 +62,8 @@ export interface TransactionsResult extends Standing, Spent {
    */
   readonly transactions: number;
   /**
-   * Examples of every anomaly found, including anomalies that the requested level allows. Only a few of each name are
-   * kept.
+   * Examples of every anomaly found, including anomalies that the requested level allows. Only a few examples are kept
+   * for each anomaly name.
    */
   readonly anomalies: readonly Anomaly[];
   /** The number of occurrences of each anomaly. */

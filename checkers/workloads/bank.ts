@@ -27,9 +27,10 @@ interface Statement {
  */
 export const bank = eachKey<BankOptions>({
   name: 'bank',
-  summary: 'transfers between accounts and reads of all balances; the total never changes',
+  summary: 'clients transfer money between accounts and read all balances; the total must never change',
   anomalies: {
-    'wrong-total': 'the balances in a read do not add up: it saw part of a transfer, or money was lost',
+    'wrong-total':
+      'the balances in a read do not add up to the expected total: the read saw part of a transfer, or money was lost',
     'negative-value': 'an account has a negative balance',
     'nil-balance': 'an account has no balance',
     'unexpected-key': 'a read shows an unknown account',

@@ -4,13 +4,13 @@ import { eachKey } from './each-key.js';
 import { badOperation, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
 
 /**
- * Jepsen's `counter` workload: adds and reads of a number that starts at 0. A read must include every add acknowledged
- * before it was invoked, and can only include adds invoked before it returned. The `counter` model is stricter, because
- * it also requires reads to agree with each other.
+ * Jepsen's `counter` workload: clients add to and read a number that starts at 0. A read must include every add that
+ * was acknowledged before the read was invoked, and cannot include adds invoked after the read returned. The `counter`
+ * model is stricter, because it also requires reads to agree with each other.
  */
 export const counterBounds: Workload = eachKey({
   name: 'counter-bounds',
-  summary: 'adds to a counter; each read lies between the acknowledged and the attempted total',
+  summary: 'clients add to a counter; each read must be between the acknowledged total and the attempted total',
   anomalies: { 'out-of-bounds': 'a read is below the acknowledged total or above the attempted total' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'counter-bounds');
@@ -19,7 +19,7 @@ export const counterBounds: Workload = eachKey({
     const tried = { more: 0, less: 0 };
     const doneAtCall = new Map<Operation, typeof done>();
     let reads = 0;
-    for (const { operation, returns } of inTime(operations)) {
+    for (const { operation, returns } of eventsInOrder(operations)) {
       if (!findings.take(1)) break;
       const { f, outcome, id, process } = operation;
       if (f === 'add') {
@@ -55,7 +55,7 @@ export function requireAdd(operations: readonly Operation[], findings: WorkloadF
 }
 
 /** Returns all invocations and returns in history order. */
-function inTime(operations: readonly Operation[]): { operation: Operation; at: number; returns: boolean }[] {
+function eventsInOrder(operations: readonly Operation[]): { operation: Operation; at: number; returns: boolean }[] {
   const calls = operations.map((operation) => ({ operation, at: operation.call, returns: false }));
   const returns = operations.map((operation) => ({ operation, at: operation.return, returns: true }));
   return [...calls, ...returns.filter(({ at }) => at !== Infinity)].sort((a, b) => a.at - b.at);

@@ -20,8 +20,8 @@ export interface Exchange {
   readonly operation: Operation;
   readonly sent: readonly Message[];
   /**
-   * Recorded results count even if the operation failed or is indeterminate, because consumers only see committed
-   * messages.
+   * The messages that were polled. They count even if the operation failed or is indeterminate, because consumers only
+   * see committed messages.
    */
   readonly polled: readonly Message[];
   /** True if the operation succeeded but the history lacks the result of one of its polls. */
@@ -34,7 +34,10 @@ export interface Log {
   readonly senders: ValueMap<Exchange>;
   /** For each value, the first successful operation that polled it. */
   readonly pollers: ValueMap<Exchange>;
-  /** The values seen at each offset by effective sends and by polls. There are several if these disagree. */
+  /**
+   * The values seen at each offset, by polls and by sends that took effect. An offset has several values if these
+   * observations disagree.
+   */
   readonly offsets: Map<number, Value[]>;
   /** The contents of `offsets` in order, without the gaps left by transaction markers. */
   entries: readonly { readonly offset: number; readonly values: readonly Value[] }[];
@@ -75,7 +78,7 @@ export class KafkaHistory {
         else if (!values.some((one) => sameValue(one, value))) values.push(value);
       }
     }
-    for (const log of this.logs.values()) lineUp(log);
+    for (const log of this.logs.values()) indexEntries(log);
   }
 
   private exchange(operation: Operation, completion: Value): Exchange {
@@ -170,7 +173,7 @@ function offsetOf(completion: Value | undefined, message: Value | undefined): nu
   return typeof completion[0] === 'number' ? completion[0] : undefined;
 }
 
-function lineUp(log: Log): void {
+function indexEntries(log: Log): void {
   const offsets = [...log.offsets.keys()].sort((a, b) => a - b);
   log.entries = offsets.map((offset) => ({ offset, values: log.offsets.get(offset) as readonly Value[] }));
   for (const [place, { values }] of log.entries.entries()) {

@@ -13,14 +13,15 @@ import { WorkloadFindings, type Workload } from './workload.js';
  */
 export const kafka: Workload = eachKey({
   name: 'kafka',
-  summary: 'sends to logs and polls; messages keep one order and are neither lost nor duplicated',
+  summary:
+    'clients send messages to logs and poll them; messages must have one order and must not be lost or duplicated',
   anomalies: {
     'inconsistent-offsets': 'two messages have the same offset',
     duplicate: 'one message has two offsets',
     'lost-write': 'an acknowledged message was never polled, although later ones were',
     G1a: 'a message of a failed transaction was polled',
     'garbage-read': 'a polled message was never sent',
-    'precommitted-read': 'a transaction polled its own message',
+    'precommitted-read': 'a transaction polled its own message before committing',
     'poll-skip': 'a consumer skipped a message between two operations',
     'nonmonotonic-poll': 'a consumer moved backwards or repeated a message between two operations',
     'nonmonotonic-send': "a producer's message got a lower offset than its previous one",
@@ -137,8 +138,8 @@ interface Client {
 }
 
 /**
- * Checks that each client polls on from its previous position until it is reassigned, and that its sends get increasing
- * offsets.
+ * Checks that each poll continues from the client's previous position, unless the client was reassigned in between, and
+ * that each client's sends get increasing offsets.
  */
 function checkClients({ operations, exchanges }: KafkaHistory, findings: WorkloadFindings): void {
   const clients = new Map<Operation['process'], Client>();
@@ -167,7 +168,10 @@ function checkClients({ operations, exchanges }: KafkaHistory, findings: Workloa
   }
 }
 
-/** Calls `each` for every message of an operation with its predecessor in the same log. Returns the new positions. */
+/**
+ * Calls `each` for every message of an operation, passing the client's previous message in the same log. Returns the
+ * client's new position in each of those logs.
+ */
 function moved(
   from: Position,
   operation: Operation,
@@ -183,7 +187,10 @@ function moved(
   return now;
 }
 
-/** Returns how many entries the second message is after the first, or undefined if an offset is unknown. */
+/**
+ * Returns the distance from the first message to the second in log entries (1 if they are adjacent), or undefined if an
+ * offset is unknown.
+ */
 function distance({ message: { log, value } }: Place, next: Place): number | undefined {
   const [from, to] = [log.places.get(value)?.first, log.places.get(next.message.value)?.first];
   return from === undefined || to === undefined ? undefined : to - from;
@@ -193,7 +200,7 @@ function checkPoll(before: Place, next: Place, findings: WorkloadFindings): void
   const by = distance(before, next) ?? 1;
   if (by === 1) return;
   const inner = before.operation === next.operation ? 'int-' : '';
-  const says = (): string => `operation ${next.operation.id} polled ${inTurn(before, next, 'from')}`;
+  const says = (): string => `operation ${next.operation.id} polled ${describeSuccession(before, next, 'from')}`;
   if (by < 1)
     findings.add(
       `${inner}nonmonotonic-poll`,
@@ -217,11 +224,11 @@ function checkSend(before: Place, next: Place, findings: WorkloadFindings): void
   findings.add(
     `${inner}nonmonotonic-send`,
     idsOf(before, next),
-    () => `operation ${next.operation.id} sent ${inTurn(before, next, 'to')}, but it got an earlier offset`,
+    () => `operation ${next.operation.id} sent ${describeSuccession(before, next, 'to')}, but it got an earlier offset`,
   );
 }
 
-function inTurn(before: Place, next: Place, where: 'from' | 'to'): string {
+function describeSuccession(before: Place, next: Place, where: 'from' | 'to'): string {
   const { log, value } = before.message;
   const when = before.operation === next.operation ? '' : ` (operation ${before.operation.id})`;
   return `${showValue(next.message.value)} ${where} log ${log.name} after ${showValue(value)}${when}`;

@@ -5,7 +5,7 @@ import { canonical, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { WorkloadFindings, type Workload } from './workload.js';
 
-/** A read and the keys of its group that it found written. */
+/** A read of a group of keys, and the keys for which it returned a written value. */
 interface View {
   readonly read: Transaction;
   readonly written: ReadonlySet<string>;
@@ -13,12 +13,13 @@ interface View {
 
 /**
  * Jepsen's long fork workload. Each key is written once, as in `[["w", 3, 1]]`, and groups of keys are read together,
- * as in `[["r", 3, null], ["r", 4, null]]`. If commits have a single order, then of any two reads of a group, one saw
- * every write that the other saw. Parallel snapshot isolation allows forks, but snapshot isolation does not.
+ * as in `[["r", 3, null], ["r", 4, null]]`. A long fork occurs if one read sees only the write of key 3 and another
+ * sees only the write of key 4, which is impossible if commits have a single order. Parallel snapshot isolation allows
+ * long forks, but snapshot isolation does not.
  */
 export const longFork: Workload = eachKey({
   name: 'long-fork',
-  summary: 'writes each key once and reads groups of keys; no two reads may see writes in opposite orders',
+  summary: 'clients write each key once and read groups of keys; no two reads may see writes in opposite orders',
   anomalies: {
     'long-fork': 'one read saw only the first of two writes, and another saw only the second',
   },
@@ -110,8 +111,8 @@ function writtenIn({ id, call, operations }: Transaction, values: ReadonlyMap<st
 }
 
 /**
- * Without forks, the reads form a chain under set inclusion, so it is enough to sort them by size and compare
- * neighbours.
+ * Finds long forks among the reads of one group of keys. If there are none, each read sees a superset of the writes
+ * seen by any smaller read. It is therefore enough to sort the reads by size and compare neighbours.
  */
 function findForks(views: readonly View[], findings: WorkloadFindings): void {
   const rising = [...views].sort((a, b) => a.written.size - b.written.size);

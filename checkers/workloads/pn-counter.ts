@@ -14,7 +14,7 @@ const SUM_BYTES = 40;
 export const pnCounter: Workload = eachKey({
   name: 'pn-counter',
   also: ['g-counter'],
-  summary: 'adds to an eventually consistent counter; every final read returns the sum',
+  summary: 'clients add to an eventually consistent counter; every final read must return the sum of the adds',
   anomalies: { 'wrong-sum': 'a final read returned the wrong sum' },
   judge(history, options = {}) {
     const operations = operationsNamed(operationsOf(history), ['add', 'read'], 'pn-counter');

@@ -15,7 +15,9 @@ export interface SetFullOptions {
   readonly linearizable?: boolean;
 }
 
-/** The point from which an element is known to exist: the return of its add, or of a read that contains it. */
+/**
+ * The moment from which an element is known to exist: when its add returned, or when a read that contains it returned.
+ */
 interface Known {
   readonly at: number;
   readonly time: Micros;
@@ -35,12 +37,13 @@ interface Element {
 
 /**
  * Jepsen's `set-full` and `set` workloads, and Maelstrom's `g-set` and `broadcast`. Clients add unique elements and
- * read the whole set. An element is *stable* if all reads after some point contain it, and *lost* if none does.
+ * read the whole set. An element that is known to exist is *stable* if all reads after some point contain it, and
+ * *lost* if all reads after some point lack it.
  */
 export const setFull = eachKey<SetFullOptions>({
   name: 'set-full',
   also: ['g-set', 'broadcast'],
-  summary: 'adds (or broadcasts) elements and reads them all; acknowledged elements are never lost',
+  summary: 'clients add (or broadcast) elements and read the whole set; acknowledged elements must never be lost',
   anomalies: {
     lost: 'an element that existed is missing from the latest read',
     unexpected: 'a read contains an element that was never added',
@@ -127,7 +130,7 @@ function elementsOf(operations: readonly Operation[]): ValueMap<Element> {
     if (earlier !== undefined && add.f !== 'broadcast')
       throw badOperation(add, `${showValue(add.input)} is added a second time`, 'a new element in each add');
     const known = add.outcome === 'ok' ? { at: add.return, time: add.returnedAt as Micros, by: add } : undefined;
-    // A message that is broadcast again must be present from its first acknowledgement.
+    // If a message is broadcast more than once, it is known to exist from the earliest acknowledgement.
     if (earlier !== undefined && (earlier.known?.at ?? Infinity) <= (known?.at ?? Infinity)) continue;
     elements.set(add.input, { add, known, present: undefined, absent: undefined, isRepeated: false });
   }
@@ -160,8 +163,8 @@ function noteRead(read: Operation, elements: ValueMap<Element>, findings: Worklo
 }
 
 /**
- * Finds the latest read that misses each element, scanning backwards. An element is dropped at its first miss, so the
- * cost is bounded by the total size of the reads.
+ * Finds the latest read that lacks each element, by scanning the reads from last to first. Once a read lacks an
+ * element, that element is no longer tested, so the cost is bounded by the total size of the reads.
  */
 function noteAbsence(elements: readonly Element[], reads: readonly Operation[], findings: WorkloadFindings): void {
   let left = [...elements];

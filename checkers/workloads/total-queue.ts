@@ -19,7 +19,7 @@ interface Element {
  */
 export const totalQueue: Workload = eachKey({
   name: 'total-queue',
-  summary: 'enqueues elements, then dequeues or drains them all; none may be lost',
+  summary: 'clients enqueue elements, then dequeue or drain them all; no element may be lost',
   anomalies: {
     lost: 'an acknowledged element was never dequeued, although the queue was found empty',
     unexpected: 'a dequeued element was never enqueued',
@@ -71,8 +71,8 @@ function checkElements(elements: readonly Element[], findings: WorkloadFindings)
 }
 
 /**
- * Reports missing elements as lost if the queue was found empty, unless indeterminate operations may have removed them
- * all.
+ * Reports missing elements as lost if the queue was found empty. If indeterminate dequeues or drains could account for
+ * all missing elements, the verdict is `undecided` instead.
  */
 function checkLost(lost: readonly Operation[], operations: readonly Operation[], findings: WorkloadFindings): void {
   if (lost.length === 0) return;

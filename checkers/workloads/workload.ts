@@ -20,7 +20,7 @@ export interface Workload<Options extends object = object> {
    * @throws HistoryError if the history is not well-formed or has none of this workload's operations.
    */
   readonly judge: (history: History, options?: Options & WorkloadOptions) => WorkloadResult;
-  /** Returns true for an invocation that only this workload has, so that the workload can be detected automatically. */
+  /** Returns true if the invocation is specific to this workload. Used to detect a history's workload automatically. */
   readonly knows?: (event: HistoryEvent) => boolean;
   /**
    * Parses one parameter, such as `100` or `overdraft` in `bank:100,overdraft`. Returns undefined if it is not
@@ -84,7 +84,11 @@ export class WorkloadFindings {
     this.meter = new BudgetMeter({ ...DEFAULT_BUDGET, ...budget }, shouldStop);
   }
 
-  /** @param says is only called if the finding is kept. */
+  /**
+   * Records one occurrence of an anomaly.
+   *
+   * @param says builds the description. It is called only if the finding is kept as an example.
+   */
   add(anomaly: string, operations: readonly number[], says: () => string): void {
     const count = (this.counts.get(anomaly) ?? 0) + 1;
     this.counts.set(anomaly, count);
@@ -97,15 +101,13 @@ export class WorkloadFindings {
     this.isVacuous = this.exhausted === undefined;
   }
 
-  /**
-   * Records that nothing was compared if there are writes, none of them was acknowledged, and no read has observed one.
-   */
+  /** Marks the check as vacuous if writes were attempted, but none was acknowledged or observed by a read. */
   requireWrite(writes: readonly Pick<Operation, 'outcome'>[], isObserved: boolean): void {
     if (writes.length === 0 || isObserved || writes.some(({ outcome }) => outcome === 'ok')) return;
     this.comparedNothing(noWriteApplied(writes));
   }
 
-  /** Charges the budget for upcoming work. Returns false from the point at which the budget runs out. */
+  /** Charges the budget for upcoming work. Returns false if the budget has run out, now or in an earlier call. */
   take(steps: number, bytes = 0): boolean {
     this.exhausted ??= this.meter.take(steps, bytes);
     return this.exhausted === undefined;
@@ -174,7 +176,7 @@ export function entriesOf(value: Value | undefined): readonly (readonly [Value, 
   return sound ? (pairs as unknown as readonly (readonly [Value, Value])[]) : undefined;
 }
 
-/** Returns the items of a list or a set (none for null), or undefined for other values. */
+/** Returns the items of a list or a set, treating null as empty. Returns undefined for other values. */
 export function itemsOf(value: Value | undefined): readonly Value[] | undefined {
   if (value === null) return [];
   if (Array.isArray(value)) return value as readonly Value[];

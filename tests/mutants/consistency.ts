@@ -76,7 +76,7 @@ export const mutants: readonly Mutant[] = [
   mutant('cf-with-sessions', 'registers/causal', 'addSessionEdges(history, edges);', ''),
   mutant('cf-with-reads', 'registers/causal', 'addReadsFromEdges(history, edges);', ''),
   mutant('ccv-is-cc-too', 'registers/causal', 'if (missed !== undefined) return missed;', ''),
-  // Views of one client.
+  // Per-client views (PRAM and causal memory).
   mutant(
     'pram-of-others-writes-only',
     'registers/client-views',

@@ -50,7 +50,7 @@ export const mutants: readonly Mutant[] = [
     'if (asks === undefined) return this.writersOf',
     'if (asks !== -1) return this.writersOf',
   ),
-  // Required visibility.
+  // Updates that a read must see.
   collection(
     'past-is-shown',
     'collections/missing-updates',
@@ -71,7 +71,7 @@ export const mutants: readonly Mutant[] = [
     '(known?.[read * k + s] ?? 0)',
   ),
   collection('read-before-an-update', 'collections/missing-updates', '(known?.[read * k + s] ?? 0)', '0'),
-  // Orders.
+  // The order of updates.
   collection(
     'lists-have-an-order',
     'collections/element-orders',

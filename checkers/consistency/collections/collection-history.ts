@@ -5,11 +5,11 @@ import type { AnyModel } from '../../models/model.js';
 import { ValueMap } from '../../value-map.js';
 import { ClientHistory } from '../client-history.js';
 
-/** The information that one read gives about the updates of its key. */
+/** The result of one read, expressed as the updates that it saw. */
 export interface Shown {
   /**
-   * The adds of the elements that the read returned, in list order for lists. An element that was added repeatedly is
-   * represented by its first add.
+   * The add operations for the elements that the read returned, in list order if the key holds a list. An element that
+   * was added repeatedly is represented by its first add.
    */
   readonly updates: readonly number[];
   /** For a membership query, the first add of the queried element, or -1 if it was never added. */
@@ -37,9 +37,9 @@ export class CollectionHistory extends ClientHistory {
     model: AnyModel,
     operations: readonly Operation[],
     leftOut: readonly Operation[],
-    /** Indexed by operation; undefined for updates. */
+    /** The result of each read, indexed by operation. The entries for updates are undefined. */
     readonly shown: readonly (Shown | undefined)[],
-    /** For each update, the first add of its element. */
+    /** For each update, the index of the operation that first added the same element. */
     readonly element: readonly number[],
     readonly removals: ReadonlySet<number>,
     /** True if reads reveal the order of the updates, as they do for lists. */
@@ -86,7 +86,7 @@ export class CollectionHistory extends ClientHistory {
    */
   part(keep: readonly number[]): CollectionHistory {
     const chosen = [...keep].sort((a, b) => a - b);
-    // Each element is now represented by its first remaining add.
+    // In the sub-history, each element is identified by the first of its adds that was kept.
     const now = new Map<number, number>();
     const element = chosen.map((i, at) => {
       const first = this.element[i] as number;
@@ -134,8 +134,9 @@ export class CollectionHistory extends ClientHistory {
   }
 
   /**
-   * Returns a copy that keeps only what reads prove about elements that were added more than once. For a set, a missing
-   * element still proves that the read saw none of its adds. For a list, such elements are dropped.
+   * Returns a copy that makes no assumption about which add a read saw when an element was added more than once. For a
+   * set, a read that lacks such an element still proves that it saw none of the adds. For a list, such elements are
+   * dropped.
    */
   strict(): CollectionHistory {
     const { repeated, model, operations, leftOut, shown, element, removals, ordered } = this;
@@ -144,7 +145,10 @@ export class CollectionHistory extends ClientHistory {
     return new CollectionHistory(model, operations, leftOut, shown, element, removals, ordered, true);
   }
 
-  /** Returns the updates whose visibility a read reveals, as one list per client in session order. */
+  /**
+   * Returns the updates that could have affected a read's result, as one list per client in session order. These are
+   * all updates of the key or, for a membership query, only those of the queried element.
+   */
   scopeOf(read: number): readonly (readonly number[])[] {
     const asks = this.shown[read]?.asks;
     if (asks === undefined) return this.writersOf(this.key[read] as number);
@@ -176,13 +180,13 @@ class Elements {
   }
 }
 
-type OfCollection = Exclude<Gathered, { readonly amount: number } | { readonly sum: number }>;
+type CollectionEffect = Exclude<Gathered, { readonly amount: number } | { readonly sum: number }>;
 
 /** Builds a history of set or list operations. Returns undefined if there are operations of any other kind. */
 export function collectionHistory(model: AnyModel, operations: readonly Operation[]): CollectionHistory | undefined {
   const elements = new Elements();
   const leftOut: Operation[] = [];
-  const candidates: { readonly operation: Operation; readonly does: OfCollection }[] = [];
+  const candidates: { readonly operation: Operation; readonly does: CollectionEffect }[] = [];
   for (const operation of operations) {
     const { outcome, key, f } = operation;
     const rule = model.rule(f);
@@ -219,12 +223,12 @@ export function collectionHistory(model: AnyModel, operations: readonly Operatio
     leftOut,
     counted.map(({ operation: { key }, does }) => shownBy(does, ordered, (value) => elements.at(key, value))),
     element,
-    new Set([...counted.keys()].filter((i) => 'removes' in (counted[i] as { does: OfCollection }).does)),
+    new Set([...counted.keys()].filter((i) => 'removes' in (counted[i] as { does: CollectionEffect }).does)),
     ordered,
   );
 }
 
-function shownBy(does: OfCollection, ordered: boolean, elementOf: (value: Value) => Element): Shown | undefined {
+function shownBy(does: CollectionEffect, ordered: boolean, elementOf: (value: Value) => Element): Shown | undefined {
   if ('adds' in does || 'removes' in does) return undefined;
   const values = 'shows' in does ? does.shows : does.there ? [does.asks] : [];
   const times = new Map<number, number>();

@@ -12,7 +12,7 @@ import type { WeakLevel } from '../levels.js';
 import { readsOverlappingWrites } from '../registers/staleness.js';
 
 // If an element was added several times, these levels depend on which of the adds a read saw.
-const DEPENDING: ReadonlySet<WeakLevel> = new Set([
+const LEVELS_AFFECTED_BY_REPEATS: ReadonlySet<WeakLevel> = new Set([
   'causal',
   'causal-convergence',
   'session',
@@ -22,9 +22,11 @@ const DEPENDING: ReadonlySet<WeakLevel> = new Set([
   'monotonic-writes',
 ]);
 
-/** Returns the part of a history that can refute a level, keeping only the reads-from relations that are certain. */
+/**
+ * Returns the part of a history that can be used to refute a level. It omits any reads-from relation that is ambiguous.
+ */
 export function certainPart(history: CollectionHistory, level: WeakLevel): CollectionHistory {
-  return history.ordered || DEPENDING.has(level) ? history.strict() : history;
+  return history.ordered || LEVELS_AFFECTED_BY_REPEATS.has(level) ? history.strict() : history;
 }
 
 /**
@@ -51,7 +53,7 @@ export function checkCollection(
     case 'causal-convergence':
     case 'session':
     case 'writes-follow-reads':
-      return withOrder(history, meter, (order) => dependent(history, level, order, meter));
+      return withOrder(history, meter, (order) => checkCausalLevel(history, level, order, meter));
     case 'monotonic-writes':
       return missingEarlierUpdate(history) ?? ordersOfClients(history, level, meter);
     case 'monotonic-reads':
@@ -73,7 +75,7 @@ export function checkCollection(
   }
 }
 
-function dependent(
+function checkCausalLevel(
   history: CollectionHistory,
   level: 'weak-causal' | 'causal' | 'causal-convergence' | 'session' | 'writes-follow-reads',
   order: CausalOrder,
@@ -101,8 +103,8 @@ function withOrder(history: CollectionHistory, meter: BudgetMeter, check: (order
 }
 
 /**
- * Finds a read that returns an element that no add explains. Under `safe`, a read that overlaps an update may return
- * anything.
+ * Finds a read that returns an element that was never added, or returns it too often. Under `safe`, a read that
+ * overlaps an update may return anything.
  */
 function unexplainedRead(
   history: CollectionHistory,

@@ -8,7 +8,7 @@ import { lastReads } from '../last-reads.js';
 import { missingUpdate, SeenSoFar, ShownUpdates } from './missing-updates.js';
 
 /** The history position and time at which an element reached its final state. */
-interface Landed {
+interface FinalState {
   readonly element: number;
   readonly place: number;
   readonly at: Micros;
@@ -16,7 +16,7 @@ interface Landed {
   readonly isContested: boolean;
 }
 
-const NEVER: Landed = { element: -1, place: -1, at: 0, isContested: false };
+const NEVER: FinalState = { element: -1, place: -1, at: 0, isContested: false };
 
 /**
  * Checks eventual visibility (Burckhardt, 2014; Viotti and Vukolić, 2016) for each element. Every final read must
@@ -33,9 +33,9 @@ export function eventualElements(
 ): Search | 'nothing' {
   const exceeded = meter.take(2 * history.weight);
   if (exceeded !== undefined) return exceeded;
-  const landed = landings(history);
+  const landed = finalStates(history);
   const ofElement = new Map(landed.flat().map((one) => [one.element, one]));
-  const isDue = (one: Landed | undefined, read: number): boolean => {
+  const isDue = (one: FinalState | undefined, read: number): boolean => {
     const { call, invokedAt } = history.operations[read]!;
     return one !== undefined && one.place < call && settledAt(one.at, settling) <= invokedAt;
   };
@@ -48,7 +48,7 @@ export function eventualElements(
   const comparisons = new Map<number, number>();
   for (const read of last) {
     const key = history.key[read] as number;
-    const ofKey = landed[key] as readonly Landed[];
+    const ofKey = landed[key] as readonly FinalState[];
     const { asks } = history.shown[read] as Shown;
     shown.of(read);
     for (const one of ofKey) {
@@ -60,7 +60,7 @@ export function eventualElements(
       if (before === undefined) answers.set(element, { isThere, read });
       else if (before.isThere !== isThere) return diverged(history, one, read, before.read);
     }
-    // If the key was never written, two reads are needed for a comparison.
+    // One read can be compared with the key's updates. If the key was never written, a comparison takes two reads.
     if (isDue(ofKey[0] ?? NEVER, read))
       comparisons.set(key, (comparisons.get(key) ?? 0) + (ofKey.length === 0 ? 1 : 2));
   }
@@ -70,7 +70,12 @@ export function eventualElements(
   return apart ?? ([...comparisons.values()].some((count) => count > 1) ? undefined : 'nothing');
 }
 
-function diverged(history: CollectionHistory, { element, isContested }: Landed, read: number, other: number): Finding {
+function diverged(
+  history: CollectionHistory,
+  { element, isContested }: FinalState,
+  read: number,
+  other: number,
+): Finding {
   if (!isContested) {
     const isAcknowledged = history.operations[element]!.outcome === 'ok';
     return missingUpdate(
@@ -88,7 +93,7 @@ function diverged(history: CollectionHistory, { element, isContested }: Landed, 
 }
 
 /** Returns the elements of each key in the order in which they reached their final state. */
-function landings(history: CollectionHistory): readonly (readonly Landed[])[] {
+function finalStates(history: CollectionHistory): readonly (readonly FinalState[])[] {
   const firstSeen = new Map<number, number>();
   const returned = (i: number): number => history.operations[i]!.return;
   for (const [read, one] of history.shown.entries()) {
@@ -103,14 +108,14 @@ function landings(history: CollectionHistory): readonly (readonly Landed[])[] {
       const element = history.element[update] as number;
       const before = ends.get(element);
       const isContested = history.removed.has(element);
-      // A removed element is final once all its updates have completed. Any other element is final at its first
-      // acknowledgement.
+      // If an element was removed, its state is final once all its updates have completed. Otherwise it is final as
+      // soon as one of its adds is acknowledged.
       const isLater =
         before === undefined ||
         (isContested ? returned(update) > returned(before) : returned(update) < returned(before));
       if (isLater) ends.set(element, update);
     }
-    const landed = [...ends].flatMap(([element, update]): Landed[] => {
+    const landed = [...ends].flatMap(([element, update]): FinalState[] => {
       const isContested = history.removed.has(element);
       const end = returned(update) === Infinity && !isContested ? firstSeen.get(element) : update;
       const { return: place, returnedAt } = history.operations[end ?? update]!;

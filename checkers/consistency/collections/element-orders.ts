@@ -7,7 +7,10 @@ import { findCycle, type PatternName, type Search } from '../finding.js';
 import { ShownUpdates } from './missing-updates.js';
 import type { Guarantees } from '../registers/session-guarantees.js';
 
-/** Adds edges for the order of updates that list reads reveal. Set reads reveal no order. */
+/**
+ * Adds an edge between each two updates that are adjacent in a list returned by one of `reads`. Does nothing for sets,
+ * which are unordered.
+ */
 function addListEdges(
   history: CollectionHistory,
   reads: Iterable<number>,
@@ -69,8 +72,8 @@ export function commonOrder(history: CollectionHistory, meter: BudgetMeter): Sea
 }
 
 /**
- * Checks weak causal consistency: each read's list must be an ordering of its causal past that respects the causal
- * order.
+ * Checks weak causal consistency: each read must list the updates in its causal past in an order that respects the
+ * causal order.
  */
 export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder, meter: BudgetMeter): Search {
   const apart = history.ordered ? commonOrder(history, meter) : undefined;
@@ -102,7 +105,7 @@ export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder
 
 /**
  * Checks that each client has an order of all updates that satisfies the session guarantees and agrees with the lists
- * it read.
+ * that the client read.
  */
 export function ordersOfClients(history: CollectionHistory, which: Guarantees, meter: BudgetMeter): Search {
   const ordering = (clients: readonly (readonly number[])[], own: BudgetMeter): Search => {
@@ -116,7 +119,10 @@ export function ordersOfClients(history: CollectionHistory, which: Guarantees, m
   return forEachOrAll(history, ordering, meter);
 }
 
-/** Checks the union of all clients' orders first. If the union is acyclic, so is each client's order. */
+/**
+ * Runs `check` on all clients together, and on each client separately only if that finds a cycle. If the union of the
+ * clients' orders is acyclic, so is each individual order.
+ */
 function forEachOrAll(
   history: CollectionHistory,
   check: (clients: readonly (readonly number[])[], own: BudgetMeter) => Search,

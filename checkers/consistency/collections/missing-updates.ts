@@ -4,7 +4,7 @@ import { lastBelow } from '../client-history.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
 import type { Finding, PatternName, Search } from '../finding.js';
 
-/** Answers which updates a read returned, for one read at a time. */
+/** A lookup table of the updates that a read returned. It holds one read at a time. */
 export class ShownUpdates {
   private readonly shownBy: Int32Array;
   private read = -1;
@@ -13,21 +13,21 @@ export class ShownUpdates {
     this.shownBy = new Int32Array(history.size).fill(-1);
   }
 
-  /** Selects the read that the other methods refer to. */
+  /** Loads a read into the table. The other methods then refer to this read. */
   of(read: number): this {
     this.read = read;
     for (const update of (this.history.shown[read] as Shown).updates) this.shownBy[update] = read;
     return this;
   }
 
-  /** True if the read returned the element of this update. */
+  /** True if the read's result contains the element that this update added or removed. */
   has(update: number): boolean {
     return this.shownBy[this.history.element[update] as number] === this.read;
   }
 
   /**
-   * True if the read definitely did not see the update. If the element was also removed, the read may have seen both
-   * operations.
+   * True if the read definitely did not see the update. A missing element does not prove this if the element was also
+   * removed, because the read may have seen both the add and the remove.
    */
   hides(update: number): boolean {
     return !this.has(update) && !this.history.removed.has(this.history.element[update] as number);
@@ -69,7 +69,8 @@ export class SeenSoFar {
   }
 
   /**
-   * Finds an update among the first `count` that the read missed. Returns it together with the read that first saw it.
+   * Finds an update that the current read missed, among the first `count` updates seen. Returns the update together
+   * with the earlier read that first saw it.
    */
   missedBy(shown: ShownUpdates, asks: number | undefined, count = this.size): SeenSoFar['order'][number] | undefined {
     if (asks === undefined) {
@@ -101,8 +102,8 @@ export function missingOwnUpdate(history: CollectionHistory): Search {
 }
 
 /**
- * Checks monotonic writes and reads: once a client has seen an update, its reads include that update and all earlier
- * updates by the same writer.
+ * Checks monotonic writes together with monotonic reads: once a client has seen an update, its later reads include that
+ * update and all earlier updates by the same writer.
  */
 export function missingEarlierUpdate(history: CollectionHistory): Search {
   const seen = history.sessions.map(() => new Int32Array(history.sessions.length));
@@ -148,8 +149,8 @@ export function missingUpdate(
 
 /**
  * Checks monotonic reads: a read includes everything that its client's earlier reads returned. If `order` is given,
- * also checks writes-follow-reads: a read that sees an update includes everything that the update's writer had read
- * before it.
+ * also checks writes-follow-reads. For example, if p1 reads {a} and then adds b, any read that contains b must also
+ * contain a.
  */
 export function missingSeenUpdate(
   history: CollectionHistory,

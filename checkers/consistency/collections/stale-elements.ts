@@ -5,7 +5,7 @@ import { missingUpdate, ShownUpdates } from './missing-updates.js';
 import type { Staleness, StalenessBound } from '../registers/staleness.js';
 
 /** A stale read of a set or a list. */
-interface Late {
+interface StaleRead {
   readonly read: number;
   /** The number of updates that were acknowledged before the read was invoked but are missing from it. */
   readonly versions: number;
@@ -18,7 +18,8 @@ interface Late {
 }
 
 /**
- * For each key, returns the first acknowledged add of each element that was never removed, in acknowledgement order.
+ * For each key, returns one add per element (the add acknowledged first), in acknowledgement order. Elements that were
+ * removed are skipped.
  */
 function firstAdds(history: CollectionHistory): readonly (readonly number[])[] {
   const returned = (i: number): number => history.operations[i]!.return;
@@ -36,7 +37,7 @@ function firstAdds(history: CollectionHistory): readonly (readonly number[])[] {
 }
 
 /** Yields every read that misses an update acknowledged before the read was invoked. */
-function* lateReads(history: CollectionHistory): Generator<Late, void> {
+function* staleReads(history: CollectionHistory): Generator<StaleRead, void> {
   const shown = new ShownUpdates(history);
   const adds = firstAdds(history);
   for (let read = 0; read < history.size; read++) {
@@ -57,7 +58,7 @@ function* lateReads(history: CollectionHistory): Generator<Late, void> {
   }
 }
 
-function tooLate(history: CollectionHistory, { read, versions, missed, us }: Late): Finding {
+function staleFinding(history: CollectionHistory, { read, versions, missed, us }: StaleRead): Finding {
   const since = us === 0 ? '' : ` ${formatMillis(us)} earlier`;
   const more = versions === 1 ? '' : `, and so had ${versions - 1} more`;
   return missingUpdate(history, 'StaleRead', missed, read, `that update had been acknowledged${since}${more}`);
@@ -72,8 +73,8 @@ function futureRead(history: CollectionHistory, read: number): Finding | undefin
 }
 
 /**
- * Checks bounded staleness: no read misses more than `versions` acknowledged updates, misses one for longer than `us`,
- * or sees an update invoked after it returned.
+ * Checks bounded staleness. A read may miss at most `versions` acknowledged updates, none of them acknowledged more
+ * than `us` microseconds earlier. It also may not see an update that was invoked after the read returned.
  */
 export function boundedElementStaleness(
   history: CollectionHistory,
@@ -83,13 +84,14 @@ export function boundedElementStaleness(
     const future = history.writes[i] === 0 ? futureRead(history, i) : undefined;
     if (future !== undefined) return future;
   }
-  for (const late of lateReads(history)) if (late.versions > versions || late.us > us) return tooLate(history, late);
+  for (const late of staleReads(history))
+    if (late.versions > versions || late.us > us) return staleFinding(history, late);
   return undefined;
 }
 
 export function measureElementStaleness(history: CollectionHistory): Staleness {
   const worst = { versions: 0, us: 0, staleReads: 0 };
-  for (const { versions, us } of lateReads(history)) {
+  for (const { versions, us } of staleReads(history)) {
     worst.versions = Math.max(worst.versions, versions);
     worst.us = Math.max(worst.us, us);
     worst.staleReads++;
@@ -107,7 +109,7 @@ export function regularElements(history: CollectionHistory, isAsked: (read: numb
       history.writes[i] === 0 && isAsked(i) ? (futureRead(history, i) ?? outOfOrder(history, i)) : undefined;
     if (found !== undefined) return found;
   }
-  for (const late of lateReads(history)) if (isAsked(late.read)) return tooLate(history, late);
+  for (const late of staleReads(history)) if (isAsked(late.read)) return staleFinding(history, late);
   return shownBeforeOlder(history, isAsked);
 }
 
@@ -129,7 +131,10 @@ function outOfOrder(history: CollectionHistory, read: number): Finding | undefin
   return undefined;
 }
 
-/** Finds a read that overlaps two consecutive updates and includes only the later one. */
+/**
+ * Finds a read that includes an update but misses an older one. For example, if add(a) is acknowledged before add(b) is
+ * invoked, a read that overlaps both may return {}, {a} or {a, b}, but not {b}.
+ */
 function shownBeforeOlder(history: CollectionHistory, isAsked: (read: number) => boolean): Finding | undefined {
   const shown = new ShownUpdates(history);
   const adds = firstAdds(history);

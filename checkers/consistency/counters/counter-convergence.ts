@@ -11,8 +11,8 @@ const SUMS_MAX = 10_000;
  * Checks eventual consistency of counters. Each final read must include every acknowledged update, and any
  * indeterminate update that an earlier read definitely included.
  *
- * @returns `nothing` if no read is late enough; `hidden` if the amounts differ and it is unclear which updates a sum
- *   includes.
+ * @returns `nothing` if no read is late enough to be final, or `hidden` if the amounts differ and it is unclear which
+ *   updates a sum includes.
  */
 export function eventualCounters(
   history: CounterHistory,
@@ -24,7 +24,7 @@ export function eventualCounters(
   let isHidden = false;
   for (const counter of history.counters) {
     const reads = counter.reads.filter((read) => late.has(read));
-    const found = ofCounter(history, counter, reads, settling, meter);
+    const found = checkCounter(history, counter, reads, settling, meter);
     if (typeof found === 'object') return found;
     if (found === 'told') isTested = true;
     if (found === 'hidden') isHidden = true;
@@ -32,7 +32,7 @@ export function eventualCounters(
   return isHidden ? 'hidden' : isTested ? undefined : 'nothing';
 }
 
-function ofCounter(
+function checkCounter(
   history: CounterHistory,
   counter: Counted,
   reads: readonly number[],
@@ -54,12 +54,13 @@ function ofCounter(
     const due = partitionPoint(ended, isDue);
     if (updates.length === 0 ? invokedAt >= settledAt(0, settling) : due > 0) told += updates.length === 0 ? 1 : 2;
     if (unit === undefined) {
-      const fits = canMake(history, counter, read, ended.slice(0, due), meter);
+      const fits = isPossibleSum(history, counter, read, ended.slice(0, due), meter);
       if (fits === 'no') return lostUpdates(history, read, ended.slice(0, due));
       if (fits === 'open' || due < updates.length) isHidden = true;
       continue;
     }
-    // An earlier sum that exceeds all acknowledged updates must have included some indeterminate ones.
+    // If an earlier read counted more updates than were ever acknowledged, the excess must be indeterminate updates
+    // that took effect.
     const unanswered = (seen[partitionPoint(before, isDue) - 1] ?? 0) - ended.length;
     if (history.seen(read) < due + Math.max(0, unanswered)) return lostUpdates(history, read, ended.slice(0, due));
   }
@@ -73,10 +74,10 @@ function lostUpdates(history: CounterHistory, read: number, due: readonly number
 }
 
 /**
- * Tests whether the required updates plus some subset of the others add up to the value read. Returns `open` if there
- * are too many sums to try.
+ * Tests whether the updates in `due`, plus some subset of the remaining updates, add up to the value read. Returns
+ * `open` if there are too many sums to try.
  */
-function canMake(
+function isPossibleSum(
   history: CounterHistory,
   { initial, updates }: Counted,
   read: number,

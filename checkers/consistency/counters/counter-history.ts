@@ -52,8 +52,8 @@ export class CounterHistory extends ClientHistory {
   }
 
   /**
-   * Returns the number of updates that a read saw, assuming equal amounts. The result is fractional if no number of
-   * updates fits.
+   * Returns the number of updates that a read saw, assuming that they all add the same amount. The result is fractional
+   * if the read is impossible, such as a read of 5 when every update adds 2.
    */
   seen(read: number): number {
     const { initial, unit } = this.counters[this.key[read] as number] as Counted;

@@ -28,7 +28,7 @@ export function checkCounters(
   if (impossible !== undefined) return impossible;
   if (level === 'eventual') return eventualCounters(history, options, meter);
   const isUniform = history.counters.every(({ unit }) => unit !== undefined);
-  const found = bounded(history, level, options, overlapping);
+  const found = checkBounds(history, level, options, overlapping);
   if (found !== undefined) return found;
   if (level === 'strong-eventual') {
     const apart = eventualCounters(history, options, meter);
@@ -37,7 +37,7 @@ export function checkCounters(
   return isUniform && areBoundsSufficient(history, level) ? undefined : 'hidden';
 }
 
-function bounded(
+function checkBounds(
   history: CounterHistory,
   level: WeakLevel,
   { staleness }: ConsistencyOptions,
@@ -52,16 +52,16 @@ function bounded(
       return byClient(history, false);
     case 'monotonic-reads':
     case 'monotonic-writes':
-      return lessThanBefore(history);
+      return nonMonotonicRead(history);
     case 'writes-follow-reads':
-      return lessThanBefore(history) ?? tooFewBefore(history, false);
+      return nonMonotonicRead(history) ?? tooFewIndependentUpdates(history, false);
     case 'pram':
       return byClient(history, true);
     case 'causal':
     case 'causal-convergence':
     case 'session':
     case 'weak-causal':
-      return byClient(history, true) ?? tooFewBefore(history, true);
+      return byClient(history, true) ?? tooFewIndependentUpdates(history, true);
     case 'regular':
       return inRealTime(history, { versions: 0 }, overlapping);
     case 'safe':
@@ -90,8 +90,8 @@ function areBoundsSufficient(history: CounterHistory, level: WeakLevel): boolean
 }
 
 /**
- * Finds a read of a value that no subset of the updates adds up to. Under `safe`, a read that overlaps an update may
- * return anything.
+ * Finds a read whose value cannot be the sum of any subset of the updates. Under `safe`, a read that overlaps an update
+ * may return anything.
  */
 function impossibleSum(history: CounterHistory, overlapping: ReadonlySet<number> | undefined): Finding | undefined {
   for (const { initial, unit, updates, reads } of history.counters) {
@@ -123,13 +123,13 @@ function tooFew(
   return { pattern: 'MissingUpdates', says, involved: [...involved, read], steps: [] };
 }
 
-function ofUniform(history: CounterHistory): readonly Counted[] {
+function uniformCounters(history: CounterHistory): readonly Counted[] {
   return history.counters.filter(({ unit }) => unit !== undefined);
 }
 
 /** Monotonic reads: a client never sees fewer updates than in an earlier read. */
-function lessThanBefore(history: CounterHistory): Finding | undefined {
-  for (const { reads } of ofUniform(history)) {
+function nonMonotonicRead(history: CounterHistory): Finding | undefined {
+  for (const { reads } of uniformCounters(history)) {
     const last = new Map<number, number>();
     for (const read of reads) {
       const s = history.session[read] as number;
@@ -149,7 +149,7 @@ function lessThanBefore(history: CounterHistory): Finding | undefined {
  * than an earlier read did.
  */
 function byClient(history: CounterHistory, isPrefix: boolean): Finding | undefined {
-  for (const { updates, reads } of ofUniform(history)) {
+  for (const { updates, reads } of uniformCounters(history)) {
     const done = new Map<number, number>();
     const others = new Map<number, number>();
     const all = new Map<number, number>();
@@ -186,12 +186,13 @@ function lastOwn(history: CounterHistory, read: number): number[] {
 }
 
 /**
- * Checks writes-follow-reads. A read that saw n updates needs n updates that each depend on fewer than n others. If the
- * history has fewer such updates, the level is violated. If all reads of a single counter pass, ordering the updates by
- * their number of dependencies explains the history.
+ * Checks writes-follow-reads. A read that saw n updates also saw their dependencies, so each of those updates depends
+ * on fewer than n others. The level is violated if the history has fewer than n such updates. For example, two clients
+ * cannot both read 1 and then make the only two increments. If all reads of a single counter pass this test, ordering
+ * the updates by their number of dependencies explains the history.
  */
-function tooFewBefore(history: CounterHistory, withOwn: boolean): Finding | undefined {
-  for (const { updates, reads } of ofUniform(history)) {
+function tooFewIndependentUpdates(history: CounterHistory, withOwn: boolean): Finding | undefined {
+  for (const { updates, reads } of uniformCounters(history)) {
     const depends = new Map<number, number>();
     const known = new Map<number, number>();
     for (const i of [...updates, ...reads].sort((a, b) => a - b)) {
@@ -215,7 +216,8 @@ function tooFewBefore(history: CounterHistory, withOwn: boolean): Finding | unde
 }
 
 /**
- * True if updates without dependencies are enough to explain all reads. Such updates may become visible at any time.
+ * True if every read can be explained by its client's own updates plus updates that other clients made before their
+ * first read. Those updates depend on no other client, so they may become visible at any time.
  */
 function seeIndependent(history: CounterHistory): boolean {
   const independent = history.sessions.map((ops) => {
@@ -241,7 +243,7 @@ function inRealTime(
   { versions = Infinity, us = Infinity }: StalenessBound,
   overlapping: ReadonlySet<number> | undefined,
 ): Finding | undefined {
-  for (const { updates, reads } of ofUniform(history)) {
+  for (const { updates, reads } of uniformCounters(history)) {
     const ends = [...updates].sort((a, b) => history.operations[a]!.return - history.operations[b]!.return || a - b);
     for (const read of reads) {
       if (overlapping?.has(read) === true) continue;
@@ -269,11 +271,11 @@ function inRealTime(
 }
 
 /**
- * Checks strong eventual consistency: a replica never sees fewer updates than before. Overlapping reads are not
- * compared, because their order is unknown.
+ * Checks strong eventual consistency: a read never reflects fewer updates than an earlier read from the same replica.
+ * Overlapping reads are not compared, because their order is unknown.
  */
 function forgottenByReplica(history: CounterHistory): Finding | undefined {
-  for (const { reads } of ofUniform(history)) {
+  for (const { reads } of uniformCounters(history)) {
     const byReturn = [...reads].sort((a, b) => history.operations[a]!.return - history.operations[b]!.return);
     const most = new Map<string, number>();
     let next = 0;

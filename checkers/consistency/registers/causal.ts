@@ -12,14 +12,17 @@ import {
 import { findCycle, type Search } from '../finding.js';
 import type { RegisterHistory } from './register-history.js';
 
-/** Checks CC: no read misses a write in its causal past. CyclicCO and ThinAirRead have already been ruled out. */
+/**
+ * Checks weak causal consistency (CC): no read misses a write in its causal past. The caller has already ruled out
+ * CyclicCO and ThinAirRead.
+ */
 export function causalConsistency(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
   return overwrittenInPast(history, order, meter);
 }
 
 /**
- * Checks CCv: CC holds, and the union of the conflict order cf and the causal order is acyclic (no CyclicCF). If a read
- * depends on write w1 of its key but returns w2, then w1 precedes w2 in cf.
+ * Checks causal convergence (CCv): weak causal consistency holds, and the union of the conflict order cf and the causal
+ * order is acyclic (no CyclicCF). If a read depends on write w1 of its key but returns w2, then w1 precedes w2 in cf.
  */
 export function causalConvergence(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
   const missed = overwrittenInPast(history, order, meter) ?? chargeForPast(history, meter);

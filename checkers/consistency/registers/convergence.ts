@@ -6,8 +6,8 @@ import { findCycle, type Finding, type Search } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
 /** The quiescent period of a key, after its last write has finished. */
-interface Quiet {
-  /** The history position and the time from which no write of the key was in progress. */
+interface QuiescentPeriod {
+  /** The start of the period, as a history position (`from`) and as a time (`at`). */
   readonly from: number;
   readonly at: Micros;
   /** The reads invoked during the period, in invocation order. */
@@ -15,7 +15,7 @@ interface Quiet {
   readonly written: boolean;
 }
 
-/** Measures how quickly reads converged after the last write. */
+/** A measurement of how quickly reads converged after the last write. */
 export interface Convergence {
   /** The number of keys that were read after their last write. */
   readonly keysRead: number;
@@ -32,7 +32,7 @@ export interface Convergence {
  * Finds the quiescent period of each key. A write ends when it is acknowledged. An indeterminate write ends when it is
  * first read, because until then it could take effect at any time.
  */
-function quietTimes(history: RegisterHistory): Quiet[] {
+function quiescentPeriods(history: RegisterHistory): QuiescentPeriod[] {
   const quiet = history.keys.map(() => ({ from: -1, at: 0, reads: [] as number[], written: false }));
   const over = (key: number, place: number, at: Micros): void => {
     const one = quiet[key]!;
@@ -74,7 +74,7 @@ function quietTimes(history: RegisterHistory): Quiet[] {
 export function eventual(history: RegisterHistory, settling: Settling): Finding | undefined | 'nothing' {
   const { settleUs } = settling;
   let isTested = false;
-  for (const [key, { at, reads, written }] of quietTimes(history).entries()) {
+  for (const [key, { at, reads, written }] of quiescentPeriods(history).entries()) {
     const final =
       settleUs === undefined
         ? lastOfEach(history, reads)
@@ -110,7 +110,7 @@ function lastOfEach(history: RegisterHistory, reads: readonly number[]): number[
 export function measureConvergence(history: RegisterHistory): Convergence {
   let us = 0;
   let keysRead = 0;
-  for (const { at, reads } of quietTimes(history)) {
+  for (const { at, reads } of quiescentPeriods(history)) {
     const last = reads.at(-1);
     if (last === undefined) continue;
     keysRead++;
@@ -140,8 +140,8 @@ export function strongConvergence(history: RegisterHistory, meter: BudgetMeter):
   const edges = new EdgeList(meter.memory);
   const auxiliaryNode = (i: number): number => history.size + i;
   for (const reads of groups.values()) {
-    // Each read gets an auxiliary node that represents all reads completed so far. These nodes are chained in
-    // completion order.
+    // Each read gets an auxiliary node that represents this read and all reads that completed before it. These nodes
+    // are chained in completion order.
     const byReturn = [...reads].sort((a, b) => history.operations[a]!.return - history.operations[b]!.return);
     let next = 0;
     let last = -1;

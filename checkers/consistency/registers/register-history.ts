@@ -28,7 +28,8 @@ export class RegisterHistory extends ClientHistory {
   readonly repeats: boolean;
 
   /**
-   * @param saw maps each ambiguous read to the write it is assumed to have seen, or to undefined for the initial value.
+   * @param saw maps each ambiguous read to the write that it is assumed to have seen, or to undefined if it is assumed
+   *   to have seen the initial value.
    */
   constructor(
     model: AnyModel,

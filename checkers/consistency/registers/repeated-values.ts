@@ -8,7 +8,7 @@ import { RegisterHistory } from './register-history.js';
 /** The writes of one value, in invocation order. */
 interface Writers {
   readonly writes: number[];
-  /** For each prefix of `writes`, the write in it that completed last. */
+  /** Entry i is the write that completed last among `writes[0]` to `writes[i]`. */
   readonly returnedLast: number[];
 }
 
@@ -61,23 +61,26 @@ export class RepeatedValues {
   }
 
   /**
-   * True if an indeterminate write may take effect after its value was first read, because that read may have seen
-   * another write.
+   * True if some indeterminate write has a repeated value. A read of that value may have seen a different write, so the
+   * indeterminate write could still take effect after the read.
    */
   get mayComeLate(): boolean {
     return this.whole.operations.some((_, i) => this.isUnanswered(i) && this.isRepeated(i));
   }
 
-  /** Returns the history without reads and indeterminate writes of repeated values. */
+  /**
+   * Returns the unambiguous part of the history, by dropping every read and every indeterminate write whose value is
+   * repeated.
+   */
   certain(): RegisterHistory {
     const { writes } = this.whole;
     return this.only((i) => !this.isRepeated(i) || (writes[i] === 1 && !this.isUnanswered(i)));
   }
 
   /**
-   * Returns one possible assignment of writes to reads. Among the writes of its value invoked before it returned, each
-   * read is assigned the one invoked last (`call`) or completed last (`return`). For levels that check each read
-   * separately against real time, `return` is optimal.
+   * Returns one possible assignment of writes to reads. The candidates for a read are the writes of the same value that
+   * were invoked before the read returned. `latest` selects the candidate invoked last (`call`) or completed last
+   * (`return`). For levels that check each read separately against real time, `return` is optimal.
    */
   chosen(latest: 'call' | 'return'): RegisterHistory {
     const { whole } = this;
@@ -86,7 +89,7 @@ export class RepeatedValues {
       if (whole.writes[i] === 1 || !this.isRepeated(i)) continue;
       const { writes, returnedLast } = this.writersOf(i);
       const called = this.calledBefore(writes, this.operation(i).return);
-      // If no such write had been invoked yet, the read saw either the initial value or a future write.
+      // If no write of this value had been invoked yet, the read saw either the initial value or a future write.
       const source = called > 0 ? (latest === 'call' ? writes : returnedLast)[called - 1] : writes[0];
       const isInitial = called === 0 && this.wasThere(i);
       saw.set(this.operation(i), isInitial ? undefined : this.operation(source as number));

@@ -6,7 +6,10 @@ import { findCycle, type Finding, type PatternName, type Search } from '../findi
 import { lastBelow } from '../client-history.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
-/** The operations in one view, and the reads among them that must return the view's latest write. */
+/**
+ * A view is a subset of the operations that must have one consistent order. Each read in `judged` must return the
+ * latest write in that order.
+ */
 export interface View {
   /** The view's operations for each client, in session order. */
   readonly chains: readonly (readonly number[])[];
@@ -158,7 +161,10 @@ export class Saturation {
     return write !== -1 && this.present[write] === 1 ? write : -1;
   }
 
-  /** Orders each client's last read of a write before the writes that follow that write. */
+  /**
+   * If write w precedes write w′ of the same key, every read of w must also precede w′. This adds those edges, for each
+   * client's last read of w.
+   */
   private deriveOverwrites(): void {
     const { history, k } = this;
     const readers = this.lastReaders();

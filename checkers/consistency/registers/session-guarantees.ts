@@ -60,8 +60,8 @@ export function sessionGuarantee(
   return undefined;
 }
 
-// An edge means "not after", so a cycle through only one write is harmless. An auxiliary node represents all of a
-// client's reads or writes up to some point, which keeps the number of edges linear.
+// In this graph, an edge means "precedes or equals", so a cycle that contains only one write is not a violation. An
+// auxiliary node represents all of a client's reads or writes up to some point, which keeps the number of edges linear.
 class Views {
   private readonly k: number;
   private readonly auxiliaryNodes: number;
@@ -75,8 +75,8 @@ class Views {
     private readonly order: CausalOrder | undefined,
   ) {
     this.k = history.sessions.length;
-    // Each operation has two auxiliary nodes for its client's reads or writes so far: one for all keys and one for its
-    // own key.
+    // Each operation has two auxiliary nodes that represent its client's reads or writes so far: one covers all
+    // keys, and the other covers only the operation's key.
     this.auxiliaryNodes = 2 * history.size;
   }
 
@@ -122,7 +122,8 @@ class Views {
   }
 
   /**
-   * For each client and key, chains one auxiliary node per read, which represents all values read from the key so far.
+   * Adds a chain of auxiliary nodes for each client and key, with one node per read. A node represents all values that
+   * the client has read from the key so far.
    */
   private addReadChains(edges: EdgeList): void {
     const { history } = this;
@@ -139,7 +140,7 @@ class Views {
     }
   }
 
-  /** Adds the edges that p's reads imply for p's order. */
+  /** Adds the ordering constraints that follow from the reads of client `p`. */
   addOf(p: number, edges: EdgeList): Search {
     const missing = this.meter.take((this.history.sessions[p] as readonly number[]).length);
     if (missing !== undefined) return missing;
@@ -233,7 +234,7 @@ class Views {
       const missing = this.meter.take(k);
       if (missing !== undefined) return missing;
       for (let s = 0; s < k; s++) {
-        // For p itself, only the reads before this one count.
+        // For client p itself, only the reads that precede the current read count.
         const end = s === p ? (history.position[read] as number) : (this.known?.[read * k + s] ?? 0);
         const last = this.lastRead(s, history.key[read] as number, end);
         if (last === -1) continue;
@@ -270,8 +271,8 @@ class Views {
   }
 
   /**
-   * Returns a write seen by this read or by an earlier read of the same client and key, or -1 if they all returned the
-   * initial value.
+   * Returns a write seen by this read or by the same client's earlier reads of the key. Returns -1 if all of those
+   * reads returned the initial value.
    */
   private anySource(read: number): number {
     const { history } = this;

@@ -6,8 +6,8 @@ import type { Finding, Search } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
 /**
- * Measures how stale the reads were. Each metric is a lower bound, because it only counts operations that are ordered
- * in real time.
+ * A measurement of how stale the reads were. Each metric is a lower bound, because it only counts operations that are
+ * ordered in real time.
  */
 export interface Staleness {
   /** The largest number of writes that definitely happened between a read and the write it returned. */
@@ -51,9 +51,9 @@ export function staleReads(history: RegisterHistory): StaleRead[] {
 }
 
 /**
- * Finds the stale reads of one key. Read r, which returned write w, missed write w′ if w completed before w′ was
- * invoked and w′ completed before r was invoked. With the writes sorted by invocation, the candidates are a suffix, and
- * a Fenwick tree counts those that completed before r.
+ * Finds the stale reads of one key. Suppose that read r returned write w. It missed another write w′ if w completed
+ * before w′ was invoked, and w′ completed before r was invoked. With the writes sorted by invocation, those that meet
+ * the first condition form a suffix, and a Fenwick tree counts how many of them meet the second.
  */
 function staleReadsOfKey(
   history: RegisterHistory,
@@ -66,7 +66,7 @@ function staleReadsOfKey(
   // Operation numbers follow invocation order.
   const byCall = [...writes].sort((a, b) => a - b);
   const calls = byCall.map((i) => operation(i).call);
-  // For each suffix, the write in it that completed first.
+  // Entry n is the write that completed first among `byCall[n]` and all later entries.
   const firstToEnd: number[] = [];
   for (let n = byCall.length - 1; n >= 0; n--) {
     const later = firstToEnd[n + 1];
@@ -144,7 +144,10 @@ function futureRead(history: RegisterHistory, read: number): Finding | undefined
   return { pattern: 'FutureRead', says, involved: [source, read], steps: [] };
 }
 
-/** Checks that no read is staler than the bound or returns a write invoked after it returned. */
+/**
+ * Checks that no read exceeds the staleness bound or returns the value of a write that was invoked after the read
+ * completed.
+ */
 export function boundedStaleness(
   history: RegisterHistory,
   { versions = Infinity, us = Infinity }: StalenessBound,
@@ -152,7 +155,7 @@ export function boundedStaleness(
   return staleOrFutureRead(history, (one) => one.versions > versions || one.us > us);
 }
 
-/** Checks regularity: no read is stale or returns a write invoked after it returned. */
+/** Checks regularity: no read is stale or returns the value of a write that was invoked after the read completed. */
 export function regular(history: RegisterHistory): Search {
   return staleOrFutureRead(history, () => true);
 }

@@ -5,18 +5,20 @@ import { shownOperation, type LevelEvidence } from '../evidence.js';
 import { sequentialOrder } from './sequential.js';
 
 const STEPS_MAX = 200_000;
-const JUDGED_MAX = 200;
+const CHECKS_MAX = 200;
 
 /**
  * Finds a small sub-history that has no sequential order, for any model. Only whole keys and read-only operations are
- * removed. Neither affects the remaining operations, so the violation in the result is also one of the full history.
+ * removed. This cannot affect the results of the remaining operations, so a violation in the sub-history is also a
+ * violation in the full history.
  *
- * @param all operations that have no valid order. If one key alone has none, these are the operations of that key.
+ * @param all operations that have no valid order. If a single key is enough to show this, they are the operations on
+ *   that key.
  */
 export function minimiseUnorderable(model: AnyModel, all: readonly Operation[], meter: BudgetMeter): LevelEvidence {
   let judged = 0;
   const isBroken = (part: readonly Operation[]): boolean => {
-    if (judged++ >= JUDGED_MAX) return false;
+    if (judged++ >= CHECKS_MAX) return false;
     return sequentialOrder(model, part, { meter: meter.part({ steps: STEPS_MAX }) }).verdict === 'violation';
   };
   const isRead = (operation: Operation): boolean => isPure(model, operation);

@@ -131,8 +131,8 @@ export class SequentialSearch {
   }
 
   /**
-   * Lists the possible moves. If a read-only operation fits, it is the only move tried, because it changes no state and
-   * only unblocks its client.
+   * Lists the possible moves. If a read-only operation is legal in the current state, it is the only move returned.
+   * Taking it first is always safe, because it changes no state and lets its client advance.
    */
   private frame(): Frame {
     this.meter.spend(this.clients.length);

@@ -14,14 +14,14 @@ export interface SequentialOptions {
  * Searches for a total order of all operations that respects session order and is legal for the model. This is
  * NP-complete in general (Gibbons and Korach, 1997).
  *
- * Each key is searched separately first, smallest first, because one key without a valid order refutes the whole
- * history much faster. Valid orders for all keys prove nothing, so the whole history is then searched with at least
- * half of the steps.
+ * Each key is first searched separately, starting with the key that has the fewest operations. This is much faster, and
+ * one key without a valid order refutes the whole history. The converse is false, so if no key fails, the whole history
+ * is searched. At least half of the step budget is reserved for that search.
  */
 export function sequentialOrder(model: AnyModel, all: readonly Operation[], options: SequentialOptions): Outcome {
   const { meter, after } = options;
   const required = all.filter((one) => counts(model, one) && !(one.outcome === 'unknown' && isPure(model, one)));
-  const parts = ofOneKey(required);
+  const parts = groupByKey(required);
   if (parts.length > 1) {
     const forKeys = meter.part({ steps: Math.floor(meter.left / 2) });
     for (const [i, part] of parts.entries()) {
@@ -38,7 +38,7 @@ export function sequentialOrder(model: AnyModel, all: readonly Operation[], opti
 }
 
 /** Groups the operations by key, smallest group first. */
-function ofOneKey(all: readonly Operation[]): Operation[][] {
+function groupByKey(all: readonly Operation[]): Operation[][] {
   const parts = new Map<string, Operation[]>();
   for (const operation of all) {
     const key = canonical(operation.key);

@@ -37,10 +37,11 @@ const CYCLES_OF_A_CLASS_MAX = 4;
 
 /**
  * Finds the shortest cycle of each class in each strongly connected component, reporting at most four per class. A
- * class that needs session or real-time edges is searched only if it would refute a level that is not refuted yet.
+ * class that needs session or real-time edges is searched for only if it would refute a level that is not refuted yet.
  *
- * Components show in linear time whether there is a cycle, and whether there is one without adjacent rw edges. Finding
- * the shortest cycle of a class takes a search from many edges.
+ * Computing the components takes linear time. It shows whether there is any cycle, and whether there is a cycle without
+ * adjacent rw edges. Finding the shortest cycle of a class is slower, because it needs a search from each of many
+ * edges.
  *
  * @returns `anyCycle`, which is false if the graph is acyclic, and `ranOut`, the resource that ended a search early.
  */
@@ -101,14 +102,17 @@ class VariantSearch {
     }
   }
 
-  /** Charges the budget for one pass that finds components. */
+  /**
+   * Charges the budget for one pass that computes strongly connected components. Returns false if the budget is
+   * exhausted.
+   */
   private mayLook(): boolean {
     return this.takes(this.graph.to.length);
   }
 
   /**
-   * Charges the budget. If the steps are insufficient, it uses up the rest, so that no later search runs. Otherwise a
-   * larger budget could find fewer anomalies than a smaller one.
+   * Charges the budget, and returns false if it is insufficient. If too few steps remain, they are all consumed so that
+   * no later search runs. Otherwise, a larger budget could find fewer anomalies than a smaller one.
    */
   private takes(steps: number, bytes = 0): boolean {
     const missing = this.meter.take(steps, bytes);
@@ -139,8 +143,8 @@ class VariantSearch {
   }
 
   /**
-   * True if this class would refute a level that is not refuted yet. Always true for the variant without session and
-   * real-time edges.
+   * True if a cycle of this class would refute a level that is not refuted yet. Always true for the variant without
+   * session and real-time edges.
    */
   private open(name: CycleClass): boolean {
     if (this.variant.suffix === '') return true;
@@ -150,9 +154,10 @@ class VariantSearch {
   }
 
   /**
-   * Reports the shortest cycle of a class, and returns whether one was found.
+   * Reports the shortest cycle of a class, and returns whether a cycle was found.
    *
-   * @param orAny also report a cycle that turns out to be of another class.
+   * @param orAny if true and no cycle of this class is found, report a cycle of another class that the search came
+   *   across.
    */
   private shortest(
     name: CycleClass,
@@ -186,9 +191,9 @@ class VariantSearch {
 }
 
 /**
- * Returns a predicate for the rw edges that lie on a closed walk without two adjacent rw edges, or undefined if there
- * are none. These are the edges inside a component of the product graph whose nodes are (node, whether the last edge
- * was rw).
+ * Finds the rw edges that lie on a closed walk in which no two rw edges are adjacent. Returns a predicate that matches
+ * those edges, or undefined if there are none. It builds a product graph whose nodes are pairs (node, whether the last
+ * edge was rw), and selects the edges inside its strongly connected components.
  */
 function apartEdges(part: Graph): ((from: number, to: number) => boolean) | undefined {
   const edges = new EdgeList();

@@ -8,8 +8,9 @@ import type { Read, Table, Write } from '../table.js';
 import { listOf, showRead } from '../transaction.js';
 
 /**
- * Finds the list anomalies that need no graph, and adds the dependency edges. Each version of a list contains all
- * earlier ones, so the longest read of a key gives its version order (Kingsbury and Alvaro, VLDB 2020, section 4).
+ * Finds the list anomalies that can be detected without a graph, and adds the dependency edges. Each version of a list
+ * contains all earlier versions, so the longest read of a key gives its version order (Kingsbury and Alvaro, VLDB 2020,
+ * section 4).
  */
 export function analyseLists(table: Table, edges: EdgeList, findings: Findings): Dependencies {
   const orders = table.keys.map((_, key) => new ListOrder(table, key));
@@ -57,7 +58,10 @@ function addEdges(table: Table, order: ListOrder, edges: EdgeList): void {
   }
 }
 
-/** Finds two transactions that read the same version and then both appended, so that one did not see the other. */
+/**
+ * Finds lost updates: two transactions read the same version of a list and then both appended to it, so neither saw the
+ * other's append.
+ */
 function findLostUpdates(table: Table, order: ListOrder, findings: Findings): void {
   const firsts = new Map<number, Read>();
   for (const read of table.key(order.key).reads) {
@@ -102,7 +106,8 @@ function findFractured(table: Table, orders: readonly ListOrder[], t: number, fi
         [writer, t],
         () =>
           `${table.nameOf(t)} read ${showValue(a)} = ${showRead(seen.value)} with ${table.nameOf(writer)}’s append, but ${showValue(b)} = ${showRead(missing.value)} without its append of ${showValue(missed.value)}`,
-        // Monotonic atomic view forbids missing a write after seeing the transaction, but allows the opposite order.
+        // Monotonic atomic view is violated only if the read that missed the write came after the read that saw the
+        // transaction. Read atomic is violated in either order.
         { key: b, refutes: later ? ['monotonic-atomic-view'] : ['read-atomic'] },
       );
     }

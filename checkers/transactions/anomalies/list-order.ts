@@ -8,18 +8,21 @@ import { listOf, showRead } from '../transaction.js';
 /** The version order of one list, taken from its longest read and compared with the other reads. */
 export class ListOrder {
   /**
-   * The appends in list order. An entry is undefined if no effective transaction wrote the element, or if it is a
-   * duplicate.
+   * The appends in list order. An entry is undefined if the element is a duplicate, or if it was not written by a
+   * transaction that took effect.
    */
   versions: readonly (Write | undefined)[] = [];
-  /** Appends that took effect but that no read contains. They follow the longest read, in an unknown order. */
+  /**
+   * Appends that took effect but appear in no read. They come after all elements of the longest read, in an unknown
+   * order.
+   */
   unseen: readonly Write[] = [];
   private longest: Read | undefined;
   private readonly misfits = new Set<Read>();
   private readonly info: Key;
   /**
-   * For each prefix length, an append in the prefix whose transaction has a later append outside it (an intermediate
-   * version).
+   * Identifies the intermediate versions. Entry n is set if the first n elements include only some of one transaction's
+   * appends, and holds one of the included appends.
    */
   private partial: readonly (Write | undefined)[] = [];
   private looks = 0;
@@ -194,8 +197,8 @@ export class ListOrder {
   }
 
   /**
-   * Returns the append that follows the version read, or all unobserved appends if the read is the longest. Empty if
-   * the reader's own append follows.
+   * Returns the first append that the read missed. If the read is the longest, any of the unobserved appends could be
+   * first, so all of them are returned. The result is empty if the next append is the reader's own.
    */
   firstMissed(read: Read): readonly Write[] {
     if (this.misfits.has(read)) return [];
@@ -203,14 +206,15 @@ export class ListOrder {
     const partOf = this.writerRead(read)?.by;
     for (let at = from; at < this.versions.length; at++) {
       const next = this.versions[at];
-      // Skip the remaining appends of a transaction that was read partially. That is G1b, not an anti-dependency.
+      // If the read saw only some of a transaction's appends, skip the rest. Missing them is an intermediate read
+      // (G1b), not an anti-dependency.
       if (next === undefined || next.by === partOf) continue;
       return next.by === read.by ? [] : [next];
     }
     return this.unseen.filter((write) => write.by !== read.by && write.by !== partOf);
   }
 
-  /** Returns transaction `by`'s append to this key if the read definitely precedes it. */
+  /** Returns transaction `by`'s append to this key if the read definitely missed it, and otherwise undefined. */
   misses(read: Read, by: number): Write | undefined {
     if (this.misfits.has(read)) return undefined;
     const own = (this.table.writesOf[by] as Write[]).find((write) => write.key === this.key);
@@ -219,7 +223,10 @@ export class ListOrder {
     return own.place >= listOf(read.value).length ? own : undefined;
   }
 
-  /** Returns an append by `from` and the append by `to` that directly follows it, if there are any. */
+  /**
+   * Returns two consecutive appends, the first by transaction `from` and the second by `to`, or undefined if there is
+   * no such pair.
+   */
   adjacent(from: number, to: number): [Write, Write] | undefined {
     let last: Write | undefined;
     for (const write of this.versions) {
@@ -245,7 +252,8 @@ function isPrefix(short: readonly Value[], long: readonly Value[]): boolean {
 }
 
 /**
- * For each prefix length of the list, finds an append in the prefix whose transaction has a later append outside it.
+ * Finds the prefixes of a list that are intermediate versions. For example, if T1 appends 1 and then 2, the prefix [1]
+ * is intermediate, so entry 1 of the result is the append of 1.
  */
 function partialLengths(all: readonly (Write | undefined)[]): (Write | undefined)[] {
   const partial: (Write | undefined)[] = [];

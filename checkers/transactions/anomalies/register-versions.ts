@@ -7,7 +7,7 @@ import type { IsolationLevel } from '../levels.js';
 import { describeCycle } from '../explain/describe-cycle.js';
 import { atomOf, type Read, type Table, type Write } from '../table.js';
 
-/** The version before every write. */
+/** The initial version, which precedes every write. */
 const INITIAL = undefined;
 type Version = Write | typeof INITIAL;
 
@@ -15,7 +15,8 @@ type Version = Write | typeof INITIAL;
 type Why = (from: Version, to: Write) => string;
 
 /**
- * A known ordering of two versions, its explanation, and the transactions other than their writers that demonstrate it.
+ * The fact that version `from` precedes version `to`. `shownBy` lists any transactions, other than the two writers,
+ * that are needed to demonstrate it.
  */
 type Succession = readonly [from: Version, to: Write, why: Why, shownBy?: readonly number[]];
 
@@ -83,7 +84,10 @@ export class RegisterVersions {
     return read.value === null ? INITIAL : this.table.key(read.key).writes.get(atomOf(read.value));
   }
 
-  /** Reads of aborted or never-written values reveal nothing about the order. */
+  /**
+   * True if the read returned the initial value, or a write of another transaction that took effect. Reads of aborted
+   * or never-written values reveal nothing about the version order.
+   */
   private isKnown(read: Read): boolean {
     const version = this.versionRead(read);
     return version === INITIAL ? read.value === null : this.table.tookEffect(version.by) && version.by !== read.by;
@@ -119,8 +123,8 @@ export class RegisterVersions {
   }
 
   /**
-   * Orders versions by real time: the last version a transaction wrote or read is not newer than the first version seen
-   * by a transaction that began after it completed.
+   * Orders the versions of a key by real time. If T1 completed before T2 began, the first version that T2 read or wrote
+   * cannot be older than the last version that T1 read or wrote.
    */
   private inRealTime(key: number): Succession[] {
     const { reads, writes } = this.table.key(key);
@@ -157,7 +161,8 @@ export class RegisterVersions {
     const [before, after] = [saw(left, earlier), saw(right, later)];
     const [a, b] = [this.table.nameOf(earlier), this.table.nameOf(later)];
     const why: Why = () => `${a}${before}${before === '' ? '' : ','} completed before the start of ${b}${after}`;
-    // A return to the initial version is encoded as a write that precedes itself, which `complete` reports as a cycle.
+    // If the later transaction read the initial version, record a write that precedes itself. `complete` reports
+    // that as a cycle.
     return [[left, right === INITIAL ? (left as Write) : right, why, [earlier, later]]];
   }
 
@@ -171,15 +176,18 @@ export class RegisterVersions {
     return written ?? 'none';
   }
 
-  /** Orders the initial version first. If the successions have a cycle, reports it and drops the ones responsible. */
+  /**
+   * Completes a key's version order by placing the initial version first. If the known orderings form a cycle, reports
+   * the cycle and drops the orderings that caused it.
+   */
   private complete(key: number, followed: Succession[], inTime: Succession[], findings: Findings): Succession[] {
     const { writes, name } = this.table.key(key);
     const versions = [...writes.values()].filter((write) => write.final && this.table.tookEffect(write.by));
     let found = inTime.length === 0 ? followed : [...followed, ...inTime];
     const cycle = this.cycle(followed) ?? (found === followed ? undefined : this.cycle(found));
     if (cycle !== undefined) {
-      // A cycle that needs real time only shows that the key is not linearizable, which the weaker levels do not
-      // promise.
+      // If the cycle depends on real-time edges, it shows only that the key is not linearizable. The weaker levels
+      // do not promise that.
       const timed = cycle.some((succession) => inTime.includes(succession));
       this.report(
         key,

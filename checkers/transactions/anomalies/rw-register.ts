@@ -19,9 +19,9 @@ const ASSUMPTIONS: readonly string[] = [
 const LINEARIZABLE_KEYS = 'every key is linearizable, so its versions are ordered by real time';
 
 /**
- * Finds the register anomalies that need no graph, and adds the edges implied by the known version order. A register
- * does not reveal which value a write replaced, so this order is partial and fewer anomalies are detected than with
- * lists (Kingsbury and Alvaro, VLDB 2020, section 5).
+ * Finds the register anomalies that can be detected without a graph, and adds the edges implied by the known version
+ * order. A register does not reveal which value a write replaced, so this order is partial and fewer anomalies are
+ * detected than with lists (Kingsbury and Alvaro, VLDB 2020, section 5).
  */
 export function analyseRegisters(
   table: Table,
@@ -41,7 +41,8 @@ export function analyseRegisters(
   return {
     ...readsFrom(table),
     addVersions: (known) => {
-      // A read followed by a write needs no version edge, because the wr edge already covers it.
+      // Without linearizable keys, two versions are ordered only when a transaction reads one and writes the other.
+      // The wr edge already expresses that order.
       if (!options.linearizableKeys) return;
       for (const key of table.keys.keys()) {
         for (const [from, to] of versions.successions(key)) if (from !== undefined) known.add(from.by, to.by, WW, key);

@@ -67,7 +67,8 @@ class Replay {
   private readonly causes: (readonly number[])[] = [];
   private readonly sessions = new ValueMap<number>();
   /**
-   * For each session or key, the last-invoked transaction so far. `readersCalled` tracks this separately for readers.
+   * For each session or key, the most recently invoked of the transactions replayed so far. Transactions that only read
+   * the key are tracked separately, in `readersCalled`.
    */
   private readonly called = new ValueMap<Transaction>();
   private readonly readersCalled = new ValueMap<Transaction>();
@@ -80,8 +81,8 @@ class Replay {
   ) {}
 
   /**
-   * Verifies that a transaction does not follow one that was invoked after it returned. Depending on the level, this
-   * applies globally, per session or per key.
+   * Verifies that `t` is not ordered after a transaction that was invoked after `t` returned. Depending on the level,
+   * this rule applies globally, per session or per key.
    */
   timeFault(t: Transaction, at: number): Fault {
     const { keeps } = this.guarantee;
@@ -101,7 +102,10 @@ class Replay {
     });
   }
 
-  /** Verifies that each read returns an existing version that no visible transaction has overwritten. */
+  /**
+   * Verifies that each read returns an existing version, and that no transaction visible to the reader has overwritten
+   * that version.
+   */
   visibilityFault(t: Transaction, at: number): Fault {
     const reads = t.outcome === 'ok' ? this.versions.readsOf(at) : [];
     if (typeof reads === 'string') return reads;
@@ -150,8 +154,8 @@ class Replay {
   }
 
   /**
-   * Returns the transactions that the one at position `at` must see. Only those after the version returned by its read
-   * `i` are guaranteed to be included.
+   * Returns the transactions that must be visible to read `i` of the transaction at position `at`. The result may omit
+   * transactions that precede the version returned by that read.
    */
   private seenBy(at: number, reads: readonly ReadInOrder[], i: number): ReadonlySet<number> | 'all' {
     const { sees, keeps } = this.guarantee;

@@ -88,8 +88,8 @@ export class VersionsInOrder {
   }
 
   /**
-   * Returns the reads from other transactions by the one at position `at`, or an error message if a read is invalid
-   * regardless of visibility.
+   * Returns the reads in which the transaction at position `at` saw another transaction's write or the initial value.
+   * Returns an error message instead if a read is invalid regardless of visibility.
    */
   readsOf(at: number): readonly ReadInOrder[] | string {
     const { id, operations } = this.order[at] as Transaction;
@@ -143,7 +143,8 @@ export class VersionsInOrder {
   ): number | string {
     const { writes, byValue } = key;
     const undone = new ValueMap<true>();
-    // An aborted append is ignored once. A second occurrence is kept and fails the comparison.
+    // Under read uncommitted, ignore the first occurrence of each aborted append. A duplicate is kept, so that the
+    // comparison below fails.
     const isShown = (one: Value): boolean => !this.dirty || byValue.get(one)?.by !== ABORTED || !undone.add(one, true);
     const list = listOf(value).filter(isShown);
     const odd = list.findIndex((one, i) => !sameValue(one, writes[i]?.value));

@@ -33,8 +33,8 @@ export class CommitReasons {
   ) {}
 
   /**
-   * Explains a read of the initial value by a transaction that had to see a write of that key. The writer must both
-   * precede and follow the reader.
+   * Explains a read that returned the initial value although the reader had to see a write of that key. This is a
+   * cycle, because the writer must both precede and follow the reader.
    */
   ofMissed({ reader, key, write }: Missed): FoundCycle {
     const path = this.pathTo(write, reader);
@@ -105,8 +105,8 @@ export class CommitReasons {
     const wanted = new Set(edges.map((edge) => edge.join(' ')));
     const readers = new Map<string, number>();
     if (wanted.size === 0) return readers;
-    // Repeat the inference without a limit, so that the cycle is always explained. This costs as much as the first
-    // pass.
+    // Repeat the inference without a budget limit, so that the cycle can always be explained. This costs as much as
+    // the first pass.
     const again = new BudgetMeter({ steps: Infinity, memoryBytes: Infinity });
     this.visible.infer(
       this.guarantee.sees,

@@ -71,7 +71,7 @@ export function aliasOf(name: string, steps: readonly CycleStep[]): string | und
   return undefined;
 }
 
-/** True for a cycle of two writers and two readers in which each reader saw a different one of the writers. */
+/** True for a cycle of two writers and two readers, in which each reader saw one write and missed the other. */
 export function isLongFork(name: string, steps: readonly CycleStep[]): boolean {
   const types = steps.map((step) => step.type).join();
   return name === 'G-nonadjacent' && (types === 'wr,rw,wr,rw' || types === 'rw,wr,rw,wr');

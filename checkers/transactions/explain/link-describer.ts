@@ -5,9 +5,12 @@ import type { Link } from './order-proof.js';
 import type { Table } from '../table.js';
 import { showRead, type MicroOperation, type Transaction } from '../transaction.js';
 
-/** Describes the links of a proof about a sub-history, using the values of the original transactions. */
+/**
+ * Describes the steps (links) of an `OrderProof`. The proof is about a sub-history, but the descriptions use the values
+ * of the original transactions.
+ */
 export class LinkDescriber {
-  /** @param kept the index in the whole history of each transaction in the part. */
+  /** @param kept maps each transaction of the sub-history to its index in the full history. */
   constructor(
     private readonly whole: Table,
     private readonly part: Table,
@@ -27,7 +30,7 @@ export class LinkDescriber {
     return `${this.nameOf(from)} committed before ${this.nameOf(to)}`;
   }
 
-  /** Returns all transactions in a cycle and in the reasons for its links. */
+  /** Returns all transactions that appear in a cycle, or in the justification of one of its links. */
   involvedIn(links: readonly Link[]): number[] {
     const found = new Set<number>();
     const add = (link: Link): void => {

@@ -4,8 +4,8 @@ import { listOf, type MicroOperation, type Transaction, type TransactionKind } f
 
 /**
  * Returns the sub-history with only the kept transactions. Reads of a removed register write are dropped, and removed
- * appends are deleted from list reads. Any commit order of the whole also fits the part, so a part without one refutes
- * the whole.
+ * appends are deleted from the lists that were read. Any commit order for the full history is also valid for the
+ * sub-history, so if the sub-history has no commit order, neither does the full history.
  */
 export function partOf(all: readonly Transaction[], kept: readonly number[], kind: TransactionKind): Transaction[] {
   const part = kept.map((t) => all[t] as Transaction);

@@ -16,7 +16,10 @@ import { partOf, minimisePart } from './minimise.js';
 /** Step limits for checking one sub-history, and for explaining one level. */
 const PART_STEPS_MAX = 200_000;
 const LEVEL_STEPS_MAX = 20_000_000;
-/** A written proof is only attempted for at most this many transactions, since a longer one would be unreadable. */
+/**
+ * The maximum number of transactions for which a case-by-case proof is attempted. A proof about more would be
+ * unreadable.
+ */
 const PROVEN_MAX = 24;
 
 /** Adds evidence for the levels that have no commit order although no named anomaly refutes them. */
@@ -54,8 +57,8 @@ class MissingOrder {
     part.checkLevels('all');
     const broken = LEVELS.filter((one) => part.verdicts.isBroken(one));
     const refutes = isolationLattice.weakestOf(broken.includes(level) ? broken : [level]);
-    // Prove the weakest refuted level, which says the most. Avoid linearizable keys, whose constraints are a special
-    // case of real time.
+    // Prove the violation of the weakest refuted level, because that is the strongest claim. Skip the level with
+    // linearizable keys, whose constraints are a special case of real-time order.
     const implied = refutes.filter((one) => isolationLattice.isImplied(one, level));
     const easiest = implied.find((one) => guaranteeOf(one).keeps !== 'real time of keys') ?? level;
     const cases = kept.length > PROVEN_MAX ? undefined : this.prove(part, guaranteeOf(easiest));
@@ -69,8 +72,9 @@ class MissingOrder {
   }
 
   /**
-   * Minimizes the transactions of the refutation, adding the writers they read from if necessary. If even those do not
-   * reproduce the violation, returns them all.
+   * Returns a minimal subset of `shownBy` that still violates the level. If `shownBy` does not reproduce the violation,
+   * the writers that those transactions read from are added first. If the larger set does not reproduce it either, that
+   * set is returned without being minimized.
    */
   private small(level: IsolationLevel, shownBy: readonly number[]): readonly number[] {
     const isBroken = (kept: readonly number[]): boolean => {
@@ -144,7 +148,7 @@ function timeAtKeys({ table, accesses }: Analysis): Link[] {
   );
 }
 
-/** Returns the kinds of all links from which these links were derived. */
+/** Returns the edge kinds of all links that the given links were derived from, directly or indirectly. */
 function reasonsOf(links: readonly Link[]): number[] {
   return links.flatMap(({ why }) => (why === 'assumed' ? [] : [...why.map(({ kind }) => kind), ...reasonsOf(why)]));
 }

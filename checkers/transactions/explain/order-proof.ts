@@ -13,8 +13,8 @@ export interface Link {
   readonly kind: number;
   readonly key: number;
   /**
-   * The links from which this one follows. Empty if the history shows it directly, or `assumed` for one branch of a
-   * case split.
+   * The justification of this link: the links from which it follows, an empty list if the history shows it directly, or
+   * `assumed` if it is the assumption in one branch of a case split.
    */
   readonly why: readonly Link[] | 'assumed';
 }
@@ -49,16 +49,18 @@ const FORBIDDEN: Readonly<Partial<Record<Sees, readonly Wanted[]>>> = {
 };
 
 /**
- * Builds a readable proof that a few transactions have no commit order. It derives write orders and anti-dependencies
- * from the known links until they form a cycle. If they do not, it splits into two cases, one for each order of two
- * writers.
+ * Builds a readable proof that a small set of transactions has no commit order. It derives write orders and
+ * anti-dependencies from the known links until a cycle appears. If no cycle appears, it picks two writers and considers
+ * each of their two orders as a separate case.
  */
 export class OrderProof {
   private readonly nodes: number;
   /** The writers of each key. */
   private readonly writers: readonly (readonly number[])[];
 
-  /** @param given session order, real time and, for lists, the order of the appends. */
+  /**
+   * @param given the links known in advance: session order, real-time order and, for lists, the order of the appends.
+   */
   constructor(
     private readonly accesses: Accesses,
     private readonly given: readonly Link[],
@@ -150,8 +152,8 @@ export class OrderProof {
   }
 
   /**
-   * Returns a link from `from` to `to` if `to` depends on `from`, or (with `mustSee`) if a reader of `to`'s write
-   * depends on `from`.
+   * Returns a ww link if `from` must have written the key before `to`. That is the case if `to` depends on `from`. With
+   * `mustSee`, it is also the case if a transaction that read `to`'s write depends on `from`.
    */
   private ordered(
     ways: readonly Map<number, readonly Link[]>[],

@@ -31,7 +31,7 @@ interface Clause {
 const NO_LITERAL = -1;
 const CLAUSE_BYTES = 120;
 const LITERAL_BYTES = 16;
-const QUESTION_BYTES = 80;
+const VARIABLE_BYTES = 80;
 
 /**
  * A conflict-driven clause learning (CDCL) solver that searches for an assignment consistent with a theory. From each
@@ -59,7 +59,7 @@ export class ClauseLearner {
 
   /** Creates a variable and returns its number. */
   ask(): number {
-    this.meter.memory.take(QUESTION_BYTES);
+    this.meter.memory.take(VARIABLE_BYTES);
     this.isTrue.push(false, false);
     this.watchers.push([], []);
     this.depth.push(0);
@@ -107,7 +107,7 @@ export class ClauseLearner {
     const question = literal >> 1;
     this.isTrue[literal] = true;
     this.depth[question] = this.decidedAt.length;
-    // An assignment at level 0 is permanent, so store its whole derivation as one unit clause.
+    // An assignment at decision level 0 is permanent, so store its whole derivation as one unit clause.
     this.reason[question] =
       reason !== undefined && this.decidedAt.length === 0 ? this.certain(reason, literal) : reason;
     this.trail.push(literal);

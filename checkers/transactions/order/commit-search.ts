@@ -8,8 +8,8 @@ import { CausalReplay, SerialReplay, SnapshotReplay, type Dispute, type Pair, ty
 import type { Transaction } from '../transaction.js';
 
 /**
- * The result of the search: an order of points that explains every read, the transactions that prove there is none, or
- * the exhausted resource.
+ * The result of the search: an order of points (see `KnownOrder`) that explains every read, a set of transactions for
+ * which no such order exists, or the resource that ran out.
  */
 export type Searched =
   { readonly order: Int32Array } | { readonly refutedBy: readonly number[] } | { readonly ranOut: Exhausted };
@@ -21,8 +21,8 @@ export interface Given {
   /** The number of keys. */
   readonly keys: number;
   /**
-   * The known dependencies. If their mask includes RW edges, every read must see the latest version; otherwise only its
-   * causal past.
+   * The known dependencies. If their mask includes RW edges, every read must return the latest version. Otherwise a
+   * read only has to reflect its causal past.
    */
   readonly known: KnownOrder;
   /** Additional real-time constraints between transactions on the same key. */
@@ -30,12 +30,12 @@ export interface Given {
 }
 
 /**
- * Searches for a commit order. It replays the transactions in its current order. When a read returns the wrong version
- * or a write conflicts with a snapshot, it decides which of two writers committed first and reorders the affected
- * transactions. Each decision that closes a cycle is refuted by that cycle.
+ * Searches for a commit order. The search replays the transactions in a candidate order. When a read returns the wrong
+ * version or a write conflicts with a snapshot, it decides which of two writers committed first and reorders the
+ * affected transactions. If a decision creates a cycle, the solver learns a clause from that cycle and backtracks.
  *
- * Variables are created only for pairs of writers that actually conflict. A polygraph (Papadimitriou 1979; Tan et al.,
- * *Cobra*, OSDI 2020) has one for every pair.
+ * Variables are created only for pairs of writers that actually conflict, whereas a polygraph (Papadimitriou 1979; Tan
+ * et al., *Cobra*, OSDI 2020) has a variable for every pair.
  */
 export class CommitSearch implements Theory {
   private readonly order: MovingOrder;
@@ -49,7 +49,7 @@ export class CommitSearch implements Theory {
   /** The edges that each literal implies, computed when it is first asserted. */
   private readonly edgesOf: (readonly number[] | undefined)[] = [];
 
-  /** @param first an order of the points that respects the known dependencies. */
+  /** @param first the initial order of the snapshot and commit points. It must respect the known dependencies. */
   constructor(
     private readonly given: Given,
     first: Int32Array,
@@ -104,8 +104,9 @@ export class CommitSearch implements Theory {
   }
 
   /**
-   * Guesses the commit order of two writers. Without a reader, it is their return order. With one, the order is
-   * reversed if `late` returned before the reader began and real time does not force `early` first.
+   * Guesses the commit order of two writers. If the conflict involves no reader, the writer that returned first is
+   * assumed to have committed first. Otherwise, the current order is reversed if `late` returned before the reader
+   * began, unless `early` returned before `late` began.
    */
   private likely([early, late]: Pair, reader: number | undefined): Pair {
     const at = (t: number): Transaction => this.given.transactions[t] as Transaction;
@@ -148,8 +149,8 @@ export class CommitSearch implements Theory {
   }
 
   /**
-   * Returns the edges implied by a literal. The later writer follows the earlier one and, if reads see the latest
-   * version, also follows the readers of the version it overwrote.
+   * Returns the edges implied by a literal. The later writer follows the earlier writer. If reads must return the
+   * latest version, the later writer also follows every reader of the version that it overwrote.
    */
   private consequences(answer: Literal): number[] {
     const [early, late] = this.pairOf(answer);

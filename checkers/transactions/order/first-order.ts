@@ -6,9 +6,9 @@ const OPEN = 1;
 const PLACED = 2;
 
 /**
- * Returns a topological order of the points that otherwise follows real time, since a correct store usually commits
- * close to its response. It runs a depth-first search from the latest point backwards, placing each point before its
- * successors.
+ * Returns a topological order of the snapshot and commit points. Where the dependencies allow, the order follows real
+ * time, because a correct store usually commits shortly before it responds. A depth-first search starts from each
+ * point, latest first, and places each point before its successors.
  *
  * @returns undefined if the known dependencies have a cycle.
  */

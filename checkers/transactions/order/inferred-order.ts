@@ -22,8 +22,8 @@ import type { Table } from '../table.js';
 import { VisibleWrites } from './visible-writes.js';
 
 /**
- * The result of the inference: an order of transactions that explains every read, a cycle that proves there is none, or
- * the exhausted resource.
+ * The result of the inference: an order of transactions that explains every read, a cycle that proves that no such
+ * order exists, or the resource that ran out.
  */
 export type Inferred = { readonly order: Int32Array } | { readonly cycle: FoundCycle } | { readonly ranOut: Exhausted };
 

@@ -14,7 +14,10 @@ export interface KeyTime {
   readonly called: number;
 }
 
-/** True if two transactions access a common key in a way that orders them. Two reads of the same version do not. */
+/**
+ * True if two transactions access a common key in a way that determines their order. Two reads of the same version do
+ * not determine an order.
+ */
 export function meetAtKey({ reads, written }: Accesses, a: number, b: number): boolean {
   const [readsOfA, readsOfB] = [reads[a] ?? [], reads[b] ?? []];
   const [writtenByA, writtenByB] = [written[a] ?? [], written[b] ?? []];
@@ -26,7 +29,10 @@ export function meetAtKey({ reads, written }: Accesses, a: number, b: number): b
   );
 }
 
-/** One transaction's use of a key: the version it found and the version it left. */
+/**
+ * One transaction's access to a key. `found` identifies the version before the access and `left` the version after it,
+ * each by its writer.
+ */
 interface Use {
   readonly t: number;
   readonly found: number;
@@ -34,9 +40,9 @@ interface Use {
 }
 
 /**
- * Derives commit-order constraints for linearizable keys: a transaction cannot find an older version than one left by a
- * transaction that completed before it began. Only the most recently completed predecessors need a constraint, because
- * the rest follow by transitivity.
+ * Derives commit-order constraints for linearizable keys. If T1 completed before T2 began, T2 cannot see a version
+ * older than the one that T1 last read or wrote. Only the most recently completed predecessors of T2 need a constraint,
+ * because the rest follow by transitivity.
  */
 export function timeOfKeys(table: Table, accesses: Accesses): KeyTime[] {
   const uses: Use[][] = table.keys.map(() => []);
@@ -72,8 +78,9 @@ function pairsOf(table: Table, key: number, uses: readonly Use[]): KeyTime[] {
     before.set(use, latest);
     for (const one of latest) {
       const isSame = one.left === use.found;
-      // If the transaction found the initial value, or the predecessor read a version that this transaction only writes
-      // now, the constraint is a contradiction. Add an edge that closes a cycle.
+      // Two cases contradict real time: this transaction read the initial value although its predecessor saw a
+      // write, or the predecessor read a version that this transaction had yet to write. In both, add an edge that
+      // closes a cycle.
       const isBack = use.found === INITIAL || (isSame && use.found === use.t);
       if (one.left === INITIAL || (isSame && !isBack)) continue;
       const [from, to] = isBack ? [one.t, use.t] : [one.left, use.found];

@@ -17,8 +17,8 @@ import { uncommittedOrder } from './uncommitted-order.js';
 import { addVersionTimes } from './version-time.js';
 
 /**
- * The result for one level: a commit order that proves it, a refutation by a cycle or by the search, or the exhausted
- * resource.
+ * The result for one level: a commit order that proves it, a violation (shown by a cycle or by an exhaustive search),
+ * or the resource that ran out.
  */
 export type LevelOutcome =
   | { readonly verdict: 'ok'; readonly certificate: CommitOrder }
@@ -35,7 +35,10 @@ export interface Analysed {
   readonly graph: Graph;
 }
 
-/** The approximate memory per transaction in a search, for the order of points and the reads and writes. */
+/**
+ * The approximate memory that a search needs per transaction, in bytes. It covers the transaction's position in the
+ * order, and its reads and writes.
+ */
 const TRANSACTION_BYTES = 160;
 
 /** Checks isolation levels by searching for a commit order that proves them. */
@@ -46,7 +49,11 @@ export class LevelChecker {
 
   constructor(private readonly analysed: Analysed) {}
 
-  /** @param level a level that the anomalies found so far do not refute. */
+  /**
+   * Searches for a commit order that proves a level.
+   *
+   * @param level a level that is not refuted by any anomaly found so far.
+   */
   judge(level: IsolationLevel, meter: BudgetMeter): LevelOutcome {
     const { sees, keeps } = guaranteeOf(level);
     const promise = `${sees}, ${keeps}`;
@@ -80,7 +87,8 @@ export class LevelChecker {
     const known: KnownOrder = { graph, mask, split: sees === 'snapshot' };
     const missing = meter.take(graph.to.length);
     if (missing !== undefined) return { verdict: 'undecided', unjudged: missing };
-    // A list reveals every append that a read missed, so any topological order of the dependencies explains the reads.
+    // Reading a list reveals exactly which appends the reader missed, so all dependencies are known and any
+    // topological order of them explains the reads.
     const isKnown = kind === 'list-append' && sees === 'latest' && keeps !== 'real time of keys';
     const first = isKnown ? firstOrder(known, transactions) : this.likely(known, meter);
     // The dependencies have a cycle, which the anomaly search would have reported had it not run out of steps.
@@ -95,7 +103,8 @@ export class LevelChecker {
   }
 
   /**
-   * Guesses an initial order. Most stores respect real time even when they do not promise to, so that is tried first.
+   * Guesses an initial order. Most stores respect real time even when they do not promise to, so an order that respects
+   * real time is tried first.
    */
   private likely(known: KnownOrder, meter: BudgetMeter): Int32Array | undefined {
     const { table, accesses } = this.analysed;

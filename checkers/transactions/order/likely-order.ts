@@ -7,42 +7,46 @@ import type { KnownOrder } from './moving-order.js';
 import type { Transaction } from '../transaction.js';
 
 const NOBODY = -1;
-/** The maximum number of waiters that are retried when a key changes. */
+/** The maximum number of blocked transactions to retry when the state of a key changes. */
 const WOKEN_MAX = 32;
 
 /**
- * Builds an initial order that respects the known dependencies and satisfies most reads. It simulates a store that runs
- * the transactions in time order. A writer waits until every reader of the version it overwrites has run. With `split`,
- * it also waits while another writer of the key has an open snapshot. If all transactions are waiting, the earliest
- * proceeds anyway, and the search repairs the result.
+ * Builds an initial order that respects the known dependencies and explains most reads. It simulates a store that runs
+ * the transactions in time order. Before a writer overwrites a version, it waits until every reader of that version has
+ * run. Under snapshot isolation (`split`), it also waits while another writer of the key is between its snapshot and
+ * its commit. If all transactions are waiting, the earliest proceeds anyway, and `CommitSearch` repairs the order
+ * later.
  */
 export class LikelyOrder {
-  /** The points in time order. `rank` is the inverse mapping. */
+  /** The snapshot and commit points in time order. `rank` maps each point to its index in this array. */
   private readonly byTime: Int32Array;
   private readonly rank: Int32Array;
-  /** The number of predecessors of each point that are not placed yet. */
+  /** For each point, the number of its predecessors that have not been added to the order yet. */
   private readonly waitsFor: Int32Array;
   private readonly isPlaced: Uint8Array;
   private readonly ready = new Heap();
   private readonly blocked = new Heap();
   /**
-   * For each key: the waiting points, the writer of the current version, the number of remaining reads of that version,
-   * and the writer with an open snapshot.
+   * The state of each key: the points that are blocked on it (`waiting`), the writer of its current version (`latest`),
+   * the number of reads of that version that have yet to run (`unread`), and the writer that has taken its snapshot but
+   * not committed (`holder`).
    */
   private readonly waiting: (Heap | undefined)[];
   private readonly latest: Int32Array;
   private readonly unread: Int32Array;
   private readonly holder: Int32Array;
   /**
-   * The number of reads of each version. Transaction t's versions start at `versions[t]`, in the order of its written
-   * keys.
+   * The number of reads of each version. Transaction t has one entry per key that it wrote, starting at index
+   * `versions[t]`.
    */
   private readonly readsOf: Int32Array;
   private readonly versions: Int32Array;
 
   constructor(
     private readonly known: KnownOrder,
-    /** Additional probable orderings, each from a commit to a snapshot. */
+    /**
+     * Additional edges that are likely but not certain. Each leads from one transaction's commit to another's snapshot.
+     */
     private readonly hints: Graph | undefined,
     transactions: readonly Transaction[],
     private readonly accesses: Accesses,
@@ -120,7 +124,7 @@ export class LikelyOrder {
     for (let at = hints.start[node] as number; at < end; at++) visit((hints.to[at] as number) * (split ? 2 : 1));
   }
 
-  /** Returns a key that this point must wait for, if any. */
+  /** Returns a key that blocks this snapshot or commit point, or undefined if it can run now. */
   private blockedBy(point: number): number | undefined {
     const { split } = this.known;
     const t = split ? point >> 1 : point;
@@ -144,7 +148,7 @@ export class LikelyOrder {
     const written = this.accesses.written[t] as readonly number[];
     if (!split || (point & 1) === 0) {
       for (const { key, from } of this.accesses.reads[t] as (typeof this.accesses.reads)[number]) {
-        // The last remaining reader may also be the next writer.
+        // Wake the blocked writers while one read still remains, because that read may belong to one of them.
         if (from === this.latest[key] && --this.unread[key]! <= 1) this.wake(key);
       }
       if (split) for (const key of written) this.holder[key] = t;

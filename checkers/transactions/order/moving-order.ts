@@ -2,9 +2,10 @@ import type { BudgetMeter } from '../../budget.js';
 import { RW, type Graph } from '../../graph/edges.js';
 
 /**
- * The known ordering constraints between points. A transaction is one point or, if `split`, two: 2t is its snapshot and
- * 2t + 1 its commit. A transaction commits after its snapshot. A dependent transaction takes its snapshot after that
- * commit, and a transaction that missed its write takes its snapshot before it.
+ * The known ordering constraints between points. A point is a moment at which a transaction takes effect. Normally,
+ * transaction t is the single point t. If `split` is true, it has two points: 2t for its snapshot, followed by 2t + 1
+ * for its commit. A transaction that depends on t takes its snapshot after t's commit, and a transaction that missed a
+ * write of t takes its snapshot before t's commit.
  */
 export interface KnownOrder {
   readonly graph: Graph;
@@ -13,20 +14,23 @@ export interface KnownOrder {
   readonly split: boolean;
 }
 
-/** The reason of an edge that is never retracted. */
+/** The `reason` value for a permanent edge, which does not depend on any decision of the search. */
 export const CERTAIN = -1;
 
-/** Memory per point in a `MovingOrder`: its position, search mark and back pointers. */
+/**
+ * Memory per point in a `MovingOrder`, in bytes. It covers the point's position, its visited flag and its back
+ * pointers.
+ */
 export const POINT_BYTES = 32;
 const ADDED_BYTES = 24;
-/** The number of points whose move counts as one step. */
+/** Moving this many points costs one step of the budget. */
 const MOVES_PER_STEP = 16;
 const NONE = -1;
 
 /** A cycle of points. */
 export interface PointCycle {
   readonly points: readonly number[];
-  /** The reasons of the cycle's added edges. */
+  /** The `reason` values of the cycle's retractable edges. */
   readonly reasons: readonly number[];
 }
 
@@ -45,7 +49,10 @@ export class MovingOrder {
   private readonly to: number[] = [];
   private readonly reason: number[] = [];
   private readonly alive: boolean[] = [];
-  /** The added edges as linked lists: `last` is each point's newest edge, and `before` is each edge's predecessor. */
+  /**
+   * The added edges, as one linked list per source point. `last` holds each point's newest edge, and `before` links
+   * each edge to the next older one.
+   */
   private readonly last: Int32Array;
   private readonly before: number[] = [];
   private readonly reachedFrom: Int32Array;
@@ -98,7 +105,10 @@ export class MovingOrder {
     this.alive[edge] = false;
   }
 
-  /** Marks the points reachable from `start` that are not after `end`. Returns true as soon as `end` is reached. */
+  /**
+   * Marks the points that are reachable from `start`, ignoring any that come after `end` in the order. Returns true as
+   * soon as `end` is reached.
+   */
   private reaches(start: number, end: number): boolean {
     const limit = this.placeOf[end] as number;
     const { graph, mask, split } = this.known;

@@ -6,12 +6,12 @@ import { INITIAL } from '../dependencies.js';
 export type Pair = readonly [early: number, late: number];
 
 /**
- * A conflict found during replay. To resolve it, one of `pairs` must be reversed, or the reader must move before
- * `late`.
+ * A conflict found during replay. To resolve it, one of `pairs` must be reversed, or the reader must move before the
+ * writer `late`.
  */
 export interface Dispute {
   readonly pairs: readonly Pair[];
-  /** The transaction that read a version overwritten by `late`. Undefined if a writer missed `late` instead. */
+  /** The transaction that read a version overwritten by `late`. Undefined if the conflict is between two writers. */
   readonly reader?: number;
   readonly late: number;
   readonly shownBy: readonly number[];
@@ -80,7 +80,7 @@ export class SerialReplay extends Replay {
  * write its keys before it commits.
  */
 export class SnapshotReplay extends Replay {
-  /** For each transaction, the versions in its snapshot of the keys it writes. */
+  /** For each transaction, the version of each key it writes, as of its snapshot. */
   private readonly based = new Map<number, readonly number[]>();
 
   protected step(point: number): Dispute | undefined {
@@ -118,7 +118,8 @@ interface Step extends Cause {
 
 /**
  * Replay for parallel snapshot isolation. A transaction sees the writers of the versions it read or replaced, and
- * transitively everything they saw. It may miss other transactions, but no write of those.
+ * transitively everything that those writers saw. It must not miss any write by those transactions, but it may miss the
+ * writes of others.
  */
 export class CausalReplay extends Replay {
   private readonly causes: (readonly Cause[])[] = [];
@@ -147,7 +148,8 @@ export class CausalReplay extends Replay {
   }
 
   /**
-   * Returns the shortest dependency path to the reader from a transaction that wrote the key after position `after`.
+   * Finds a transaction that wrote the key after position `after` and on which the reader depends. Returns the shortest
+   * dependency path from that writer to the reader.
    */
   private wayFromWriter(reader: number, key: number, after: number): Step[] | undefined {
     const by = new Map<number, Step>();

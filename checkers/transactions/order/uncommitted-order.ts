@@ -11,14 +11,16 @@ import { addProcessEdges, addRealTimeEdges } from '../session-order.js';
 import { atomOf, type Key, type Read, type Table, type Write } from '../table.js';
 import { listOf, showRead, type TransactionKind } from '../transaction.js';
 
-/** The appends in a list, grouped by transaction. Only the last transaction may be incomplete. */
-type Grown = readonly Write[];
+/**
+ * The appends in a list. Each transaction's appends are contiguous, and only the last transaction's may be incomplete.
+ */
+type Appends = readonly Write[];
 
 /**
  * Checks read uncommitted, which only requires that the writes of different transactions do not interleave and follow
- * one order (Adya 1999, PL-1). A register does not reveal its write order, so it always passes. A list does, once
- * aborted appends are ignored. Indeterminate transactions are ignored too, because they may have aborted even if their
- * writes were read.
+ * one order (Adya 1999, PL-1). Registers do not reveal the order of their writes, so they always pass. Lists do reveal
+ * it, once aborted appends are ignored. Indeterminate transactions are ignored too, because they may have aborted even
+ * if their writes were read.
  */
 export function uncommittedOrder(
   table: Table,
@@ -55,7 +57,7 @@ export function uncommittedOrder(
  * order.
  */
 function addOrder(table: Table, id: number, key: Key, edges: EdgeList): FoundCycle | undefined {
-  let longest: { read: Read; grown: Grown } | undefined;
+  let longest: { read: Read; grown: Appends } | undefined;
   for (const read of key.reads) {
     const grown = committedIn(table, key, read);
     const odd = grown.find((write, i) => !follows(write, grown[i - 1]));
@@ -87,8 +89,8 @@ function committedIn(table: Table, key: Key, read: Read): Write[] {
 }
 
 /**
- * True if `write` continues the previous append's transaction, or starts a new one after that transaction's last
- * append.
+ * True if `write` may directly follow `before` in a list. Either it is the same transaction's next append, or `before`
+ * is one transaction's last append and `write` is another's first.
  */
 function follows(write: Write, before: Write | undefined): boolean {
   if (before === undefined) return write.previous === undefined;

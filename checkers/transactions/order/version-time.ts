@@ -5,8 +5,9 @@ import { INITIAL } from '../dependencies.js';
 import type { Table } from '../table.js';
 
 /**
- * Adds hints from real time: if a write of a key completed before a reader of another version began, it precedes that
- * version. Only the most recent such writes get an edge, because the earlier ones precede them.
+ * Adds likely version orders based on real time. For example, if the write x = 1 completed before a read of x = 2
+ * began, then 1 probably precedes 2. Only the most recent of the completed writes get an edge, because the earlier
+ * writes precede them.
  */
 export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeList): void {
   const writers: number[][] = table.keys.map(() => []);
@@ -19,7 +20,7 @@ export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeLis
     for (const t of returned) lastCall.push(Math.max(lastCall.at(-1) ?? 0, table.transaction(t).call));
     const returns = returned.map((t) => table.transaction(t).return);
     for (const t of all) {
-      const end = placeOf(returns, calledAt.get(t)?.get(key) ?? 0);
+      const end = countBelow(returns, calledAt.get(t)?.get(key) ?? 0);
       const since = lastCall[end - 1] ?? Infinity;
       for (let at = end - 1; at >= 0 && (returns[at] as number) >= since; at--) {
         edges.add(returned[at] as number, t, INFERRED, key);
@@ -45,6 +46,6 @@ function latestCalls(table: Table, { reads }: Accesses): Map<number, Map<number,
 }
 
 /** Counts the numbers in a sorted list that are below `limit`. */
-function placeOf(rising: readonly number[], limit: number): number {
+function countBelow(rising: readonly number[], limit: number): number {
   return partitionPoint(rising, (one) => one < limit);
 }

@@ -6,7 +6,7 @@ import { INITIAL } from '../dependencies.js';
 import type { Sees } from '../levels.js';
 import type { Table } from '../table.js';
 
-/** The number of vector clock entries whose comparison counts as one step. */
+/** Comparing this many vector clock entries costs one step of the budget. */
 const CLOCK_ENTRIES_PER_STEP = 16;
 
 /** A read of a key's initial value by a transaction that must see a write of that key. */
@@ -77,14 +77,20 @@ export class VisibleWrites {
     return sees === 'causes' ? this.causal(infer, meter) : undefined;
   }
 
-  /** Handles t3 reading `key` from `from` while having to see `seen`, another writer of that key. */
+  /**
+   * Records the consequence of t3 reading `key` from transaction `from` when it must also see `seen`, another writer of
+   * that key.
+   */
   private must(t3: number, { key, from }: ReadFrom, seen: number, infer: Infer): void {
     if (seen === from || seen === t3) return;
     if (from !== INITIAL) infer(seen, from, key, t3);
     else this.initialMissed ??= { reader: t3, key, write: seen };
   }
 
-  /** After its first read from t2, t3 must see all of t2's writes. */
+  /**
+   * Infers the edges for monotonic atomic view: once transaction t3 has read from t2, its later reads must see all of
+   * t2's writes.
+   */
   private readBefore(infer: Infer, meter: BudgetMeter): Exhausted | undefined {
     for (const [t3, reads] of this.reads.entries()) {
       const missing = meter.take(1 + reads.length);
@@ -100,7 +106,7 @@ export class VisibleWrites {
     return undefined;
   }
 
-  /** t3 must see all writes of every t2 that it reads from. */
+  /** Infers the edges for read atomic: if transaction t3 reads from t2, all of its reads must see t2's writes. */
   private read(infer: Infer, meter: BudgetMeter): Exhausted | undefined {
     for (const [t3, reads] of this.reads.entries()) {
       const sources = new Set(reads.map(({ from }) => from));
@@ -112,8 +118,8 @@ export class VisibleWrites {
   }
 
   /**
-   * t3 must see its session's earlier writes. Only the last write of each key needs an edge, since the others precede
-   * it.
+   * Infers the edges for sessions: a transaction must see the earlier writes of its session. Only the session's last
+   * write of each key needs an edge, because the earlier writes precede it.
    */
   private done(infer: Infer, meter: BudgetMeter): Exhausted | undefined {
     for (const list of this.sessions) {
@@ -143,8 +149,8 @@ export class VisibleWrites {
   }
 
   /**
-   * t3 must see its causal past, which is a prefix of each session. Only the last writer of a key in each prefix needs
-   * an edge, since the others precede it.
+   * Infers the edges for causal consistency: a transaction must see its causal past, which is a prefix of each session.
+   * Only the last writer of a key in each prefix needs an edge, because the earlier writers precede it.
    */
   private causal(infer: Infer, meter: BudgetMeter): Exhausted | undefined {
     const k = this.sessions.length;
@@ -159,7 +165,7 @@ export class VisibleWrites {
 
   private causalPast(k: number, infer: Infer, meter: BudgetMeter): Exhausted | undefined {
     const n = this.table.transactions.length;
-    // Vector clocks: the number of transactions of each session that precede or equal t.
+    // Vector clocks: `clock[t × k + s]` is the number of transactions of session s that precede or equal t.
     const clock = new Int32Array(n * k);
     const writers = this.writersBySession();
     for (const t of this.causalOrder()) {

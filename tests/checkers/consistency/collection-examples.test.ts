@@ -117,7 +117,7 @@ const PLANTED: readonly Planted[] = [
     [3, 'read → 2'],
   ],
   [
-    'two clients read two orders',
+    'two clients read the elements in different orders',
     appendList,
     { 'causal-convergence': 'CyclicCF', 'strong-eventual': 'CyclicOrder' },
     [
@@ -141,7 +141,7 @@ const PLANTED: readonly Planted[] = [
     [3, 'read → 2 1'],
   ],
   [
-    'a list contains an element too often',
+    'a list contains an element more often than it was appended',
     appendList,
     { eventual: 'ThinAirRead' },
     [[1, 'append 1']],

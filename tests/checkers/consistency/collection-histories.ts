@@ -7,8 +7,9 @@ export interface CollectionShape {
   readonly processes: number;
   readonly keys: number;
   /**
-   * `any`: a read returns an arbitrary subset of the updates invoked so far, and occasionally a later one. `replicas`:
-   * each process has a replica that receives other updates late, in link order or not. `atomic`: a single store.
+   * The kind of store to simulate. `any`: a read returns an arbitrary subset of the updates invoked so far, and
+   * occasionally a later update. `replicas`: each process has a replica that receives the updates of other processes
+   * late, over links that may or may not preserve order. `atomic`: a single store.
    */
   readonly store: 'any' | 'replicas' | 'fifo' | 'atomic';
   /** Whether replicas keep a list in one common order, regardless of arrival order. */
@@ -17,11 +18,14 @@ export interface CollectionShape {
   readonly nodes?: number;
   readonly lastReads?: number;
   readonly updates?: number;
-  /** The fractions of updates that remove or re-add an element, and of reads that query a single element. */
+  /**
+   * The fraction of updates that remove an element, of updates that add an element again, and of reads that query a
+   * single element.
+   */
   readonly removals?: number;
   readonly again?: number;
   readonly asks?: number;
-  /** If set, the object is a counter and these are the amounts added. */
+  /** If set, the history is of a counter, and these are the amounts that updates may add. */
   readonly amounts?: readonly number[];
 }
 

@@ -32,19 +32,19 @@ function collections(history: History): { readonly updates: readonly Op[]; reado
 }
 
 /** True if a read contains an element that was never added. */
-function showsAir(updates: readonly Op[], reads: readonly Listed[]): boolean {
+function hasThinAirRead(updates: readonly Op[], reads: readonly Listed[]): boolean {
   return reads.some(({ shows }) => shows.some((shown) => !updates.some(({ value }) => value === shown)));
 }
 
 /**
- * Checks that each key has one order of updates in which every final read contains all acknowledged updates, and all
- * indeterminate ones that were read before. With `settleUs`, every read must contain the updates that took effect at
- * least that long before it.
+ * Checks that each key has one order of updates under which every final read contains all acknowledged updates, and all
+ * indeterminate updates that an earlier read returned. With `settleUs`, every read must contain the updates that took
+ * effect at least that long before the read.
  */
 export function eventualCollectionByDefinition(history: History, settleUs?: number): Told {
   const isList = history.some(({ f }) => f === 'append');
   const keys = collections(history).map(({ updates, reads }): Told => {
-    if (showsAir(updates, reads)) return 'violation';
+    if (hasThinAirRead(updates, reads)) return 'violation';
     const landed = ({ end, value }: Op): number =>
       end < Infinity ? end : Math.min(...reads.filter(({ shows }) => shows.includes(value)).map((read) => read.end));
     const quiet = Math.max(-1, ...updates.map(({ end }) => end).filter((end) => end < Infinity));
@@ -74,7 +74,7 @@ export function eventualCollectionByDefinition(history: History, settleUs?: numb
 export function strongCollectionByDefinition(history: History): Told {
   const isList = history.some(({ f }) => f === 'append');
   const strong = collections(history).every(({ updates, reads }) => {
-    if (showsAir(updates, reads)) return false;
+    if (hasThinAirRead(updates, reads)) return false;
     const forgets = reads.some((read) =>
       reads.some(
         (before) =>
@@ -102,7 +102,7 @@ export function hiddenByDefinition(history: History): number {
     0,
     ...collections(history).flatMap(({ updates, reads }) =>
       reads.map((read) => {
-        if (showsAir(updates, [read])) return Infinity;
+        if (hasThinAirRead(updates, [read])) return Infinity;
         if (updates.some(({ value, call }) => read.shows.includes(value) && call > read.end)) return Infinity;
         return updates.filter(({ value, end }) => end < read.call && !read.shows.includes(value)).length;
       }),
@@ -111,9 +111,9 @@ export function hiddenByDefinition(history: History): number {
 }
 
 /**
- * Checks that each read of a counter has a set of updates that adds up to its value. The set of a final read must
- * include all acknowledged updates, and the indeterminate ones of earlier reads. With `strong`, a replica's sets must
- * also never shrink.
+ * Checks that each read of a counter can be assigned a set of updates that adds up to its value. A final read's set
+ * must include all acknowledged updates, and every indeterminate update in an earlier read's set. With `strong`, the
+ * sets of successive reads at one replica must also never shrink.
  */
 export function eventualCounterByDefinition(history: History, settleUs = -1, strong = false): Told {
   const isBefore = (place: number, read: Op): boolean =>

@@ -6,8 +6,9 @@ export interface WeakShape {
   readonly processes: number;
   readonly keys: number;
   /**
-   * `any`: a read returns any value of its key invoked so far, and occasionally a later one. `replicas`: each process
-   * has a replica that receives other writes late, in link order or not. `atomic`: a single store.
+   * The kind of store to simulate. `any`: a read returns the value of any write of its key invoked so far, and
+   * occasionally of a later write. `replicas`: each process has a replica that receives the writes of other processes
+   * late, over links that may or may not preserve order. `atomic`: a single store.
    */
   readonly store: 'any' | 'replicas' | 'fifo' | 'atomic';
   /** The probability that a write is indeterminate. */

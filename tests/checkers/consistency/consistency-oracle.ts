@@ -113,13 +113,13 @@ function subsets<T>(of: readonly T[]): readonly (readonly T[])[] {
 
 const KINDS = { register: asRegister, set: asSet, list: asList, counter: asCounter };
 
-/** Enumerates every choice of the writes that the reads saw. */
+/** Enumerates every possible assignment of visible writes to reads. */
 function* withChoices(ops: readonly Op[]): Generator<readonly Op[], void> {
   const open = ops.findIndex((op) => !op.write && op.saw === UNCHOSEN);
   if (open === -1) return yield ops;
   const read = ops[open]!;
   const choices = read.choices(ops.filter((op) => op.write && op.key === read.key));
-  // A safe object may return a value that was never written.
+  // Under `safe`, a read may return a value that was never written.
   for (const saw of choices.length === 0 ? [[]] : choices) {
     yield* withChoices(ops.map((op, i) => (i === open ? { ...op, saw } : op)));
   }
@@ -257,7 +257,10 @@ interface Rules {
   readonly wfr?: boolean;
 }
 
-/** Checks that each client has an order of all writes that fits the smallest visible sets allowed by the rules. */
+/**
+ * Checks that each client has an order of all writes that explains its reads, given that each read sees only the writes
+ * that the rules require.
+ */
 function guarantees(rules: Rules): Judge {
   return (ops) => {
     const seen = visible(ops, rules);
@@ -406,8 +409,9 @@ export function eventualByDefinition(history: History, settleUs?: number): Told 
 }
 
 /**
- * Checks that each key has one order of writes, and each read a visible set whose last write it returns. The set must
- * include those of earlier reads at the same replica, and the final reads must agree.
+ * Checks that each key has one order of writes, and that each read returns the last write in some set of visible
+ * writes. That set must include all writes visible to earlier reads at the same replica, and the final reads must
+ * agree.
  */
 export function strongEventualByDefinition(history: History): Told {
   const strong = operationsOf(history).every((o, _, all) => {

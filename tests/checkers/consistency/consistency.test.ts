@@ -206,7 +206,7 @@ describe('real-time levels', () => {
     value,
   });
 
-  test('regular and safe: a stale read, and one that overlaps a write', () => {
+  test('regular and safe handle a stale read and a read that overlaps a write', () => {
     const stale = history([1, 'w x 1'], [1, 'w x 2'], [2, 'r x 1']);
     expect(broken(stale)).toEqual(expect.arrayContaining(['regular', 'safe']));
     const during = [

@@ -41,7 +41,9 @@ function withFailures(history: readonly HistoryEvent[], seed: number): HistoryEv
   });
 }
 
-/** Returns the last event of the shortest prefix that the offline check refutes. */
+/**
+ * Finds the shortest prefix of the history that the offline check refutes, and returns the position of its last event.
+ */
 function firstRefuted(history: readonly HistoryEvent[], level: ReadLevel, staleness: StalenessBound): number {
   const verdictAt = (end: number): string =>
     consistency(history.slice(0, end), kv, { levels: [level], staleness, evidence: false }).verdict;

@@ -1,7 +1,7 @@
 import type { ConsistencyLevel } from '../../../checkers/index.js';
 import type { PatternName } from '../../../checkers/consistency/finding.js';
 
-/** A correct history in which one result is corrupted. */
+/** A correct history, with one read result that can be replaced by a wrong result. */
 export interface PlantedLevel {
   readonly says: string;
   /** The levels that are violated directly, each with its pattern. All stronger levels are violated too. */
@@ -28,14 +28,14 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
     steps: '1 w x 1 …, 2 w y 1 …, 3 r x 1, 3 r y, 4 r y 1, 4 r x 1 | r x, 1 ends, 2 ends',
   },
   {
-    says: 'two pairs of writes, each pair complete before the other is read, and read in both orders',
+    says: 'two concurrent writes to each of two keys, with reads that rule out every order',
     breaks: { sequential: 'NoOrder' },
     alone: true,
     steps: `9 w x 9 …, 1 w x 1 …, 2 w x 2 …, 1 ends, 2 ends, 1 w a 1, 2 w b 1, 3 w y 1, 3 w c 1, 1 r b 1, 1 r y 1, 4 w y 2,
       4 w d 1, 4 r c 1, 2 r a 1, 2 r y 2, 3 r d 1, 4 r x 2, 3 r x 2 | r x 1, 9 ends`,
   },
   {
-    says: 'a client misses a write that causally precedes one that it saw overwritten',
+    says: 'a client misses a write that causally precedes another write, which it sees as overwritten',
     breaks: { causal: 'WriteHBInitRead' },
     steps: '4 w z 1 …, 1 w x 2 …, 3 r z 1, 3 w x 1, 3 w y 1 …, 1 ends, 1 r z 1 | r z, 1 r y 1, 1 r x 2, 3 ends, 4 ends',
   },
@@ -74,7 +74,7 @@ export const PLANTED_LEVELS: readonly PlantedLevel[] = [
       '1 w x 7, 1 w x 1 …, 2 r x 1, 2 w y 1 …, 3 r y 1, 3 w z 1 …, 4 r z 1, 4 r x 1 | r x 7, 1 ends, 2 ends, 3 ends',
   },
   {
-    says: 'each of two reads depends on the other',
+    says: 'two reads that causally depend on each other',
     breaks: {
       'weak-causal': 'CyclicCO',
       'writes-follow-reads': 'CyclicCO',

@@ -38,7 +38,7 @@ export function keptByDefinition(events: readonly BroadcastEvent[], property: Br
   const correct = NODES.filter(isCorrect);
   const among = property.startsWith('uniform') ? NODES : correct;
   const sender = (message: string): string | undefined => events[firstAt('broadcast', message)]?.node;
-  // m → m' if the sender of m' had broadcast or delivered m before, or by transitivity.
+  // Message m precedes m' if the sender of m' had already broadcast or delivered m. The relation is transitive.
   const direct = (m: string, n: string): boolean => {
     const at = firstAt('broadcast', n);
     return at !== -1 && m !== n && events.some((e, i) => i < at && e.node === sender(n) && e.message === m);

@@ -20,7 +20,9 @@ import { keptByDefinition, NODES, randomBroadcasts } from './broadcast-oracle.js
 import { chance } from '../random-history.js';
 import { SOAK } from '../soak.js';
 
-/** `a+m1` broadcasts, `b.m1` delivers, `c!` crashes. */
+/**
+ * Parses a compact trace: `a+m1` means that node a broadcasts m1, `b.m1` that b delivers m1, and `c!` that c crashes.
+ */
 function trace(text: string): BroadcastEvent[] {
   return text.split(' ').map((word): BroadcastEvent => {
     const type = { '+': 'broadcast', '.': 'deliver', '!': 'crash' }[word[1]!] as BroadcastEvent['type'];
@@ -108,7 +110,10 @@ describe('coordination', () => {
     });
   });
   test('short elections', () => {
-    /** `5a+7`: node a is a candidate for term 7 at time 5. `6a*`: it becomes the leader. `9a-`: it steps down. */
+    /**
+     * Checks a compact trace. `5a+7` means that node a becomes a candidate for term 7 at time 5, `6a*` that it becomes
+     * the leader at time 6, and `9a-` that it steps down at time 9.
+     */
     const judge = (text: string, from = 0, end = 40): string => {
       const events = [...text.matchAll(/(\d+)(\w)([+*-])(\d*)/g)].map(([, time, node, what, term]): ElectionEvent => {
         const type = ({ '+': 'stands', '*': 'leads', '-': 'leaves' } as const)[what as '+' | '*' | '-'];
@@ -120,7 +125,7 @@ describe('coordination', () => {
     expect(judge('5a+1 6a* 20a- 25b+2 30b*')).toBe('ok');
     expect(judge('5a+1 11a*')).toBe('there was no leader from 0.000 s to 0.000 s');
     expect(judge('5a* 20a- 31b*', 0, 40)).toContain('there was no leader');
-    // A second leader covers the gap, unless it becomes a candidate again.
+    // When one of two leaders steps down, the other still counts as a leader, until it becomes a candidate again.
     expect(judge('5a* 15b* 20a-')).toBe('ok');
     expect(judge('5a* 15b* 20a- 21b+3')).toContain('there was no leader');
     // Elections still in progress at the end, and elections before the last fault ended.
@@ -155,7 +160,7 @@ describe('coordination', () => {
     expect(of('.1')).toEqual(['violation', 'ok', 'violation']);
   });
   test('no lost update', () => {
-    // Each word is a client, r or w, and the value read.
+    // Each word is one event: `ar1` means that client a reads 1, and `aw` that client a writes.
     const of = (text: string, key = 'x') =>
       noLostUpdate(
         text.split(' ').map((word) => ({
@@ -169,7 +174,7 @@ describe('coordination', () => {
       events: [2, 3],
     });
     expect(of('ar1 aw ar1 aw').says).toBe('a replaced x = 1 twice, so its first update is lost');
-    // A write without a read since the client's last write is blind, and only the latest read counts.
+    // A write is blind if the client has not read since its previous write. Otherwise, only its latest read counts.
     expect(of('ar1 br1 aw aw cw').verdict).toBe('ok');
     expect(of('ar1 br1 aw br2 bw').verdict).toBe('ok');
   });
@@ -248,7 +253,7 @@ describe('temporal properties agree with their definitions at every instant', ()
       for (const [name, verdict] of Object.entries(found))
         tally[`${name} ${verdict}`] = (tally[`${name} ${verdict}`] ?? 0) + 1;
     }
-    // Every possible combination occurs. `always` is never undecided.
+    // Every property produces every verdict at least once, except that `always` is never undecided.
     expect(Object.keys(tally)).toHaveLength(11);
     expect(Math.min(...Object.values(tally))).toBeGreaterThan(100);
   });

@@ -3,7 +3,7 @@ import type { HistoryEvent, Value } from '../../../engine/index.js';
 import { commitOrderFault, type IsolationLevel } from '../../../checkers/index.js';
 import { a, historyOf, inTurn, r, together, w } from './transactions-history.js';
 
-/** Sequential histories name their transactions T0, T2, …, and concurrent ones T0, T1, …. */
+/** Transactions are named T0, T2, T4, … in sequential histories, and T0, T1, T2, … in concurrent histories. */
 const read = inTurn([0, [w('x', 1)]], [1, [r('x', 1)]]);
 const aborted = together(['fail', [w('x', 1)]], [r('x', 1)]);
 const twice = together([w('x', 1), w('x', 2)], [r('x', 1)]);

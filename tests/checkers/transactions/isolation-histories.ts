@@ -16,8 +16,8 @@ interface Client {
 }
 
 /**
- * What transactions read: the latest state, one older snapshot, a causally closed part of the past, a different old
- * state for each step, or the current value in a store without isolation.
+ * The state that transactions read from: the latest state, one older snapshot, a causally closed part of the past, a
+ * different old state for each step, or the current value in a store without isolation.
  */
 type Store = 'serial' | 'snapshots' | 'forks' | 'loose' | 'steps';
 
@@ -39,7 +39,10 @@ class Clients {
   private readonly keys: string[];
   private readonly theme: Theme;
   private readonly keepsSessions: boolean;
-  /** The most recent transaction usually returns first, so that some clients are slow. */
+  /**
+   * The most recently invoked transaction usually returns first, which leaves some transactions running for a long
+   * time.
+   */
   private readonly nests: boolean;
   private written = 0;
 
@@ -175,8 +178,8 @@ class Clients {
   }
 
   /**
-   * Chooses a causally closed set of earlier transactions, usually including the session and the writers being
-   * overwritten.
+   * Chooses a causally closed set of earlier transactions. It usually includes the session's earlier transactions and
+   * the writers of the versions being overwritten.
    */
   private fork(
     client: Client,

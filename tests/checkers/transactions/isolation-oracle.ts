@@ -40,7 +40,10 @@ const LEVELS = {
 export type OracleLevel = keyof typeof LEVELS;
 export const ORACLE_LEVELS = Object.keys(LEVELS) as OracleLevel[];
 
-/** The severity of a read regardless of the order, named after the levels that still allow it. */
+/**
+ * Ranks how wrong a read is, regardless of the commit order. Each rank is named after the levels that still allow such
+ * a read.
+ */
 const BAD = { never: 0, 'below read atomic': 1, 'read uncommitted': 2, nowhere: 3 } as const;
 
 interface ReadFrom {
@@ -50,7 +53,7 @@ interface ReadFrom {
   readonly from: number;
 }
 
-/** The facts about a history that all levels need, with indices in place of names. */
+/** Precomputed facts about a history, shared by all levels. Transactions and keys are identified by index. */
 interface Facts {
   readonly all: readonly Transaction[];
   readonly bad: number;
@@ -70,7 +73,8 @@ interface Facts {
 export class IsolationOracle {
   private readonly facts: Facts;
   /**
-   * The facts for only the definitely committed transactions, because read uncommitted allows reading aborted writes.
+   * The same facts, restricted to the transactions that definitely committed. Read uncommitted uses these, because it
+   * allows reading aborted writes.
    */
   private readonly answered: Facts;
 
@@ -146,7 +150,9 @@ function worstAllowed(level: OracleLevel): number {
   return level.endsWith('read-committed') || level.endsWith('monotonic-atomic-view') ? BAD['below read atomic'] : 0;
 }
 
-/** A partial commit order, which tests the definitions on the next transaction. */
+/**
+ * A commit order under construction. It tests whether the definition of a level allows a transaction to commit next.
+ */
 class Replayed {
   readonly order: number[] = [];
   /** The transactions in the order so far. */
@@ -154,7 +160,7 @@ class Replayed {
   private readonly snapshots: number[] = [];
   /** The predecessors of each transaction in the order. */
   private readonly before: number[] = [];
-  /** The transactions that each one must see, for levels where visibility is transitive. */
+  /** For each transaction, the transactions that it must see. Used by levels where visibility is transitive. */
   private readonly past: number[] = [];
   private readonly sees: MustSee;
   private readonly keeps: Keeps;
@@ -239,7 +245,7 @@ class Replayed {
     return this.order.reduce((sum, one) => ((direct & (1 << one)) === 0 ? sum : sum | this.past[one]!), direct);
   }
 
-  /** Returns the transactions so far that wrote a key that this one writes. */
+  /** Returns the transactions already in the order that wrote any key that this transaction writes. */
   private writersOfItsKeys(t: number): number {
     const { writers } = this.facts;
     return this.placed & writers.reduce((sum, of) => ((of & (1 << t)) === 0 ? sum : sum | of), 0);
@@ -256,8 +262,8 @@ class Replayed {
   }
 
   /**
-   * True if, on every key, the transaction follows none that was invoked after it returned. Two readers of one version
-   * are unordered.
+   * True if the transaction respects real time on every key: it must not follow a transaction on that key that was
+   * invoked after it returned. Two readers of the same version may be in either order.
    */
   private keysKeepTime(t: number): boolean {
     const { returned, writers, touches } = this.facts;

@@ -2,7 +2,10 @@ import type { AnomalyName, IsolationLevel } from '../../../checkers/index.js';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { a, historyOf, inTurn, r, together, w } from './transactions-history.js';
 
-/** Histories with at most one planted fault each, with the expected anomalies and the strongest levels that remain. */
+/**
+ * Histories with at most one planted fault each. Every entry lists the expected anomalies and the strongest levels that
+ * are not refuted.
+ */
 export const PLANTED: readonly [
   what: string,
   history: HistoryEvent[],
@@ -80,7 +83,7 @@ export const PLANTED: readonly [
     ['strong-read-committed'],
   ],
   [
-    'a fractured read that misses before it sees',
+    'a fractured read that misses one write before it sees another',
     together([a('x', 1), a('y', 1)], [r('y', []), r('x', [1])]),
     ['G-single', 'fractured-read'],
     ['strong-read-committed', 'strong-session-monotonic-atomic-view'],

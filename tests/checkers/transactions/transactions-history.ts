@@ -11,7 +11,10 @@ export function historyOf(lines: readonly Line[]): HistoryEvent[] {
   });
 }
 
-/** Builds a history in which all transactions overlap. An outcome other than ok goes before the steps. */
+/**
+ * Builds a history in which all transactions overlap. To give a transaction an outcome other than `ok`, put the outcome
+ * before its steps, as in `['fail', steps]`.
+ */
 export type Concurrent = readonly (readonly Step[] | readonly ['fail' | 'info', readonly Step[]])[];
 
 export function together(...all: Concurrent): HistoryEvent[] {

@@ -26,7 +26,7 @@ function expectShown(history: HistoryEvent[], anomaly: Anomaly, text: string): v
   expect(svg).toContain(`>${name}`);
   expect(svg.match(/ rx="3"/g)).toHaveLength(shown.length);
   const arrows = svg.match(/marker-end/g)?.length ?? 0;
-  // A two-transaction anomaly without a cycle has arrows for its dependencies.
+  // An anomaly with two transactions and no cycle is still drawn with arrows, which show its dependencies.
   expect(arrows > 0 || shown.length === 1 || name === 'incompatible-order').toBe(true);
   if (cycle.length > 0) expect(arrows).toBe(cycle.length);
 }
@@ -41,7 +41,7 @@ describe('each planted anomaly is named, described and drawn', () => {
     for (const anomaly of result.anomalies) expectShown(history, anomaly, text);
   });
 
-  test('cyclic-commits is also found, which covers every anomaly', () => {
+  test('cyclic-commits is found too, so that every anomaly is covered', () => {
     const steps = [[w('x', 1)], [w('x', 2)], [r('x', 2)], [r('x', 1)]];
     const history = inTurn(...steps.map((one, i) => [1 + (i % 2), one] as const));
     const result = weakIsolation(history, 'causal');

@@ -12,7 +12,7 @@ const LEVELS: readonly IsolationLevel[] = [
   'causal',
 ];
 
-describe('levels that follow from the reads', () => {
+describe('levels that can be decided from the reads alone', () => {
   const verdicts = (given: HistoryEvent[]): string[] =>
     LEVELS.map((consistency) => transactions(given, { consistency }).verdict);
 
@@ -28,7 +28,7 @@ describe('levels that follow from the reads', () => {
     const missed = inTurn([1, [w('x', 1)]], [2, [r('x', 1), w('y', 1)]], [3, [r('y', 1)]], [3, [r('x', null)]]);
     expect(verdicts(missed)).toEqual(['ok', 'ok', 'violation']);
   });
-  test('write skew is causal', () => {
+  test('causal consistency allows write skew', () => {
     expect(verdicts(inTurn([1, [r('x', null), w('y', 1)]], [2, [r('y', null), w('x', 2)]]))).toEqual([
       'ok',
       'ok',

@@ -87,7 +87,7 @@ test('offsets that conflict, decrease or duplicate a message', () => {
   );
   expectFound(inside, 'int-nonmonotonic-send', 'operation 0 sent b to log x after a, but it got an earlier offset');
 });
-test('polls of aborted, own and never-sent messages', () => {
+test('detects polls of aborted messages, of a transaction’s own messages and of messages never sent', () => {
   const failed = history(
     ['invoke', 0, 'send', [['send', 'x', 'a']]],
     ['fail', 0, 'send', [['send', 'x', 'a']]],
@@ -150,6 +150,6 @@ test('an indeterminate send counts once its message is polled', () => {
   expect(found(kafka.judge(half))).toEqual(['violation', 'lost-write', 'int-poll-skip']);
 });
 
-test('every anomaly was planted', () => {
+test('every anomaly is covered by a planted fault', () => {
   expectAllPlanted([kafka]);
 });

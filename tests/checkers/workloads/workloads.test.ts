@@ -36,7 +36,7 @@ describe('bank', () => {
     const result = bank.judge(inTurn(read({ 0: 10, 1: 90 }), transfer, read({ 0: 5, 1: 95 })));
     expect([...found(result), result.notes]).toEqual(['ok', ['assuming a total of 100, which most reads show']]);
   });
-  test('detects half a transfer, missing, null and unknown accounts, and a negative balance', () => {
+  test('detects a partial transfer, a missing, null or unknown account, and a negative balance', () => {
     const judge = (balances: Value): WorkloadResult =>
       bank.judge(inTurn(read({ 0: 10, 1: 90 }), transfer, read(balances)), { total: 100 });
     expectFound(judge({ 0: 5, 1: 90 }), 'wrong-total', 'read 4 by process 0 shows a total of 95, expected 100');
@@ -290,7 +290,7 @@ test('a workload is detected from operations that are unique to it', () => {
   ]);
 });
 
-test('foreign operations are rejected with their position', () => {
+test('operations of another workload are rejected, and the error gives their position', () => {
   const other = inTurn([0, 'write', 1]);
   for (const { name, judge } of workloads) expect(() => judge(other), name).toThrow(HistoryError);
 });
@@ -339,6 +339,6 @@ test('an exhausted budget gives undecided and is reported', () => {
   });
 });
 
-test('every anomaly was planted', () => {
+test('every anomaly is covered by a planted fault', () => {
   expectAllPlanted(workloads.filter(({ name }) => name !== 'kafka'));
 });

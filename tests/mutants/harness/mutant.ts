@@ -15,8 +15,8 @@ export interface Mutant {
 }
 
 /**
- * Returns a factory for mutants that share a source folder and test files. The factory takes the file name without
- * folder or extension, and `first` lists tests to run before the shared ones.
+ * Returns a factory for mutants that share a source folder and test files. The factory's `file` parameter is a file
+ * name without the folder or extension, and its `first` parameter lists tests to run before the shared tests.
  */
 export function mutantsIn(folder: string, ...tests: readonly string[]) {
   return (name: string, file: string, find: string, replace: string, ...first: readonly string[]): Mutant => ({

@@ -1,8 +1,8 @@
 // Mutation testing for the checkers: removes one rule at a time from a copy of the sources and verifies that a test
 // fails. Run `npm run mutants`, or `npm run mutants -- --only linearizability/`.
 //
-// Exit status: 0 if every mutant was killed; 1 if one survived, is stale (its text is missing) or does not load; 2 for
-// a usage error.
+// Exit status: 0 if every mutant was killed; 1 if a mutant survived, is stale (the text it replaces is missing) or does
+// not load; 2 for a usage error.
 
 import { fork, spawnSync } from 'node:child_process';
 import {
@@ -109,7 +109,7 @@ function copyOfSources() {
     if (existsSync(root + file)) cpSync(root + file, path.join(copy, file));
   }
   symlinkSync(`${root}node_modules`, path.join(copy, 'node_modules'));
-  // Some tests read third-party data that is next to the repository.
+  // Some tests read third-party data from a folder next to the repository.
   if (existsSync(`${root}../shared`)) symlinkSync(path.resolve(root, '../shared'), path.join(above, 'shared'));
   return copy;
 }

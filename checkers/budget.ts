@@ -4,8 +4,8 @@
  */
 export interface Budget {
   /**
-   * The maximum number of steps. A step is a small unit of work, such as trying one operation at one position of the
-   * order or visiting one graph edge. A checker does about 5–20 million steps per second.
+   * The maximum number of steps. A step is a small unit of work, such as trying one operation at one position in a
+   * linearization, or visiting one graph edge. A checker performs about 5–20 million steps per second.
    */
   readonly steps: number;
   /**
@@ -14,7 +14,7 @@ export interface Budget {
   readonly memoryBytes: number;
 }
 
-/** The budget of a check that specifies none: 100 million steps and 512 MB. */
+/** The default budget for a check: 100 million steps and 512 MB. */
 export const DEFAULT_BUDGET: Budget = Object.freeze({ steps: 100_000_000, memoryBytes: 512 * 1024 * 1024 });
 
 /** The resources that a check used: total steps and peak memory. */
@@ -44,7 +44,7 @@ export class MemoryBudget {
     this.give(this.used);
   }
 
-  /** True if `bytes` more bytes would stay within the limit. */
+  /** True if allocating `bytes` more would stay within the limit. */
   fits(bytes: number): boolean {
     return bytes <= this.freeBytes;
   }
@@ -137,8 +137,8 @@ export class BudgetMeter {
   }
 
   /**
-   * Reserves steps and memory for upcoming work. If either is insufficient, reserves nothing and returns the exhausted
-   * resource.
+   * Reserves steps and memory for upcoming work. If the budget cannot cover both, nothing is reserved and the exhausted
+   * resource is returned.
    */
   take(steps: number, bytes = 0): Exhausted | undefined {
     if (steps > this.left) return 'steps';

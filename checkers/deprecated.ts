@@ -1,6 +1,6 @@
 /*
- * Deprecated exports of `splitbrain/checkers`, kept for compatibility. Code in this repository imports them from their
- * own files.
+ * Deprecated exports of `splitbrain/checkers`, kept for compatibility. Code in this repository imports these names
+ * directly from the modules that define them.
  */
 
 export type { Standpoint } from './linearizability/frontier-summary.js';

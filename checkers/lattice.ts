@@ -17,12 +17,12 @@ export class Lattice<Level extends string> {
     return stronger === weaker || this.below(stronger).has(weaker);
   }
 
-  /** Returns the given levels that are not implied by another given level. */
+  /** Returns the maximal elements of `levels`: those that no other level in the list implies. */
   strongestOf(levels: readonly Level[]): Level[] {
     return levels.filter((level) => !levels.some((other) => other !== level && this.isImplied(level, other)));
   }
 
-  /** Returns the given levels that imply no other given level. */
+  /** Returns the minimal elements of `levels`: those that imply no other level in the list. */
   weakestOf(levels: readonly Level[]): Level[] {
     return levels.filter((level) => !levels.some((other) => other !== level && this.isImplied(other, level)));
   }

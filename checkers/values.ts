@@ -7,7 +7,7 @@ interface Unordered {
   readonly '#map'?: readonly (readonly [Value, Value])[];
 }
 
-/** Returns the elements of a list or an encoded set, since a client may return either for a set. */
+/** Returns the elements of a list or of an encoded EDN set. A client may use either form to return a set. */
 export function elementsOf(value: Value | undefined): readonly Value[] | undefined {
   if (Array.isArray(value)) return value as readonly Value[];
   const set = isRecord(value) ? (value as Unordered)['#set'] : undefined;
@@ -15,9 +15,9 @@ export function elementsOf(value: Value | undefined): readonly Value[] | undefin
 }
 
 /**
- * Returns a string that is equal for exactly the equal values, for use as a key. The order of object keys and set
- * elements is ignored, and `1`, `1n` and `'1'` are distinct. Maps and Sets are supported because a model's state may
- * use them.
+ * Returns a canonical string for use as a map key: two values have the same string if and only if they are equal. The
+ * order of object keys and set elements is ignored, and `1`, `1n` and `'1'` are distinct. Maps and Sets are supported
+ * because a model's state may use them.
  *
  * @throws TypeError for functions, symbols and class instances, which cannot be compared by content.
  */
@@ -84,8 +84,8 @@ export function showValue(value: unknown): string {
 }
 
 /**
- * Like `showValue`, but keeps the quotes of a string that would look like another value: a read of "3" differs from a
- * write of 3.
+ * Like `showValue`, but keeps the quotes around a string that would otherwise look like a value of another type. For
+ * example, a read of "3" must be distinguishable from a write of 3.
  */
 export function showExactly(value: unknown): string {
   const isAmbiguous = typeof value === 'string' && /^(?:-?\d+(?:\.\d+)?|null|true|false)$/.test(value);

@@ -77,7 +77,11 @@ function integer(token: string): number | bigint {
   return digits.startsWith('-') ? -BigInt(size) : BigInt(size);
 }
 
-/** @param text the characters after a backslash in a string; five are enough. */
+/**
+ * Decodes an escape sequence in a string literal. Returns undefined if the sequence is invalid.
+ *
+ * @param text the characters after the backslash. At most five are examined, as in `u00e4`.
+ */
 export function escapeIn(text: string): { readonly value: string; readonly length: number } | undefined {
   const simple = ESCAPES[text[0] ?? ''];
   if (simple !== undefined) return { value: simple, length: 2 };
@@ -85,7 +89,11 @@ export function escapeIn(text: string): { readonly value: string; readonly lengt
   return hex === undefined ? undefined : { value: String.fromCharCode(parseInt(hex, 16)), length: 6 };
 }
 
-/** @param name the text after the backslash of a character literal, such as `a`, `newline` or `u00e4`. */
+/**
+ * Decodes a character literal.
+ *
+ * @param name the text after the backslash, such as `a`, `newline` or `u00e4`.
+ */
 export function characterNamed(name: string): string {
   const named = Object.hasOwn(NAMED_CHARACTERS, name) ? NAMED_CHARACTERS[name] : undefined;
   const hex = /^u([0-9a-fA-F]{4})$/.exec(name)?.[1];
@@ -93,8 +101,8 @@ export function characterNamed(name: string): string {
 }
 
 /**
- * True for whitespace as Clojure defines it, which includes commas, and for a byte order mark. False for NaN (end of
- * input).
+ * True for a byte order mark and for whitespace as Clojure defines it, which includes commas. False for NaN, which
+ * `charCodeAt` returns at the end of the input.
  */
 export function isSpace(code: number): boolean {
   return code === 32 || code === 44 || (code >= 9 && code <= 13) || code === 0xfeff || code === 0xa0 || code === 0x2028;

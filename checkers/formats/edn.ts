@@ -106,7 +106,8 @@ export class EdnReader {
   }
 
   /**
-   * Runs `read`, and retries it from the same position with a larger window if it reaches the end of the current one.
+   * Calls `read`. If it runs into the end of the current input window, extends the window and retries from the same
+   * position.
    */
   private whole<T>(read: () => T): T {
     for (;;) {
@@ -120,7 +121,7 @@ export class EdnReader {
       } catch (error) {
         const isCut = this.at >= this.text.length || (error instanceof FormatError && error.code === 'truncated');
         if (isCut && this.more(start)) continue;
-        // Building the error message extended the window, so the input may be valid after all.
+        // Building the error message loaded more input, so the form may be valid after all. Parse it again.
         if (this.text.length === length) throw error;
         this.at = start;
       }
@@ -230,10 +231,7 @@ export class EdnReader {
     return this.atom();
   }
 
-  /**
-   * Consumes the closing delimiter of the collection opened at `opened`, and returns true, if that delimiter comes
-   * next.
-   */
+  /** If the next token closes the collection that was opened at `opened`, consumes the token and returns true. */
   private closes(closer: string, opened: number | Place, depth: number): boolean {
     const char = this.text[this.skip(depth)];
     if (char === undefined) throw this.cutOff(opened, closer);
@@ -259,7 +257,11 @@ export class EdnReader {
     return items;
   }
 
-  /** @param namespace is added to keyword and symbol keys that have no namespace of their own. */
+  /**
+   * Reads a map literal.
+   *
+   * @param namespace the namespace to add to keyword and symbol keys that do not have one.
+   */
   private map(depth: number, namespace?: string): Edn {
     const opened = this.at++;
     if (this.closes('}', opened, depth + 1)) return EMPTY_MAP;

@@ -63,8 +63,8 @@ export class FormatError extends CheckError implements FormatFault {
   }
 
   /**
-   * Returns a copy with its position in the whole file, for an error in a fragment that starts after `columns`
-   * characters of `line`.
+   * Converts the position of an error within a substring to its position in the whole file. The substring starts on
+   * `line`, after `columns` characters.
    */
   movedTo(line: number, columns: number): FormatError {
     return new FormatError({ ...this.fault, line, column: this.column + columns });

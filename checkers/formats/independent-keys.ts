@@ -2,8 +2,8 @@ import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { isList } from '../values.js';
 
 /**
- * True if the values look like the `[key value]` pairs of Jepsen's independent tests. Reads give this away, because an
- * ordinary read is invoked with nil.
+ * True if the values look like the `[key value]` pairs of Jepsen's independent tests. Reads distinguish the two cases:
+ * an ordinary read is invoked with nil, and an independent read with `[key nil]`.
  */
 export function looksIndependent(history: History): boolean {
   return allOperations(history, (event) => event.key === undefined && !notAPair(event));
@@ -14,14 +14,14 @@ export function notAPair({ process, value }: HistoryEvent): boolean {
 }
 
 /**
- * True if `writeJepsen` writes this history's keys as `[key value]` pairs. It does so when `looksIndependent` would
- * recognise them on reading.
+ * True if `writeJepsen` should write this history's keys as `[key value]` pairs by default. That is the case if
+ * `looksIndependent` would detect the pairs when the file is read back.
  */
 export function writesKeysAsPairs(history: History): boolean {
   return allOperations(history, ({ key }) => key !== undefined);
 }
 
-/** True if the history has at least one read, no transactions, and only client events that satisfy `isSo`. */
+/** True if the history has at least one read and no transactions, and every client event satisfies the predicate. */
 function allOperations(history: History, isSo: (event: HistoryEvent) => boolean): boolean {
   let read = false;
   for (const event of history) {

@@ -5,18 +5,18 @@ import { NO_PROCESS, type LocatedEvent } from './event-shape.js';
 import { FormatError } from './format-error.js';
 
 /**
- * Fills in the parts that Elle's examples omit because its checker does not need them: process numbers and the
- * invocations of transactions.
+ * Fills in process numbers and transaction invocations. Elle's example histories omit them, because Elle does not need
+ * them.
  *
- * @throws FormatError if the missing parts are ambiguous.
+ * @throws FormatError if the missing information cannot be inferred unambiguously.
  */
 export function inferMissingFields(events: readonly LocatedEvent[]): readonly LocatedEvent[] {
   const named = events.some(({ event }) => event.process === NO_PROCESS) ? withProcesses(events) : events;
-  return hasCompletionsAlone(named) ? withInvocations(named) : named;
+  return hasOnlyCompletions(named) ? withInvocations(named) : named;
 }
 
 /**
- * Assigns processes to a history that names none. If invocations and completions alternate, they all belong to one
+ * Assigns process numbers to a history that has none. If invocations and completions alternate, they all belong to one
  * client. Otherwise each operation gets its own client, and each completion is paired with the only pending invocation
  * that matches it.
  */
@@ -71,7 +71,7 @@ function withoutProcess(places: readonly LocatedEvent[], why: string): FormatErr
   });
 }
 
-function hasCompletionsAlone(events: readonly LocatedEvent[]): boolean {
+function hasOnlyCompletions(events: readonly LocatedEvent[]): boolean {
   let found = false;
   for (const { event } of events) {
     if (event.process === 'nemesis') continue;
@@ -82,9 +82,9 @@ function hasCompletionsAlone(events: readonly LocatedEvent[]): boolean {
 }
 
 /**
- * Adds the missing invocations and renumbers the events. Each transaction is invoked as early as possible, right after
- * the previous one of its process completed. This avoids inventing a real-time order between transactions that may have
- * overlapped.
+ * Adds the missing invocations and renumbers the events. Each transaction is invoked as early as possible, immediately
+ * after the previous transaction of the same process completed. This avoids imposing a real-time order on transactions
+ * that may have overlapped.
  */
 function withInvocations(events: readonly LocatedEvent[]): readonly LocatedEvent[] {
   const next = nextOfProcess(events);

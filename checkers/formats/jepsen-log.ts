@@ -110,7 +110,7 @@ function plainError(text: string): string {
 const MS_PER_DAY = 86_400_000;
 const DATE = /\b(\d{4})-(\d\d)-(\d\d)[ T](\d\d):(\d\d):(\d\d)[.,](\d{3})/;
 
-/** Converts the timestamps of log lines to times relative to the first one. */
+/** Converts log timestamps to times relative to the first timestamp. */
 class LogClock {
   private began: number | undefined;
 

@@ -101,7 +101,7 @@ class EventFields {
     };
   }
 
-  /** @throws FormatError if the field is missing and an unknown field looks like a misspelling of it. */
+  /** @throws FormatError if the field is missing but an unknown field has a similar name, which suggests a typo. */
   checkSpelling(name: string): void {
     if (!this.has(name) && this.like(name) !== undefined) this.wrong(name, 'with exactly this name');
   }

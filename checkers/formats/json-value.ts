@@ -50,7 +50,7 @@ export function valueFromJson(json: unknown, depth = 0): Value {
   return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, valueFromJson(item, depth + 1)]));
 }
 
-// Strings are matched whole, so that digits inside them are not taken for numbers.
+// Match string literals too, so that digits inside them are not mistaken for numbers.
 const TEXT_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Like `JSON.parse`, but returns integers beyond 2^53 as `{"#bigint": "…"}` instead of rounding them. */

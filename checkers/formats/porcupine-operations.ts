@@ -13,14 +13,14 @@ const HINT =
 
 type Fields = { readonly [name: string]: unknown };
 
-/** The accepted names for each field, as normalized by `bare`. */
+/** The accepted names for each field, after `normalized` has been applied. */
 const CLIENT = ['clientid', 'client', 'process'];
 const INPUT = ['input', 'in'];
 const OUTPUT = ['output', 'out', 'result'];
 const NAME = ['op', 'operation', 'f', 'kind', 'type'];
 const FROM = ['from', 'old', 'expect', 'expected'];
 const TO = ['to', 'new', 'value'];
-const ANSWER = ['value', 'ok', 'success', 'succeeded', 'swapped'];
+const RESULT = ['value', 'ok', 'success', 'succeeded', 'swapped'];
 /** The operation codes 0, 1 and 2 of Porcupine's key-value example, which many programs have copied. */
 const NUMBERED = ['get', 'put', 'append'];
 /** Go's `math.MaxInt64`, used as the return time of an operation that never completed. */
@@ -63,8 +63,8 @@ function eventsOf(operations: readonly Recorded[]): LocatedEvent[] {
   moments.sort((a, b) => compare(a.at, b.at) || Number(b.isCall) - Number(a.isCall) || a.i - b.i);
   const began = moments[0]?.at ?? 0n;
   const lasted = (moments.at(-1)?.at ?? 0n) - began;
-  // Timestamps are normally nanoseconds. If the whole history would last under a microsecond per operation, they are a
-  // logical clock and are not scaled.
+  // Timestamps are normally in nanoseconds. If that would mean less than a microsecond per operation on average, assume
+  // that they come from a logical clock and do not scale them.
   const unit = lasted < BigInt(operations.length * NS_PER_US) ? 1n : BigInt(NS_PER_US);
   const clients = new Clients();
   const processes = new Array<ProcessId>(operations.length);
@@ -81,7 +81,10 @@ function compare(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Porcupine allows a client to have concurrent operations, so each of them is mapped to a separate process. */
+/**
+ * Assigns process numbers. Porcupine allows one client to have concurrent operations, but a process cannot, so each
+ * concurrent operation gets a separate process.
+ */
 class Clients {
   private readonly free = new Map<unknown, ProcessId[]>();
   private processes = 0;
@@ -149,7 +152,7 @@ class OperationFields {
     const error = first(fields, ['err', 'error']) ?? first(this.fields, ['err', 'error']);
     if (typeof error === 'string' && !/^(ok)?$/i.test(error)) return { type: 'info', value, error };
     if (fields['unknown'] === true) return { type: 'info', value, error: 'unknown' };
-    const answer = isRecord(output) ? first(fields, ANSWER) : output;
+    const answer = isRecord(output) ? first(fields, RESULT) : output;
     if (isRead(f)) {
       const isThere = first(fields, ['exists', 'found', 'exist']) !== false;
       return { type: 'ok', value: isThere && answer !== undefined ? this.value(answer) : null };

@@ -30,13 +30,13 @@ export interface ReadHistory {
   readonly format: HistoryFormat;
   readonly history: readonly HistoryEvent[];
   /**
-   * True if the values were detected as the `[key value]` pairs of Jepsen's independent tests, without the
-   * `independent` option.
+   * True if the `independent` option was omitted and the values were automatically detected as the `[key value]` pairs
+   * of Jepsen's independent tests.
    */
   readonly takenForPairs: boolean;
   /**
-   * True if the events are in real-time order. False for the `sessions` format, which only gives the order within each
-   * session.
+   * True if the events are in real-time order. False for the `sessions` format, which records only the order within
+   * each session.
    */
   readonly hasTimes: boolean;
   /** Maps an event's position (from 0, as in `HistoryProblem.at`) to its line number (from 1). */

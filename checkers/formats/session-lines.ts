@@ -76,8 +76,8 @@ function fault(line: Line): FormatError {
 }
 
 /**
- * Interleaves the sessions in rounds: first transactions, then second transactions, and so on. The resulting order is
- * only meaningful within a session, so `ReadHistory.hasTimes` is false.
+ * Interleaves the sessions round-robin: the first transaction of every session, then the second, and so on. The
+ * resulting order is meaningful only within a session, so `ReadHistory.hasTimes` is false.
  */
 function historyOfSessions(transactions: readonly SessionTransaction[]): LocatedEvent[] {
   const processes = new Map<unknown, number>();

@@ -5,8 +5,9 @@ import { readNames } from '../models/register.js';
 import { ValueMap } from '../value-map.js';
 
 /**
- * Makes model options explicit in a register history, for tools that have no such options. Initial values become writes
- * by an extra client at the start. With `nil: 'unknown'`, reads that returned null are removed.
+ * Rewrites a register history so that other tools can check it without splitbrain's model options. Initial values
+ * become writes by an extra client at the start of the history. With `nil: 'unknown'`, reads that returned null are
+ * removed.
  */
 export function spelledOut(history: History, known: ModelOptions): History {
   const operations = operationsOf(history);

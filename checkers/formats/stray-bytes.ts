@@ -1,12 +1,12 @@
 /*
- * A log often has a few bytes that are not UTF-8, such as an error message of the operating system in GBK. Replacing
- * them with U+FFFD would make different values equal. Instead each such byte B becomes the unpaired surrogate U+DC00 +
- * B, which valid UTF-8 never produces (the "surrogateescape" of Python's PEP 383). A reader can then accept them in
- * lines that it skips and reject them in values.
+ * Logs often contain a few bytes that are not valid UTF-8, such as an operating system error message encoded in GBK.
+ * Replacing them with U+FFFD would make different values equal. Instead, each invalid byte B becomes the unpaired
+ * surrogate U+DC00 + B, which valid UTF-8 never produces (Python's "surrogateescape", PEP 383). A parser can then
+ * accept invalid bytes in lines that it skips, and reject them in values.
  */
 const ESCAPE_BASE = 0xdc00;
 
-/** Matches an escaped byte. With the flag `u`, the second half of a surrogate pair does not match. */
+/** Matches an escaped byte. The `u` flag prevents it from matching the second half of a valid surrogate pair. */
 export const STRAY_BYTE = /[\udc80-\udcff]/u;
 
 /** Returns the byte that an escape represents. */
@@ -14,7 +14,10 @@ export function strayByte(escape: string): number {
   return escape.charCodeAt(0) - ESCAPE_BASE;
 }
 
-/** Decodes UTF-8, and escapes each byte that is not part of a valid character. `decode` is only given valid UTF-8. */
+/**
+ * Decodes UTF-8, escaping each byte that is not part of a valid character. The `decode` callback receives only valid
+ * UTF-8.
+ */
 export function decodeWithStrayBytes(bytes: Uint8Array, decode: (valid: Uint8Array) => string): string {
   let text = '';
   let from = 0;

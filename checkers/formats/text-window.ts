@@ -46,7 +46,7 @@ export class TextWindow {
     return { line: this.begins.line + line - 1, column: line === 1 ? this.begins.column + column - 1 : column };
   }
 
-  /** Returns the line number faster than `placeOf`. Offsets must not decrease between calls. */
+  /** Returns the line number of an offset. It is faster than `placeOf`, but offsets must not decrease between calls. */
   lineOf(at: number): number {
     // Caching the line end avoids rescanning the input for every form when it is all on one line.
     for (; this.lineEnd !== -1 && this.lineEnd < at; this.lineEnd = this.text.indexOf('\n', this.lineEnd + 1))

@@ -9,7 +9,7 @@ function keyword(name: string): string {
   return /^[A-Za-z*!_?$%&=<>+-][\w.*+!?$%&=<>/#'-]*$/.test(name) ? `:${name}` : ednText(name);
 }
 
-/** Elle only accepts the short names of micro-operations. */
+/** The short names of micro-operations. Elle does not accept the long names. */
 const STEPS: ReadonlyMap<string, string> = new Map([
   ['read', 'r'],
   ['write', 'w'],
@@ -56,14 +56,15 @@ function commonFields(event: HistoryEvent, independent: boolean): string[] {
 }
 
 /**
- * Operations whose completion carries no result. Knossos takes the written value from the completion, so it has to be
- * repeated there.
+ * Operations whose completion carries no result. Knossos reads the written value from the completion, so the
+ * invocation's value must be copied to the completion.
  */
 const UPDATES: ReadonlySet<string> = new Set(['write', 'put', 'set', 'w', 'cas', 'append', 'add', 'enqueue']);
 
 /**
- * Adapts a history to `knossos.history/complete`, which replaces each invocation's value with that of its completion
- * and requires a failure to repeat the invocation's value. A rejected compare-and-set becomes a failure.
+ * Adapts a history for `knossos.history/complete`. That function replaces each invocation's value with the value of its
+ * completion, and requires a `fail` event to repeat the invocation's value. A rejected compare-and-set is converted to
+ * a `fail` event.
  */
 function* asKnossosReads(history: History): Generator<HistoryEvent, void> {
   const open = new Map<ProcessId, HistoryEvent>();

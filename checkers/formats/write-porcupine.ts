@@ -13,7 +13,7 @@ import { writeEdn } from './edn-value.js';
  * the very end. These writers reject a history unless Porcupine would give it the same verdict as splitbrain.
  */
 
-/** Porcupine's reader fails on longer lines. */
+/** The maximum line length that Porcupine's parser can read. */
 const LINE_BYTES_MAX = 4_096;
 
 /** Yields each event with its operation, which is undefined for nemesis events. */
@@ -50,7 +50,7 @@ const KV_NAMES = { read: 'get', write: 'put', append: 'append' };
  * Yields a history in Porcupine's kv log format, in which keys and values are strings and an absent value is `""`.
  * Failed operations and incomplete reads are omitted.
  *
- * @throws TypeError for unsupported operations, or if two distinct values map to the same string.
+ * @throws TypeError if an operation is not supported, or if two distinct values would be written as the same string.
  */
 export function* porcupineKvLines(history: History): Generator<string, void> {
   const keys = new Texts('keys');
@@ -73,13 +73,14 @@ export function* porcupineKvLines(history: History): Generator<string, void> {
 /**
  * Serializes a history in Porcupine's kv log format. Failed operations and incomplete reads are omitted.
  *
- * @throws TypeError for operations other than read, write and append, or if two values map to the same string.
+ * @throws TypeError if the history has an operation other than read, write and append, or if two distinct values would
+ *   be written as the same string.
  */
 export function writePorcupineKv(history: History): string {
   return [...porcupineKvLines(history)].join('');
 }
 
-/** Converts values to strings and rejects collisions. */
+/** Converts values to strings, and throws if two distinct values produce the same string. */
 class Texts {
   private readonly known = new Map<string, string>();
   private notText: HistoryEvent | undefined;
@@ -102,8 +103,8 @@ class Texts {
   }
 
   /**
-   * Records that the history has appends, which requires string values: appending 1 and 2 gives [1 2] here but "12" in
-   * Porcupine.
+   * Records that the history contains appends. All values must then be strings, because appending the numbers 1 and 2
+   * gives [1 2] in splitbrain but "12" in Porcupine.
    */
   areAdded(): void {
     this.added = true;
@@ -124,7 +125,7 @@ const ETCD_NAMES = { read: 'read', write: 'write', cas: 'cas' };
  * Yields a single-register history in the log format of Jepsen's etcd test. Failed operations are omitted, except for a
  * compare-and-set that found a different value.
  *
- * @throws TypeError for keys, unsupported operations, or values other than non-negative integers.
+ * @throws TypeError if an operation has a key, is not supported, or has a value that is not a non-negative integer.
  */
 export function* etcdLogLines(history: History): Generator<string, void> {
   for (const [event, operation] of withOperations(history)) {
@@ -147,7 +148,7 @@ export function* etcdLogLines(history: History): Generator<string, void> {
 /**
  * Serializes a single-register history in the log format of Jepsen's etcd test, which Porcupine reads.
  *
- * @throws TypeError for keys, unsupported operations, or values other than non-negative integers.
+ * @throws TypeError if an operation has a key, is not supported, or has a value that is not a non-negative integer.
  */
 export function writeEtcdLog(history: History): string {
   return [...etcdLogLines(history)].join('');

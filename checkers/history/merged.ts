@@ -1,8 +1,9 @@
 import type { Operation } from './operation.js';
 
 /**
- * Merges the linearizations of independent objects into one (locality, Herlihy and Wing 1990). Each operation is placed
- * at the earliest point that its own order allows.
+ * Merges the linearizations of independent objects into a single linearization, which is possible because
+ * linearizability is a local property (Herlihy and Wing, 1990). Each operation is placed at the earliest point that the
+ * order of its own object allows.
  */
 export function merged(orders: readonly (readonly Operation[])[]): readonly Operation[] {
   if (orders.length === 1) return orders[0] as readonly Operation[];

@@ -18,13 +18,14 @@ export const UNENDED = -1;
 // Process numbers are usually small, so those below this limit index an array directly.
 const NUMBERED_MAX = 1_024;
 
-// The state of a process is either the index of its pending operation or one of these values.
+// A process's entry in `open` is either the index of its pending operation or one of these two values: the process is
+// idle, or it has ended with `info`.
 const NOTHING = -1;
 const GONE = -2;
 
 /**
- * Receives each operation when it completes. Its events are still in the CPU cache then, which makes this faster than a
- * second pass.
+ * Receives each operation as soon as it completes. This is faster than a second pass, because the operation's events
+ * are still in the CPU cache.
  */
 export interface EndVisitor {
   ended(operation: number, call: number, invocation: HistoryEvent, at: number, end: HistoryEvent): void;
@@ -66,7 +67,7 @@ export function paired(history: History, visitor?: EndVisitor): Pairing | undefi
   return { size, calls: calls.subarray(0, size), ends: ends.subarray(0, size) };
 }
 
-/** True if a completion has its invocation's key. It may also omit the key. */
+/** True if a completion has the same key as its invocation, or omits the key. */
 export function sameKey(key: Value | undefined, end: Value | undefined): boolean {
   return end === undefined || sameValue(key, end);
 }

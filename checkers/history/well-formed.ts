@@ -46,7 +46,7 @@ export function describeCause({ first, places }: ProblemCause): string {
   return `${first.message}; expected ${first.expected}${andMore(places)}`;
 }
 
-/** Returns the suffix for a message about the first of `places` occurrences. */
+/** Returns a suffix such as " (and 2 more such events)" for a problem that occurred `places` times. */
 export function andMore(places: number): string {
   return places === 1 ? '' : ` (and ${places - 1} more such ${places === 2 ? 'event' : 'events'})`;
 }

@@ -4,13 +4,14 @@ import type { AnyModel, MonitorVerdict } from '../models/model.js';
 import { registerMonitor } from '../monitors/register.js';
 
 /**
- * An upper bound on a monitor's memory use. Heap bytes per operation, measured on histories of 100,000 operations: 90
- * for unique ids, 180 to 220 for registers, queues and stacks, and 430 for priority queues and leases.
+ * An upper bound on a monitor's memory use per operation. On histories of 100,000 operations, the measured heap use per
+ * operation was 90 bytes for unique ids, 180 to 220 for registers, queues and stacks, and 430 for priority queues and
+ * leases.
  */
 export const MONITOR_BYTES_PER_OPERATION = 512;
 
 /**
- * Decides the operations with a monitor, avoiding a search. Returns undefined if no monitor applies or there is not
+ * Checks the operations with a monitor instead of a search. Returns undefined if no monitor applies or there is not
  * enough memory.
  */
 export function checkByMonitor(

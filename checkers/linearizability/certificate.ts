@@ -9,7 +9,7 @@ import { partsOf } from './parts.js';
 
 type Fault = string | undefined;
 
-/** Verifies a linearizability result against its certificate. Returns the flaw in words, or undefined if valid. */
+/** Verifies the certificate in a result. Returns a description of its flaw, or undefined if it is valid. */
 export function certificateFault(history: History, model: AnyModel, { verdict, keys }: LinearizabilityResult): Fault {
   const parts = partsOf(operationsOf(history), (one) => counts(model, one));
   const sameKeys = keys.length === parts.length && keys.every(({ key }, i) => sameValue(key, parts[i]!.key));
@@ -36,7 +36,7 @@ function orderFault(model: AnyModel, own: readonly Operation[], { linearisation 
   return lost && `operation ${lost.id} returned, but is not in the order`;
 }
 
-/** Verifies a counterexample by exhaustive search: every order of its operations must get stuck by the cut. */
+/** Verifies a counterexample by exhaustive search: no legal order may cover all operations up to the cut. */
 export function partFault(model: AnyModel, own: readonly Operation[], { evidence }: Claimed, most = 100_000): Fault {
   if (evidence === undefined) return 'no certificate';
   const part = withOnly(model, own, evidence);

@@ -40,7 +40,10 @@ function writersOf(model: AnyModel, operations: readonly Operation[], value: unk
   });
 }
 
-/** True if every update declares the value it writes. Otherwise a value may arise without a write of it. */
+/**
+ * True if every update declares the value that it writes. Otherwise a value may appear without being written directly,
+ * for example through appends.
+ */
 function plainWriters(model: AnyModel, operations: readonly Operation[]): boolean {
   return operations.every((operation) => {
     const rule = model.rule(operation.f);

@@ -16,13 +16,13 @@ export interface Violated {
   readonly model: AnyModel;
   /** The operations of one key, known not to be linearizable. */
   readonly operations: readonly Operation[];
-  /** A non-linearizable subset, if a monitor found one. */
+  /** A non-linearizable subset of the operations, if a monitor found the violation. */
   readonly part: readonly Operation[] | undefined;
-  /** The operation that cannot be linearized, if the frontier found the violation. */
+  /** The operation that cannot be linearized, if the `Frontier` algorithm found the violation. */
   readonly failing: Operation | undefined;
   /** The failed operations of all keys. */
   readonly failed: readonly Operation[];
-  /** The budget left after the verdict. If it is small, the counterexample is not minimized. */
+  /** The budget that remains after reaching the verdict. If too little remains, the counterexample is not minimized. */
   readonly meter: BudgetMeter;
   readonly shouldStop: (() => boolean) | undefined;
 }
@@ -71,7 +71,8 @@ function firstClaim(trial: Trial, { operations, part, failing }: Violated): { cl
 }
 
 /**
- * Returns `part` as a claim if it is still a violation. Otherwise falls back to all operations invoked before the cut.
+ * Returns `part` as a candidate counterexample if it is a violation on its own. Otherwise falls back to all operations
+ * invoked before the cut.
  */
 function confirmed(trial: Trial, part: readonly Operation[], operations: readonly Operation[], cut: number): Claim {
   const before = calledBefore(operations, cut);
@@ -80,7 +81,10 @@ function confirmed(trial: Trial, part: readonly Operation[], operations: readonl
   return isViolated ? claim : { part: before, free: [] };
 }
 
-/** True if a monitor can also decide prefixes of the history. One prefix is tried as a sample. */
+/**
+ * True if a monitor can also decide prefixes of the history. As a heuristic, only the first half of the history is
+ * tried.
+ */
 function canBeCut(trial: Trial, operations: readonly Operation[]): boolean {
   const returns = operations.filter((operation) => operation.return !== Infinity).map((operation) => operation.return);
   const middle = returns.sort((a, b) => a - b)[returns.length >>> 1] ?? 0;

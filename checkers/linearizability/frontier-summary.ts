@@ -3,7 +3,8 @@ import type { AnyModel } from '../models/model.js';
 import type { Frontier } from './frontier.js';
 
 /**
- * The configurations that are possible at one position of the history, given that everything before it is linearizable.
+ * The configurations that are possible at a given position in the history. The history up to that position is
+ * linearizable.
  */
 export interface FrontierSummary {
   /** The history position of the first return that has not been linearized yet. */

@@ -13,14 +13,15 @@ const NOWHERE = -1;
  * Just-in-time linearization (Lowe, "Testing for linearizability", 2017). It scans the history and keeps every
  * configuration that is possible at the current position. A configuration is a state plus the set of pending operations
  * that have taken effect. At each return, every configuration is extended until it includes the returning operation. If
- * none survives, this return ends the shortest non-linearizable prefix.
+ * no configuration survives, this return is the end of the shortest non-linearizable prefix.
  *
- * The scan never backtracks, so it finds a violation as early as possible and stores only one position at a time.
- * `Search` is faster at finding a valid order. Both can be paused after any number of steps and resumed.
+ * The scan never backtracks, so it finds a violation as early as possible and stores configurations for only one
+ * position at a time. `Search` is faster at finding a valid order. Both algorithms can be paused after any number of
+ * steps and resumed.
  */
 export class Frontier {
   steps = 0;
-  /** The operation whose return left no configuration. */
+  /** The operation whose return eliminated the last configuration. */
   failing: Operation | undefined;
   /**
    * True if the prefix that ends at `failing` is non-linearizable on its own. False if the model pruned states using
@@ -30,8 +31,8 @@ export class Frontier {
 
   private readonly space: StateSpace;
   private readonly log: OrderLog;
-  // A configuration's bits mark the slots whose pending operation has taken effect. The parallel `nodes` arrays hold
-  // the last step of the order that led to it.
+  // Each configuration has one bit per slot (see `Problem`), which is set if the slot's pending operation has taken
+  // effect. For each configuration, the matching `nodes` array points to the last step of the order that produced it.
   private here: Memo;
   private readonly nodesHere: number[] = [NOWHERE];
   private next: Memo;
@@ -44,7 +45,7 @@ export class Frontier {
   private state = 0;
   private node = NOWHERE;
   private readonly firstTwin: Int32Array;
-  // The pending required operations, in invocation order.
+  // The pending operations that must take effect, in invocation order.
   private readonly open: number[] = [];
   private called = 0;
   private readonly byReturn: Int32Array;
@@ -160,7 +161,10 @@ export class Frontier {
     while (this.called < call.length && (call[this.called] as number) < place) this.open.push(this.called++);
   }
 
-  /** Moves a configuration past the return if it includes the returning operation. Otherwise queues its successors. */
+  /**
+   * Advances a configuration past the current return if it already includes the returning operation. Otherwise adds its
+   * successors to the work list.
+   */
   private expand(entry: number, returning: number): void {
     this.work.read(entry, this.taken, this.used);
     this.state = this.work.stateOf(entry);

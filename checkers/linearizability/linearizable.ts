@@ -21,9 +21,9 @@ export interface CheckOptions {
    */
   readonly evidence?: boolean;
   /**
-   * With `evidence`, keep checking all keys until the budget runs out. By default, once one key is violated, the other
-   * keys share as many steps as had been spent so far (at least 100,000, and one turn each). Keys that need more stay
-   * `undecided`.
+   * With `evidence`, keeps checking all keys until the budget runs out. By default, once a violation is found on one
+   * key, the remaining keys share a reduced budget: the number of steps spent so far, but at least 100,000 steps and at
+   * least one time slice per key. Keys that need more steps are reported as `undecided`.
    */
   readonly everyKey?: boolean;
   /** Polled every few thousand steps. Return true to cancel the check, for example on a timeout. */
@@ -69,10 +69,7 @@ export function linearizable(history: History, model: AnyModel, options: CheckOp
   return ordered ?? check(operationsFrom(history, pairing));
 }
 
-/**
- * Builds the result for registers that are all linearizable. Returns undefined if the step budget would not have
- * covered the work.
- */
+/** Builds the `ok` result for the register fast path. Returns undefined if the work exceeded the step budget. */
 function withinBudget(
   registers: readonly OrderedRegister[],
   model: AnyModel,
@@ -94,11 +91,11 @@ function withinBudget(
   };
 }
 
-/** The minimum number of steps that the remaining keys share once one key is violated. */
+/** The minimum number of steps that the remaining keys share after a violation has been found on one key. */
 const OTHERS_STEPS_MIN = 100_000;
 
-/** A unit of work: one key, or one independent value of a key. */
-interface Cell {
+/** A unit of work: the operations on one key or, if the model declares values independent, on one value of a key. */
+interface WorkUnit {
   readonly operations: readonly Operation[];
   race: Race | undefined;
   order?: readonly Operation[];
@@ -111,15 +108,15 @@ interface Cell {
 
 interface Task {
   readonly part: Part;
-  readonly cells: readonly Cell[];
+  readonly cells: readonly WorkUnit[];
 }
 
-const isOpen = (cell: Cell): boolean =>
-  cell.order === undefined && cell.violation === undefined && cell.outOfMemory === undefined;
+const isOpen = (unit: WorkUnit): boolean =>
+  unit.order === undefined && unit.violation === undefined && unit.outOfMemory === undefined;
 
-function settle(cell: Cell, order: readonly Operation[]): void {
-  cell.order = order;
-  cell.linearisation = idsOf(order);
+function settle(unit: WorkUnit, order: readonly Operation[]): void {
+  unit.order = order;
+  unit.linearisation = idsOf(order);
 }
 
 const idsOf = (order: readonly Operation[]): number[] => order.map((operation) => operation.id);
@@ -128,7 +125,7 @@ class Check {
   private readonly meter: BudgetMeter;
   private readonly tasks: readonly Task[];
   private exhausted: Exhausted | undefined;
-  /** The step count at which the remaining keys are left undecided. */
+  /** The total step count at which checking stops and the remaining keys are reported as undecided. */
   private shareEnds = Infinity;
 
   constructor(
@@ -162,27 +159,28 @@ class Check {
   }
 
   /**
-   * Runs the cells in turns, so that a hard cell does not hide a violation in an easy one. A cell that is making good
-   * progress keeps its turn, because it will finish soon and switching would evict its data from the CPU cache.
+   * Checks the units of work round-robin, so that a hard key does not hide a violation in an easy key. A search that is
+   * making good progress is not interrupted, because it will finish soon and switching would evict its data from the
+   * CPU cache.
    */
   private checkAll(): void {
     let open = this.tasks.flatMap((task) => task.cells);
     while (open.length > 0 && this.meter.spent.steps < this.shareEnds) {
-      for (const cell of open) {
+      for (const unit of open) {
         do {
           this.exhausted = this.outOf();
           if (this.exhausted !== undefined) return;
-          this.turn(cell);
-          if (cell.violation === undefined) continue;
+          this.turn(unit);
+          if (unit.violation === undefined) continue;
           if (this.options.evidence !== true) return;
           this.limitOthers();
-        } while (isOpen(cell) && cell.race?.isProgressing === true);
+        } while (isOpen(unit) && unit.race?.isProgressing === true);
       }
       open = open.filter(isOpen);
     }
   }
 
-  /** One violated key settles the verdict, so limit the extra time spent on the other keys. */
+  /** A violation on one key determines the overall verdict, so limit the extra time spent on the other keys. */
   private limitOthers(): void {
     if (this.shareEnds !== Infinity || this.options.everyKey === true) return;
     const { steps } = this.meter.spent;
@@ -194,51 +192,51 @@ class Check {
     return this.options.shouldStop?.() === true ? 'stopped' : undefined;
   }
 
-  private turn(cell: Cell): void {
-    if (cell.race === undefined && this.decidedByMonitor(cell)) return;
-    const race = (cell.race ??= new Race(this.model, cell.operations, Infinity, this.meter.memory));
+  private turn(unit: WorkUnit): void {
+    if (unit.race === undefined && this.decidedByMonitor(unit)) return;
+    const race = (unit.race ??= new Race(this.model, unit.operations, Infinity, this.meter.memory));
     const before = race.steps;
     const outcome = race.run(Math.min(TURN_STEPS, this.meter.left));
     this.meter.spend(race.steps - before);
     if (outcome === 'running') return;
-    if (outcome === 'memory') cell.outOfMemory = true;
+    if (outcome === 'memory') unit.outOfMemory = true;
     else {
-      cell.by = race.winner;
-      if (outcome === 'ok') settle(cell, race.order());
-      else cell.violation = { part: undefined, failing: race.failing };
-      cell.race = undefined;
+      unit.by = race.winner;
+      if (outcome === 'ok') settle(unit, race.order());
+      else unit.violation = { part: undefined, failing: race.failing };
+      unit.race = undefined;
     }
     race.release();
   }
 
-  private decidedByMonitor(cell: Cell): boolean {
-    const n = cell.operations.length;
+  private decidedByMonitor(unit: WorkUnit): boolean {
+    const n = unit.operations.length;
     if (n > this.meter.left) return false;
-    const judged = checkByMonitor(this.model, cell.operations, Infinity, this.meter.memory);
+    const judged = checkByMonitor(this.model, unit.operations, Infinity, this.meter.memory);
     if (judged === undefined) return false;
     this.meter.spend(n);
-    cell.by = judged.by;
-    if (judged.found.verdict === 'ok') settle(cell, judged.found.order);
-    else cell.violation = { part: judged.found.part, failing: undefined };
+    unit.by = judged.by;
+    if (judged.found.verdict === 'ok') settle(unit, judged.found.order);
+    else unit.violation = { part: judged.found.part, failing: undefined };
     return true;
   }
 
   private verdictOf({ part, cells }: Task): KeyVerdict {
     const common = { key: part.key, operations: part.operations.length };
-    const bad = cells.find((cell) => cell.violation !== undefined);
+    const bad = cells.find((unit) => unit.violation !== undefined);
     if (bad !== undefined) {
       const evidence = this.options.evidence === true && { evidence: this.evidenceOf(bad) };
       return { ...common, verdict: 'violation', ...(bad.by !== undefined && { by: bad.by }), ...evidence };
     }
-    const open = cells.find((cell) => cell.order === undefined);
+    const open = cells.find((unit) => unit.order === undefined);
     if (open !== undefined) return { ...common, ...this.undecided(open) };
     const by = cells[0]?.by;
     const alone = cells.length === 1 ? cells[0]?.linearisation : undefined;
-    const linearisation = alone ?? idsOf(merged(cells.map((cell) => cell.order ?? [])));
+    const linearisation = alone ?? idsOf(merged(cells.map((unit) => unit.order ?? [])));
     return { ...common, verdict: 'ok', linearisation, ...(by !== undefined && { by }) };
   }
 
-  private undecided({ operations, race, outOfMemory }: Cell): Omit<KeyVerdict, 'key' | 'operations'> {
+  private undecided({ operations, race, outOfMemory }: WorkUnit): Omit<KeyVerdict, 'key' | 'operations'> {
     const furthest = race?.furthest ?? 0;
     const exhausted = outOfMemory === true ? 'memory' : this.exhausted;
     const settled = exhausted === undefined && { openBecause: 'another-key-violated' as const };
@@ -252,7 +250,7 @@ class Check {
     };
   }
 
-  private evidenceOf({ operations, violation }: Cell): Evidence {
+  private evidenceOf({ operations, violation }: WorkUnit): Evidence {
     const failed = this.all.filter((operation) => operation.outcome === 'failed');
     return explain({
       model: this.model,

@@ -11,16 +11,17 @@ const FIRST_ENTRIES = 32;
  * - the state;
  * - the number of optional operations used from each group.
  *
- * Its size depends on the concurrency, not on the length of the history. The usual encoding, a window above the first
- * missing operation, grows as long as the history when one client is slow.
+ * The size of a configuration depends on the concurrency, not on the length of the history. The usual encoding is a
+ * bitset that starts at the first operation not yet linearized, and one slow client can make that bitset as long as the
+ * history.
  *
- * A configuration also counts as visited if it differs from a visited one only by having used more optional operations,
- * because it can reach nothing new.
+ * A configuration also counts as visited if it differs from a visited configuration only by having used more optional
+ * operations, because it cannot lead anywhere new.
  */
 export class Memo {
   /**
-   * The number of entries compared so far. Many optional operations create long hash chains, which must be charged to
-   * the budget.
+   * The number of entries compared so far. A history with many optional operations creates long hash chains, and
+   * traversing them must be charged to the budget.
    */
   compared = 0;
 
@@ -51,7 +52,7 @@ export class Memo {
     return this.entries.byteLength + this.places.byteLength;
   }
 
-  /** Adds a configuration. Returns false if it, or one that subsumes it, was already visited. */
+  /** Adds a configuration. Returns false if it was already visited or is subsumed by a visited configuration. */
   visit(top: number, state: number, missing: Int32Array, used: Int32Array): boolean {
     const place = this.placeOf(top, state, missing);
     const { entries, stride } = this;
@@ -143,7 +144,8 @@ export class Memo {
     }
   }
 
-  // The used counts are not hashed, so configurations that may subsume each other share a chain.
+  // The counts of used optional operations are not hashed, so configurations that may subsume each other end up in the
+  // same hash chain.
   private hash(top: number, state: number, missing: Int32Array): number {
     let h = Math.imul(top, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b);
     h ^= h >>> 13;

@@ -14,10 +14,10 @@ const BISECT_STEPS_MAX = 2_000_000;
 const SHRINK_STEPS_MAX = 200_000;
 const END_STEPS_MAX = 5_000_000;
 const FRONTIER_STEPS_MAX = 1_000_000;
-/** A counterexample larger than this is shrunk further by erasing responses. */
+/** A counterexample with more operations than this is shrunk further by treating some of them as indeterminate. */
 const LARGE_PART = 8;
 const LONG_PART = 32;
-/** Responses are not erased from a counterexample larger than this. */
+/** A counterexample with more operations than this is too large to shrink by treating operations as indeterminate. */
 const HUGE_PART = 250;
 const CHECKABLE_CONFIGURATIONS_MAX = 500;
 
@@ -67,7 +67,8 @@ export class Trial {
   }
 
   /**
-   * Returns the operation whose return empties the frontier. Returns undefined if there is none or the budget runs out.
+   * Runs the `Frontier` algorithm and returns the first operation that cannot be linearized. Returns undefined if the
+   * operations are linearizable or the budget runs out.
    */
   byFrontier(operations: readonly Operation[]): Operation | undefined {
     const bytes = operations.length * PROBLEM_BYTES_PER_OPERATION;
@@ -92,8 +93,8 @@ export class Trial {
   }
 
   /**
-   * Returns the operations of a claim in invocation order, with the responses of the `free` ones erased. Values
-   * contributed only by omitted operations are removed from the read results.
+   * Returns the operations of a candidate counterexample in invocation order, with the responses of its `free`
+   * operations erased. Values that only omitted operations contributed are removed from the read results.
    */
   asChecked({ part, free }: Claim, cut: number): readonly Operation[] {
     const kept = new Set([...part, ...free]);
@@ -103,8 +104,8 @@ export class Trial {
   }
 
   /**
-   * True if the certificate checker can verify the claim cheaply. Otherwise the claim is useless as evidence, however
-   * small it is.
+   * True if the certificate checker can verify the counterexample cheaply. A counterexample that cannot be verified is
+   * useless as evidence, however small it is.
    */
   isPlain(claim: Claim, cut: number): boolean {
     const evidence = { ...claim, cut };
@@ -127,8 +128,9 @@ export function calledBefore(operations: readonly Operation[], cut: number): rea
 
 /**
  * Finds the first operation whose return makes the history non-linearizable. Operations pending at that point may or
- * may not have taken effect. The frontier finds it in one pass. If that is too slow, bisection is used, which works
- * because every extension of a non-linearizable prefix is non-linearizable.
+ * may not have taken effect. The `Frontier` algorithm finds this operation in one pass. If that is too slow, a binary
+ * search over prefixes is used, which works because every extension of a non-linearizable prefix is also
+ * non-linearizable.
  */
 export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Operation {
   const returned = operations.filter((operation) => operation.return !== Infinity).sort((a, b) => a.return - b.return);
@@ -150,7 +152,10 @@ export function fitsNowhere(trial: Trial, operations: readonly Operation[]): Ope
   return returned[failing] as Operation;
 }
 
-/** Builds a claim from `part`. Other operations that cannot soundly be omitted are kept as indeterminate. */
+/**
+ * Builds a candidate counterexample from `part`. Any other operation that cannot safely be omitted is kept, but treated
+ * as indeterminate.
+ */
 export function claimOf(model: AnyModel, part: readonly Operation[], operations: readonly Operation[]): Claim {
   const kept = new Set(part);
   const others = operations.filter((operation) => !kept.has(operation));
@@ -159,12 +164,13 @@ export function claimOf(model: AnyModel, part: readonly Operation[], operations:
 }
 
 /**
- * Shrinks a counterexample by omitting operations that cannot be the cause (see `omittableOperations`) and by erasing the
- * responses of others. Both steps are sound: if the result is not linearizable, neither is the full history.
+ * Shrinks a counterexample by omitting operations that cannot be the cause (see `omittableOperations`) and by erasing
+ * the responses of other operations. Both steps are sound: if the result is not linearizable, neither is the full
+ * history.
  */
 export function minimiseClaim(trial: Trial, claim: Claim, failing: Operation): Shrunk {
   const withoutSpare = shrinkByOmitting(trial, claim, failing);
-  // Erasing responses is slow for a long counterexample, so try its suffix first.
+  // Erasing responses is slow for a long counterexample, so first look for a violation among its last few operations.
   const isLong = withoutSpare.part.length > LONG_PART;
   const early = isLong ? shrinkSuffix(trial, failing) : undefined;
   if (early !== undefined && sizeOf(early) <= LARGE_PART) return early;
@@ -178,16 +184,16 @@ export function minimiseClaim(trial: Trial, claim: Claim, failing: Operation): S
 const sizeOf = ({ part, free }: Claim): number => part.length + free.length;
 
 /**
- * Looks for a counterexample among the last 1, 2, 4, … operations before the failure, and shrinks it. Shrinking the
- * whole history fails if values repeat: every compare-and-set needs the writes of its expected value, so no operation
- * can be removed on its own.
+ * Looks for a counterexample among the last 1, 2, 4, … operations before the failure, and shrinks it. This helps when
+ * values repeat. Shrinking the whole history then gets stuck, because every compare-and-set needs the writes of its
+ * expected value and no operation can be removed on its own.
  */
 function shrinkSuffix(trial: Trial, failing: Operation): Shrunk | undefined {
   const { model } = trial;
   const cut = failing.return;
   const before = calledBefore(trial.whole, cut);
-  // Without an operation that establishes the state, every earlier update stays in the search in any order, which is
-  // too slow.
+  // The suffix must start with an operation that resets the state, such as a write. Otherwise the search would have to
+  // try every order of all earlier updates, which is too slow.
   if (!before.some((one) => establishesState(model, one))) return undefined;
   const returned = before.filter((one) => one.return <= cut).sort((a, b) => b.return - a.return);
   trial.allow(END_STEPS_MAX);
@@ -215,12 +221,13 @@ function establishesState(model: AnyModel, operation: Operation): boolean {
 }
 
 /**
- * Like `claimOf`, but adds the operations that establish the state at the start of the part, and leaves out those
- * before them.
+ * Like `claimOf`, but adds the operations that establish the state at the start of `chosen`, and omits the updates that
+ * they overwrote.
  */
 function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: readonly Operation[]): Claim {
   const barriers = barriersOf(model, chosen, operations);
-  // A transaction that also reads would need a barrier of its own, unless its response is erased.
+  // A transaction that both writes and reads depends on still earlier writes. Keep it out of `part`, so that its
+  // response is erased.
   const part = [...new Set([...chosen, ...barriers.filter((one) => establishesState(model, one))])];
   const kept = new Set([...part, ...barriers]);
   const unobservable = unobservableUpdates(
@@ -257,23 +264,23 @@ function shrinkByErasingResponses(trial: Trial, withoutSpare: Shrunk, failing: O
     const minimal = withoutSpare.minimal && length <= HUGE_PART;
     return { ...withoutSpare, free: needed(trial, withoutSpare, cut), minimal };
   }
-  const takeBack = ({ part: own, free }: Claim, chosen: ReadonlySet<Operation>): Claim => ({
+  const eraseResponses = ({ part: own, free }: Claim, chosen: ReadonlySet<Operation>): Claim => ({
     part: own.filter((one) => !chosen.has(one)),
     free: [...free, ...[...chosen].filter((one) => !isPure(model, one))],
   });
-  const relaxed = shrink(trial, withoutSpare, failing, takeBack);
+  const relaxed = shrink(trial, withoutSpare, failing, eraseResponses);
   const leaner = { ...relaxed, free: needed(trial, relaxed, cut) };
   if (trial.isPlain(leaner, cut)) return leaner;
-  const plain = shrink(trial, withoutSpare, failing, takeBack, (smaller) => trial.isPlain(smaller, cut));
+  const plain = shrink(trial, withoutSpare, failing, eraseResponses, (smaller) => trial.isPlain(smaller, cut));
   return { ...plain, free: needed(trial, plain, cut) };
 }
 
-/** Returns the indeterminate operations that the claim has to keep. */
+/** Returns the indeterminate operations that cannot be omitted from the counterexample. */
 function needed(trial: Trial, { part, free }: Claim, cut: number): readonly Operation[] {
   const spare = omittableOperations(trial.model, part, free, true);
   if (spare.size === 0) return free;
   const stay = free.filter((operation) => !spare.has(operation));
-  // Omitting operations also removes their values from reads, and one of those values may have been the violation.
+  // Omitting operations also removes their values from reads, which may hide the violation, so check again.
   return trial.violated({ part, free: stay }, cut) === true ? stay : free;
 }
 
@@ -286,7 +293,7 @@ function shrink(
   isAccepted = (_smaller: Claim) => true,
 ): Shrunk {
   let now = claim;
-  // If an operation cannot be removed now, it cannot be removed from a smaller claim either.
+  // An operation that cannot be removed now cannot be removed from a smaller counterexample either.
   const stays = new Set([failing]);
   for (let chunk = claim.part.length; ;) {
     const before = now.part.length;

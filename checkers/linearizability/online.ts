@@ -6,7 +6,7 @@ import { canonical } from '../values.js';
 
 /**
  * The state of an online check. `gave-up` means that some key cannot be checked online, for example because it has too
- * many configurations, and needs a check of the complete history.
+ * many configurations. The complete history must then be checked afterwards.
  */
 export type OnlineAnswer = 'ok' | 'violation' | 'gave-up';
 
@@ -47,8 +47,8 @@ export class OnlineLinearizability {
   ) {}
 
   /**
-   * Processes the next event of a well-formed history. Returns `violation` from the first event that makes the history
-   * non-linearizable onwards. After `gave-up`, violations on other keys are still detected.
+   * Processes the next event of a well-formed history. Once an event makes the history non-linearizable, this and all
+   * later calls return `violation`. After returning `gave-up`, it still detects violations on other keys.
    */
   feed(event: HistoryEvent): OnlineAnswer {
     const at = this.place++;
@@ -67,8 +67,8 @@ export class OnlineLinearizability {
   }
 
   /**
-   * The number of operations held in memory, over all keys and configurations. It is bounded in terms of the pending
-   * and indeterminate operations.
+   * The number of operations held in memory, summed over all keys and configurations. It depends on the number of
+   * pending and indeterminate operations, not on the length of the history.
    */
   get remembered(): number {
     let count = this.open.size;
@@ -85,7 +85,10 @@ export class OnlineLinearizability {
   }
 }
 
-/** An operation and its progress. `lost` means that it ended with an unknown outcome. */
+/**
+ * An operation and its current phase. `lost` means that the operation is indeterminate: it ended with an unknown
+ * outcome.
+ */
 interface Pending {
   readonly id: number;
   operation: Operation;
@@ -96,23 +99,25 @@ interface Pending {
 type States = ReadonlyMap<unknown, unknown>;
 
 /**
- * One candidate linearization. Its settled prefix is folded into `base`, and only the remainder is listed in `order`.
+ * One candidate linearization. The prefix that can no longer change has already been applied to the states in `base`,
+ * and `order` lists only the remaining operations.
  */
 interface Configuration {
   readonly base: States;
   readonly order: readonly Pending[];
-  /** The lost operations that took effect within `base`, sorted by id. */
+  /** The indeterminate operations whose effects are included in `base`, sorted by id. */
   readonly used: readonly Pending[];
-  /** True if the last operation placed was a lost one. */
+  /** True if the most recently linearized operation is indeterminate. */
   readonly loose: boolean;
   /** The states that are possible after `order`. */
   readonly states: States;
 }
 
 /**
- * The online check for one key. A pending update that is ordered before a completed operation may have any effect at
- * first; its effect is recomputed when its response arrives. A read is inserted only when it returns, at every position
- * that real time allows, along with any lost updates that only this read observed.
+ * The online check for one key. If a pending update is ordered before a completed operation, every possible effect of
+ * the update is allowed until its response arrives, and the order is then re-evaluated. A read is not inserted until it
+ * returns. It is then tried at every position that real time allows, along with any indeterminate updates that no other
+ * operation has observed.
  */
 class OnlineObject {
   private configurations = new Map<string, Configuration>();
@@ -172,7 +177,10 @@ class OnlineObject {
     return done.size === 0 ? 'violation' : 'ok';
   }
 
-  /** Extends each order with the returning operation, optionally preceded by other unplaced updates. */
+  /**
+   * Extends each order with the returning operation, optionally preceded by other updates that are not in the order
+   * yet.
+   */
   private goPast(returning: Pending, work: Map<string, Configuration>, done: Map<string, Configuration>): void {
     // Map iteration also visits the entries added during the loop.
     for (const configuration of work.values()) {
@@ -186,7 +194,7 @@ class OnlineObject {
 
   private extended({ base, order, used, loose, states }: Configuration, next: Pending): Configuration | undefined {
     this.tried++;
-    // A lost update that is immediately overwritten is equivalent to one that never happened.
+    // An indeterminate update that is immediately overwritten is equivalent to an update that never took effect.
     if (loose && this.overwrites(next)) return undefined;
     const after = this.stepped(states, next);
     if (after.size === 0) return undefined;
@@ -203,7 +211,10 @@ class OnlineObject {
     return found;
   }
 
-  /** Tries the read at `place`, both directly and after lost updates that only this read observed. */
+  /**
+   * Tries the read at index `place` of the order, both on its own and preceded by indeterminate updates that are not in
+   * the order yet.
+   */
   private readAt(read: Pending, configuration: Configuration, place: number, found: Configuration[]): void {
     if (this.tooMany()) return;
     const { base, order, used, loose } = configuration;
@@ -223,7 +234,10 @@ class OnlineObject {
     return states.size === 0 ? undefined : { base, order, used, loose: false, states };
   }
 
-  /** Folds into `base` the prefix of finished operations that no pending read can precede. */
+  /**
+   * Applies the finished operations at the start of the order to `base`, and removes them from the order. Stops at the
+   * first operation that a pending read could still precede.
+   */
   private settled(configuration: Configuration): Configuration {
     let { base, used } = configuration;
     const { order, states } = configuration;
@@ -276,7 +290,10 @@ function isPlaced({ order, used }: Configuration, pending: Pending): boolean {
   return order.includes(pending) || used.includes(pending);
 }
 
-/** True if real time allows the operation at `place`: no operation from there on returned before it was invoked. */
+/**
+ * True if real time allows inserting the operation at index `place`, that is, if no operation at or after that index
+ * returned before it was invoked.
+ */
 function respectsRealTimeAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
   return order.slice(place).every((later) => later.operation.return > operation.call);
 }
@@ -295,7 +312,7 @@ function nameOf({ order, used, loose }: Configuration): string {
   return name;
 }
 
-/** Adds a configuration, merging its states into an existing one that has the same order. */
+/** Adds a configuration. If a configuration with the same order already exists, their states are merged. */
 function keep(among: Map<string, Configuration>, configuration: Configuration | undefined): void {
   if (configuration === undefined) return;
   const { base, states } = configuration;

@@ -30,8 +30,8 @@ export class OrderLog {
   }
 
   /**
-   * Returns the order that ends at step `last`. Moves below the number of required operations are operation indices;
-   * the rest identify optional groups.
+   * Returns the order that ends at step `last`. With n required operations, a move below n is the index of an
+   * operation, and move n + g stands for the next operation of optional group g.
    */
   operations(last: number): Operation[] {
     const moves: number[] = [];

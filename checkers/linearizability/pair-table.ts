@@ -1,4 +1,4 @@
-// Marks an empty slot. The first number of a pair is stored plus one, so that it is never 0.
+// Marks an empty slot. The first number of each pair is incremented before it is stored, so that it is never 0.
 const FREE = 0;
 const INITIAL_SLOTS = 16;
 const WORDS = 3;
@@ -24,7 +24,10 @@ export class PairTable {
     return 4 * this.table.length;
   }
 
-  /** Returns the slot that holds the pair, or where it would be inserted. The slot is valid until the next `put`. */
+  /**
+   * Returns the slot that holds the pair, or the slot where the pair would be inserted. The result is valid until the
+   * next `put`.
+   */
   find(first: number, second: number): number {
     const { table, mask } = this;
     let i = (Math.imul(first, 0x9e3779b1) ^ Math.imul(second, 0x85ebca6b)) >>> 0;
@@ -53,7 +56,7 @@ export class PairTable {
     if (2 * this.entries > this.mask) this.grow();
   }
 
-  /** Interns a pair: returns its number, assigning the next number from 0 if the pair is new. */
+  /** Interns a pair and returns its id. Ids are assigned consecutively, starting at 0. */
   number(first: number, second: number): number {
     const at = this.find(first, second);
     if (!this.isFree(at)) return this.value(at);

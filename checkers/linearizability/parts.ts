@@ -9,13 +9,13 @@ export interface Part {
   readonly operations: Operation[];
 }
 
-/** Groups the wanted operations by key, in order of first appearance. */
+/** Groups the operations that `wanted` accepts by key, in order of first appearance. */
 export function partsOf(operations: readonly Operation[], wanted: (operation: Operation) => boolean): Part[] {
   return groupedBy(operations, (operation) => operation.key, wanted);
 }
 
 /**
- * Splits a key's operations by value, if the model declares values independent and every operation concerns exactly one
+ * Splits a key's operations by value, if the model declares values independent and every operation acts on exactly one
  * value. Otherwise returns a single group.
  */
 export function apart(model: AnyModel, { key, operations }: Part): Part[] {

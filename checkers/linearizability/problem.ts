@@ -5,7 +5,10 @@ import { stepsOf, stepwise } from '../models/steps.js';
 import { ValueMap } from '../value-map.js';
 import { PairTable } from './pair-table.js';
 
-/** Interchangeable optional operations. Any number of them may take effect, and they are used in invocation order. */
+/**
+ * A group of identical operations that may or may not have taken effect. They are interchangeable, so the search always
+ * uses them in invocation order.
+ */
 export interface OptionalGroup {
   readonly kind: number;
   /** The invocation position of each operation, in increasing order. */
@@ -29,8 +32,8 @@ export interface Problem {
   readonly kind: Int32Array;
   readonly pure: Uint8Array;
   /**
-   * True if two identical updates overlap. Among such twins only the one that returns first needs to be tried, because
-   * any order that starts with another twin stays valid when the two are swapped.
+   * True if two identical updates (twins) overlap. The search only needs to try the twin that returns first, because
+   * any valid order that starts with the other twin stays valid when the two are swapped.
    */
   readonly twins: boolean;
   readonly optional: readonly OptionalGroup[];
@@ -38,9 +41,9 @@ export interface Problem {
 }
 
 /**
- * An upper bound on the memory for preparing a problem. Up to 110 bytes per operation are retained, including `Supply`
- * and `foresee` (measured on 50,000 operations of seven models). Temporary tables of kinds and values need twice that
- * in addition.
+ * An upper bound on the memory needed to prepare a search, per operation. Up to 110 bytes per operation are retained,
+ * including `Supply` and `foresee` (measured with seven models and 50,000 operations). The temporary tables of
+ * operation kinds and values add about twice as much again.
  */
 export const PROBLEM_BYTES_PER_OPERATION = 384;
 
@@ -88,7 +91,10 @@ export function problemOf(model: AnyModel, operations: readonly Operation[], cut
   };
 }
 
-/** Returns the optional operations whose effect may have been observed. The others can be dropped before the search. */
+/**
+ * Returns the optional operations whose effect may have been observed. All other optional operations can be dropped
+ * before the search.
+ */
 function wanted(model: AnyModel, required: readonly Operation[], possible: readonly Operation[]): readonly Operation[] {
   if (possible.length === 0) return possible;
   const spare = omittableOperations(model, required, possible);
@@ -122,7 +128,8 @@ class Kinds {
   private readonly failed = new PairTable();
   private readonly asked: PairTable;
   private readonly answered: PairTable;
-  // Caches the first two stages for the previous operation, because the next one often has the same name.
+  // Caches the result of the first two interning stages, because consecutive operations often have the same name and
+  // outcome.
   private last: Operation | undefined;
   private lastCalled = 0;
 
@@ -168,7 +175,8 @@ function hasTwins(calls: Int32Array, returns: Int32Array, kind: Int32Array, pure
 }
 
 /**
- * Assigns slots first-fit in invocation order, which needs as many slots as the peak number of concurrent operations.
+ * Assigns each operation, in invocation order, to the first free slot. The number of slots equals the peak number of
+ * concurrent operations.
  */
 function slotsOf(calls: Int32Array, returns: Int32Array): { slot: Int32Array; slots: number } {
   const slot = new Int32Array(calls.length);

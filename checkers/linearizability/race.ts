@@ -7,27 +7,34 @@ import { RegisterWalk, WALK_BYTES_PER_OPERATION } from './register-walk.js';
 import { Search, type PartialOrder } from './search.js';
 import { summaryOfFrontier, type FrontierSummary } from './frontier-summary.js';
 
-/** The head start of the search in invocation order. It is enough for most linearizable histories. */
+/**
+ * The number of steps per operation for which the invocation-order search runs alone before the other algorithms start.
+ * This is enough for most linearizable histories.
+ */
 const AHEAD_STEPS_PER_OPERATION = 24;
 const AHEAD_STEPS = 4_096;
 export const TURN_STEPS = 4_096;
 /**
- * The steps that the deadline search and the frontier get before `RegisterWalk` joins, since it is slower on easy
- * histories.
+ * The number of steps per operation that the earliest-return search and `Frontier` get before `RegisterWalk` starts.
+ * `RegisterWalk` starts last because it is slower on easy histories.
  */
-const OTHERS_STEPS_PER_OPERATION = 100;
-/** A search that stays below this rate is making progress with almost no backtracking. */
-const STRAIGHT_STEPS_PER_OPERATION = 5;
+const WALK_DELAY_STEPS_PER_OPERATION = 100;
+/**
+ * A search that needs at most this many steps per linearized operation is considered to be making progress with almost
+ * no backtracking.
+ */
+const PROGRESS_STEPS_PER_OPERATION = 5;
 /** The search's initial memory per operation: a list node, a stack frame and a memo entry. */
 const SEARCH_BYTES_PER_OPERATION = 76;
 
 /**
- * Runs several algorithms in turns on one object's operations, until one of them has a verdict. The search is good at
- * finding orders and the frontier at finding violations, and either can take exponential time where the other does not.
+ * Runs several algorithms in alternation on one object's operations until one of them reaches a verdict. `Search` is
+ * good at finding valid orders and `Frontier` is good at finding violations, and each can take exponential time on
+ * histories that the other decides quickly.
  *
- * The search in invocation order runs alone first. It is then replaced by a search that prefers the earliest return,
- * which gets stuck on different histories and alternates with the frontier. If both are slow on a register,
- * `RegisterWalk` joins in.
+ * First, a search that tries operations in invocation order runs alone. It is then replaced by a search that prefers
+ * the operation with the earliest return, which gets stuck on different histories. This second search alternates with
+ * `Frontier`. If both are slow on a register, `RegisterWalk` runs as well.
  */
 export class Race {
   /** Undefined if there is not enough memory to prepare the problem, in which case nothing can run. */
@@ -78,7 +85,7 @@ export class Race {
     return this.callOrderSearch.steps + this.deadlineSearch.steps + this.frontierScan.steps + this.registerWalk.steps;
   }
 
-  /** The furthest history position such that all operations that returned before it are known to be linearizable. */
+  /** The end of the longest prefix known to be linearizable, as a history position. */
   get furthest(): number {
     return Math.max(
       ...[this.callOrderSearch, this.deadlineSearch, this.frontierScan, this.registerWalk].map(
@@ -90,7 +97,7 @@ export class Race {
   /** True if the search has hardly backtracked so far, and is therefore likely to finish soon. */
   get isProgressing(): boolean {
     const search = this.callOrderSearch.part;
-    return search !== undefined && search.steps <= STRAIGHT_STEPS_PER_OPERATION * search.ordered;
+    return search !== undefined && search.steps <= PROGRESS_STEPS_PER_OPERATION * search.ordered;
   }
 
   /** A summary of the frontier at its current position, or at the point where it ran out of memory. */
@@ -101,7 +108,8 @@ export class Race {
   }
 
   /**
-   * The first operation that cannot be linearized. Only known if the frontier found the violation without look-ahead.
+   * The first operation that cannot be linearized. It is known only if `Frontier` found the violation without using the
+   * model's look-ahead.
    */
   get failing(): Operation | undefined {
     const frontier = this.frontierScan.part;
@@ -142,7 +150,7 @@ export class Race {
     if (!this.callOrderSearch.gaveUp && this.callOrderSearch.steps < ahead) return this.callOrderSearch;
     this.callOrderSearch.drop();
     const others = this.deadlineSearch.steps + this.frontierScan.steps;
-    const isLate = others >= OTHERS_STEPS_PER_OPERATION * n && this.registerWalk.steps <= others;
+    const isLate = others >= WALK_DELAY_STEPS_PER_OPERATION * n && this.registerWalk.steps <= others;
     if (!this.registerWalk.gaveUp && (isLate || (this.deadlineSearch.gaveUp && this.frontierScan.gaveUp)))
       return this.registerWalk;
     if (this.deadlineSearch.gaveUp) return this.frontierScan.gaveUp ? undefined : this.frontierScan;
@@ -161,7 +169,7 @@ interface Part {
   order(): PartialOrder;
 }
 
-/** Manages one algorithm: creates it on its first turn, and discards it if it runs out of memory. */
+/** Manages one algorithm: instantiates it when it is first scheduled, and discards it if it runs out of memory. */
 class Runner<P extends Part> {
   part: P | undefined;
   gaveUp = false;

@@ -6,7 +6,7 @@ import type { PartialOrder } from './search.js';
 
 const NONE = -1;
 const WIDTH = 32;
-/** Memory per operation, for the tables and for the changes that lead to the retained candidates. */
+/** The memory needed per operation, for the lookup tables and for the chain of writes that each candidate records. */
 export const WALK_BYTES_PER_OPERATION = 96;
 
 /** A write that takes effect just before history position `at`. */
@@ -22,21 +22,21 @@ interface Candidate {
   /** The history position at which `value` was written. */
   readonly since: number;
   /**
-   * One bit per slot, set for a pending read that has not seen its value yet or a pending write that has not been used
-   * yet.
+   * A bitset over the pending operations, with one bit per slot. A bit is set for a read that has not seen its value
+   * yet, and for a write that has not been linearized yet.
    */
   readonly left: Int32Array;
   readonly changes: Change | undefined;
 }
 
 /**
- * Linearizes a register by choosing only the writes whose values are observed. Any other write can be placed just
- * before an overlapping write, where it has no visible effect. The walk goes through the returns in order and changes
- * the value only when a returning operation requires it. An operation that was pending at the last change may still be
- * placed just before that change.
+ * Linearizes a register history by choosing positions only for the writes whose values are observed. Any other write
+ * can be placed just before an overlapping write, where it has no visible effect. The algorithm processes the returns
+ * in order, and changes the register's value only when a returning operation requires it. An operation that was pending
+ * when the value last changed may still be inserted just before that change.
  *
- * This is a beam search that keeps the most promising candidates at each position. If all candidates fail and none was
- * ever dropped, the history is not linearizable.
+ * This is a beam search, which keeps only the most promising candidates at each position. If all candidates fail and no
+ * candidate was ever dropped, the history is not linearizable.
  */
 export class RegisterWalk {
   steps = 0;
@@ -55,7 +55,7 @@ export class RegisterWalk {
   /** True if a candidate was ever dropped because the beam was full. */
   private dropped = false;
 
-  /** True if every operation is a plain read or write and none is optional. */
+  /** True if every operation is a plain read or write that must take effect. */
   static fits({ model, kinds, optional, operations, kind, pure }: Problem): boolean {
     const isPure = new Uint8Array(kinds.length);
     for (let i = 0; i < operations.length; i++) isPure[kind[i] as number] = pure[i] as number;
@@ -94,7 +94,10 @@ export class RegisterWalk {
     memory.take(operations.length * WALK_BYTES_PER_OPERATION);
   }
 
-  /** Runs for about `stepsMax` more steps. Also returns `memory` if all candidates failed after some were dropped. */
+  /**
+   * Runs for about `stepsMax` more steps. Returns `memory` if memory runs out, and also if all candidates fail after
+   * some were dropped, because the result is then inconclusive.
+   */
   run(stepsMax: number): 'ok' | 'violation' | 'running' | 'memory' {
     const until = this.steps + stepsMax;
     while (this.standings.length > 0) {
@@ -131,9 +134,10 @@ export class RegisterWalk {
   }
 
   /**
-   * Adds the successors of a candidate when a read or write returns before it has been placed. The write (or a write of
-   * the read's value) either happened just before the last change and was overwritten at once, or it happens now. Other
-   * values can wait until their own write or a read of them returns.
+   * Adds the successors of a candidate in which the returning operation has not been linearized yet. The relevant write
+   * is the returning operation itself or, for a read, a write of the value that was read. That write either takes
+   * effect now, or took effect just before the last change of value and was immediately overwritten. Writes of other
+   * values can be postponed until they, or a read of their value, return.
    */
   private serve(standing: Candidate, returning: number, next: Candidate[]): void {
     const { pure, return: returns } = this.problem;
@@ -159,7 +163,10 @@ export class RegisterWalk {
     return ((left[slot >>> 5] as number) & (1 << (slot & 31))) !== 0;
   }
 
-  /** Returns the unused write of `value`, invoked before position `before`, that returns first. */
+  /**
+   * Among the unused writes of `value` that were invoked before position `before`, returns the write that returns
+   * first.
+   */
   private firstWrite(standing: Candidate, value: number, before: number): number {
     const { pure } = this.problem;
     for (const i of this.open) {
@@ -173,7 +180,7 @@ export class RegisterWalk {
     return { value: this.value[write] as number, since: at, left: this.without(standing, write, at), changes };
   }
 
-  /** Places the write just before the last change, so the current value stays the same. */
+  /** Inserts the write just before the last change of value, so that the register's current value stays the same. */
   private passing(standing: Candidate, write: number): Candidate {
     const { value, since } = standing;
     const changes = { write, at: since, before: standing.changes };
@@ -181,8 +188,8 @@ export class RegisterWalk {
   }
 
   /**
-   * Returns the `left` bits after placing a write just before `at`. This clears the write and the reads of its value
-   * that were pending there.
+   * Returns the candidate's `left` bitset after linearizing a write just before position `at`. This clears the bit of
+   * the write, and the bits of the reads of its value that were pending at that position.
    */
   private without(standing: Candidate, write: number, at: number): Int32Array {
     const value = this.value[write] as number;
@@ -194,7 +201,7 @@ export class RegisterWalk {
     return left;
   }
 
-  /** Keeps the most promising candidates that are not dominated by another one. */
+  /** Keeps the most promising candidates, discarding any candidate that another one dominates. */
   private best(found: readonly Candidate[]): Candidate[] {
     const { pure, slot, slots } = this.problem;
     const reads = new Int32Array(Math.ceil(slots / 32));
@@ -214,7 +221,10 @@ export class RegisterWalk {
     return kept;
   }
 
-  /** Scores a candidate by its outstanding obligations minus its unused writes. Lower is better. */
+  /**
+   * Scores a candidate; lower is better. Unsatisfied reads and operations invoked since the last change of value each
+   * add a point, and each unused write subtracts a point.
+   */
   private score(standing: Candidate): number {
     let score = 0;
     for (const i of this.open) {
@@ -229,8 +239,8 @@ export class RegisterWalk {
     const { model, operations, call, pure } = this.problem;
     const changes: Change[] = [];
     for (let one = this.standings[0]?.changes; one !== undefined; one = one.before) changes.push(one);
-    // Among changes at the same position, the one recorded first supplies the final value and must come last. The list
-    // is in reverse order and the sort is stable, so it does.
+    // Among writes at the same position, the write recorded first determines the final value and must come last. The
+    // list is in reverse order of recording, so a stable sort achieves this.
     changes.sort((a, b) => a.at - b.at);
     const order: Operation[] = [];
     let value = this.initial;
@@ -257,8 +267,8 @@ export class RegisterWalk {
 }
 
 /**
- * True if `one` dominates `other`: it has the same value, written no earlier, no additional unsatisfied reads, and all
- * of the other's unused writes.
+ * True if `one` dominates `other`: it holds the same value, wrote that value no earlier, has no additional unsatisfied
+ * reads, and still has every unused write that `other` has.
  */
 function dominates(one: Candidate, other: Candidate, reads: Int32Array): boolean {
   if (one.value !== other.value || one.since < other.since) return false;

@@ -16,36 +16,37 @@ export interface OrderedRegister {
 const NONE = -1;
 const NEVER = 0x7fffffff;
 
-/** An upper bound on the memory per event, for the columns below, the pairing and the value table. */
+/** An upper bound on the memory per event, covering the typed arrays below, the event pairing and the value table. */
 export const ZONES_BYTES_PER_EVENT = 128;
 
 /**
  * A fast path that runs the register monitor (`monitors/register.ts`) on all keys at once, for the common case of a
- * linearizable history. It visits each operation once, while the events are being paired, and stores its data in typed
+ * linearizable history. It visits each operation once, while the events are being paired. It stores its data in typed
  * arrays, because creating an object per operation would cost more than Gibbons and Korach's algorithm itself. Each
  * zone starts at a distinct history position, so zones are bucketed by position instead of sorted.
  *
- * It gives up if a key is not a register with unique writes, is not linearizable, or has invalid operations. The
- * monitor or the search then takes over and explains the result.
+ * The fast path gives up if any key is not a register with unique writes, is not linearizable, or has invalid
+ * operations. The general monitor or the search then takes over and explains the result.
  */
 export class RegistersByZones implements EndVisitor {
   private qualifies = true;
   private readonly at = new ReusableOperation();
   private f: string | undefined;
   private rule: OperationRule<unknown> | undefined;
-  // Indexed by operation: its id, the cluster of its value, and the next read in that cluster.
+  // These arrays are indexed by operation. They hold its id, the cluster of its value, and the next read in that
+  // cluster.
   private readonly ids: Float64Array;
   private readonly clusterOf: Int32Array;
   private readonly nextRead: Int32Array;
-  // Indexed by cluster, starting at 1. A cluster is the write of a value plus all reads of it. `initials` holds the
-  // cluster of each key's initial value.
+  // These arrays are indexed by cluster, starting at 1. A cluster is the write of a value plus all reads of that value.
+  // `initials` holds the cluster of each key's initial value.
   private readonly keyOf: Int32Array;
   private readonly write: Int32Array;
   private readonly firstRead: Int32Array;
   private readonly firstReturn: Int32Array;
   private readonly lastCall: Int32Array;
   private clusters = 1;
-  // Indexed by key.
+  // These arrays are indexed by key id.
   private readonly keys: (Value | undefined)[] = [];
   private readonly firstOf: number[] = [];
   private readonly counted: number[] = [];
@@ -62,16 +63,16 @@ export class RegistersByZones implements EndVisitor {
     private readonly history: History,
     private readonly model: AnyModel,
   ) {
-    const room = history.length;
-    this.ids = new Float64Array(room);
-    this.clusterOf = new Int32Array(room);
-    this.nextRead = new Int32Array(room);
-    // Each operation adds at most one value and one key.
-    this.keyOf = new Int32Array(2 * room + 1);
-    this.write = new Int32Array(2 * room + 1);
-    this.firstRead = new Int32Array(2 * room + 1);
-    this.firstReturn = new Int32Array(2 * room + 1);
-    this.lastCall = new Int32Array(2 * room + 1);
+    const capacity = history.length;
+    this.ids = new Float64Array(capacity);
+    this.clusterOf = new Int32Array(capacity);
+    this.nextRead = new Int32Array(capacity);
+    // Each operation creates at most two clusters: one for its value, and one for the initial value of a new key.
+    this.keyOf = new Int32Array(2 * capacity + 1);
+    this.write = new Int32Array(2 * capacity + 1);
+    this.firstRead = new Int32Array(2 * capacity + 1);
+    this.firstReturn = new Int32Array(2 * capacity + 1);
+    this.lastCall = new Int32Array(2 * capacity + 1);
   }
 
   /** Adds the operation to the cluster of its value. */
@@ -162,8 +163,8 @@ export class RegistersByZones implements EndVisitor {
   }
 
   /**
-   * An indeterminate write that was never read has no zone and is ignored. An initial value has none either, because it
-   * precedes everything.
+   * True if the cluster has a zone to check. An indeterminate write that was never read has no zone and is ignored. An
+   * initial value has no zone either, because it precedes all operations.
    */
   private hasZone(cluster: number): boolean {
     const returned = this.firstReturn[cluster];
@@ -186,8 +187,8 @@ export class RegistersByZones implements EndVisitor {
       const called = this.lastCall[cluster] as number;
       const isForward = begin !== called;
       const until = forwardEnd[key] as number;
-      // A zone that starts inside a forward zone must be a backward zone that ends after it. A forward zone starts at
-      // its first return, so one comparison covers both cases.
+      // A zone may start inside a forward zone only if it is a backward zone that extends beyond the forward zone. In
+      // both the forward and the backward case, there is a conflict exactly if the first return precedes `until`.
       if ((this.firstReturn[cluster] as number) < until) return undefined;
       if (isForward) forwardEnd[key] = called;
       this.append(cluster, orders[key] as number[]);

@@ -15,13 +15,16 @@ export interface PartialOrder {
 }
 
 /**
- * The Wing-Gong-Lowe search (Lowe, "Testing for linearizability", 2017). It tries each operation that no remaining
- * operation precedes in real time, caches visited configurations, and backtracks when stuck. A read-only operation is
- * taken as soon as it is legal. The search can be paused after any number of steps and resumed.
+ * The Wing-Gong-Lowe search (Lowe, "Testing for linearizability", 2017). At each step, it tries the operations that
+ * real time allows to come next. It caches visited configurations and backtracks when stuck. A read-only operation is
+ * linearized as soon as it is legal. The search can be paused after any number of steps and resumed.
  */
 export class Search {
   steps = 0;
-  /** The furthest history position such that some order has covered every operation that returned before it. */
+  /**
+   * The furthest history position reached so far. Some legal order includes every operation that returned before this
+   * position.
+   */
   reached = 0;
 
   private readonly space: StateSpace;
@@ -45,10 +48,11 @@ export class Search {
   private readonly urgent: Int32Array;
   private readonly stateBefore: Int32Array;
   private readonly topBefore: Int32Array;
-  // For each kind of pending operation, the one that returns first.
+  // For each group of identical pending operations, the operation that returns first.
   private readonly firstTwin: Int32Array;
   private entered = false;
-  // True if any operation was legal in the current configuration, even if it led to a visited one.
+  // True if any operation was legal in the current configuration, even if it led to a configuration that was already
+  // visited.
   private fitted = false;
   private ended: 'ok' | 'violation' | undefined;
 
@@ -56,15 +60,15 @@ export class Search {
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
     /**
-     * Called for every order that cannot be extended. Passing it disables pruning, so that orders are followed until
-     * they are stuck.
+     * Called for every order that cannot be extended. Passing this callback disables pruning, so that each order is
+     * extended as far as possible.
      */
     private readonly onStuck?: (returnAt: number, order: () => PartialOrder) => void,
     /** Whether the model may prune states using later operations. */
     lookAhead = onStuck === undefined,
     /**
-     * Whether to try the operation that returns first, and writes that enable it, before the others. This rarely
-     * backtracks when concurrency is high. By default, operations are tried in invocation order.
+     * Whether to prioritize the operation with the earliest return, and the writes that would make it legal. This
+     * strategy rarely backtracks, even when concurrency is high. By default, operations are tried in invocation order.
      */
     private readonly byDeadline = false,
   ) {
@@ -73,8 +77,8 @@ export class Search {
     const optional = problem.optional.flatMap((group) => group.operations);
     const plausible = lookAhead ? model.foresee?.(problem.operations, optional) : undefined;
     this.space = new StateSpace(model, problem.kinds, this.memory, plausible);
-    // A complete order visits one configuration per operation. With optional groups an entry can be as large as the
-    // history, so do not preallocate.
+    // A complete order visits one configuration per operation, so reserve that many entries. With optional operations,
+    // a single entry can be as large as the history, so reserve nothing in that case.
     const expected = problem.optional.length === 0 ? n : 0;
     this.memo = new Memo(Math.ceil(problem.slots / BITS), problem.optional.length, this.memory, expected);
     this.next = new Int32Array(n + 1);
@@ -169,7 +173,10 @@ export class Search {
     this.reached = Math.max(this.reached, horizon);
   }
 
-  /** Takes the next operation that leads to an unvisited configuration. */
+  /**
+   * Linearizes the next operation that leads to an unvisited configuration. Returns false if there is no such
+   * operation.
+   */
   private advance(): boolean {
     const { depth } = this;
     const fresh = this.chosen[depth] === NOTHING;
@@ -203,8 +210,8 @@ export class Search {
   }
 
   /**
-   * Tries the required operations, resuming at operation `last` and its alternative `from`. If `last` is NOTHING,
-   * starts with the first operation.
+   * Tries the required operations in turn. After backtracking, it resumes at operation `last`, starting with that
+   * operation's successor state number `from`. If `last` is NOTHING, it starts with the first operation.
    */
   private takeFrom(last: number, from: number, urgent: boolean): boolean {
     const { n } = this;
@@ -213,7 +220,7 @@ export class Search {
     let move = last === NOTHING ? (this.next[n] as number) : last;
     let alternative = last === NOTHING ? 0 : from;
     while (move < n && (call[move] as number) < horizon) {
-      // A legal read-only operation would have been forced, so the remaining ones are illegal here.
+      // Skip read-only operations: if one of them were legal here, it would already have been chosen without branching.
       const isHere = pure[move] === 0 && this.isUrgent(move) === urgent && !this.hasTwinBefore(move);
       if (isHere && this.takeAny(move, kind[move] as number, alternative)) return true;
       alternative = 0;
@@ -222,14 +229,17 @@ export class Search {
     return false;
   }
 
-  /** True if the operation returns first, or writes the value that the first-returning operation reads. */
+  /**
+   * True if the operation has the earliest return, or writes the value that is read by the operation with the earliest
+   * return.
+   */
   private isUrgent(move: number): boolean {
     if (!this.byDeadline) return false;
     const first = this.urgent[this.depth] as number;
     return move === first || this.supply?.serves(move, first) === true;
   }
 
-  /** Records the operation that returns first for each kind of pending operation. */
+  /** For each group of identical pending operations, records the operation that returns first. */
   private findTwins(horizon: number): void {
     const { n, next, firstTwin } = this;
     const { call, return: returns, kind } = this.problem;

@@ -7,7 +7,7 @@ import { PairTable } from './pair-table.js';
 /** Returned by `step` when the operation is not legal in the state. */
 export const ILLEGAL = -1;
 
-// Codes at or below this value refer to a list of several states.
+// A transition code at or below this value refers to a list of possible next states.
 const FIRST_LIST = -2;
 
 const NODE_BYTES = 64;
@@ -47,8 +47,8 @@ export class StateSpace {
   }
 
   /**
-   * Returns the next state, or ILLEGAL. If there are several next states, returns a code to pass to `several` and
-   * `pick`.
+   * Returns the id of the next state, or ILLEGAL. If there are several possible next states, returns a negative code
+   * that `several` and `pick` decode.
    */
   step(state: number, kind: number): number {
     const { codes } = this;
@@ -61,13 +61,13 @@ export class StateSpace {
     return code;
   }
 
-  /** Returns the number of states that a code represents. */
+  /** Returns the number of next states in a result of `step`. */
   several(code: number): number {
     if (code >= 0) return 1;
     return code === ILLEGAL ? 0 : (this.lists[FIRST_LIST - code] as readonly number[]).length;
   }
 
-  /** Returns the `i`-th state of a code. */
+  /** Returns the `i`-th next state in a result of `step`. */
   pick(code: number, i: number): number {
     return code >= 0 ? code : ((this.lists[FIRST_LIST - code] as readonly number[])[i] as number);
   }

@@ -7,13 +7,13 @@ import type { OptionalGroup } from './problem.js';
 const NO_VALUE = -1;
 
 /**
- * Prunes the search by counting the remaining reads and writes of each value. The search must not overwrite a value
- * while a read of it remains and no remaining write can restore it in time. Without this rule, it would discover the
- * dead end much later.
+ * Prunes the search by counting the remaining reads and writes of each value. For example, the search must not
+ * overwrite the value 1 if a read of 1 remains and no remaining write can restore 1 in time. Without this rule, the
+ * search would discover the dead end much later.
  *
- * A write is in time for a read unless it was invoked after the read returned. If the earliest-invoked write is in time
- * for the earliest-returning read, it is in time for all of them. Pruning requires the model to declare `writes` for
- * every update.
+ * A write is in time for a read unless it was invoked after the read returned. If the earliest remaining write is in
+ * time for the read that returns first, it is in time for all remaining reads. This pruning requires the model to
+ * declare `writes` for every update.
  */
 export class Supply {
   private readonly reads: Int32Array;
@@ -26,7 +26,7 @@ export class Supply {
   // For each value, the remaining required reads (sorted by return) and writes (sorted by invocation).
   private readonly missingReads: Lists;
   private readonly missingWrites: Lists;
-  // Indexed by state id, and filled in lazily.
+  // Maps each state id to the id of its value. Entries are computed on demand.
   private readonly valueOfState: number[] = [];
 
   private constructor(
@@ -99,7 +99,7 @@ export class Supply {
     this.add(this.writers, this.groupWrites[group], change);
   }
 
-  /** True if the search may leave this state, given the remaining operations. */
+  /** True if the search may overwrite this state without making a remaining read of it impossible. */
   mayLeave(stateId: number, state: () => unknown): boolean {
     let value = this.valueOfState[stateId];
     if (value === undefined) {
@@ -166,7 +166,7 @@ class Lists {
     }
   }
 
-  /** Returns the first operation of a value, or an out-of-range index if its list is empty. */
+  /** Returns the first operation in the value's list, or an out-of-range index if the list is empty. */
   first(value: number): number {
     return this.next[this.valueOf.length + value] as number;
   }

@@ -23,12 +23,16 @@ export interface KeyVerdict {
   /** For `undecided`: the resource that ran out, if any. */
   readonly exhausted?: Exhausted;
   /**
-   * Set if the key is `undecided` only because another key was already violated. Use `everyKey` to check such keys too.
+   * Set if the key is `undecided` only because a violation was found on another key. Use `everyKey` to check all keys
+   * in full.
    */
   readonly openBecause?: 'another-key-violated';
   /** For `undecided`: the number of completed operations in the longest prefix known to be linearizable. */
   readonly returnedBefore?: number;
-  /** For `undecided`: the configurations at the position that the frontier reached, if it was started. */
+  /**
+   * For `undecided`: the possible configurations at the furthest position that the just-in-time linearization scan
+   * reached. Absent if that scan never ran.
+   */
   readonly frontier?: FrontierSummary;
   /** The algorithm that decided the key: `search`, `frontier` or the name of a monitor. */
   readonly by?: string;
@@ -48,7 +52,7 @@ export interface LinearizabilityResult extends Spent {
   readonly exhausted?: Exhausted;
 }
 
-/** An operation as it appears in evidence. It is plain data. */
+/** An operation as it appears in evidence, as plain data. */
 export interface ShownOperation {
   /** The `index` of its invocation. */
   readonly id: number;
@@ -59,7 +63,9 @@ export interface ShownOperation {
   readonly f: string;
   readonly input: Value;
   readonly output?: Value;
-  /** `open` means that the operation returned after the cut, so it was still pending at the point of the violation. */
+  /**
+   * `open` means that the operation returned after `Evidence.cut`, so it was still pending when the violation occurred.
+   */
   readonly outcome: 'ok' | 'failed' | 'unknown' | 'open';
   /** The history position of the invocation. */
   readonly call: number;
@@ -81,18 +87,21 @@ export interface Evidence {
   /** An explanation that starts with a verb, such as `returned after write x=2 was acknowledged at 1.204 s`. */
   readonly why: string;
   /**
-   * The history position of the failing return. Up to this position, the operations in `part` are not linearizable on
-   * their own.
+   * The history position at which the failing operation returned. The operations in `part` are not linearizable up to
+   * this position, even without the rest of the history.
    */
   readonly cut: number;
   /** The operations of the counterexample, in invocation order. */
   readonly part: readonly ShownOperation[];
   /**
-   * Operations that must be included, but whose responses are irrelevant. They may take effect at any time after their
-   * invocation, or never.
+   * Operations that the counterexample must include, but whose responses are ignored. They may take effect at any time
+   * after their invocation, or never.
    */
   readonly free: readonly { readonly id: number; readonly text: string }[];
-  /** True if no single operation can soundly be removed. False if minimization ran out of budget. */
+  /**
+   * True if no single operation can be removed without invalidating the counterexample. False if minimization ran out
+   * of budget.
+   */
   readonly minimal: boolean;
   /** The longest legal orders of the operations in `part`, each with its final state. */
   readonly longest: readonly { readonly order: readonly number[]; readonly state: string }[];

@@ -36,7 +36,10 @@ function gathers({ f, input, output }: Operation): Gathered | undefined {
   return Array.isArray(output) ? { shows: output as readonly Value[], ordered: true } : undefined;
 }
 
-/** With only appends and reads, every reachable state is a prefix or an extension of the longest list that was read. */
+/**
+ * Returns a pruning test. With only appends and reads, every state in a valid order is a prefix or an extension of the
+ * longest list that was read.
+ */
 function alongLongestRead(operations: readonly Operation[]): (state: readonly Value[]) => boolean {
   let longest: readonly string[] = [];
   for (const { f, output } of operations) {

@@ -10,12 +10,12 @@ export interface FirstValue {
   /** The register's name, if the object has several registers. */
   readonly name: Value | undefined;
   readonly value: Value;
-  /** The `index` of the read's invocation. `text` describes the read. */
+  /** The `index` of the read's invocation event. */
   readonly by: number;
   readonly text: string;
 }
 
-/** An observed value, and the operation that returned it first. */
+/** An observed value, and the earliest completed operation that observed it. */
 interface Seen {
   readonly key: Value | undefined;
   readonly name: Value | undefined;
@@ -28,26 +28,29 @@ const CANDIDATES_MAX = 4;
 /**
  * Infers the initial values of registers from the reads of a history.
  *
- * - A value is initial if no operation could have written it and it was read before any write of the register was
- *   acknowledged. The value of a failed write does not qualify, because a faulty store may expose it.
- * - If any register was read as empty before its first write, all registers start empty, and any other unwritten value
- *   is a violation.
- * - A register that reveals nothing gets the initial value of the other registers, if they all agree.
- * - If no register reveals anything and values are compared or written repeatedly, a read may have seen either a write
- *   or an equal initial value. Such a value is only a candidate. For example, Jepsen's usual register starts at 0, and
- *   0 is also written often.
+ * - A value is initial if it was read before any write to the register was acknowledged and no operation could have
+ *   written it. The value of a failed write does not qualify, because a faulty store may expose that value.
+ * - If any register was read as empty before its first write, all registers are assumed to start empty. Reading any
+ *   other value that was never written is then a violation.
+ * - If no read reveals a register's initial value, it is assumed to equal the initial value of the other registers,
+ *   provided that they all agree.
+ * - If no initial value is revealed at all, and the history has compare-and-set operations or repeated writes, a read
+ *   may have seen either a write or an equal initial value. Such a value is only a candidate. For example, Jepsen's
+ *   usual register starts at 0, but 0 is also written often.
  *
- * If the history has only reads and unique writes, each read identifies its write. A written value is then never taken
- * to be initial, even if it was read too early.
+ * If the history has only reads and unique writes, each read identifies the write that it saw. A written value is then
+ * never considered initial, even if it was read before its write was invoked.
  */
 export class Beginnings {
   private readonly registers: Register[] = [];
   private readonly byKey = new ValueMap<ValueMap<Register>>();
   /** True if the history has only reads and writes, and no value is written twice. */
   private readonly areToldApart: boolean;
-  /** The initial value of each register that reveals one, even if it equals the model's default. */
+  /** The initial values that reads have revealed, including values equal to the model's default. */
   private readonly known: readonly Seen[];
-  /** Unwritten values that are not accepted as initial values, because another register was read empty. */
+  /**
+   * Values that were read but never written, and that cannot be initial values because another register started empty.
+   */
   private readonly rejected: readonly Seen[];
   private readonly assumed: InitialValues;
 
@@ -75,7 +78,10 @@ export class Beginnings {
     this.rejected = empty.length === 0 ? [] : firsts.filter(({ value }) => !isEmptyValue(value));
   }
 
-  /** A rejected initial value, and the read of an empty register that rules it out. */
+  /**
+   * A value that was rejected as an initial value, together with the read that rules it out by showing that registers
+   * start empty.
+   */
   get refused(): { readonly value: Value; readonly empty: FirstValue } | undefined {
     const [first] = this.rejected;
     return first && { value: first.value, empty: this.told(this.known[0] as Seen) };
@@ -87,7 +93,8 @@ export class Beginnings {
   }
 
   /**
-   * The inferred initial values. A register that revealed nothing gets the value common to the others, if there is one.
+   * The inferred initial values. If all revealed initial values are equal, that value is also used for the registers
+   * whose initial value no read revealed.
    */
   get initial(): InitialValues {
     const [first] = this.known;
@@ -102,8 +109,8 @@ export class Beginnings {
   }
 
   /**
-   * Possible initial values for all registers, if none is certain. 0 comes first, and the rest are in the order of the
-   * reads.
+   * Candidates for an initial value shared by all registers, used when no initial value is certain. If 0 is a candidate
+   * it comes first, and the other candidates follow in the order in which they were read.
    */
   get candidates(): readonly FirstValue[] {
     if (this.areToldApart || this.known.length > 0) return [];
@@ -150,10 +157,13 @@ export function isEmptyValue(value: Value): boolean {
 
 class Register {
   isWrittenTwice = false;
-  /** For each value, the read that returned first. */
+  /** For each value, the earliest completed read that returned it. */
   private readonly reads = new ValueMap<Seen>();
   private readonly suspected = new ValueMap<Seen>();
-  /** For each value, when its first write was invoked, and whether any write of it may have succeeded. */
+  /**
+   * For each value, the position at which its first write was invoked, and whether any of its writes may have
+   * succeeded.
+   */
   private readonly writes = new ValueMap<{ readonly call: number; readonly mayHold: boolean }>();
   private readonly appends: { readonly value: Value; readonly call: number }[] = [];
   private acknowledged = Infinity;
@@ -187,13 +197,16 @@ class Register {
   }
 
   /**
-   * @param once true if every value is written once. A read then saw the only write of its value, regardless of timing.
+   * Returns the earliest read value that no write explains, which must be the initial value.
+   *
+   * @param once true if no value is written twice. A read of a written value is then attributed to that write,
+   *   regardless of timing.
    */
   first(once: boolean): Seen | undefined {
     return this.early().find((one) => !this.isFromWrite(one, once));
   }
 
-  /** Returns the possible initial values, excluding those whose only writes failed. */
+  /** Returns the possible initial values, excluding any value whose writes all failed. */
   undenied(): Seen[] {
     const all = [...this.early(), ...this.suspected.values()];
     return all.filter(({ value }) => this.writes.get(value)?.mayHold !== false);
@@ -216,7 +229,10 @@ class Register {
   }
 }
 
-/** Returns no accesses for an operation that is invalid for the model. The check itself reports that error. */
+/**
+ * Returns the operation's register accesses, or an empty list if the model rejects the operation. The check itself
+ * reports invalid operations later.
+ */
 function accessesOf(model: AnyModel, operation: Operation): readonly Access[] {
   const rule = model.rule(operation.f);
   return rule?.badInput?.(operation.input) === undefined ? (rule?.accesses?.(operation) ?? []) : [];
@@ -230,9 +246,9 @@ function endsWith(value: Value, end: Value): boolean {
 }
 
 /**
- * A quick test for whether the initial value may differ from the model's: some read returned a value before any write
- * of it was invoked. It only examines operations invoked before their key's first acknowledged write, so most histories
- * skip the full analysis.
+ * Quickly tests whether the initial value may differ from the model's default, by looking for a read that returned a
+ * value before any write of that value was invoked. Only operations invoked before the first acknowledged write to
+ * their key are examined. This lets most histories skip the full analysis.
  */
 export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
   const { initial } = model;
@@ -264,7 +280,8 @@ export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
       return name !== undefined || begun.get(operation.key)?.get(sees) !== true;
     };
     if (accesses.some(isNew)) return true;
-    // In an object with several registers, the others may still hold their initial values.
+    // Writing one named register does not count, because the object's other registers may still hold their initial
+    // values.
     if (operation.outcome === 'ok' && accesses.some((one) => isChange(one) && one.name === undefined))
       isWritten.set(operation.key, true);
   }

@@ -49,7 +49,7 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
     also: take.also,
     step(contents, operation) {
       if (foundNothing(operation)) return contents.length === 0 ? [contents] : [];
-      // An indeterminate take may have removed any value.
+      // An indeterminate removal has no result, so it is legal in any state.
       if (contents.length === 0) return operation.output === undefined ? [contents] : [];
       const at = next(contents);
       const fits = operation.output === undefined || sameValue(contents[at], operation.output);
@@ -75,15 +75,16 @@ function container({ name, summary, put, take, insert, next, firstGoesFirst, mon
   });
 }
 
-/** The interval in which a value was taken. */
+/** The interval, in history positions, during which a value was removed. */
 interface Taken {
   from: number;
   to: number;
 }
 
 /**
- * Returns a pruning test. Completed takes show when each value was removed, so a state is impossible if a value is
- * ahead of another that was definitely taken earlier. Values that were put or taken twice are not constrained.
+ * Returns a pruning test. Completed removals show when each value left the container, so a state is impossible if it
+ * would release one value ahead of another value that was definitely removed earlier. Values that were inserted or
+ * removed twice are not constrained.
  */
 function takenInOrder(
   operations: readonly Operation[],
@@ -92,20 +93,20 @@ function takenInOrder(
 ): (contents: Contents) => boolean {
   const taken = new ValueMap<Taken>();
   const puts = new ValueMap<true>();
-  // The invocation of the first indeterminate take, which may have removed any value.
+  // The invocation position of the first indeterminate removal, which may have removed any value.
   let anyFrom = Infinity;
   for (const operation of operations) {
     const what = role(operation);
     if (what === undefined) anyFrom = Math.min(anyFrom, operation.call);
     else if (what !== 'found-nothing' && 'took' in what) {
       const twice = taken.get(what.took) !== undefined;
-      taken.set(what.took, twice ? NO_TIME : { from: operation.call, to: operation.return });
+      taken.set(what.took, twice ? UNCONSTRAINED : { from: operation.call, to: operation.return });
     }
   }
   for (const operation of operations) {
     const what = role(operation);
     if (what === undefined || what === 'found-nothing' || !('put' in what)) continue;
-    if (puts.get(what.put) === true) taken.set(what.put, NO_TIME);
+    if (puts.get(what.put) === true) taken.set(what.put, UNCONSTRAINED);
     puts.set(what.put, true);
   }
   return (contents) => {
@@ -122,7 +123,7 @@ function takenInOrder(
   };
 }
 
-const NO_TIME: Taken = { from: -1, to: Infinity };
+const UNCONSTRAINED: Taken = { from: -1, to: Infinity };
 
 const QUEUE_NAMES = {
   put: { name: 'enqueue', also: ['enq', 'offer'] },

@@ -1,9 +1,9 @@
 import type { Value } from '../../engine/history.js';
 
 /**
- * The effect or result of one operation on an object that accumulates updates: a set, a list or a counter. A read's
- * result is determined by the updates it sees (and their order, for a list), which makes it possible to check levels
- * weaker than sequential consistency.
+ * The effect or result of one operation on an object that accumulates updates, such as a set, a list or a counter. The
+ * result of a read depends only on which updates it sees (and, for a list, on their order). This makes it possible to
+ * check levels weaker than sequential consistency.
  */
 export type Gathered =
   | { readonly adds: Value }

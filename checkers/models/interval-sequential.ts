@@ -23,8 +23,11 @@ export const writeSnapshot = defineModel<ReadonlySet<string>>({
 
 type Offer = readonly [id: number, value: Value];
 
-/** The offers waiting for a partner, and the values received by operations that have not returned yet. */
-interface Meeting {
+/**
+ * The state of an exchanger: the offers that are waiting for a partner, and the values delivered to matched operations
+ * that have not returned yet.
+ */
+interface ExchangerState {
   readonly waiting: readonly Offer[];
   readonly given: readonly Offer[];
 }
@@ -35,7 +38,7 @@ const leave = (offers: readonly Offer[], id: number): readonly Offer[] => offers
  * An exchanger: two overlapping `exchange` operations swap their inputs. An operation that finds no partner returns
  * null.
  */
-export const exchanger = defineModel<Meeting>({
+export const exchanger = defineModel<ExchangerState>({
   name: 'exchanger',
   summary: 'two concurrent operations swap their values; null if there is no partner',
   init: () => ({ waiting: [], given: [] }),

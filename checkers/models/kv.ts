@@ -6,7 +6,7 @@ import { canonical, isList, showValue } from '../values.js';
 import type { Gathered } from './gathered.js';
 import { defineModel, initially, type AnyModel, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { casRule, readNames, readRule, writeNames, writeRule } from './register.js';
-import { TextPieces } from './text-pieces.js';
+import { TextFragments } from './text-fragments.js';
 
 /**
  * Appends to a string or a list. Any other state is treated as absent: appending 2 to a key that holds the number 1
@@ -28,7 +28,8 @@ const appendRule: OperationRule<Value> = {
 };
 
 /**
- * With only appends and reads, every reachable state is a prefix or an extension of the longest value that was read.
+ * Returns a pruning test. With only appends and reads, every state in a valid order is a prefix or an extension of the
+ * longest value that was read.
  */
 function alongLongestRead(
   initial: Value,
@@ -55,8 +56,9 @@ function alongLongestRead(
 }
 
 /**
- * The pruning test for strings that are both written and appended to. A state must either be a prefix of some read, or
- * end with a piece that has more updates than the reads account for.
+ * Returns a pruning test for strings that are both overwritten and appended to. A state is plausible if it is a prefix
+ * of some read. It is also plausible if its last update may have gone unobserved, that is, if it ends with a string
+ * that was written or appended more often than the reads account for.
  */
 function alongReads(
   required: readonly Operation[],
@@ -68,15 +70,15 @@ function alongReads(
     if (typeof input !== 'string' || !(f === 'append' || writeNames.has(f))) return undefined;
     texts.push(input);
   }
-  const pieces = TextPieces.of(texts);
-  if (pieces === undefined) return undefined;
-  const unread = new Int32Array(pieces.size);
-  for (const text of texts) unread[pieces.numberOf(text) as number]!++;
+  const fragments = TextFragments.of(texts);
+  if (fragments === undefined) return undefined;
+  const unread = new Int32Array(fragments.size);
+  for (const text of texts) unread[fragments.numberOf(text) as number]!++;
   const beginnings = new Set(['']);
   const reads = required.flatMap(({ f, output }) => (readNames.has(f) && typeof output === 'string' ? output : []));
   for (const text of reads.sort((a, b) => b.length - a.length)) {
     if (beginnings.has(text)) continue;
-    const stopped = pieces.split(text, (number, end) => {
+    const stopped = fragments.split(text, (number, end) => {
       const beginning = text.slice(0, end);
       if (!beginnings.has(beginning)) unread[number]!--;
       beginnings.add(beginning);
@@ -86,7 +88,7 @@ function alongReads(
   return (state) =>
     typeof state !== 'string' ||
     beginnings.has(state) ||
-    pieces.isEnd(state, (number) => (unread[number] as number) > 0);
+    fragments.isEnd(state, (number) => (unread[number] as number) > 0);
 }
 
 /** True if the initial value is empty, so that either strings or list items can be appended. */
@@ -109,8 +111,8 @@ function textRole(model: AnyModel, operation: Operation): TextRole | undefined {
 }
 
 /**
- * Classifies the operation as a list append or a list read, or returns undefined. Appending a string builds a string,
- * not a list.
+ * Classifies the operation as a list append or a list read. Returns undefined for any other operation, including the
+ * append of a string, which builds a string rather than a list.
  */
 function gathers(model: AnyModel, operation: Operation): Gathered | undefined {
   const initial: unknown = model.init(operation.key);

@@ -6,7 +6,7 @@ import { canonical, sameValue, showValue } from '../values.js';
 import { defineModel, EVERYTHING, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
 
-// An attempt on a held lock either returns false or fails with one of these errors.
+// An attempt to acquire a lock that is already held either returns false or fails with one of these errors.
 const failedAsTaken = failedWith(['taken', 'held', 'busy', 'locked']);
 
 function refused(operation: Operation): boolean {
@@ -14,8 +14,8 @@ function refused(operation: Operation): boolean {
 }
 
 /**
- * Describes an operation as `release by alice`. A lock is released by the holder's name, not by a ticket that `acquire`
- * returned.
+ * Describes an operation in the form `release by alice`. The word "by" makes it clear that the input is the client's
+ * name, not a ticket returned by `acquire`.
  */
 function byName({ f, input, output }: Operation): string | undefined {
   if (input === null) return undefined;
@@ -24,12 +24,12 @@ function byName({ f, input, output }: Operation): string | undefined {
 
 const RELEASE_NAMES: readonly string[] = ['unlock'];
 
-// The input of the holder's acquire as a one-element list, or an empty list if the lock is free.
+// The current holder's name as a one-element list, or an empty list if the lock is free.
 type Holder = readonly Value[];
 
 /**
- * A lock. The input of `acquire` and `release` names the client (null if unknown), and only the holder may release. An
- * acquire that returns `false`, or fails with the error `taken`, found the lock held.
+ * A lock. The input of `acquire` and `release` is the client's name (null if unknown), and only the holder may release
+ * the lock. An acquire that returns `false`, or fails with the error `taken`, means that the lock was already held.
  */
 export const mutex = defineModel<Holder>({
   name: 'mutex',
@@ -127,8 +127,7 @@ const isStale = ({ output }: Operation): boolean => output === false;
  */
 export const lease = defineModel<Fenced>({
   name: 'lease',
-  summary:
-    'a lease with fencing tokens: acquire returns increasing tokens, write [token, value] rejects stale ones, read',
+  summary: 'a lease with acquire (returns a fencing token), write [token, value] (rejects stale tokens) and read',
   init: () => ({ given: 0, seen: 0, value: null }),
   operations: {
     acquire: {

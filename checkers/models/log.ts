@@ -11,7 +11,7 @@ type Entries = readonly Value[];
  */
 export const log = defineModel<Entries>({
   name: 'log',
-  summary: 'a log: append returns the offset, read takes an offset (null beyond the end), length',
+  summary: 'a log with append (returns the offset), read (takes an offset; null beyond the end) and length',
   init: () => [],
   operations: {
     append: {
@@ -45,7 +45,7 @@ function whereOffsetsAreKnown(required: readonly Operation[]): (state: Entries) 
       known.set(input, canonical(output));
     }
   }
-  // Earlier entries were already tested in earlier states.
+  // Only the last entry needs testing, because the earlier entries were tested when they were appended.
   return (state) => {
     const at = state.length - 1;
     const wanted = known.get(at);

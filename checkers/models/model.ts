@@ -25,10 +25,10 @@ export interface OperationRule<State> {
   /** Alternative names that histories may use for the operation. */
   readonly also?: readonly string[];
   /**
-   * Returns the states that can result if the operation takes effect in `state`, or an empty list if it cannot have
-   * produced its result there. It is called for `ok` operations, for failed operations that `observed` keeps, and for
-   * indeterminate operations. For an indeterminate one (`outcome` is `unknown` and there is no output), return what
-   * happens *if* it takes effect.
+   * Returns the possible next states if the operation takes effect in `state`, or an empty list if the operation could
+   * not have produced its result in that state. It is called for `ok` operations, for indeterminate operations, and for
+   * failed operations for which `observed` returns true. For an indeterminate operation (`outcome` is `unknown` and
+   * there is no output), return the states that result *if* it takes effect.
    */
   step(state: State, operation: Operation): readonly State[];
   /**
@@ -39,8 +39,8 @@ export interface OperationRule<State> {
   begin?(state: State, operation: Operation): readonly State[];
   /**
    * Declares the operation read-only: in *every* state it is either illegal or has no effect, like a read or a rejected
-   * compare-and-set. The search takes it as soon as it is legal, without branching, and drops it if it is
-   * indeterminate. A wrong declaration causes wrong verdicts.
+   * compare-and-set. The search linearizes a read-only operation as soon as it is legal, without branching, and ignores
+   * it if it is indeterminate. An incorrect declaration causes incorrect verdicts.
    */
   readonly pure?: boolean | ((operation: Operation) => boolean);
   /**
@@ -49,9 +49,10 @@ export interface OperationRule<State> {
    */
   readonly blind?: boolean | ((operation: Operation) => boolean);
   /**
-   * For objects into which values are put and later removed, such as queues and locks: returns the value, and +1 for a
-   * put or -1 for a removal. It is called for completed operations that are not pure. A counterexample omits the
-   * operations before a point at which these cancel out. A wrong declaration causes wrong evidence.
+   * For objects such as queues and locks, where values are inserted and later removed: returns the value, with +1 for
+   * an insertion or -1 for a removal. It is called for completed operations that are not pure. A counterexample can
+   * omit all operations before a point at which the insertions and removals cancel out. An incorrect declaration causes
+   * invalid evidence.
    */
   moves?(operation: Operation): readonly [value: Value, count: 1 | -1];
   /**
@@ -62,38 +63,42 @@ export interface OperationRule<State> {
   /** Returns true if the result carries no information, so that the operation can be ignored. */
   silent?(operation: Operation): boolean;
   /**
-   * If `step` is legal in exactly one state, returns that state. Together with `writes`, this lets the checker drop
-   * unobserved writes and explain violations in words.
+   * If the operation is legal in exactly one state, returns that state. Together with `writes`, this lets the checker
+   * drop unobserved writes and give more specific explanations of violations.
    */
   reads?(operation: Operation): Value | undefined;
   /** If the operation always results in the same state, returns that state. */
   writes?(operation: Operation): Value | undefined;
   /**
-   * If the operation appends to a string or a list (replacing any other kind of value), returns what it appends. Every
-   * later state contains that value until the whole state is overwritten, so the operation can be dropped if no read
-   * contains it.
+   * If the operation appends to a string or a list, returns the appended value. (If the state is of any other type, the
+   * append replaces it.) Every later state contains that value until the whole state is overwritten, so the checker can
+   * drop the operation if no read contains the value.
    */
   adds?(operation: Operation): Value | undefined;
   /**
-   * Returns the value that the operation concerns. Declare this only if a valid history stays valid when *all*
-   * operations on one value are removed. For example, a queue is still FIFO without some of its values.
+   * Returns the value that the operation acts on. Declare this only if a valid history stays valid when *all*
+   * operations on one value are removed. For example, a FIFO queue history stays valid without the enqueue and dequeue
+   * of 7.
    *
-   * Return undefined for an operation that concerns no single value. It can then only be dropped if it is pure, and it
-   * does not prevent dropping others. An operation that returns EVERYTHING, or whose rule has neither `about` nor
-   * `project`, prevents any update from being dropped.
+   * Return undefined if the operation does not act on a single value. The checker then drops the operation only if it
+   * is pure, but can still drop other operations. No update can be dropped if any operation returns EVERYTHING, or has
+   * a rule with neither `about` nor `project`.
    */
   about?(operation: Operation): Value | typeof EVERYTHING | undefined;
   /**
-   * For operations that involve many values: returns the operation as it would be if only the values accepted by
-   * `isThere` existed.
+   * For operations that involve many values, such as a read of a whole set: returns a copy of the operation without the
+   * values that `isThere` rejects.
    */
   project?(operation: Operation, isThere: (value: Value) => boolean): Operation;
   /**
-   * Returns how the operation read and modified registers. If every rule of a model declares this, initial values can
-   * be inferred from reads. An indeterminate operation has read nothing.
+   * Returns the register reads and writes that the operation performed. If every rule of a model declares this, initial
+   * values can be inferred from reads. Report no reads for an indeterminate operation.
    */
   accesses?(operation: Operation): readonly Access[];
-  /** Validates the input. Returns a description of what was expected if it is invalid, or undefined if it is valid. */
+  /**
+   * Validates the operation's input. Returns undefined if the input is valid, and otherwise a description of the
+   * expected input.
+   */
   badInput?(input: Value): string | undefined;
   /** Returns a short description for reports, such as `write x=2`. */
   describe?(operation: Operation): string | undefined;
@@ -102,8 +107,8 @@ export interface OperationRule<State> {
 /** Facts about the objects in a history that its events do not record. */
 export interface ModelOptions {
   /**
-   * The value of an object before the first operation. A function returns it for each key and, if an object has several
-   * registers, for each register name.
+   * The value of an object before the first operation. Pass a function to set a different value for each key or, if an
+   * object has several registers, for each register.
    */
   readonly initial?: Value | InitialValues | undefined;
   /**
@@ -142,28 +147,31 @@ export interface ModelDefinition<State> {
   /** The rule for each operation, keyed by the `f` of its events. */
   readonly operations: Readonly<Record<string, OperationRule<State>>>;
   /**
-   * An optional look-ahead. Given the operations of one key that must take effect and those that may, it returns a
-   * predicate that holds for every state of a valid order. The search prunes states that fail it. A wrong predicate
-   * causes wrong verdicts.
+   * An optional look-ahead for pruning the search. It receives the operations of one key that must take effect
+   * (`required`) and those that may (`optional`), and returns a predicate that holds for every state in a valid order.
+   * The search discards states that fail the predicate, so an incorrect predicate causes incorrect verdicts.
    */
   foresee?(required: readonly Operation[], optional: readonly Operation[]): ((state: State) => boolean) | undefined;
   /**
-   * Specialized checkers, tried in order until one can decide the history. A wrong monitor causes wrong verdicts. If
-   * all operations declare `reads` or `writes`, the built-in register monitor already handles histories in which each
-   * value is written once.
+   * Specialized checkers, which are tried in order until one of them decides the history. An incorrect monitor causes
+   * incorrect verdicts. If all operations declare `reads` or `writes`, the built-in register monitor already handles
+   * histories in which each value is written once.
    */
   readonly monitors?: readonly Monitor[];
   /**
-   * For objects that accumulate updates, such as sets, lists and counters: classifies the operation, or returns
-   * undefined if it is of no such kind.
+   * For objects that accumulate updates, such as sets, lists and counters: describes what the operation adds, removes
+   * or reads. Returns undefined for any other kind of operation.
    */
   gathers?(operation: Operation): Gathered | undefined;
   /**
-   * Declares that operations `about` different values are independent. If every operation concerns one value, each
-   * value is checked separately.
+   * Declares that operations on different values (as returned by `about`) are independent. If every operation acts on a
+   * single value, each value is checked separately.
    */
   readonly apart?: boolean;
-  /** The minimum number of results from non-`blind` operations needed to detect a violation. Defaults to 1. */
+  /**
+   * The minimum number of completed operations that are not `blind` needed to detect a violation. A history with fewer
+   * is reported as not checked. Defaults to 1.
+   */
   readonly answersMin?: number;
   /**
    * Returns a key that identifies the state. By default, states are compared by content. States with the same key must
@@ -181,8 +189,8 @@ export interface Model<State = unknown> extends ModelDefinition<State> {
 }
 
 /** A model with any state type. */
-// The registry holds models with different state types, and `step` is contravariant in the state, so only `any` fits
-// them all.
+// The registry holds models with different state types. `step` is contravariant in the state type, so `any` is the only
+// type that accepts all of them.
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 export type AnyModel = Model<any>;
 
@@ -201,9 +209,9 @@ export interface Monitor {
 }
 
 /**
- * Either a linearization of the operations, or a `part` of them that is non-linearizable on its own. The part must
- * remain a violation when the other operations are omitted as in `omittableOperations`, and their values are removed from
- * reads (`project`).
+ * Either a linearization of the operations, or a subset (`part`) that is not linearizable on its own. The subset must
+ * remain a violation after the other operations are omitted (see `omittableOperations`) and their values are removed
+ * from the reads (see `project`).
  */
 export type MonitorVerdict =
   | { readonly verdict: 'ok'; readonly order: readonly Operation[] }

@@ -10,19 +10,24 @@ import { unobservableUpdates } from './unobservable.js';
  * Returns the `candidates` that can all be omitted without turning a linearizable history into a non-linearizable one.
  *
  * - Read-only operations can always be omitted.
- * - If the rules declare `about`, all operations on a value can be omitted when no kept operation concerns that value.
+ * - If the rules declare `about`, all operations on a value can be omitted as long as no kept operation acts on that
+ *   value.
  * - Otherwise, an update can be omitted if no kept operation reads its value. In any linearization, the update just
- *   before a kept read is itself kept, so the read sees the same state. Likewise, an appended value stays in the state
- *   until the next write, so if no kept read contains it, no kept read lies between the two.
+ *   before a kept read is itself kept, so the read still sees the same state. Similarly, an appended value stays in the
+ *   state until the next write. If no kept read contains the value, then no kept read lies between the append and that
+ *   write.
  *
- * The last rule requires *every* kept operation to declare what it reads and writes. A rejected compare-and-set does
- * not, so if one is kept, no update can be omitted.
+ * The last rule requires *every* kept operation to declare what it reads and writes. A rejected compare-and-set
+ * declares neither, so keeping one prevents any update from being omitted.
  */
 export function omittableOperations(
   model: AnyModel,
   kept: readonly Operation[],
   candidates: readonly Operation[],
-  /** True if the kept operations will be `projected`. Operations on many values then do not prevent omitting others. */
+  /**
+   * True if the caller will pass the kept operations through `projected`. In that case, an operation on many values,
+   * such as a read of a whole set, does not prevent omitting other operations.
+   */
   projecting = false,
 ): Set<Operation> {
   const rules = Object.values(model.operations);
@@ -42,7 +47,7 @@ function omittableByValue(
     if (rule?.about !== undefined) return rule.about(operation);
     return projecting && rule?.project !== undefined ? undefined : EVERYTHING;
   };
-  const mayGo = new Set<Operation>();
+  const omittable = new Set<Operation>();
   const wanted = new Set<string>();
   let everything = false;
   const keep = (value: ReturnType<typeof isAbout>): void => {
@@ -52,14 +57,14 @@ function omittableByValue(
   for (const operation of kept) keep(isAbout(operation));
   for (const operation of candidates) {
     const value = isAbout(operation);
-    if (isPure(model, operation) || (value !== undefined && value !== EVERYTHING)) mayGo.add(operation);
+    if (isPure(model, operation) || (value !== undefined && value !== EVERYTHING)) omittable.add(operation);
     else keep(value);
   }
-  for (const operation of mayGo) {
+  for (const operation of omittable) {
     if (isPure(model, operation)) continue;
-    if (everything || wanted.has(canonical(isAbout(operation)))) mayGo.delete(operation);
+    if (everything || wanted.has(canonical(isAbout(operation)))) omittable.delete(operation);
   }
-  return mayGo;
+  return omittable;
 }
 
 function omittableUpdates(
@@ -90,12 +95,12 @@ function omittableUpdates(
   }
   const isAddition = (operation: Operation): boolean => model.rule(operation.f)?.adds?.(operation) !== undefined;
   if (added === 'nothing' || ![...spare].some(isAddition)) return spare;
-  // With those appends gone, more writes may become unobservable.
+  // Omitting those appends may make more writes unobservable, so repeat with the remaining candidates.
   const others = candidates.filter((operation) => !spare.has(operation));
   return new Set([...spare, ...omittableUpdates(model, kept, others)]);
 }
 
-/** Classifies what the operations append. Returns `texts` if they only append strings. */
+/** Classifies the values that the operations append. Returns `texts` if all of them are strings. */
 function addedBy(model: AnyModel, lists: readonly (readonly Operation[])[]): 'nothing' | 'texts' | 'other things' {
   let added: ReturnType<typeof addedBy> = 'nothing';
   for (const operations of lists) {
@@ -112,7 +117,7 @@ function addedBy(model: AnyModel, lists: readonly (readonly Operation[])[]): 'no
 /** The values read by the kept operations, used to decide whether an update was observed. */
 class ObservedValues {
   private readonly values = new ValueMap<true>();
-  /** The strings read, excluding any that is a prefix of another. */
+  /** The strings that were read, excluding any string that is a prefix of another. */
   private texts: string[] = [];
 
   constructor(private readonly added: ReturnType<typeof addedBy>) {}
@@ -130,7 +135,8 @@ class ObservedValues {
     const rule = model.rule(update.f);
     const written = rule?.writes?.(update);
     if (written !== undefined && this.added === 'nothing') return this.values.get(written) === undefined;
-    // An append can erase a written value without a trace: any number, or a string if the append creates a list.
+    // An append can replace a written value instead of extending it, so that later reads do not show the write. This
+    // happens if the written value is a number, or if it is a string and the append creates a list.
     const value = written === undefined ? rule?.adds?.(update) : this.added === 'texts' ? written : undefined;
     if (value === undefined || value === '' || (written !== undefined && typeof value !== 'string')) return false;
     return this.values.get(value) === undefined && !this.texts.some((text) => text.includes(value as string));
@@ -142,7 +148,7 @@ function isIdle(model: AnyModel, operation: Operation): boolean {
   return operation.outcome === 'unknown' && isPure(model, operation);
 }
 
-/** Returns the kept operations, with the values that only omitted operations concern removed from their results. */
+/** Returns the kept operations, after removing from their results every value that only omitted operations act on. */
 export function projected(
   model: AnyModel,
   kept: readonly Operation[],
@@ -151,7 +157,7 @@ export function projected(
   if (leftOut.length === 0 || Object.values(model.operations).every((rule) => rule.project === undefined)) return kept;
   const about = (operation: Operation): string => canonical(model.rule(operation.f)?.about?.(operation) as Value);
   const stay = new Set(kept.map(about));
-  // Omitting a read removes no value. A value that was read but never added must remain a violation.
+  // Only omitted updates remove values. Otherwise, reading a value that was never added would no longer be a violation.
   const updates = leftOut.filter((operation) => !isPure(model, operation));
   const gone = new Set(updates.map(about).filter((value) => !stay.has(value)));
   const isThere = (value: Value): boolean => !gone.has(canonical(value));
@@ -175,7 +181,8 @@ export interface Claimed {
 type Shown = Pick<Operation, 'id' | 'f' | 'input' | 'call'> & { readonly output?: Value | undefined };
 
 /**
- * Reduces a history to the claimed operations, in a way that keeps a linearizable history linearizable.
+ * Reduces a history to the operations of the claimed counterexample. The reduction is sound: a linearizable history
+ * stays linearizable.
  *
  * @returns undefined if an omitted operation is needed, or if a claimed operation is not in the history.
  */

@@ -4,7 +4,9 @@ import { sameValue, showExactly, showValue } from '../values.js';
 import { defineModel, initially, type ModelOptions, type Model, type OperationRule } from './model.js';
 import { failedWith } from './refusal.js';
 
-/** Returns the key with a leading space, or an empty string if there is no key, for `read x` or `read`. */
+/**
+ * Formats the key for a description such as `read x`, with a leading space. Returns an empty string if there is no key.
+ */
 function name(operation: Operation): string {
   return operation.key === undefined ? '' : ` ${showValue(operation.key)}`;
 }
@@ -22,8 +24,8 @@ export const writeNames: ReadonlySet<string> = new Set(['write', ...WRITE_SYNONY
 /**
  * The rule for a read, which returns the state.
  *
- * @param absent the value of a key that was never written. A null result or a `key-does-not-exist` failure means the
- *   same.
+ * @param absent the value of a key that was never written. A null result or a `key-does-not-exist` failure counts as a
+ *   read of this value.
  */
 export function readRule(absent: Value, { nil }: ModelOptions): OperationRule<Value> {
   const seen = (operation: Operation): Value | undefined =>
@@ -86,7 +88,8 @@ export function casRule(absent: Value): OperationRule<Value> {
     accesses(operation) {
       const [expects, writes] = pair(operation);
       if (isMissingKey(operation)) return [{ expects, sees: absent }];
-      // A compare-and-set that failed for another reason usually also found a different value, and it wrote nothing.
+      // A compare-and-set that failed with any other error also wrote nothing, and probably found a different value
+      // too.
       if (refused(operation) || operation.outcome === 'failed') return [{ expects }];
       return [{ expects, writes, ...(operation.outcome === 'ok' && { sees: expects }) }];
     },

@@ -30,7 +30,10 @@ function heldFrom(initial: InitialValues): At {
   };
 }
 
-/** Returns a function that gives the value a read observed, or undefined for a null result with `nil: 'unknown'`. */
+/**
+ * Returns a function that maps a read result to the observed value. With `nil: 'unknown'`, a null result maps to
+ * undefined.
+ */
 function observedWith({ nil }: ModelOptions): (seen: Value) => Value | undefined {
   return (seen) => (seen === null && nil === 'unknown' ? undefined : seen);
 }
@@ -81,9 +84,9 @@ function multiRegisterGiven(known: ModelOptions): Model<Registers> {
 }
 
 /**
- * Several registers accessed atomically. `write` takes `{name: value, …}`; `read` takes `[name, …]` and returns `{name:
- * value, …}`. Knossos's model of the same name uses `txn` instead, which is also accepted, as in
- * `transactionalRegister`.
+ * Several registers that are accessed atomically. `write` takes an object such as `{x: 1, y: 2}`. `read` takes a list
+ * of names and returns an object of the same form. The model also accepts the `txn` operation of
+ * `transactionalRegister`, which Knossos's `multi-register` model uses.
  */
 export const multiRegister = multiRegisterGiven({});
 

@@ -35,8 +35,8 @@ export function stepsOf(model: AnyModel, operations: readonly Operation[]): read
 }
 
 /**
- * Converts a model with interval-sequential operations into a single-step model in which each end must follow its
- * beginning. Other models are unchanged.
+ * Converts a model with interval-sequential operations into a model with only single-step operations, in which each
+ * operation's second step must follow its first. Other models are returned unchanged.
  */
 export function stepwise(model: AnyModel): AnyModel {
   if (!hasSpans(model)) return model;
@@ -77,7 +77,7 @@ export function stepwise(model: AnyModel): AnyModel {
   });
 }
 
-/** Returns the states after a step, or none if the step is illegal. */
+/** Returns the possible states after a step, or an empty list if the step is illegal. */
 export function after(model: AnyModel, state: unknown, step: Operation): readonly unknown[] {
   return model.rule(step.f)?.step(state, step) ?? [];
 }

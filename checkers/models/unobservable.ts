@@ -3,27 +3,27 @@ import { ValueMap } from '../value-map.js';
 import { isPure, type Access, type AnyModel } from './model.js';
 
 /*
- * A counterexample does not need the updates that were overwritten before any of its reads. Take 400 operations
- * followed by `write 3`, `write 0` and `read → 3`, none of which overlap. Every linearization puts the 400 operations
- * and `write 3` before `write 0`, and the state after `write 0` does not depend on them. So `write 0, read → 3` is a
- * counterexample on its own, and `write 0` is its barrier. A compare-and-set cannot be a barrier, because it depends on
- * the state before it.
+ * A counterexample does not need updates that were overwritten before any of its reads. Suppose that 400 operations are
+ * followed by `write 3`, `write 0` and `read → 3`, and that no operations overlap. Every linearization puts the 400
+ * operations and `write 3` before `write 0`, and the state after `write 0` does not depend on them. So `write 0, read →
+ * 3` is a counterexample on its own, and `write 0` is called its *barrier*. A compare-and-set cannot be a barrier,
+ * because it depends on the previous state.
  *
- * Locks and queues have no such writes. Their counterexamples start at a moment when everything that was put in has
- * been taken out.
+ * Locks and queues have no operation that overwrites the whole state. Their counterexamples start at a point where the
+ * lock is free or the queue is empty.
  */
 
 /** The completed reads of one register in a counterexample. */
 interface Reads {
   readonly values: ValueMap<true>;
   firstCall: number;
-  /** The last-invoked write among those that returned before `firstCall`. */
+  /** The most recently invoked write among those that returned before `firstCall`. */
   barrier: Operation | undefined;
 }
 
 /**
- * Returns the `candidates` that establish the state at the start of `part`: the best barrier for each register that it
- * reads.
+ * Returns the `candidates` that establish the state at the start of `part`. For registers, these are the latest writes
+ * that completed before `part` first reads each register.
  */
 export function barriersOf(model: AnyModel, part: readonly Operation[], candidates: readonly Operation[]): Operation[] {
   if (!isOfRegisters(model)) {
@@ -37,14 +37,15 @@ export function barriersOf(model: AnyModel, part: readonly Operation[], candidat
 }
 
 /**
- * Returns the operations among `others` that no operation of `part` can have observed. A linearizable history stays
+ * Returns the operations in `others` that no operation in `part` could have observed. A linearizable history stays
  * linearizable without them, provided that all remaining operations outside `part` are treated as indeterminate.
  *
- * These are the updates that returned before a barrier was invoked. In an object with several registers, they also
- * include writes of values that `part` never reads. (For a single register, `omittableOperations` applies that rule.)
+ * These are the updates that returned before a barrier (a write that overwrites them) was invoked. In an object with
+ * several registers, they also include writes of values that `part` never reads. For a single register,
+ * `omittableOperations` applies that rule instead.
  *
- * @param kept `part` and the other operations of the counterexample. Only these can be barriers, so that the report
- *   shows the barrier.
+ * @param kept all operations of the counterexample, including `part`. Barriers are chosen only from these, so that the
+ *   report always shows the barrier.
  */
 export function unobservableUpdates(
   model: AnyModel,
@@ -71,12 +72,13 @@ export function unobservableUpdates(
 }
 
 /**
- * Returns the latest position, up to the first return among `kept`, at which the completed operations cancel out, or
- * -1.
+ * Returns the latest history position, before the first return in `kept`, at which the completed insertions and
+ * removals cancel out. Returns -1 if there is no such position.
  *
- * Suppose that 100 acquires and 100 releases have returned. The state at that position then results only from pending
- * operations that took effect early. These all overlap, so they can be reordered to produce the same state from the
- * initial one. This does not hold for a pending rejected operation, so none in `kept` may be pending there.
+ * Suppose that 100 acquires and 100 releases have returned. Any difference from the initial state is then due to
+ * pending operations that took effect early. These operations all overlap, so they can be reordered to produce the same
+ * state directly from the initial state. The argument fails for a pending operation that is later rejected, so the
+ * position must also precede the invocation of every read-only operation in `kept`.
  */
 function lastBalance(model: AnyModel, kept: readonly Operation[], others: readonly Operation[]): number {
   if (Object.values(model.operations).some((rule) => rule.moves === undefined)) return -1;

@@ -3,10 +3,10 @@ import type { Operation } from '../history/operation.js';
 import { isPure, type Monitor, type MonitorVerdict } from '../models/model.js';
 import { sameValue } from '../values.js';
 
-/** An operation on one value of a set. */
+/** An operation on a single element of a set. */
 export type MemberRole = 'add' | 'remove' | { readonly contains: boolean };
 
-/** The operations on one value. */
+/** All operations on a single element of the set. */
 interface Member {
   readonly add: Operation | undefined;
   readonly remove: Operation | undefined;
@@ -17,20 +17,21 @@ interface Member {
 }
 
 /**
- * The interval during which the value is in the set. `to` is Infinity if it is never removed. `idle` is an earlier
- * remove that had no effect.
+ * The interval during which the value is in the set. `to` is Infinity if the value is never removed. `idle` is a remove
+ * that had no effect because it ran while the value was still absent.
  */
-interface Stay {
+interface Presence {
   readonly from: number;
   readonly to: number;
   readonly idle: Operation | undefined;
 }
 
 /**
- * Checks one value of a set that is added at most once and removed at most once, in O(n) (see Abdulla et al., PLDI
- * 2025, arXiv 2509.17795). Either the add precedes the remove, or the remove has no effect. In both cases, the
- * operations' intervals and results bound the two linearization points, and the best choice is the latest point for the
- * add and the earliest for the remove. Values are independent, so each is checked separately.
+ * Checks the operations on a single set element that is added at most once and removed at most once, in O(n) time (see
+ * Abdulla et al., PLDI 2025, arXiv 2509.17795). Either the add takes effect before the remove, or the remove has no
+ * effect. In both cases, the intervals and results of the operations bound the linearization points of the add and the
+ * remove. If both take effect, it is best to place the add as late and the remove as early as possible. Elements are
+ * independent, so each element is checked separately.
  */
 export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole | undefined): Monitor {
   return {
@@ -58,26 +59,26 @@ export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole |
 
 function checkMember(member: Member): MonitorVerdict {
   const { add, remove, there, absent, returned } = member;
-  for (const stay of stays(member)) {
+  for (const stay of possiblePresences(member)) {
     if (stay !== undefined) return { verdict: 'ok', order: inOrder(member, stay) };
   }
-  // Together, these operations rule out every possible interval for the value.
+  // Together, these operations rule out every interval during which the value could have been in the set.
   const part = [
     add,
     remove,
     least(there, returned),
     greatest(there, (one) => one.call),
     greatest(absent, (one) => one.call),
-    inside(member),
+    wronglyAbsent(member),
   ];
   return { verdict: 'violation', part: [...new Set(part)].filter((operation) => operation !== undefined) };
 }
 
 /**
- * Returns the candidate intervals during which the value is in the set, with undefined for each that the history rules
- * out.
+ * Returns the candidate intervals during which the value is in the set. A candidate that the history rules out is
+ * undefined.
  */
-function stays(member: Member): (Stay | undefined)[] {
+function possiblePresences(member: Member): (Presence | undefined)[] {
   const { add, remove, there, returned } = member;
   const mustAdd = add !== undefined && returned(add) !== Infinity;
   const mustRemove = remove !== undefined && returned(remove) !== Infinity;
@@ -95,23 +96,27 @@ function neverRemoved(
   { there, absent, returned }: Member,
   add: Operation,
   idle: Operation | undefined,
-): Stay | undefined {
+): Presence | undefined {
   const from = Math.max(add.call, idle?.call ?? -1, ...callsOf(greatest(absent, (one) => one.call)));
   const by = Math.min(returned(add), ...returnsOf(least(there, returned)));
   return from < by ? { from: from + 0.5, to: Infinity, idle } : undefined;
 }
 
-function addedThenRemoved(member: Member, add: Operation, remove: Operation): Stay | undefined {
+function addedThenRemoved(member: Member, add: Operation, remove: Operation): Presence | undefined {
   const { absent, returned } = member;
   const { latest, earliest } = bounds(member, add, remove);
   if (add.call > latest || returned(remove) < earliest) return undefined;
-  // The add and the remove can happen at the same instant, with every successful `contains` between them.
+  // The add and the remove can happen at the same instant, with every `contains` that returned true ordered between
+  // them.
   if (earliest < latest) return { from: earliest + 0.5, to: earliest + 0.5, idle: undefined };
   const fits = absent.every((one) => one.call < latest || one.return > earliest);
   return fits ? { from: latest - 0.5, to: earliest + 0.5, idle: undefined } : undefined;
 }
 
-/** Returns the latest possible linearization point of the add and the earliest of the remove. */
+/**
+ * Returns the latest possible linearization point of the add, and the earliest possible linearization point of the
+ * remove.
+ */
 function bounds({ there, returned }: Member, add: Operation, remove: Operation): { latest: number; earliest: number } {
   return {
     latest: Math.min(returned(add), returned(remove), ...returnsOf(least(there, returned))),
@@ -119,15 +124,15 @@ function bounds({ there, returned }: Member, add: Operation, remove: Operation):
   };
 }
 
-/** Finds a `contains` that missed the value, although the value was definitely present throughout that operation. */
-function inside(member: Member): Operation | undefined {
+/** Finds a `contains` that returned false even though the value was definitely in the set for its whole duration. */
+function wronglyAbsent(member: Member): Operation | undefined {
   const { add, remove, absent } = member;
   if (add === undefined || remove === undefined) return undefined;
   const { latest, earliest } = bounds(member, add, remove);
   return absent.find((one) => one.call > latest && one.return < earliest);
 }
 
-function inOrder({ add, remove, there, absent }: Member, { from, to, idle }: Stay): Operation[] {
+function inOrder({ add, remove, there, absent }: Member, { from, to, idle }: Presence): Operation[] {
   const before = [...(idle === undefined ? [] : [idle]), ...absent.filter((one) => one.call < from)];
   const after = absent.filter((one) => one.call > from);
   const isThere = from !== Infinity;

@@ -2,24 +2,30 @@ import type { Operation } from '../history/operation.js';
 import type { MonitorVerdict } from '../models/model.js';
 import { violation, type Epoch, type Updates } from './text-epochs.js';
 
-/** For each epoch, the update that produced each piece of its longest read. */
+/**
+ * Maps each epoch (the period between two writes) to the updates that built its longest read, in order. For example, a
+ * read of "abc" may have been built by `write "a"`, `append "b"` and `append "c"`.
+ */
 export type Authors = ReadonlyMap<Epoch, readonly Operation[]>;
 
-/** The position of a piece in a read: it is preceded by `at` pieces of its epoch. */
-interface Spot {
+/**
+ * The position of a fragment (one written or appended string) in an epoch's longest read. `at` counts fragments from 0.
+ */
+interface Position {
   readonly epoch: Epoch;
   readonly at: number;
 }
 
-/** The monitor gives up if there are more ways than this to match appends to positions. */
+/** The monitor gives up if the number of ways to match appends to positions exceeds this limit. */
 const WAYS_MAX = 64;
 
 /**
- * Lists all ways to match updates to the positions at which their pieces were read. Usually each piece has one update,
- * so there is one way. If a piece was appended several times, an append matches a position if it can have happened
- * after the preceding pieces and before the following ones.
+ * Lists all ways to decide which update produced each fragment of each read. Usually every update uses a different
+ * string, so there is only one way. If two clients both append "b" and a read returns "abcb", either append may have
+ * produced the first "b". An append is a candidate for a position if it could have taken effect after the preceding
+ * fragments and before the following ones.
  *
- * @returns undefined if there are too many ways.
+ * @returns undefined if there are more than `WAYS_MAX` ways.
  */
 export function matchAppends(
   epochs: readonly Epoch[],
@@ -27,22 +33,22 @@ export function matchAppends(
   returned: (operation: Operation) => number,
 ): MonitorVerdict | readonly Authors[] | undefined {
   const sure = new Map<Epoch, (Operation | undefined)[]>();
-  const spotsOf = updates.map((): Spot[] => []);
+  const positionsOf = updates.map((): Position[] => []);
   for (const epoch of epochs) {
-    const authors = epoch.pieces.map((piece) => {
-      const { appends } = updates[piece] as Updates;
+    const authors = epoch.fragments.map((fragment) => {
+      const { appends } = updates[fragment] as Updates;
       return appends.length === 1 ? appends[0] : undefined;
     });
     if (epoch.begin !== undefined) authors[0] = epoch.begin;
     sure.set(epoch, authors);
     for (let at = epoch.begin === undefined ? 0 : 1; at < authors.length; at++) {
-      spotsOf[epoch.pieces[at] as number]!.push({ epoch, at });
+      positionsOf[epoch.fragments[at] as number]!.push({ epoch, at });
     }
   }
   const windows = new Map<Epoch, Windows>();
   let ways: (readonly Choice[])[] = [[]];
-  for (const [piece, spots] of spotsOf.entries()) {
-    const { appends } = updates[piece] as Updates;
+  for (const [fragment, spots] of positionsOf.entries()) {
+    const { appends } = updates[fragment] as Updates;
     if (spots.length > appends.length)
       return violation(...appends, ...spots.map(({ epoch }) => epoch.longest.operation));
     if (spots.length === 0 || appends.length === 1) continue;
@@ -53,8 +59,9 @@ export function matchAppends(
       return appends.filter((one) => one.call < (before[at] as number) && returned(one) > (after[at] as number));
     });
     const choices = choicesOf(spots, fitting);
-    // If no assignment is possible, an arbitrary one demonstrates the violation.
-    if (choices.length === 0) choices.push(spots.map((spot, i) => ({ ...spot, operation: appends[i] as Operation })));
+    // If no assignment respects real time, pick an arbitrary assignment. Checking it later produces the counterexample.
+    if (choices.length === 0)
+      choices.push(spots.map((position, i) => ({ ...position, operation: appends[i] as Operation })));
     if (choices.length * ways.length > WAYS_MAX) return undefined;
     if (choices.length === 1) for (const way of choices[0]!) sure.get(way.epoch)![way.at] = way.operation;
     else ways = ways.flatMap((way) => choices.map((choice) => [...way, ...choice]));
@@ -66,13 +73,14 @@ export function matchAppends(
   });
 }
 
-interface Choice extends Spot {
+interface Choice extends Position {
   readonly operation: Operation;
 }
 
 /**
- * For each position, the window in which its piece was appended: after the latest invocation among earlier pieces, and
- * before the earliest return among later ones.
+ * For each fragment of a read, the time window in which it must have been appended. The window opens at the latest
+ * invocation of an operation that must precede the append, and closes at the earliest return of an operation that must
+ * follow it.
  */
 interface Windows {
   readonly after: readonly number[];
@@ -80,19 +88,20 @@ interface Windows {
 }
 
 function windowsOf(
-  { pieces, piecesAt, reads }: Epoch,
+  { fragments, fragmentsAt, reads }: Epoch,
   authors: readonly (Operation | undefined)[],
   returned: (operation: Operation) => number,
 ): Windows {
-  const n = pieces.length;
-  // Indexed by piece count: bounds from the reads that saw that many pieces and the update that added the last of them.
+  const n = fragments.length;
+  // `calls[k]` is the latest invocation and `returns[k]` the earliest return among the operations at which the string
+  // consisted of k fragments: the update that added the k-th fragment, and the reads that saw exactly k fragments.
   const calls = new Array<number>(n + 1).fill(-1);
   const returns = new Array<number>(n + 1).fill(Infinity);
   const see = (count: number, operation: Operation): void => {
     calls[count] = Math.max(calls[count] as number, operation.call);
     returns[count] = Math.min(returns[count] as number, returned(operation));
   };
-  for (const { text, operation } of reads) see(piecesAt.get(text.length) as number, operation);
+  for (const { text, operation } of reads) see(fragmentsAt.get(text.length) as number, operation);
   for (const [at, author] of authors.entries()) if (author !== undefined) see(at + 1, author);
   const [after, before] = [calls.slice(), returns.slice(1)];
   for (let at = 1; at < n; at++) after[at] = Math.max(after[at] as number, after[at - 1] as number);
@@ -100,14 +109,16 @@ function windowsOf(
   return { after, before };
 }
 
-/** Lists all ways to assign a distinct operation to each spot. Stops early once there are more than `WAYS_MAX`. */
-function choicesOf(spots: readonly Spot[], fitting: readonly (readonly Operation[])[]): Choice[][] {
+/**
+ * Lists all ways to assign a distinct operation to each position. Stops early once the list is longer than `WAYS_MAX`.
+ */
+function choicesOf(spots: readonly Position[], fitting: readonly (readonly Operation[])[]): Choice[][] {
   let choices: Choice[][] = [[]];
-  for (const [i, spot] of spots.entries()) {
+  for (const [i, position] of spots.entries()) {
     choices = choices.flatMap((chosen) =>
       (fitting[i] as readonly Operation[])
         .filter((one) => !chosen.some(({ operation }) => operation === one))
-        .map((operation) => [...chosen, { ...spot, operation }]),
+        .map((operation) => [...chosen, { ...position, operation }]),
     );
     if (choices.length > WAYS_MAX) return choices;
   }

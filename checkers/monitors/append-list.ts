@@ -18,9 +18,10 @@ interface Read {
 }
 
 /**
- * Checks a list to which every value is appended once, using the model's `gathers` to identify appends and reads. The
- * longest read gives the order of the appends, and the length of each other read gives its position in that order.
- * Unobserved appends come last. Takes O(n log n) time plus the total length of the reads.
+ * Checks a list to which no value is appended twice, using the model's `gathers` to identify appends and reads. The
+ * longest read determines the order of the appends, and every other read is positioned by its length. For example, if
+ * the longest read is [1, 2, 3], a read of [1] goes between the appends of 1 and 2. Appends that no read observed come
+ * last. Takes O(n log n) time plus the total length of the reads.
  */
 export const appendMonitor: Monitor = {
   name: 'append-list',
@@ -91,8 +92,8 @@ function ranked(
 }
 
 /**
- * Returns the appends of the items at which two lists first differ. Without them, one list could be a prefix of the
- * other.
+ * Returns the appends of the two items at the first index where the lists differ. The counterexample needs these
+ * appends: omitting them would also remove their items from the reads, and one list could become a prefix of the other.
  */
 function appendsThatDiffer(items: Items, longest: Items, appends: readonly Append[]): Operation[] {
   const at = items.findIndex((item, i) => !sameValue(item, longest[i]));

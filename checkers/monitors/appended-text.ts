@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import { isPure, type AnyModel, type Monitor, type MonitorVerdict } from '../models/model.js';
-import { TextPieces } from '../models/text-pieces.js';
+import { TextFragments } from '../models/text-fragments.js';
 import { matchAppends, type Authors } from './append-authors.js';
 import { inOrderOfRanks } from './ranks.js';
 import { inOrderOfZones, newCluster, widen, type Cluster } from './register.js';
@@ -12,15 +12,16 @@ type Role = readonly [TextRole, Operation];
 export type TextRoleOf = (model: AnyModel, operation: Operation) => TextRole | undefined;
 
 /**
- * Checks a string that is written and appended to, where almost every update uses a unique piece of text.
+ * Checks a string that clients overwrite and append to, provided that almost every update uses a different string. The
+ * string written or appended by one update is called a *fragment*.
  *
- * An *epoch* lasts from one write to the next. Its longest read gives the order of its pieces, and the length of each
- * other read gives that read's position. Operations of different epochs cannot interleave, so an epoch behaves like one
- * value of a register, and Gibbons and Korach's zones decide whether the epochs can be ordered (`register.ts`). An
- * unobserved update forms its own epoch.
+ * An *epoch* lasts from one write to the next. The longest read in an epoch determines the order of its fragments, and
+ * every other read is positioned by its length. Operations of different epochs cannot interleave, so an epoch behaves
+ * like a single value of a register, and the zone test of Gibbons and Korach decides whether the epochs can be ordered
+ * (see `register.ts`). An update that no read observed forms an epoch of its own.
  *
- * If a piece was appended several times, every matching of those appends to the positions read is tried. Each attempt
- * takes O(n log n) time plus the total length of the reads.
+ * If the same fragment was appended several times, the monitor tries every way to match those appends to the
+ * occurrences of the fragment in the reads. Each attempt takes O(n log n) time plus the total length of the reads.
  */
 export function appendedTextMonitor(role: TextRoleOf): Monitor {
   return {
@@ -35,23 +36,23 @@ export function appendedTextMonitor(role: TextRoleOf): Monitor {
         roles.push([what, operation]);
       }
       const texts = roles.flatMap(([what]) => ('write' in what ? what.write : 'append' in what ? what.append : []));
-      const pieces = TextPieces.of(texts);
+      const pieces = TextFragments.of(texts);
       const found = pieces && judge(roles, pieces, cut);
       if (found?.verdict !== 'violation' || pieces?.size === texts.length) return found;
-      return provedWith(found.part, roles, pieces as TextPieces, cut);
+      return provedWith(found.part, roles, pieces as TextFragments, cut);
     },
   };
 }
 
 /**
- * Extends a counterexample until it is a violation even if all other updates are indeterminate. This is needed when a
- * piece was written or appended several times, because the violation may depend on operations that distinguish those
- * updates.
+ * Extends a counterexample until it remains a violation even when all other updates are treated as indeterminate. This
+ * is needed when the same string was written or appended several times, because the violation may depend on operations
+ * that tell those identical updates apart.
  */
 function provedWith(
   part: readonly Operation[],
   roles: readonly Role[],
-  pieces: TextPieces,
+  pieces: TextFragments,
   cut: number,
 ): MonitorVerdict {
   const shown = new Set(part);
@@ -81,7 +82,7 @@ function provedWith(
   return violation(...roles.map(([, operation]) => operation));
 }
 
-function judge(roles: readonly Role[], pieces: TextPieces, cut: number): MonitorVerdict | undefined {
+function judge(roles: readonly Role[], pieces: TextFragments, cut: number): MonitorVerdict | undefined {
   const updates = Array.from({ length: pieces.size }, (): Updates => ({ writes: [], appends: [] }));
   const reads: Read[] = [];
   for (const [what, operation] of roles) {
@@ -103,7 +104,10 @@ function judge(roles: readonly Role[], pieces: TextPieces, cut: number): Monitor
   return first;
 }
 
-/** Orders the epochs and the unobserved updates, given the update that produced each observed piece. */
+/**
+ * Orders the epochs and the updates that no read observed. `authors` specifies which update produced each part of each
+ * read.
+ */
 function inOrder(
   updates: readonly Updates[],
   authors: Authors,
@@ -119,10 +123,10 @@ function inOrder(
   };
   const clusters: Cluster[] = [];
   const seen = new Set<Operation>();
-  for (const [{ begin, piecesAt, reads }, own] of authors) {
+  for (const [{ begin, fragmentsAt, reads }, own] of authors) {
     for (const author of own) seen.add(author);
     const operations = [...own, ...reads.map((read) => read.operation)];
-    const ranks = [...own.map((_, at) => 2 * at + 1), ...reads.map(({ text }) => 2 * piecesAt.get(text.length)!)];
+    const ranks = [...own.map((_, at) => 2 * at + 1), ...reads.map(({ text }) => 2 * fragmentsAt.get(text.length)!)];
     const found = inOrderOfRanks(operations, ranks, returned, []);
     if (found.verdict === 'violation') return withReaders(found.part, authors);
     const cluster = clusterOf(found.order);
@@ -141,16 +145,16 @@ function inOrder(
 }
 
 /**
- * For each update in `part`, adds the shortest read that contains its piece. That read establishes the piece's epoch
- * and predecessors.
+ * For each update in `part`, adds the shortest read that observed it. That read proves which epoch the update belongs
+ * to and which updates preceded it.
  */
 function withReaders(part: readonly Operation[], authors: Authors): MonitorVerdict {
   const readers: Operation[] = [];
-  for (const [{ piecesAt, reads }, own] of authors) {
+  for (const [{ fragmentsAt, reads }, own] of authors) {
     for (const [at, author] of own.entries()) {
       if (!part.includes(author)) continue;
       // The reads are sorted by length, longest first.
-      const reader = reads.findLast(({ text }) => (piecesAt.get(text.length) as number) > at);
+      const reader = reads.findLast(({ text }) => (fragmentsAt.get(text.length) as number) > at);
       if (reader !== undefined) readers.push(reader.operation);
     }
   }

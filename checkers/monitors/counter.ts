@@ -4,7 +4,7 @@ import type { Monitor, MonitorVerdict } from '../models/model.js';
 import { MaximumTree } from './range-tree.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
-/** A counter operation. `read` is undefined for an incomplete read. */
+/** A counter operation. The `read` field is undefined if the read never completed. */
 export type CounterRole = { readonly add: number } | { readonly read: Value | undefined };
 
 interface Read {
@@ -14,15 +14,16 @@ interface Read {
 }
 
 /**
- * Checks a counter whose additions all have the same amount, in O(n log n). The additions are then interchangeable, and
- * only their count matters.
+ * Checks a counter whose additions all have the same amount, in O(n log n) time. Such additions are interchangeable, so
+ * only their number matters.
  *
- * The monitor keeps the count as low as possible. An addition takes effect when it returns, or earlier if a returning
- * read needs a higher count, in which case the pending addition that returns first is used. The count rises by one at a
- * time, so a read is valid if the count at its invocation does not exceed what it saw. An indeterminate addition is
- * treated as returning last.
+ * The monitor keeps the count as low as possible. An addition takes effect when it returns, unless a read needs it
+ * earlier. For example, if a read returns 3 while the count is 2, the pending addition that returns first is applied
+ * now. The count rises in steps of one, so a read is valid if the count at its invocation does not exceed the count
+ * that it saw. An indeterminate addition is treated as returning last.
  *
- * Unequal amounts are left to the search, because finding the additions that a read saw is the subset sum problem.
+ * Histories with unequal amounts are left to the search, because determining which additions a read saw is then the
+ * subset sum problem.
  */
 export function counterMonitor(role: (operation: Operation) => CounterRole): Monitor {
   return {
@@ -57,7 +58,10 @@ class Count {
   private readonly order: Operation[] = [];
   private count = 0;
   private readonly waiting = new Map<number, Operation[]>();
-  /** The additions in return order. An entry is 1 if the addition has been invoked but has not taken effect. */
+  /**
+   * One entry per addition, in return order. An entry is 1 if the addition has been invoked but has not taken effect
+   * yet.
+   */
   private readonly open: MaximumTree;
   private readonly place: Int32Array;
   private readonly byReturn: Float64Array;
@@ -75,7 +79,7 @@ class Count {
 
   judge(): MonitorVerdict {
     const { adds, reads } = this;
-    // Additions are numbered first, then reads. Their invocations and returns are visited in history order.
+    // Number the additions first and the reads after them, then visit all invocations and returns in history order.
     const calls = [...adds.map((add) => add.call), ...reads.map((read) => read.operation.call)];
     const returns = [...adds.map((add) => this.returned(add)), ...reads.map((read) => read.operation.return)];
     const called = sortedBy(calls.length, (i) => calls[i] as number);
@@ -142,8 +146,8 @@ class Count {
   }
 
   /**
-   * Returns evidence that more than `seen` additions took effect before position `by`: completed additions, and
-   * possibly a read that saw earlier ones.
+   * Returns operations that prove that more than `seen` additions took effect before position `by`. The proof consists
+   * of completed additions, possibly preceded by a read that accounts for the earlier additions.
    */
   private tooMany(seen: number, by: number): Operation[] {
     const returned = this.adds.filter((add) => this.returned(add) < by);

@@ -13,9 +13,9 @@ interface Read {
 }
 
 /**
- * Checks a grow-only set to which every value is added once. Each read must contain every smaller read, so the reads
- * are ordered by size. Each add goes after the last read without its value and before the first read with it. Takes O(n
- * log n) time plus the total size of the reads.
+ * Checks a grow-only set to which no value is added twice. Each read must contain every smaller read, so the reads are
+ * ordered by size. Each add is placed after the last read that lacks its value and before the first read that contains
+ * it. Takes O(n log n) time plus the total size of the reads.
  */
 export function growOnlySetMonitor(role: (operation: Operation) => SetRole | undefined): Monitor {
   return {
@@ -40,7 +40,7 @@ export function growOnlySetMonitor(role: (operation: Operation) => SetRole | und
   };
 }
 
-/** Orders the reads by size, each preceded by the adds of the values that it saw first. */
+/** Orders the reads by size, and places each add just before the first read that contains its value. */
 class Chain {
   private readonly found: Operation[] = [];
   private readonly ranks: number[] = [];
@@ -72,7 +72,7 @@ class Chain {
     return inOrderOfRanks(this.found, this.ranks, returned, []);
   }
 
-  /** Appends a read to the chain, preceded by the adds of its new values. */
+  /** Appends a read to the order, preceded by the adds of the values that no earlier read contained. */
   private add(
     { values, operation }: Read,
     before: Read | undefined,
@@ -106,8 +106,8 @@ class Chain {
 }
 
 /**
- * Returns the first of `values` that is not in `others`. If each of two reads has such a value, neither can precede the
- * other.
+ * Returns the first element of `values` that is not in `others`. If each of two reads contains a value that the other
+ * lacks, neither read can precede the other.
  */
 function onlyIn(values: readonly Value[], others: readonly Value[]): Value {
   const known = new ValueMap<true>();

@@ -5,22 +5,27 @@ import { partitionPoint } from '../partition-point.js';
 import { ValueMap } from '../value-map.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
-/** A queue or stack operation: it put a value, took a value, or found the container empty. */
+/**
+ * The effect of a queue or stack operation: it inserted a value (a *put*), removed a value (a *take*), or found the
+ * container empty.
+ */
 export type Role = { readonly put: Value } | { readonly took: Value } | 'found-nothing';
 
-/** Classifies an operation. Returns undefined if its result is unknown, as for an indeterminate take. */
+/**
+ * Classifies a container operation. Returns undefined if the result is unknown, as it is for a dequeue that timed out.
+ */
 export type RoleOf = (operation: Operation) => Role | undefined;
 
-/** The put and take of one value. */
+/** A value, with the operations that inserted it (`put`) and removed it (`take`). */
 export interface Item {
   readonly value: Value;
   readonly put: Operation;
   readonly take: Operation | undefined;
-  /** If there is no definite take, a take of this value that may have happened. */
+  /** A take that returned this value after the cut and is therefore optional. Only set if `take` is undefined. */
   readonly may: Operation | undefined;
   /**
-   * Bounds on the linearization points. A value cannot be taken before its put is invoked, or put after its take
-   * returns.
+   * Bounds on the linearization points of the put and the take. A value cannot be removed before its put is invoked, or
+   * inserted after its take returns.
    */
   readonly putFrom: number;
   readonly putTo: number;
@@ -32,16 +37,19 @@ export interface Item {
 export interface Items {
   readonly items: readonly Item[];
   readonly foundNothing: readonly Operation[];
-  /** The indeterminate takes, in invocation order. Each may have taken any value at any later time, or nothing. */
+  /**
+   * The indeterminate takes, in invocation order. Each of them may have removed any value at any time after its
+   * invocation, or may have had no effect.
+   */
   readonly pending: readonly Operation[];
 }
 
 /**
- * Groups operations by the value that they put or take. An indeterminate put counts only if its value was taken, and is
- * then treated as returning last. A take that returns after the cut is optional.
+ * Groups operations by the value that they insert or remove. An indeterminate put is included only if its value was
+ * later removed, and is then treated as returning last. A take that returns after the cut is optional.
  *
- * @returns undefined if a value is put twice, which these monitors cannot handle, or a violation if a value was taken
- *   that was not there.
+ * @returns undefined if a value is inserted twice, which the container monitors cannot handle. Returns a violation if a
+ *   take returned a value that could not have been in the container.
  */
 export function itemsOf(
   operations: readonly Operation[],
@@ -107,25 +115,31 @@ function itemOf({ value, put, take, may }: Entry, putReturned: number): Item {
   return { value, put, take, may, putFrom: put.call, putTo: Math.min(putReturned, takeTo), takeFrom, takeTo };
 }
 
-/** A value without a known take that must have been taken anyway, because later operations show that it was gone. */
+/**
+ * A value that no completed take returned, but that must have been removed because later operations show that it was
+ * gone.
+ */
 export interface MustBeTaken {
   readonly item: Item;
   readonly because: readonly Operation[];
-  /** The latest position at which the value can have been taken. */
+  /** The latest history position at which the value could have been removed. */
   readonly by: number;
 }
 
 /**
- * Checks a history with takes that are indeterminate or return after the cut. For some, the value they would take is
- * known (`may`); for others it is not (`pending`). They are assigned to the values that must have been removed. A value
- * gets its own take if it has one. Otherwise the earliest-invoked pending take goes to the value with the earliest
- * deadline. Having too few takes is a violation.
+ * Checks a history in which some takes are optional, because they return after the cut (`may`, with a known value) or
+ * are indeterminate (`pending`, with an unknown value). For example, after `enqueue 1`, `enqueue 2` and a dequeue that
+ * timed out, a dequeue may return 2 only if the dequeue that timed out removed 1.
  *
- * If this assignment fails, another might succeed. The history is therefore checked again in a relaxed form, in which
- * every value may be taken at any time after its own take or the first pending take is invoked. If even that fails, it
- * is a violation.
+ * The optional takes are assigned to the values that must have been removed. A value is matched with its `may` take if
+ * it has one. The remaining values, in order of their deadlines, are matched with the pending takes, in invocation
+ * order. If there are too few takes, the history is not linearizable.
  *
- * @returns undefined if only the relaxed form passes, so that a search has to decide.
+ * If this assignment fails, a different assignment might still succeed. The history is therefore checked again in a
+ * relaxed form, in which every value may be removed at any time after its own take or the first pending take is
+ * invoked. If even the relaxed form fails, the history is not linearizable.
+ *
+ * @returns undefined if only the relaxed form passes, in which case the search has to decide.
  */
 export function withPendingTakes(
   found: Items,
@@ -151,7 +165,7 @@ export function withPendingTakes(
   return { verdict: 'violation', part: relaxed.part.filter((operation) => known.has(operation)) };
 }
 
-/** A take that is invoked after all other events. */
+/** A placeholder for a take that is invoked after all other events. */
 const END = { call: MAX_PLACE } as Operation;
 
 function earlier(a: Operation | undefined, b: Operation): Operation {
@@ -166,13 +180,13 @@ function takenBy(item: Item, take: Operation | undefined): Item {
 /** An interval during which the container is definitely not empty. */
 interface Span {
   readonly from: number;
-  /** Infinity if some value is never taken. */
+  /** Infinity if some value is never removed. */
   to: number;
 }
 
 /**
- * Returns the items that are definitely in the container for some time, from the put's return to the take's invocation.
- * They are sorted by the put's return.
+ * Returns the items whose put returned before their take was invoked, and which are therefore definitely in the
+ * container between those two events. The items are sorted by the return of their put.
  */
 export function sureItems(items: readonly Item[]): Item[] {
   const sure = items.filter((item) => item.putTo < item.takeFrom);
@@ -182,7 +196,7 @@ export function sureItems(items: readonly Item[]): Item[] {
 }
 
 /**
- * Returns the intervals during which the container is definitely not empty. `sure` must be sorted by the put's return.
+ * Returns the intervals during which the container is definitely not empty. `sure` must be the result of `sureItems`.
  */
 function spansOf(sure: readonly Item[]): Span[] {
   const spans: Span[] = [];
@@ -195,9 +209,9 @@ function spansOf(sure: readonly Item[]): Span[] {
 }
 
 /**
- * Returns a minimal set of items that covers the interval from `from` to `to` without a gap.
+ * Returns a minimal set of items that keep the container non-empty for the whole interval from `from` to `to`.
  *
- * @param sure items that together cover the interval, sorted by the put's return.
+ * @param sure items that together cover the interval, sorted by the return of their put.
  */
 export function coverOf(sure: readonly Item[], from: number, to: number): Item[] {
   const cover: Item[] = [];
@@ -222,16 +236,19 @@ function emptyMoment(spans: readonly Span[], from: number): number {
   return span === undefined || span.to <= from ? from + 0.5 : span.to + 0.5;
 }
 
-/** Groups of items between which the container is empty, and the operations that found it empty. */
+/**
+ * The items, split into groups at the points where the container was found empty, and the operations that found it
+ * empty.
+ */
 export interface Groups {
   readonly groups: readonly (readonly Item[])[];
-  /** `foundNothing[g]`: the operations after group g - 1 and before group g. */
+  /** `foundNothing[g]` lists the operations that found the container empty between groups g - 1 and g. */
   readonly foundNothing: readonly (readonly Operation[])[];
 }
 
 /**
- * Places each operation that found the container empty at the first possible point, and splits the items into groups at
- * those points. An item belongs before a point if both its put and its take were invoked before it.
+ * Linearizes each operation that found the container empty at the earliest possible point, and splits the items into
+ * groups at those points. An item belongs before a point if both its put and its take were invoked before that point.
  */
 export function groupsOf({ items, foundNothing }: Items): Groups | MonitorVerdict {
   const sure = sureItems(items);

@@ -7,7 +7,9 @@ import { ValueMap } from '../value-map.js';
 import { inOrderOfRanks } from './ranks.js';
 import { inOrderOfZones, newCluster, widen, type Cluster } from './register.js';
 
-/** An operation on a lease or on the store that it guards. An indeterminate acquire has an undefined token. */
+/**
+ * An operation on a lease or on the store that the lease guards. The token of an indeterminate acquire is undefined.
+ */
 export type LeaseRole =
   | { readonly acquired: Value | undefined }
   | { readonly written: Value; readonly token: number }
@@ -16,19 +18,20 @@ export type LeaseRole =
   | 'nothing';
 
 /** A write that the store accepted, with the reads of its value. */
-interface Taken extends Cluster {
+interface AcceptedWrite extends Cluster {
   readonly write: Operation;
   readonly token: number;
 }
 
 /**
- * Checks a lease with fencing tokens and the store that it guards, in O(n log n). Every value that is read must be
- * written only once.
+ * Checks a lease with fencing tokens, and the store that it guards, in O(n log n) time. The monitor only applies if
+ * every value that was read was written once.
  *
  * The lease and the store are checked separately. The lease must issue strictly increasing tokens. The store must
- * accept writes in token order, and writes with the same token are ordered like those of a register (zones, Gibbons and
- * Korach 1997). A rejected write must follow the first write with a higher token, so that write is placed as early as
- * possible.
+ * accept writes in token order, and writes with the same token are ordered like the writes of a register (by the zones
+ * of Gibbons and Korach, 1997). A rejected write must follow an accepted write with a higher token. For example, a
+ * write with token 3 may be rejected only after a write with token 4 or above. The first write of each token is
+ * therefore placed as early as possible.
  */
 export function leaseMonitor(role: (operation: Operation) => LeaseRole): Monitor {
   return {
@@ -68,13 +71,13 @@ function inOrderOfTokens(given: readonly Operation[]): MonitorVerdict {
   return inOrderOfRanks(sorted, [...sorted.keys()], (operation) => operation.return, []);
 }
 
-/** The operations of the store. */
+/** Collects and checks the reads and writes of the store that the lease guards. */
 class Store {
-  private readonly written: Taken[] = [];
-  private readonly ofValue = new ValueMap<Taken | typeof TWICE>();
+  private readonly written: AcceptedWrite[] = [];
+  private readonly ofValue = new ValueMap<AcceptedWrite | typeof TWICE>();
   private readonly reads: { readonly value: Value; readonly operation: Operation }[] = [];
   private readonly stale: { readonly token: number; readonly operation: Operation }[] = [];
-  private readonly clusterOf = new Map<Operation, Taken>();
+  private readonly clusterOf = new Map<Operation, AcceptedWrite>();
 
   constructor(private readonly returned: (operation: Operation) => number) {}
 
@@ -85,7 +88,7 @@ class Store {
     if ('read' in what) this.reads.push({ value: what.read, operation });
     else if ('stale' in what) this.stale.push({ token: what.stale, operation });
     else {
-      const cluster: Taken = { ...newCluster(), write: operation, token: what.token };
+      const cluster: AcceptedWrite = { ...newCluster(), write: operation, token: what.token };
       widen(cluster, operation, this.returned(operation));
       this.written.push(cluster);
       this.ofValue.set(what.written, this.ofValue.get(what.written) === undefined ? cluster : TWICE);
@@ -116,7 +119,7 @@ class Store {
     return this.outOfOrder(first, groups) ?? this.ordered(first, groups, kept.length < this.written.length);
   }
 
-  /** Finds an operation with a lower token that follows one with a higher token in real time. */
+  /** Finds a pair of operations whose real-time order contradicts the order of their tokens. */
   private outOfOrder(first: readonly Operation[], groups: readonly Group[]): MonitorVerdict | undefined {
     const operations = [...first];
     const ranks = first.map(() => 0);
@@ -132,8 +135,8 @@ class Store {
   }
 
   /**
-   * Returns the operation, the write of its value, and the first response that proves the write happened (its own or a
-   * read's).
+   * Returns the operation, the write of its value, and the earliest completed operation that proves that this write
+   * took effect (either the write itself or a read of its value).
    */
   private proofOf(operation: Operation): Operation[] {
     const { write = operation, first = operation } = this.clusterOf.get(operation) ?? {};
@@ -146,7 +149,8 @@ class Store {
     mayExplainMore: boolean,
   ): MonitorVerdict | undefined {
     const order = [...first];
-    // For each group, the length of the order at which the store has seen the group's token.
+    // For each group, the number of operations in `order` up to and including the group's first write. From that point
+    // on, the store has seen the group's token.
     const seenAfter: number[] = [];
     for (const { clusters } of groups) {
       const found = inOrderOfZones(clusters);
@@ -174,13 +178,13 @@ class Store {
 
 const TWICE = Symbol('twice');
 
-/** The writes with one token. */
+/** The accepted writes that carry the same token. */
 interface Group {
   readonly token: number;
-  readonly clusters: Taken[];
+  readonly clusters: AcceptedWrite[];
 }
 
-function groupsOf(clusters: readonly Taken[]): Group[] {
+function groupsOf(clusters: readonly AcceptedWrite[]): Group[] {
   const groups: Group[] = [];
   for (const cluster of [...clusters].sort((a, b) => a.token - b.token)) {
     const last = groups.at(-1);
@@ -195,13 +199,16 @@ function firstAbove(groups: readonly Group[], token: number): number {
   return partitionPoint(groups, (group) => !(group.token > token));
 }
 
-function operationsOf({ write, reads }: Taken): Operation[] {
+function operationsOf({ write, reads }: AcceptedWrite): Operation[] {
   return [write, ...reads];
 }
 
-/** Returns the earliest-invoked write among those that can precede all others. */
-function earliest(clusters: readonly Taken[]): Taken {
-  const [first, second] = [...clusters].sort((a, b) => a.firstReturn - b.firstReturn) as [Taken, Taken | undefined];
+/** Among the writes that real time allows to come first, returns the one that was invoked earliest. */
+function earliest(clusters: readonly AcceptedWrite[]): AcceptedWrite {
+  const [first, second] = [...clusters].sort((a, b) => a.firstReturn - b.firstReturn) as [
+    AcceptedWrite,
+    AcceptedWrite | undefined,
+  ];
   const can = clusters.filter(
     (one) => one.lastCall <= (one === first ? (second?.firstReturn ?? Infinity) : first.firstReturn),
   );

@@ -8,14 +8,17 @@ import { sortedBy } from './sorted-by.js';
 /** A lock operation with the holder's name, which is null if the history does not record it. */
 export type LockRole = { readonly acquire: Value } | { readonly release: Value } | 'refused';
 
-/** An acquire and its matching release. */
+/** One period of holding the lock: an acquire and its matching release. */
 interface Hold {
-  readonly name: Name;
+  readonly name: Client;
   readonly acquire: Operation;
   release: Operation | undefined;
 }
 
-/** A hold with bounds on its linearization points: it is acquired by `surely` and not released before `until`. */
+/**
+ * A hold with bounds on its linearization points. The lock is acquired no later than `surely` and released no earlier
+ * than `until`.
+ */
 interface Zone {
   readonly hold: Hold;
   readonly surely: number;
@@ -24,7 +27,7 @@ interface Zone {
   readonly releaseTo: number;
 }
 
-/** A hold with its linearization points. */
+/** A hold with the linearization points chosen for its acquire (`from`) and its release (`to`). */
 interface Timed {
   readonly hold: Hold;
   readonly from: number;
@@ -32,14 +35,15 @@ interface Timed {
 }
 
 /**
- * Checks a lock whose holders each issue one operation at a time, in O(n log n). Each acquire is then matched with the
- * holder's next release. The lock is definitely held from the acquire's return to the release's invocation, and no two
- * such zones may overlap (as in Gibbons and Korach 1997). A rejected acquire must overlap a point at which the lock may
- * have been held. It does, unless it falls between two holds that cannot be extended to reach it.
+ * Checks a lock whose clients each issue one operation at a time, in O(n log n) time. Each acquire is matched with the
+ * same client's next release, and the pair is called a *hold*. The lock is definitely held from the acquire's return to
+ * the release's invocation, and no two such zones may overlap (as in Gibbons and Korach, 1997). A rejected acquire must
+ * overlap a point at which the lock may have been held. This fails only if the rejected acquire lies between two holds
+ * and neither hold can be extended to reach it.
  *
- * An acquire or release without a name is attributed to its process. That is a guess, so any resulting violation is
- * left to the search. The same applies if an indeterminate operation or an instantaneous hold could still explain the
- * history.
+ * An acquire or release without a client name is attributed to its process. That is a guess, so if it leads to a
+ * violation, the search decides instead. The search also decides if an indeterminate operation or a hold of zero
+ * duration could still explain the history.
  */
 export function mutexMonitor(role: (operation: Operation) => LockRole): Monitor {
   return {
@@ -73,8 +77,8 @@ function operationsOf({ hold: { acquire, release } }: Zone): Operation[] {
   return release === undefined ? [acquire] : [acquire, release];
 }
 
-/** The operations and the latest hold of one holder. */
-interface Name {
+/** One client of the lock, with its operations and its most recent acquire-release pair. */
+interface Client {
   readonly operations: Operation[];
   hold: Hold | undefined;
 }
@@ -83,19 +87,24 @@ interface Name {
 class Pairing {
   readonly holds: Hold[] = [];
   readonly refused: Operation[] = [];
-  /** True if some operation has no holder name, so that the matching is a guess. */
+  /**
+   * True if some operation does not name its client, so that acquires and releases may have been matched incorrectly.
+   */
   unsure = false;
   /** A release by a client that did not hold the lock, together with that client's earlier operations. */
   unmatchedRelease: readonly Operation[] | undefined;
-  private readonly names = new ValueMap<Name>();
-  private readonly processes = new Map<ProcessId, Name>();
+  private readonly names = new ValueMap<Client>();
+  private readonly processes = new Map<ProcessId, Client>();
 
   constructor(
     private readonly role: (operation: Operation) => LockRole,
     private readonly returned: (operation: Operation) => number,
   ) {}
 
-  /** Adds the next operation. Returns false if its holder has overlapping operations or the matching is ambiguous. */
+  /**
+   * Adds the next operation. Returns false if its client has overlapping operations, or if acquires and releases cannot
+   * be matched unambiguously.
+   */
   add(operation: Operation): boolean {
     const what = this.role(operation);
     if (what === 'refused') {
@@ -118,20 +127,20 @@ class Pairing {
     return true;
   }
 
-  private nameOf(value: Value, process: ProcessId): Name {
+  private nameOf(value: Value, process: ProcessId): Client {
     if (value === null) this.unsure = true;
     const known = value === null ? this.processes.get(process) : this.names.get(value);
     if (known !== undefined) return known;
-    const own: Name = { operations: [], hold: undefined };
+    const own: Client = { operations: [], hold: undefined };
     if (value === null) this.processes.set(process, own);
     else this.names.set(value, own);
     return own;
   }
 
-  private mayFollow(own: Name, last: Operation, operation: Operation, isAcquire: boolean): boolean {
+  private mayFollow(own: Client, last: Operation, operation: Operation, isAcquire: boolean): boolean {
     if (this.returned(last) !== Infinity) return this.returned(last) < operation.call;
-    // The previous operation is indeterminate but must have happened: it is a release between two acquires, or an
-    // acquire before a release.
+    // The client's previous operation is indeterminate. Continue only if it must have taken effect, because it is a
+    // release between two acquires or an acquire followed by a release.
     if (this.returned(operation) === Infinity || own.hold === undefined) return false;
     if (isAcquire) return last === own.hold.release;
     const before = own.operations.at(-2);
@@ -145,7 +154,7 @@ class Pairing {
   }
 }
 
-/** Returns the zones of all holds whose acquire or release definitely happened, sorted by start. */
+/** Returns the zones of all holds whose acquire or release definitely took effect, sorted by their start. */
 function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => number): Zone[] {
   const zones: Zone[] = [];
   for (const hold of holds) {
@@ -163,7 +172,8 @@ function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => num
 }
 
 /**
- * Finds two simultaneous holds: either their zones overlap, or an instantaneous hold lies entirely inside another zone.
+ * Finds two clients that must have held the lock at the same time. Either their zones overlap, or one hold could have
+ * zero duration but lies entirely inside the zone of the other.
  */
 function overlapping(zones: readonly Zone[]): [Zone, Zone] | undefined {
   let held: Zone | undefined;
@@ -177,7 +187,7 @@ function overlapping(zones: readonly Zone[]): [Zone, Zone] | undefined {
   return undefined;
 }
 
-/** Assigns linearization points, acquiring each hold as early and releasing it as late as possible. */
+/** Assigns linearization points, placing each acquire as early and each release as late as possible. */
 function timed(zones: readonly Zone[]): Timed[] {
   const times: Timed[] = [];
   let free = -1;
@@ -193,7 +203,7 @@ function timed(zones: readonly Zone[]): Timed[] {
 
 const NO_HOLD = -1;
 
-/** Returns the first hold during which the operation can have been rejected. */
+/** Returns the index of the first hold that overlaps the rejected acquire, or `NO_HOLD` if no hold overlaps it. */
 function holdAt(times: readonly Timed[], refused: Operation): number {
   const low = partitionPoint(times, ({ to }) => to <= refused.call);
   const hold = times[low];

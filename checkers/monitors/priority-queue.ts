@@ -14,13 +14,13 @@ import {
 import { sortedBy } from './sorted-by.js';
 
 /**
- * Checks a priority queue in which every value is put once, in O(n log n) (the bound shown by Lee and Mathur, arXiv
- * 2410.04581).
+ * Checks a priority queue into which no value is inserted twice, in O(n log n) time (the bound shown by Lee and Mathur,
+ * arXiv 2410.04581).
  *
- * A value can be taken only when no smaller value is present, and larger values do not matter. Values are therefore
- * placed greedily, smallest first. Each is put as late as possible, and taken at the first point after its take's
- * invocation at which no smaller value is present. Any other choice would block larger values for longer. Finding the
- * queue empty is like taking a value larger than all others.
+ * A value can be removed only while no smaller value is in the queue; larger values are irrelevant. Values are
+ * therefore placed greedily, smallest first. Each value is inserted as late as possible, and removed at the first point
+ * after its take is invoked at which no smaller value is present. Any other choice would block larger values for
+ * longer. Finding the queue empty is treated like removing a value larger than all others.
  */
 export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) => boolean): Monitor {
   return {
@@ -39,8 +39,8 @@ export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) 
 }
 
 /**
- * Finds values without a take that must have been removed, because a larger value was taken or the queue was found
- * empty after they were put.
+ * Finds values that no completed take returned but that must have been removed. This is the case if, after a value was
+ * inserted, a larger value was removed or the queue was found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const stuck: MustBeTaken[] = [];
@@ -61,15 +61,17 @@ function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
 }
 
 /**
- * The candidate points at which values are taken. A point is free until a smaller value occupies the queue there and
- * becomes its owner.
+ * The points in time at which a removal can be linearized: one point after the invocation of each take. Values are
+ * processed smallest first. While a value is in the queue, no larger value can be removed, so the value blocks every
+ * point between its insertion and its removal. `blockedBy` records which value blocked each point, and all other points
+ * are free.
  */
 class Timeline {
   private readonly moments: Float64Array;
-  /** Union-find pointers from each point to the next free one. A free point refers to itself. */
+  /** Union-find pointers from each point to the next point that is not blocked. An unblocked point refers to itself. */
   private readonly next: Int32Array;
-  private readonly owner: (Item | undefined)[] = [];
-  /** The index of the point at which each value is taken, or the number of points if it is never taken. */
+  private readonly blockedBy: (Item | undefined)[] = [];
+  /** For each value, the index of the point at which it is removed, or the number of points if it is never removed. */
   private readonly takenAt = new Map<Item, number>();
 
   /** @param found the items, smallest value first. */
@@ -95,7 +97,7 @@ class Timeline {
       this.takenAt.set(item, at);
       for (let i = this.free(this.place(item.putTo)); i < at; i = this.free(i)) {
         this.next[i] = i + 1;
-        this.owner[i] = item;
+        this.blockedBy[i] = item;
       }
     }
     const moments = foundNothing.map((operation) => this.moment(this.free(this.place(operation.call))));
@@ -114,7 +116,7 @@ class Timeline {
     return this.moments[i] ?? Infinity;
   }
 
-  /** Returns the first free point at or after `from`, with path compression. */
+  /** Returns the first unblocked point at or after `from`, using path compression. */
   private free(from: number): number {
     let end = from;
     while (this.next[end] !== end) end = this.next[end] as number;
@@ -127,26 +129,30 @@ class Timeline {
   }
 
   /**
-   * Builds a counterexample from the values that occupy every point between two positions and, transitively, the values
-   * that delayed their takes.
+   * Builds a counterexample for a take that is blocked during its whole interval, from `from` to `to`. It includes the
+   * smaller values that were in the queue during that interval and, transitively, the values that delayed their
+   * removal.
    */
   private fault(from: number, late: readonly Operation[], to: number): MonitorVerdict {
-    const inTheWay = new Set<Item>();
+    const blockers = new Set<Item>();
     const ranges: [number, number][] = [[this.place(from), this.place(to)]];
     for (let range = ranges.pop(); range !== undefined; range = ranges.pop()) {
       for (let i = range[0]; i < range[1];) {
-        const item = this.owner[i];
+        const item = this.blockedBy[i];
         if (item === undefined) break;
         i = this.takenAt.get(item) as number;
-        if (inTheWay.has(item)) continue;
-        inTheWay.add(item);
+        if (blockers.has(item)) continue;
+        blockers.add(item);
         if (item.take !== undefined) ranges.push([this.place(item.takeFrom), i]);
       }
     }
-    return { verdict: 'violation', part: [...late, ...[...inTheWay].flatMap(operationsOfItem)] };
+    return { verdict: 'violation', part: [...late, ...[...blockers].flatMap(operationsOfItem)] };
   }
 
-  /** Orders all operations by their points. At one point, smaller values are taken first, and takes precede puts. */
+  /**
+   * Sorts all operations by linearization point. At the same point, smaller values are removed first, and removals
+   * precede insertions.
+   */
   private order(nothing: readonly number[]): Operation[] {
     const { items, foundNothing } = this.found;
     const steps: { readonly operations: readonly Operation[]; readonly at: number }[] = [];

@@ -13,10 +13,10 @@ import {
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
 /**
- * Checks a FIFO queue in which every value is put once, in O(n log n). It looks for the four violations identified by
- * Henzinger, Sezgin and Vafeiadis ("Aspect-oriented linearizability proofs", CONCUR 2013) and Bouajjani et al. (ICALP
- * 2015): a value is taken that was never put, a value is taken twice, a value overtakes another, or the queue is found
- * empty while a value is definitely in it.
+ * Checks a FIFO queue in which no value is enqueued twice, in O(n log n) time. It looks for the four violations
+ * identified by Henzinger, Sezgin and Vafeiadis ("Aspect-oriented linearizability proofs", CONCUR 2013) and by
+ * Bouajjani et al. (ICALP 2015): a value is dequeued without having been enqueued, a value is dequeued twice, one value
+ * overtakes another, or the queue is found empty while it definitely contains a value.
  */
 export function queueMonitor(role: RoleOf): Monitor {
   return {
@@ -30,11 +30,11 @@ export function queueMonitor(role: RoleOf): Monitor {
 }
 
 function ordered(items: Items): MonitorVerdict {
-  const cutUp = groupsOf(items);
-  if ('verdict' in cutUp) return cutUp;
+  const grouped = groupsOf(items);
+  if ('verdict' in grouped) return grouped;
   const order: Operation[] = [];
-  for (const [g, group] of cutUp.groups.entries()) {
-    for (const operation of cutUp.foundNothing[g] ?? []) order.push(operation);
+  for (const [g, group] of grouped.groups.entries()) {
+    for (const operation of grouped.foundNothing[g] ?? []) order.push(operation);
     const fault = overtaken(group) ?? orderGroup(group, order);
     if (fault !== undefined) return fault;
   }
@@ -42,8 +42,8 @@ function ordered(items: Items): MonitorVerdict {
 }
 
 /**
- * Finds values without a take that were definitely put before another value that was taken, or before the queue was
- * found empty.
+ * Finds values that no completed dequeue returned but that must have been dequeued. This is the case if a value that
+ * was enqueued later has been dequeued, or if the queue was later found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const certain = items.filter((item) => item.take !== undefined && item.takeTo !== Infinity);
@@ -55,7 +55,7 @@ function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
     sortedBy(later.length, (i) => (later[i] as { from: number }).from),
     (i) => later[i] as (typeof later)[number],
   );
-  // Replace each entry by the one with the earliest deadline in its suffix.
+  // Compute suffix minima: each entry takes the earliest deadline among itself and all later entries.
   for (let i = byFrom.length - 2; i >= 0; i--) {
     const next = byFrom[i + 1] as (typeof later)[number];
     if (next.by < (byFrom[i] as typeof next).by) byFrom[i] = { ...next, from: (byFrom[i] as typeof next).from };
@@ -76,7 +76,7 @@ function conflict(...items: readonly Item[]): MonitorVerdict {
   return { verdict: 'violation', part: items.flatMap(operationsOfItem) };
 }
 
-/** Finds a value that was never taken although it was definitely put before a value that was taken. */
+/** Finds a value that was never dequeued even though a value enqueued strictly after it was dequeued. */
 function overtaken(group: readonly Item[]): MonitorVerdict | undefined {
   const left = group.filter((item) => item.take === undefined);
   const first = left.reduce<Item | undefined>((a, b) => (a === undefined || b.putTo < a.putTo ? b : a), undefined);
@@ -86,9 +86,9 @@ function overtaken(group: readonly Item[]): MonitorVerdict | undefined {
 }
 
 /**
- * Orders the items greedily. The next item can be any whose put may precede all remaining puts and whose take may
- * precede all remaining takes. If there is none, the item whose put returns first conflicts with the item whose take
- * returns first.
+ * Orders the items greedily. An item can come next if real time allows its enqueue to precede all remaining enqueues
+ * and its dequeue to precede all remaining dequeues. If no item qualifies, two items form a counterexample: the one
+ * whose enqueue returns first and the one whose dequeue returns first.
  */
 function orderGroup(group: readonly Item[], order: Operation[]): MonitorVerdict | undefined {
   const taken = group.filter((item) => item.take !== undefined);
@@ -124,9 +124,12 @@ function orderGroup(group: readonly Item[], order: Operation[]): MonitorVerdict 
   return undefined;
 }
 
-/** Merges the puts and takes, both in item order. Each take is placed as soon as no remaining put has to precede it. */
+/**
+ * Interleaves the enqueues and dequeues, keeping both in the order of `sequence`. Each dequeue is placed as soon as no
+ * remaining enqueue has to precede it.
+ */
 function interleave(sequence: readonly Item[], takes: number, order: Operation[]): void {
-  // The earliest return of a put in each suffix.
+  // `putTo[i]` is the earliest enqueue deadline among the items from index i onwards.
   const putTo = new Float64Array(sequence.length + 1).fill(Infinity);
   for (let i = sequence.length - 1; i >= 0; i--)
     putTo[i] = Math.min(putTo[i + 1] as number, (sequence[i] as Item).putTo);

@@ -64,8 +64,8 @@ export class MaximumTree {
 /** A segment tree that counts how many intervals cover each position and finds uncovered positions. */
 export class CoverTree {
   private readonly leaves: number;
-  // For each node, the minimum count in its range (ignoring its ancestors), and the number of intervals that cover its
-  // whole range.
+  // For each node, `least` is the minimum count in its range, excluding intervals stored at its ancestors. `whole` is
+  // the number of intervals stored at the node, each of which covers its whole range.
   private readonly least: Int32Array;
   private readonly whole: Int32Array;
 

@@ -3,10 +3,10 @@ import type { MonitorVerdict } from '../models/model.js';
 import { sortedBy } from './sorted-by.js';
 
 /**
- * Checks operations that must take effect in rank order, with equal ranks in any order. There is a violation if an
- * operation returned before one of lower rank was invoked.
+ * Checks operations that must take effect in order of rank. Operations of equal rank may take effect in any order. The
+ * history is not linearizable if an operation returned before an operation of lower rank was invoked.
  *
- * @param reason the operations that determine the ranks, which are added to the evidence.
+ * @param reason the operations from which the ranks were derived. They are added to any counterexample.
  */
 export function inOrderOfRanks(
   operations: readonly Operation[],
@@ -16,11 +16,11 @@ export function inOrderOfRanks(
 ): MonitorVerdict {
   const order: Operation[] = [];
   let latest: Operation | undefined;
-  // The first operation ranked above `latest`. The evidence may need it to separate the ranks, for example if it is a
-  // read that saw `latest` but not a later update.
+  // The first operation with a higher rank than `latest`. The counterexample may need it to prove that the ranks
+  // differ, for example if it is a read that saw `latest` but not a later update.
   let behind: Operation | undefined;
   let highest = -1;
-  // The last-invoked operation of the current rank. It is only compared with operations of higher ranks.
+  // The most recently invoked operation of the current rank. It constrains only operations of higher ranks.
   let latestOfRank: Operation | undefined;
   for (const i of sortedBy(operations.length, (index) => rank[index] as number)) {
     const operation = operations[i] as Operation;

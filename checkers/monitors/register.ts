@@ -5,10 +5,10 @@ import { sortedBy } from './sorted-by.js';
 
 /** The write of a value and all reads of it. */
 export interface Cluster {
-  /** Undefined for the initial value, and for a value without a write. */
+  /** Undefined for the initial value, and for a value that was read but never written. */
   write: Operation | undefined;
   readonly reads: Operation[];
-  /** The cluster's operation that returned first, and the one that was invoked last. */
+  /** `first` is the operation in the cluster that returned first, and `last` is the operation that was invoked last. */
   first: Operation | undefined;
   last: Operation | undefined;
   firstReturn: number;
@@ -16,14 +16,16 @@ export interface Cluster {
 }
 
 /**
- * Checks a register in which every value is written at most once, in O(n log n) (Gibbons and Korach, "Testing shared
- * memories", 1997).
+ * Checks a register in which every value is written at most once, in O(n log n) time (Gibbons and Korach, "Testing
+ * shared memories", 1997).
  *
- * Consider the write and all reads of one value. If one of them returns before another is invoked, the register must
- * hold the value from the first return to the last invocation. This is the value's *forward zone*, and no two forward
- * zones may overlap. Otherwise the value needs only one instant between the last invocation and the first return. This
- * is its *backward zone*, which must not lie entirely inside a forward zone. The initial value is treated as written
- * before everything else.
+ * Consider the write and all reads of one value. If one of these operations returns before another is invoked, the
+ * register must hold the value from the first return to the last invocation. This interval is the value's *forward
+ * zone*, and no two forward zones may overlap. For example, if `write 1` returns at time 2 and `read → 1` is invoked at
+ * time 5, no other write can take effect between 2 and 5. If instead all the operations overlap, the register only
+ * needs to hold the value for one instant between the last invocation and the first return. This interval is the
+ * value's *backward zone*, and it must not lie entirely inside a forward zone. The initial value is treated as written
+ * before all operations.
  *
  * The monitor works for any model whose operations declare `reads` or `writes`. An indeterminate write is treated as
  * returning last if its value was read, and is dropped otherwise.
@@ -102,8 +104,8 @@ export function inOrderOfZones(clusters: readonly Cluster[]): MonitorVerdict {
   const isForward = ({ firstReturn, lastCall }: Cluster): boolean => firstReturn < lastCall;
   const order: Operation[] = [];
   let forward: Cluster | undefined;
-  // Process zones by start. A backward zone that starts inside a forward zone and ends after it is placed right after
-  // that zone.
+  // Process the zones in order of their start. A backward zone that starts inside a forward zone and extends beyond it
+  // is ordered immediately after the forward zone.
   for (const i of sortedBy(clusters.length, (c) => begin(clusters[c] as Cluster))) {
     const cluster = clusters[i] as Cluster;
     const inside = forward !== undefined && begin(cluster) < end(forward) + 1;

@@ -16,15 +16,16 @@ import { CoverTree, MaximumTree } from './range-tree.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
 
 /**
- * Checks a stack in which every value is put once, in O(n log n), by the decomposition of Abdulla et al. (PLDI 2025,
- * arXiv 2509.17795):
+ * Checks a stack onto which no value is pushed twice, in O(n log n) time, using the decomposition of Abdulla et al.
+ * (PLDI 2025, arXiv 2509.17795):
  *
- * - A value whose put and take can happen at the same instant conflicts with no other, and is set aside.
- * - Wherever no value is definitely in the stack, the stack may be empty, so the parts before and after are checked
- *   separately.
- * - A part without such a gap needs a bottom value, whose put can come first and whose take can come last. Any such
- *   value works, because it can be moved to the bottom in any valid order. It is removed, and the rest is checked
- *   recursively. If there is no bottom value, the values that cover the part form a counterexample.
+ * - A value whose push and pop can happen at the same instant cannot conflict with any other value, and is set aside.
+ * - At any point where no value is definitely on the stack, the stack may be empty. The parts of the history before and
+ *   after that point are checked separately.
+ * - A part without such a point needs a bottom value, which can be pushed first and popped last. Any value that
+ *   qualifies will do, because it can be moved to the bottom in any valid order. The bottom value is removed, and the
+ *   rest of the part is checked recursively. If no value qualifies, the values that keep the stack non-empty throughout
+ *   the part form a counterexample.
  */
 export function stackMonitor(role: RoleOf): Monitor {
   return {
@@ -38,11 +39,11 @@ export function stackMonitor(role: RoleOf): Monitor {
 }
 
 function ordered(items: Items): MonitorVerdict {
-  const cutUp = groupsOf(items);
-  if ('verdict' in cutUp) return cutUp;
+  const grouped = groupsOf(items);
+  if ('verdict' in grouped) return grouped;
   const order: Operation[] = [];
-  for (const [g, group] of cutUp.groups.entries()) {
-    for (const operation of cutUp.foundNothing[g] ?? []) order.push(operation);
+  for (const [g, group] of grouped.groups.entries()) {
+    for (const operation of grouped.foundNothing[g] ?? []) order.push(operation);
     const nested = new Nesting(sureItems(group)).order();
     if (!Array.isArray(nested)) return nested as MonitorVerdict;
     withInstants(nested as Operation[], group, order);
@@ -51,8 +52,8 @@ function ordered(items: Items): MonitorVerdict {
 }
 
 /**
- * Finds values without a take that must have been removed, because a value below them was taken or the stack was found
- * empty after they were put.
+ * Finds values that no completed pop returned but that must have been popped. This is the case if, after a value was
+ * pushed, a value below it was popped or the stack was found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const nothing = foundNothing.reduce<Operation | undefined>(
@@ -80,20 +81,20 @@ function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   return stuck;
 }
 
-/** Values that are never taken are treated as leaving after all others, in any order. */
+/** Values that are never popped are treated as if they were popped after all other values, in any order. */
 const AT_THE_END = Number.MAX_SAFE_INTEGER;
 
 class Nesting {
   private readonly end: readonly number[];
   /**
-   * For each item, the last item that starts before it ends. Item i covers the gaps in front of items i + 1 to
-   * `lastCovered[i]`.
+   * `lastCovered[i]` is the last item whose push returns while item i is definitely still on the stack. The stack
+   * therefore cannot be empty just before any of the items i + 1 to `lastCovered[i]`.
    */
   private readonly lastCovered: Int32Array;
   private readonly cover: CoverTree;
   private readonly ends: MaximumTree;
-  // An item whose put can come first in its part is stored in `takes`, by its take's return. All other items are stored
-  // in `puts`, by their put's negated invocation.
+  // Segment trees for finding a bottom item. Each item starts in `puts`, with the negated invocation position of its
+  // push. Once its push can come first in its part, the item moves to `takes`, with the return position of its pop.
   private readonly takes: MaximumTree;
   private readonly puts: MaximumTree;
 
@@ -116,7 +117,8 @@ class Nesting {
 
   order(): Operation[] | MonitorVerdict {
     const order: Operation[] = [];
-    // A stack of remaining work. Each entry is either a take, or a part given by its first and last item.
+    // An explicit stack replaces recursion. Each entry is either a pop to append to the order, or a range of items that
+    // still has to be ordered.
     const rest: (Operation | readonly [number, number])[] = [[0, this.items.length - 1]];
     for (let next = rest.pop(); next !== undefined; next = rest.pop()) {
       if (!isPart(next)) {
@@ -140,7 +142,7 @@ class Nesting {
     return order;
   }
 
-  /** Splits a range into parts between which the stack may be empty. */
+  /** Splits a range of items at every point where the stack may be empty. */
   private partsOf(from: number, to: number): (readonly [number, number])[] {
     const parts: (readonly [number, number])[] = [];
     for (let begin = this.cover.firstUncovered(from, to); begin !== -1;) {
@@ -151,7 +153,7 @@ class Nesting {
     return parts;
   }
 
-  /** Returns an item whose put can come first and whose take can come last in this part, or -1 if there is none. */
+  /** Returns the index of an item in the range that can be pushed first and popped last, or -1 if no item qualifies. */
   private bottomOf(from: number, to: number): number {
     const firstPutTo = (this.items[from] as Item).putTo;
     for (;;) {
@@ -166,7 +168,7 @@ class Nesting {
   private remove(i: number): void {
     for (const tree of [this.puts, this.takes, this.ends]) tree.set(i, -Infinity);
     this.cover.cover(i + 1, this.lastCovered[i] as number, -1);
-    // The item is gone, so no part may start at its position.
+    // Mark the removed item's position as covered, so that `partsOf` never splits there.
     this.cover.cover(i, i, 1);
   }
 
@@ -181,7 +183,10 @@ function isPart(entry: Operation | readonly [number, number]): entry is readonly
   return Array.isArray(entry);
 }
 
-/** Inserts the instantaneous items into the order of the others, each at a point that real time allows. */
+/**
+ * Inserts the items whose push and pop can happen at the same instant into the order of the remaining items, each at a
+ * point that real time allows.
+ */
 function withInstants(nested: readonly Operation[], group: readonly Item[], order: Operation[]): void {
   const instants = group.filter((item) => item.takeFrom < item.putTo);
   const byMoment = sortedBy(instants.length, (i) => (instants[i] as Item).takeFrom);

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import type { MonitorVerdict } from '../models/model.js';
-import type { TextPieces } from '../models/text-pieces.js';
+import type { TextFragments } from '../models/text-fragments.js';
 import { partitionPoint } from '../partition-point.js';
 
 export interface Read {
@@ -8,7 +8,7 @@ export interface Read {
   readonly operation: Operation;
 }
 
-/** The updates that write or append one piece of text. */
+/** All updates that write or append the same string. */
 export interface Updates {
   readonly writes: Operation[];
   readonly appends: Operation[];
@@ -20,9 +20,11 @@ export interface Epoch {
   readonly begin: Operation | undefined;
   /** The longest read. Every other read of the epoch returns a prefix of it. */
   readonly longest: Read;
-  readonly pieces: readonly number[];
-  /** Maps the length of a prefix to the number of pieces in it. */
-  readonly piecesAt: ReadonlyMap<number, number>;
+  readonly fragments: readonly number[];
+  /**
+   * Maps the length of a prefix, in characters, to the number of written or appended strings that make up the prefix.
+   */
+  readonly fragmentsAt: ReadonlyMap<number, number>;
   readonly reads: Read[];
 }
 
@@ -30,29 +32,29 @@ export function violation(...part: readonly Operation[]): MonitorVerdict {
   return { verdict: 'violation', part: [...new Set(part)] };
 }
 
-/** Groups reads into epochs. Returns undefined if a read could belong to several. */
+/** Groups reads into epochs. Returns undefined if a read could belong to more than one epoch. */
 export function epochsOf(
   reads: readonly Read[],
-  pieces: TextPieces,
+  fragments: TextFragments,
   updates: readonly Updates[],
   returned: (operation: Operation) => number,
 ): MonitorVerdict | readonly Epoch[] | undefined {
-  const beginnings = new Beginnings(updates, returned);
+  const beginnings = new EpochStarts(updates, returned);
   const epochs = new Map<Operation | undefined, Epoch>();
   for (const read of [...reads].sort((a, b) => b.text.length - a.text.length)) {
     const { text, operation } = read;
-    const first = text === '' ? undefined : pieces.firstOf(text);
+    const first = text === '' ? undefined : fragments.firstOf(text);
     if (first === 'several fit') return undefined;
     if (first === 'nothing fits') return violation(operation);
     const begin = first === undefined ? undefined : beginnings.of(first, operation);
     if (begin === 'several') return undefined;
     const known = epochs.get(begin);
     if (known === undefined) {
-      const epoch = epochOf(begin, read, pieces);
+      const epoch = epochOf(begin, read, fragments);
       if (epoch === 'several fit') return undefined;
       if (epoch === 'nothing fits') return violation(operation);
       epochs.set(begin, epoch);
-    } else if (known.piecesAt.has(text.length) && known.longest.text.startsWith(text)) known.reads.push(read);
+    } else if (known.fragmentsAt.has(text.length) && known.longest.text.startsWith(text)) known.reads.push(read);
     else return violation(operation, known.longest.operation);
   }
   return [...epochs.values()];
@@ -61,23 +63,26 @@ export function epochsOf(
 function epochOf(
   begin: Operation | undefined,
   longest: Read,
-  pieces: TextPieces,
+  fragments: TextFragments,
 ): Epoch | 'several fit' | 'nothing fits' {
   const own: number[] = [];
-  const piecesAt = new Map([[0, 0]]);
-  const stopped = pieces.split(longest.text, (number, end) => {
+  const fragmentsAt = new Map([[0, 0]]);
+  const stopped = fragments.split(longest.text, (number, end) => {
     own.push(number);
-    piecesAt.set(end, own.length);
+    fragmentsAt.set(end, own.length);
   });
-  return stopped ?? { begin, longest, pieces: own, piecesAt, reads: [longest] };
+  return stopped ?? { begin, longest, fragments: own, fragmentsAt, reads: [longest] };
 }
 
-/** The monitor gives up on distinguishing writes of the same string if there are more than this many. */
+/** The monitor gives up if it has to distinguish more than this many writes of the same string. */
 const SAME_WRITES_MAX = 8;
 
-/** Finds the write that started a read's epoch, based on the first piece in the read. */
-class Beginnings {
-  /** The return positions of the writes in sorted order, and the latest invocation in each prefix. */
+/** Finds the write that started a read's epoch, by looking at which written string the read begins with. */
+class EpochStarts {
+  /**
+   * `returns` holds the return positions of all writes, sorted. `latestCalls[i]` is the latest invocation among writes
+   * 0 to i in that order.
+   */
   private readonly returns: Float64Array;
   private readonly latestCalls: Float64Array;
 
@@ -93,7 +98,10 @@ class Beginnings {
     }
   }
 
-  /** Returns undefined for the first epoch, which starts with an append to the empty string. */
+  /**
+   * Returns the write that the read's result begins with. Returns undefined for the first epoch, which starts with an
+   * append to the empty string, and `several` if the answer is ambiguous.
+   */
   of(first: number, read: Operation): Operation | undefined | 'several' {
     const { writes, appends } = this.updates[first] as Updates;
     if (writes.length === 0 || (writes.length === 1 && appends.length === 0)) return writes[0];
@@ -103,13 +111,13 @@ class Beginnings {
     const firstReturn = Math.min(read.return, this.returns[0] ?? Infinity);
     const mayBeFirst = overwritten === -1 && appends.some(({ call }) => call < firstReturn);
     if (fitting.length + (mayBeFirst ? 1 : 0) > 1) return 'several';
-    // If no write fits, an arbitrary one demonstrates the violation.
+    // If no write respects real time, pick an arbitrary write. Checking it later produces the counterexample.
     return mayBeFirst ? undefined : (fitting[0] ?? writes[0]);
   }
 
   /**
-   * Returns the latest invocation among the writes that returned before `place`. Every write that returned before that
-   * invocation has been overwritten.
+   * Returns the latest invocation among the writes that returned before history position `place`. Any write that
+   * returned before this invocation has definitely been overwritten by `place`.
    */
   private latestWriteBefore(place: number): number {
     return this.latestCalls[partitionPoint(this.returns, (at) => at < place) - 1] ?? -1;

@@ -13,8 +13,8 @@ export interface EvidenceBand {
 }
 
 /**
- * The value of a nemesis event written by splitbrain: a description (`says`), and an id (`of`) that links the end to
- * its start.
+ * The value of a nemesis event written by splitbrain: a description (`says`), and an id (`of`) that links the end of a
+ * fault to its start.
  */
 export interface NemesisNote {
   readonly [name: string]: Value;
@@ -35,9 +35,9 @@ const ENDS = /^(stop|heal|end|resume|restart|recover|reset|fast|unclog)/;
 const BEGINS_OR_ENDS = /^(start|stop|begin|end|heal)[-_]?/;
 
 /**
- * Extracts faults and leaders from nemesis events. A fault lasts, for example, from `start-partition` to
- * `stop-partition`. A leadership lasts from one `leader` event to the next or, in splitbrain's own histories, from
- * `start-leader` to `stop-leader`, which can show two simultaneous leaders.
+ * Extracts the intervals of faults and leaderships from nemesis events. For example, a partition lasts from
+ * `start-partition` to `stop-partition`. A leadership lasts from one `leader` event to the next. splitbrain's own
+ * histories use `start-leader` and `stop-leader` instead, so they can show two simultaneous leaders.
  */
 export function bandsOf(history: History, timed: boolean): EvidenceBand[] {
   const bands: OpenBand[] = [];

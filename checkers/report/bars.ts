@@ -5,7 +5,7 @@ import type { Painter } from './paint.js';
 const MARGIN = '    ';
 const OPERATIONS_SHOWN = 16;
 
-/** The operations to draw, and the one to highlight. */
+/** The operations to draw, and which of them to highlight. */
 export interface Drawn {
   readonly part: readonly ShownOperation[];
   /** Operations that return after this history position are drawn as still pending. */
@@ -36,7 +36,7 @@ export function drawBars(evidence: Drawn, paint: Painter, columnsMax: number): s
   return hidden === 0 ? lines : [paint.dim(`${MARGIN}… ${hidden} earlier operations`), ...lines];
 }
 
-/** Selects the last operations, always including the highlighted one. */
+/** Selects the most recent operations for display, always including the highlighted operation. */
 function chosen(evidence: Drawn): readonly ShownOperation[] {
   const last = evidence.part.slice(-OPERATIONS_SHOWN);
   if (evidence.fitsNowhere === -1 || last.some((operation) => operation.id === evidence.fitsNowhere)) return last;

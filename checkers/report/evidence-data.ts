@@ -11,7 +11,7 @@ export interface EvidenceBar {
   readonly to: number | null;
   readonly text: string;
   readonly outcome: 'ok' | 'failed' | 'unknown';
-  /** The index of its key in `keys`, or -1 for none. */
+  /** The index of the operation's key in `keys`, or -1 if the operation has no key. */
   readonly key: number;
 }
 
@@ -21,7 +21,7 @@ export interface EvidenceFinding {
   readonly says: string;
   /** The ids of the bars involved. */
   readonly operations: readonly number[];
-  /** The operation that cannot be linearized, or -1 for none. */
+  /** The id of the operation that cannot be linearized, or -1 if the violation has no single such operation. */
   readonly fitsNowhere: number;
   /** Legal partial orders of the operations, longest first, each with its final state. */
   readonly orders: readonly { readonly operations: readonly number[]; readonly state: string }[];
@@ -49,7 +49,7 @@ export interface EvidenceOrder {
   readonly moments: readonly number[] | null;
 }
 
-/** All the data needed to draw a verdict as a timeline. It is plain data. */
+/** All the data needed to draw a verdict as a timeline, as plain data. */
 export interface EvidenceData {
   readonly title: string;
   readonly verdict: 'ok' | 'violation' | 'undecided';
@@ -67,5 +67,5 @@ export interface EvidenceData {
   readonly assumed?: readonly string[];
 }
 
-/** The fields that depend on the kind of check. The others are derived from the history. */
+/** The fields of `EvidenceData` that depend on the kind of check. The remaining fields are derived from the history. */
 export type Picture = Pick<EvidenceData, 'verdict' | 'title' | 'findings' | 'assumed'>;

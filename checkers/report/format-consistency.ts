@@ -20,7 +20,7 @@ const OTHER_OPERATIONS = 'only checked for reads and writes, and this history ha
  * each violation.
  */
 export function formatConsistency(all: ConsistencyResult, options: FormatOptions = {}): string {
-  // An alias needs no row if its level already has one.
+  // Omit the row of an alias if the level that it refers to is already listed.
   const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== currentName(level)) };
   const paint = painter(options.colour === true);
   const counted = paint.dim(`${result.operations} operations, model ${result.model}`);
@@ -64,7 +64,10 @@ function headline({ verdict, strongest, levels }: ConsistencyResult): string {
   return `${what}; no level ${levels.every((one) => one.verdict === 'violation') ? 'holds' : 'is known to hold'}`;
 }
 
-/** Explains why a level is undecided, with the resources used and the longest order found if they are given. */
+/**
+ * Explains why a level is undecided. If available, the explanation includes the resources used and the longest order
+ * found.
+ */
 export function whyUndecided(unjudged: Unjudged, { spent, longest }: Partial<LevelVerdict> = {}): string {
   if (unjudged === 'operations') return `it is ${OTHER_OPERATIONS}`;
   if (unjudged === 'hidden') return 'the results do not reveal which updates each read saw';
@@ -73,7 +76,10 @@ export function whyUndecided(unjudged: Unjudged, { spent, longest }: Partial<Lev
   return `${describeExhaustion(unjudged, spent)}${order ?? ''}`;
 }
 
-/** Lists, as one entry, the levels that cannot be checked because of the kinds of operation in the history. */
+/**
+ * Formats a single table entry for all levels that cannot be checked because the history has operations other than
+ * reads and writes.
+ */
 function ofOtherOperations({ levels }: ConsistencyResult, paint: Painter, columnsMax: number): string[] {
   const names = levels.filter(({ unjudged }) => unjudged === 'operations').map(({ level }) => level);
   if (names.length === 0) return [];

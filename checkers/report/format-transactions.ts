@@ -31,7 +31,8 @@ export function formatTransactions(result: TransactionsResult, options: FormatOp
   const counted = paint.dim(`${result.transactions} transactions, ${result.kind}`);
   if (result.consistency === 'all') return lattice(result, paint, counted, columns).join('\n');
   const lines = [`${head(result, paint)}   ${counted}`, ...openLevels(result, paint)];
-  // List the anomalies that violate the requested level first, and the rest in the order found.
+  // List the anomalies that violate the requested level first, followed by the other anomalies in the order in which
+  // they were found.
   const rank = (anomaly: Anomaly): number => (breaks(anomaly, result.consistency) ? 0 : 1);
   const worst = [...result.anomalies].sort((a, b) => rank(a) - rank(b));
   for (const anomaly of worst) {

@@ -37,7 +37,7 @@ export function formatVerdict(result: LinearizabilityResult, options: FormatOpti
   return [...parts, ...(isExplained ? leftOpen(result.keys, paint) : [])].join('\n');
 }
 
-/** Lists the keys left undecided because another key was violated. */
+/** Lists the keys that were left undecided because a violation was found on another key. */
 function leftOpen(keys: readonly KeyVerdict[], paint: Painter): string[] {
   const open = keys.filter(({ openBecause }) => openBecause !== undefined);
   if (open.length === 0) return [];

@@ -36,7 +36,7 @@ interface Span {
   readonly to: number | null;
 }
 
-/** Each point leaves room for at most this many of the following operations. */
+/** When a linearization point is chosen, room is left for at most this many subsequent operations. */
 const AHEAD_MAX = 16;
 
 /**

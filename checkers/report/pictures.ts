@@ -34,8 +34,8 @@ export function pictureOfKeys({ verdict, keys }: Pick<LinearizabilityResult, 've
 }
 
 /**
- * Builds the findings for consistency levels. A level that is violated only because a weaker one is has no finding of
- * its own.
+ * Builds the findings for consistency levels. If a level is violated only because a weaker level is violated, it gets
+ * no finding of its own.
  */
 export function pictureOfLevels({ verdict, levels, strongest, linearizability }: ConsistencyResult): Picture {
   const findings = keysFound(linearizability?.keys ?? []);
@@ -80,8 +80,8 @@ function cycleOf(
 }
 
 /**
- * For two-transaction anomalies without a cycle, the labels of the arrow from the first to the second and of the arrow
- * back.
+ * Arrow labels for anomalies that involve two transactions but have no cycle. The first label is for the arrow from the
+ * first transaction to the second, and the optional second label is for the reverse arrow.
  */
 const BETWEEN: Readonly<Partial<Record<AnomalyName, readonly [there: string, back?: string]>>> = {
   'duplicate-append': ['wr'],

@@ -18,8 +18,9 @@ import { whyOperationsVacuous, whyTransactionsVacuous } from './vacuity.js';
 export type OperationsOptions = Omit<ConsistencyOptions, 'levels'> & Pick<CheckOptions, 'everyKey'>;
 
 /**
- * Checks a history of operations against one consistency level, or `all`. A history whose results test nothing is
- * `undecided`: no read succeeded, no write took effect, or the level constrains none of its operations.
+ * Checks a history of operations against one consistency level, or `all`. The verdict is `undecided` if the history
+ * would pass vacuously, because no read succeeded, no write took effect, or the level constrains none of its
+ * operations.
  *
  * @throws HistoryError if the history is malformed or does not match the model.
  * @throws UnknownConsistencyError if the level is unknown.
@@ -35,8 +36,8 @@ export function judgeOperations(
 }
 
 /**
- * Turns a check that compared nothing into `undecided`. With `all`, this also applies to an undecided result, which may
- * list levels that hold.
+ * Turns a vacuous `ok` into `undecided`. With the level `all`, an undecided result is also rewritten, because it may
+ * still report that some levels hold.
  */
 function unlessVacuous(judgement: Judgement, level: string | undefined, why: () => string | null): Judgement {
   const claimsToHold = judgement.verdict === 'ok' || (judgement.verdict === 'undecided' && level === 'all');

@@ -22,13 +22,16 @@ export interface Judged<Kind extends string, Result> {
   readonly judged: readonly string[];
   /** The violations found. Empty unless the verdict is `violation`. */
   readonly breaches: readonly Breach[];
-  /** The reason for an `undecided` verdict, or null. */
+  /** The reason for an `undecided` verdict, or null for any other verdict. */
   readonly open: string | null;
-  /** Set if the verdict is `undecided` because the check had no input or compared nothing. `open` gives the reason. */
+  /**
+   * Set if the verdict is `undecided` because the history was empty or would have passed vacuously. `open` gives the
+   * reason.
+   */
   readonly isUnanswered?: true;
   /**
-   * Returns the proof of an `ok` verdict: an order of operations per key, or a commit order. Empty if the checker
-   * produces none.
+   * Returns the proof of an `ok` verdict: an order of operations per key, or a commit order. The list is empty if the
+   * checker does not produce a proof.
    */
   readonly orders: () => readonly FoundOrder[];
   /** Formats the result for a terminal. */

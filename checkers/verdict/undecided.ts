@@ -1,17 +1,17 @@
 import { painter } from '../report/paint.js';
 import type { Judgement, JudgementReport } from './judgement.js';
 
-/** Turns the result of a check that compared nothing into `undecided`. */
+/** Turns the result of a vacuous check, such as a check of a history without reads, into `undecided`. */
 export function nothingCompared<J extends Judgement>(judgement: J, reason: string): J {
   return { ...asUndecided(judgement, 'not checked', reason, 'no-answers'), isUnanswered: true };
 }
 
 /**
- * Downgrades a result that found no violation but proves nothing to `undecided`, dropping its certificate and the
- * levels it lists as holding.
+ * Downgrades a result to `undecided` when it found no violation but proves nothing either. The certificate is dropped,
+ * and no level is reported as holding.
  *
- * @param title precedes the reason in the first line of the text.
- * @param code identifies the kind of reason in the JSON report, as `exhausted`.
+ * @param title the text that precedes the reason in the first line of the report.
+ * @param code a stable identifier for the reason, stored in the `exhausted` field of the JSON report.
  */
 export function asUndecided<J extends Judgement>(judgement: J, title: string, reason: string, code: string): J {
   const { result } = judgement;

@@ -7,16 +7,18 @@ import type { TransactionOptions } from '../transactions/transactions.js';
 import { canonical, sameValue } from '../values.js';
 
 /*
- * A history can pass a check without testing the store. For example, a store that rejects every write or answers no
- * read is linearizable. These functions return the reason why a check compared nothing, or null if it compared
- * something.
+ * A history can pass a check vacuously, without testing the store. For example, a store that rejects every write or
+ * never responds to reads is linearizable. These functions return the reason why a check is vacuous, or null if the
+ * check is meaningful.
  */
 
 const NO_OPERATIONS = 'the history has no operations';
 const NO_ANSWERS = 'no operation is known to have taken effect';
 const NO_READS = 'no read succeeded, so no result was compared with the writes';
 
-/** Returns the reason why checking `level` compares nothing in a history of operations, or null. */
+/**
+ * Returns the reason why checking `level` on this history of operations would be vacuous, or null if it would not be.
+ */
 export function whyOperationsVacuous(history: History, model: AnyModel, level: string): string | null {
   const { answersMin = 1 } = model;
   const isCompared = (one: Operation): boolean =>
@@ -41,7 +43,10 @@ export function whyOperationsVacuous(history: History, model: AnyModel, level: s
   return precondition.holds(accesses) ? null : precondition.otherwise;
 }
 
-/** Returns the reason why an isolation check compares nothing in a history of transactions, or null. */
+/**
+ * Returns the reason why an isolation check on this history of transactions would be vacuous, or null if it would not
+ * be.
+ */
 export function whyTransactionsVacuous(history: History, { kind, initial }: TransactionOptions): string | null {
   const reads = ({ outcome, operations }: Transaction): boolean =>
     outcome === 'ok' && operations.some(({ f }) => f === 'r');
@@ -60,7 +65,7 @@ export function whyTransactionsVacuous(history: History, { kind, initial }: Tran
   return seesInitial ? noWriteApplied(writers) : null;
 }
 
-/** Returns the reason for a history in which none of `writes` was acknowledged or observed. */
+/** Explains why a check is vacuous when none of the `writes` was acknowledged or observed. */
 export function noWriteApplied(writes: readonly Pick<Operation, 'outcome'>[]): string {
   const [all, failed] = [writes.length, writes.filter(({ outcome }) => outcome === 'failed').length];
   const fate = failed === all ? 'failed' : failed === 0 ? 'had no result' : 'failed or had no result';
@@ -75,7 +80,10 @@ interface Precondition {
   readonly otherwise: string;
 }
 
-/** Levels that only constrain certain operations. A history without such operations does not test the level. */
+/**
+ * The preconditions of levels that constrain only certain operations. A history without such operations does not test
+ * the level.
+ */
 const PRECONDITIONS: ReadonlyMap<string, Precondition> = new Map([
   [
     'read-your-writes',
@@ -90,7 +98,10 @@ const PRECONDITIONS: ReadonlyMap<string, Precondition> = new Map([
   ['safe', { holds: hasQuietRead, otherwise: 'every read overlaps a write, and may therefore return any value' }],
 ]);
 
-/** Tests whether some session has an access of the kind `first` and a later one of the kind `second`. */
+/**
+ * Returns a predicate that is true if some session has an access of kind `first` followed later by an access of kind
+ * `second`.
+ */
 function inSession(
   first: 'read' | 'write',
   second: 'read' | 'write',
@@ -107,7 +118,7 @@ function inSession(
   };
 }
 
-/** Tests whether some read overlaps no write of its key. The accesses are in invocation order. */
+/** True if at least one read does not overlap any write to its key. The accesses must be in invocation order. */
 function hasQuietRead(accesses: readonly ClientAccess[]): boolean {
   const writesEnd = new Map<string, number>();
   // For each key, the earliest return of a read that began after all writes so far had ended.

@@ -34,11 +34,14 @@ interface Answer {
 interface Checked {
   readonly name: string;
   readonly check: (budget: Partial<Budget>) => Answer;
-  /** The steps by which the check may exceed its limit, through uncounted setup or by noticing the limit late. */
+  /**
+   * The number of steps by which the check may exceed its limit, because setup is not counted or the limit is detected
+   * late.
+   */
   readonly slackSteps: number;
   /** True if the violation is found while the history is read. */
   readonly bySight?: boolean;
-  /** True if the check builds nothing beyond lists of the events read. */
+  /** True if the check allocates nothing except lists of the events that it has read. */
   readonly byLists?: boolean;
 }
 
@@ -114,7 +117,7 @@ describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
   ({ check, slackSteps, bySight = false, byLists = bySight }) => {
     const whole = check({});
 
-    test('is undecided with few steps, and keeps the same verdict once it has enough', () => {
+    test('is undecided with a small step budget, and gives the same verdict with any sufficient budget', () => {
       for (const steps of GROWING) {
         const found = check({ steps });
         expect([whole.verdict, 'undecided']).toContain(found.verdict);
@@ -124,7 +127,7 @@ describe.each([...objects, ...levels, ...anyModel, ...isolation, ...traces])(
       expect(check({ steps: GROWING.at(-1) as number })).toEqual(whole);
     });
 
-    test('is undecided with little memory, and keeps the same verdict once it has enough', () => {
+    test('is undecided with a small memory budget, and gives the same verdict with any sufficient budget', () => {
       for (const memoryBytes of GROWING) {
         const found = check({ memoryBytes });
         expect([whole.verdict, 'undecided']).toContain(found.verdict);

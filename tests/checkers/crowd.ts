@@ -9,7 +9,7 @@ export interface Crowd {
   readonly lost?: number;
   /** The probability of a wrong result. */
   readonly lies?: number;
-  /** Always corrupts the result of the n-th operation to return. */
+  /** If set to n, the result of the n-th operation to return is always corrupted. */
   readonly lieAt?: number;
 }
 
@@ -24,8 +24,8 @@ interface Running {
 }
 
 /**
- * Generates the history of concurrent clients of an object, where each operation takes effect between its invocation
- * and its return.
+ * Generates a history of concurrent clients using an object. Each operation takes effect between its invocation and its
+ * return.
  */
 export function crowdHistory(world: World, crowd: Crowd, seed: number): HistoryEvent[] {
   const random = chance(seed);

@@ -3,8 +3,8 @@ import { operationsOf, type AnyModel, type Operation } from '../../checkers/inde
 
 /**
  * Decides linearizability by brute force, directly from the definition. It tries every order of the completed
- * operations with every subset of the indeterminate ones, over all keys together. It is only practical for a handful of
- * operations.
+ * operations combined with every subset of the indeterminate operations, without splitting the history by key. It is
+ * only practical for a handful of operations.
  */
 export function linearizableByDefinition(history: History, model: AnyModel): boolean {
   const operations = operationsOf(history).filter((operation) => {

@@ -1,6 +1,6 @@
 import type { HistoryEvent, Value } from '../../engine/history.js';
 
-/** Uniform numbers in [0, 1) from a seed (mulberry32). */
+/** Returns a seeded generator of uniform random numbers in [0, 1) (mulberry32). */
 export function chance(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

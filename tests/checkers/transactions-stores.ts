@@ -1,15 +1,15 @@
 import type { HistoryEvent, Value } from '../../engine/index.js';
 import type { TransactionKind } from '../../checkers/index.js';
 
-/** The isolation that a simulated store provides, or its fault. */
+/** The isolation level that a simulated store provides, or the bug that it has. */
 export type StoreMode =
   | 'serial'
   | 'snapshots'
   | 'read-committed'
   | 'read-uncommitted'
-  /** Arbitrarily old snapshots, with first-committer-wins. */
+  /** Transactions read from arbitrarily old snapshots, and the first committer wins a conflict. */
   | 'stale-snapshots'
-  /** Arbitrarily old snapshots, without conflict detection. */
+  /** Transactions read from arbitrarily old snapshots, and conflicts are not detected. */
   | 'careless';
 
 export interface Workload {
@@ -20,10 +20,13 @@ export interface Workload {
   readonly transactions: number;
   readonly keys: number;
   readonly stepsMax: number;
-  /** Out of ten transactions, how many are indeterminate (half of them commit) and how many their client aborts. */
+  /**
+   * The number of transactions out of ten that are indeterminate (half of these commit), and the number that the client
+   * aborts.
+   */
   readonly unanswered?: number;
   readonly aborted?: number;
-  /** At the end, one transaction reads everything. */
+  /** If true, a final transaction reads every key. */
   readonly lastRead?: boolean;
 }
 
@@ -40,7 +43,7 @@ interface Running {
   readonly undo: Map<string, Value>;
 }
 
-/** A small seeded generator (mulberry32), so that the histories are the same everywhere. */
+/** A small seeded random number generator (mulberry32), so that the histories are the same on every machine. */
 export function chance(seed: number): (below: number) => number {
   let state = seed | 0;
   return (below) => {

@@ -32,7 +32,7 @@ export interface World {
   readonly start: () => unknown;
   /** Generates a client's next operation. `fresh` is a number that has not been used before. */
   readonly ask: (draw: Draw, fresh: number, client: string) => { readonly f: string; readonly input: Value };
-  /** The first step of an interval-sequential operation. `act` is the second. */
+  /** The first step of an interval-sequential operation. `act` performs the second step. */
   readonly begin?: (state: never, input: never, fresh: number) => unknown;
   /** Applies an operation and returns the new state and the result. */
   readonly act: (state: never, f: string, input: never, fresh: number) => readonly [unknown, Value];
@@ -191,7 +191,7 @@ function mutexWorld(name: (draw: Draw, client: string) => Value): World {
   };
 }
 
-/** The clients waiting at an exchanger, and the value that each received. */
+/** The clients waiting at an exchanger, and the value that each matched client received. */
 interface Meeting {
   readonly waiting: Value[];
   readonly given: Readonly<Record<string, Value>>;

@@ -7,7 +7,7 @@ function read(text: string): Edn[] {
 }
 
 /** Parses EDN and drops the offsets of the values. */
-function placeless(text: string): unknown {
+function withoutOffsets(text: string): unknown {
   return JSON.parse(JSON.stringify(read(text), (name, value: unknown) => (name === 'at' ? undefined : value)));
 }
 
@@ -89,11 +89,11 @@ describe('EDN', () => {
       ...['x.y/a', 'b/c', 'd', 'x.y/e', 'f', 'g', 7, 'x.y//'],
     ]);
     // The namespace applies only to the map's own keys, with or without a space before the brace.
-    expect(placeless('#:x {:a {:b 1}}')).toEqual(placeless('{:x/a {:b 1}}'));
+    expect(withoutOffsets('#:x {:a {:b 1}}')).toEqual(withoutOffsets('{:x/a {:b 1}}'));
     expect(read('#:x{}')).toEqual(read('{}'));
   });
   test('metadata is accepted before any form and discarded', () => {
-    expect(placeless('^:a [1 2] ^{:b [1]} {:c ^"t" #{3}} ^Long x')).toEqual(placeless('[1 2] {:c #{3}} x'));
+    expect(withoutOffsets('^:a [1 2] ^{:b [1]} {:c ^"t" #{3}} ^Long x')).toEqual(withoutOffsets('[1 2] {:c #{3}} x'));
     expect(read('[^:a ^:b (1) #_ ^:c [2] 3]')).toEqual(read('[(1) 3]'));
     expect(read('{^:a k 1}')).toMatchObject([{ entries: [{ key: { kind: 'symbol', name: 'k' }, value: 1 }] }]);
   });

@@ -15,7 +15,7 @@ import { EdnReader, type Edn } from '../../../checkers/formats/edn.js';
 import type { HistoryEvent, Value } from '../../../engine/history.js';
 import { randomHistory, type HistoryShape } from '../random-history.js';
 
-/** An operation as another checker represents it: an interval in which its step must be legal. */
+/** An operation as Porcupine or Knossos represents it: a step that must be legal at some point within an interval. */
 interface Held {
   readonly call: number;
   readonly returned: number;
@@ -152,7 +152,8 @@ function checkLikeKnossos(text: string): boolean {
     if (type === 'ok') add(event, event.get('value')!, begun.at, at);
     else expect(placeless(event.get('value'))).toBe(placeless(begun.event.get('value')));
   }
-  // A crashed operation may happen at any time or never. If it was not observed, it can be placed last.
+  // A crashed operation may take effect at any time, or never. If no other operation observed it, it can be ordered
+  // last.
   const crashed = [...open.values()].filter(({ event }) => nameOf(event.get('f')) !== 'read');
   return subsets(crashed).some((some) =>
     canAllHappen(

@@ -25,7 +25,7 @@ function fault(text: string, options?: ReadOptions): FormatError {
 }
 
 /** Summarizes each event in a form such as `2 ok read [1]`. */
-function said({ history }: Pick<ReadHistory, 'history'>): string[] {
+function summaries({ history }: Pick<ReadHistory, 'history'>): string[] {
   return history.map(({ process, type, f, key, value, error }) =>
     [
       process,
@@ -67,12 +67,12 @@ describe('JSON events', () => {
     ['with upper-case types', events.join('\n').replace(/"(invoke|ok)"/g, (type) => type.toUpperCase())],
     ['with an error that is null', events.join('\n').replace('}\n', ',"error":null,"node":""}\n')],
   ])('%s', (_how, text) => {
-    expect(said(readHistory(text))).toEqual(read);
-    expect(said(readHistory(text.match(/[^]{1,7}/g) as string[]))).toEqual(read);
+    expect(summaries(readHistory(text))).toEqual(read);
+    expect(summaries(readHistory(text.match(/[^]{1,7}/g) as string[]))).toEqual(read);
   });
   test("transactions without a name, as in elle-cli's examples", () => {
     const text = '[{"process":1,"type":"invoke","value":[["append",1,1]]},\n{"process":1,"type":"info","value":null}]';
-    expect(said(readHistory(text))).toEqual(['1 invoke txn [["append",1,1]]', '1 info txn null']);
+    expect(summaries(readHistory(text))).toEqual(['1 invoke txn [["append",1,1]]', '1 info txn null']);
   });
   test('structured errors are converted to EDN text', () => {
     const text = '{"process":0,"type":"fail","f":"cas","value":[1,2],"error":["precondition-failed","had 0"]}';
@@ -98,7 +98,7 @@ describe('fields that Elle allows to be omitted', () => {
 {:index 3, :type :info, :value nil}
 {:index 4, :type :info, :process :nemesis}
 {:index 5, :type :invoke, :value [[:r :p nil]]}`;
-    expect(said(readHistory(text))).toEqual([
+    expect(summaries(readHistory(text))).toEqual([
       '0 invoke txn [["append","p",1]]',
       '0 ok txn [["append","p",1]]',
       '0 invoke txn [["r","p",null]]',
@@ -129,7 +129,7 @@ describe('fields that Elle allows to be omitted', () => {
 {:type :ok, :value [[:append :x 2] [:append :y 1]]}
 {:type :ok, :value [[:r :x [1 2]]]}`;
     const read = readHistory(text);
-    expect(said(read).slice(0, 4)).toEqual([
+    expect(summaries(read).slice(0, 4)).toEqual([
       '0 invoke txn [["append","x",1],["r","y",null]]',
       '1 invoke txn [["append","x",2],["append","y",1]]',
       '2 invoke txn [["r","x",null]]',
@@ -186,7 +186,7 @@ describe("Jepsen's logs", () => {
     ],
   ])('%s', (_name, text) => {
     const read = readHistory(text);
-    expect([read.format, read.takenForPairs, said(read)]).toEqual(['jepsen-log', true, operations]);
+    expect([read.format, read.takenForPairs, summaries(read)]).toEqual(['jepsen-log', true, operations]);
   });
   test("times come from the log's timestamps", () => {
     const at = (time: string, type: string): string => `${time}{GMT}\tINFO\t[w] jepsen.util: 0\t:${type}\t:read\tnil`;
@@ -196,7 +196,7 @@ describe("Jepsen's logs", () => {
   });
   test('multi-line errors and nemesis events', () => {
     const text = `:nemesis\t:info\t:start\tcut off n1\n0\t:invoke\t:read\tnil\n0\t:info\t:read\tnil\tjava.io.IOException: a\n  and b\n1\t:invoke\t:read\t"x\\ty"`;
-    expect(said(readHistory(text))).toEqual([
+    expect(summaries(readHistory(text))).toEqual([
       'nemesis info start "cut off n1"',
       '0 invoke read null',
       '0 info read null java.io.IOException: a',
@@ -213,7 +213,7 @@ describe("Porcupine's operations", () => {
     `{"ClientId":1,"Input":{"Op":"get","Key":"k"},"Call":${call},"Output":{"Value":"${value}"},"Return":${call + 10}}`;
   test('are sorted by time', () => {
     const text = `${get(40, '')}\n${put}`;
-    expect(said(readHistory(text))).toEqual([
+    expect(summaries(readHistory(text))).toEqual([
       '0 invoke put k "u"',
       '0 ok put k "u"',
       '1 invoke get k null',
@@ -231,7 +231,7 @@ describe("Porcupine's operations", () => {
     ],
     ['with numeric operation codes', `${put}\n${get(25, 'u')}`.replaceAll('"put"', '1').replaceAll('"get"', '0')],
   ])('%s', (_how, text) => {
-    expect(said(readHistory(text))).toEqual([
+    expect(summaries(readHistory(text))).toEqual([
       '0 invoke put k "u"',
       '1 invoke get k null',
       '0 ok put k "u"',
@@ -246,7 +246,9 @@ describe("Porcupine's operations", () => {
     const text = `${times(get(0, ''), now + 11n)}\n${times(put, now)}`;
     expect(linearizable(readHistory(text).history, kv).verdict).toBe('violation');
     // As in Porcupine, a call at the same time as a return overlaps it.
-    expect(said(readHistory(`${times(get(0, ''), now + 10n)}\n${times(put, now)}`))[1]).toBe('1 invoke get k null');
+    expect(summaries(readHistory(`${times(get(0, ''), now + 10n)}\n${times(put, now)}`))[1]).toBe(
+      '1 invoke get k null',
+    );
   });
   test('incomplete operations, concurrent operations of one client, and rejections', () => {
     const cas = (call: number, more: string): string =>
@@ -256,7 +258,7 @@ describe("Porcupine's operations", () => {
       cas(2, '"Output":null,"Return":9223372036854775807'),
       cas(3, '"Output":{"Err":"timeout"},"Return":8'),
     ].join('\n');
-    expect(said(readHistory(text))).toEqual([
+    expect(summaries(readHistory(text))).toEqual([
       '0 invoke cas k [1,2]',
       '1 invoke cas k [1,2]',
       '2 invoke cas k [1,2]',
@@ -276,7 +278,7 @@ describe('the w(key,value,session,transaction) format of Plume, PolySI and AWDIT
     const read = readHistory('w(1,5,0,0)\nr(2, 0, 0, 0)\nW(3,7,9,-1)\n# so\nr(1,5,1,1)\nr(1,0,1,2)\nr(4,0,0,3)\n');
     expect([read.format, read.hasTimes]).toEqual(['sessions', false]);
     const oks = read.history.filter(({ type }) => type !== 'invoke');
-    expect(said({ history: oks })).toEqual([
+    expect(summaries({ history: oks })).toEqual([
       '0 fail txn [["w",3,7]]',
       '1 ok txn [["w",1,5],["r",2,null]]',
       '2 ok txn [["r",1,5]]',
@@ -289,7 +291,7 @@ describe('the w(key,value,session,transaction) format of Plume, PolySI and AWDIT
   test("accepts the variant used in AWDIT's tests", () => {
     const read = readHistory('w 0 1\nw 1 1\n-----\nr 2 0\n=====\nr 0 1\nr 1 0\n');
     expect(read.format).toBe('sessions');
-    expect(said({ history: read.history.filter(({ type }) => type === 'ok') })).toEqual([
+    expect(summaries({ history: read.history.filter(({ type }) => type === 'ok') })).toEqual([
       '0 ok txn [["w",0,1],["w",1,1]]',
       '1 ok txn [["r",0,1],["r",1,null]]',
       '0 ok txn [["r",2,null]]',

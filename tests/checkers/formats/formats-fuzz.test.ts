@@ -65,7 +65,7 @@ describe('round trips', () => {
   });
 });
 
-/** A form in plain notation and as Clojure may print it, with metadata and namespaced maps. */
+/** An EDN form in two notations: plain, and as Clojure may print it, with metadata and namespaced maps. */
 interface TwoWays {
   readonly plain: string;
   readonly printed: string;

@@ -46,7 +46,7 @@ const JSON_LINES: readonly [string, Change][] = [
   ...SAVED,
   ['with leading spaces', eachLine((line) => `  ${line}`)],
   ['with spaces after colons and commas', eachLine((line) => line.replace(/([:,])(?=")/g, '$1 '))],
-  ['with its fields reversed', eachLine((line) => turned(line))],
+  ['with its fields reversed', eachLine((line) => withFieldsReversed(line))],
   ['with Unicode escapes', (text) => text.replaceAll('write', '\\u0077rite')],
   ['with a comma after each event', eachLine((line) => `${line},`)],
   ['with comments', eachLine((line) => `# so\n${line}\n// and so`)],
@@ -131,6 +131,6 @@ describe.each<[string, string, readonly HistoryEvent[], readonly [string, Change
   });
 });
 
-function turned(line: string): string {
+function withFieldsReversed(line: string): string {
   return JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(line) as object).reverse()));
 }

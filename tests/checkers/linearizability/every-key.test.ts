@@ -3,13 +3,13 @@ import { certificateFault, formatVerdict, kv, linearizable, type CheckOptions } 
 import type { HistoryEvent, Value } from '../../../engine/history.js';
 import { randomHistory } from '../random-history.js';
 
-/** Few values and many concurrent clients, so that the search needs millions of steps. */
+/** A history with few values and many concurrent clients, for which the search needs millions of steps. */
 const hard = randomHistory(
   { operations: 300, processes: 40, keys: 1, names: ['read', 'append', 'append', 'write'], values: 4 },
   1,
 );
 
-/** A key with an obvious stale read, placed before the other operations. */
+/** Builds the operations of a key with an obvious stale read, to be placed before the other operations. */
 function easy(key: string): HistoryEvent[] {
   const steps: [f: string, input: Value, output: Value][] = [
     ['write', 1, 1],

@@ -14,7 +14,7 @@ import type { HistoryEvent } from '../../../engine/history.js';
 import { chance, randomHistory, type HistoryShape } from '../random-history.js';
 import { SOAK } from '../soak.js';
 
-/** Returns the last event of the shortest prefix that the offline check refutes. */
+/** Returns the position of the last event of the shortest prefix that the offline check finds non-linearizable. */
 function firstRefuted(history: readonly HistoryEvent[], model: AnyModel): number {
   return history.findIndex((_, at) => linearizable(history.slice(0, at + 1), model).verdict === 'violation');
 }

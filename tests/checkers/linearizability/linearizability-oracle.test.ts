@@ -22,7 +22,10 @@ interface Tally {
   unconfirmed: string[];
 }
 
-/** Compares the checker with the definition on many small histories, and verifies every certificate. */
+/**
+ * Compares the checker with a brute-force implementation of the definition on many small histories, and verifies every
+ * certificate.
+ */
 function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyModel = model): Tally {
   const tally: Tally = { ok: 0, violation: 0, wrong: [], unconfirmed: [] };
   for (let seed = 0; seed < runs; seed++) {
@@ -33,7 +36,7 @@ function compare(model: AnyModel, shape: HistoryShape, runs = RUNS, judge: AnyMo
     if (result.verdict !== expected) tally.wrong.push(seed);
     const fault = certificateFault(history, judge, result);
     if (fault !== undefined) tally.unconfirmed.push(`seed ${seed}: ${fault}`);
-    // Without evidence the same search runs, but it stops at the first violated key.
+    // Without evidence the same search runs, but it stops at the first key with a violation.
     if (linearizable(history, model).verdict !== result.verdict) tally.wrong.push(seed);
   }
   return tally;
@@ -151,8 +154,8 @@ describe('the comparison detects', () => {
     lost: 0.35,
   };
 
-  /** Returns cas-register with one false declaration. */
-  function twisted(change: Partial<AnyModel['operations'][string]>, f: string): AnyModel {
+  /** Returns the cas-register model with one incorrect declaration. */
+  function withWrongDeclaration(change: Partial<AnyModel['operations'][string]>, f: string): AnyModel {
     const { name, summary, init, operations } = casRegister;
     return defineModel({
       name,
@@ -163,15 +166,15 @@ describe('the comparison detects', () => {
   }
 
   test('an operation that is wrongly declared pure', () => {
-    const wrong = twisted({ pure: (operation: Operation) => operation.outcome === 'ok' }, 'cas');
+    const wrong = withWrongDeclaration({ pure: (operation: Operation) => operation.outcome === 'ok' }, 'cas');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });
   test('an indeterminate write that is dropped although it was read', () => {
-    const wrong = twisted({ pure: (operation: Operation) => operation.outcome === 'unknown' }, 'write');
+    const wrong = withWrongDeclaration({ pure: (operation: Operation) => operation.outcome === 'unknown' }, 'write');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });
   test('a read that does not declare what it saw', () => {
-    const wrong = twisted({ reads: () => 7 }, 'read');
+    const wrong = withWrongDeclaration({ reads: () => 7 }, 'read');
     expect(compare(wrong, shape, RUNS, casRegister).wrong.length).toBeGreaterThan(0);
   });
 });

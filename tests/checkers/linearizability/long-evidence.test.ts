@@ -40,7 +40,9 @@ const chain = Array.from({ length: 100 }, (_, i): Done[] => [
   [3, 'read', null, (i + 2) % 5],
 ]).flat();
 
-/** Transactions on two registers that run one after the other; `withReads` also puts a read into those that write. */
+/**
+ * Generates sequential transactions on two registers. With `withReads`, transactions that write also contain a read.
+ */
 function transactions(length: number, seed: number, withReads: boolean): Done[] {
   const next = chance(seed);
   const state: Record<string, Value> = { x: null, y: null };
@@ -121,7 +123,10 @@ const CORRECT: readonly (readonly [AnyModel, (seed: number) => HistoryEvent[]])[
 ];
 const SHORT = { operations: 12, processes: 3, values: 2, lost: 0.1 };
 
-/** Keeps the operations' order but invokes them randomly early, so that they overlap. */
+/**
+ * Builds a history in which the operations take effect in the given order, but are invoked early by a random amount so
+ * that they overlap.
+ */
 function overlapping(operations: readonly Done[], seed: number): HistoryEvent[] {
   const next = chance(seed);
   const timed = operations.flatMap(([, f, input, output = input], i): [number, Line][] => [
@@ -149,7 +154,7 @@ test.each(CORRECT.map(([model, make]) => [model.name, model, make] as const))(
         if (fault === 'the evidence is linearizable') allowed++;
       }
     }
-    // Only the parts whose omissions are allowed test the rules.
+    // A subset exercises the omission rules only if the certificate checker accepts its omissions.
     expect(allowed).toBeGreaterThan(20 * SOAK);
   },
 );

@@ -17,7 +17,7 @@ import { SOAK } from '../soak.js';
  * Checks a history with the register fast path and with the general path, which is forced by returning true from the
  * first `shouldStop` call. Their memory use differs and is not compared.
  */
-function bothWays(history: readonly HistoryEvent[], model: AnyModel) {
+function checkWithBothPaths(history: readonly HistoryEvent[], model: AnyModel) {
   let asked = 0;
   return [
     { ...linearizable(history, model, { evidence: true }), memoryBytes: 0 },
@@ -50,7 +50,7 @@ describe('the register fast path agrees with the general path', () => {
         const { key: _, ...rest } = event;
         return event.f === 'write' && change() < 0.2 ? { ...rest, type: 'fail', error: 'refused' } : rest;
       });
-      const [glance, closely] = bothWays(history, kv);
+      const [glance, closely] = checkWithBothPaths(history, kv);
       expect(JSON.stringify(glance), `seed ${seed}`).toBe(JSON.stringify(closely));
       expect(certificateFault(history, kv, glance)).toBeUndefined();
       tally[glance.verdict]++;
@@ -71,7 +71,7 @@ describe('the register fast path agrees with the general path', () => {
         lost: 0.05,
       } as const;
       const history = randomHistory(shape, seed);
-      const [glance, closely] = bothWays(history, register);
+      const [glance, closely] = checkWithBothPaths(history, register);
       expect(JSON.stringify(glance), `seed ${seed}`).toBe(JSON.stringify(closely));
       verdicts.add(`${glance.verdict} by ${glance.keys[0]?.by}`);
     }
@@ -118,7 +118,7 @@ describe('other histories fall back to the general path', () => {
     const history = historyOf(...lines).map((event) =>
       event.type === 'fail' ? { ...event, error: 'precondition-failed' } : event,
     );
-    const [glance, closely] = bothWays(history, casRegister);
+    const [glance, closely] = checkWithBothPaths(history, casRegister);
     expect(glance).toEqual(closely);
     expect(glance.verdict).toBe('ok');
     expect(glance.keys[0]?.by).not.toBe('register');
@@ -156,7 +156,7 @@ describe('violations are detected', () => {
   };
 
   test.each(Object.entries(cases))('%s', (_, lines) => {
-    const [glance, closely] = bothWays(historyOf(...lines), kv);
+    const [glance, closely] = checkWithBothPaths(historyOf(...lines), kv);
     expect(glance).toEqual(closely);
     expect(glance.verdict).toBe('violation');
     expect(glance.keys[0]?.evidence).toBeDefined();
@@ -174,7 +174,7 @@ test('keys and values are compared by content, and keys are ordered by first inv
     [5_000, 'ok', 'read', 'b', '[1]'],
     [7, 'ok', 'read', { row: 2, table: 1 }, [1]],
   );
-  const [glance, closely] = bothWays(history, kv);
+  const [glance, closely] = checkWithBothPaths(history, kv);
   expect(glance).toEqual(closely);
   expect(glance.verdict).toBe('ok');
   expect(glance.keys.map(({ key, linearisation }) => [key, linearisation])).toEqual([

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../../../engine/history.js';
 import { crowdHistory, type Crowd } from '../crowd.js';
 import { worlds, type World } from '../worlds.js';
 
-// With duplicate values, the results do not constrain the container's order enough for the search to finish.
+// With duplicate values, the results constrain the order of the container too little, so the search may not finish.
 const HARD = new Set(['queue', 'stack', 'priority-queue']);
 
 function judged(world: World, history: HistoryEvent[]): LinearizabilityResult {

@@ -14,7 +14,7 @@ const RUNS = 60 * SOAK;
 function compare(world: World, crowd: Crowd): { ok: number; violation: number } {
   const tally = { ok: 0, violation: 0 };
   for (let seed = 0; seed < RUNS; seed++) {
-    // With two steps per operation, four operations have as many orders as eight ordinary ones.
+    // Each operation has two steps, so four of them have as many orders as eight single-step operations.
     const few = world.begin === undefined ? crowd : { ...crowd, operations: 4 };
     const history = crowdHistory(world, few, seed);
     const result = linearizable(history, world.model, { evidence: true });
@@ -41,8 +41,8 @@ describe('every model agrees with the definition on small histories', () => {
 });
 
 /**
- * These histories are too long for brute force, but a certificate is a proof. Above eight operations, the evidence also
- * erases responses.
+ * These histories are too long for brute force, so the verdicts are verified through their certificates instead. They
+ * also cover the erasure of responses, which applies to counterexamples of more than eight operations.
  */
 describe('every verdict on longer histories has a valid certificate', () => {
   test.each(Object.entries(worlds))('%s', (_name, world) => {
@@ -82,7 +82,7 @@ describe('model declarations', () => {
     expect(left).toBeGreaterThan(world.begin === undefined ? 0 : -1);
   });
 
-  /** Follows a valid order and tries every operation in every state along it. */
+  /** Replays a valid order, and tries every operation in each intermediate state. */
   test.each(Object.entries(worlds).filter(([, { begin }]) => begin === undefined))(
     '%s: pure, reads, writes and foresee hold in the states of its histories',
     (_name, world) => {
@@ -103,7 +103,7 @@ describe('model declarations', () => {
         let state: unknown = model.init();
         for (const one of [...order, undefined]) {
           expect(mayBe(state), `seed ${seed}`).toBe(true);
-          for (const other of order) expect(brokenPromise(world, state, other), `seed ${seed}`).toBeUndefined();
+          for (const other of order) expect(falseDeclaration(world, state, other), `seed ${seed}`).toBeUndefined();
           if (one !== undefined) state = model.rule(one.f)?.step(state, one)[0];
         }
       }
@@ -111,7 +111,7 @@ describe('model declarations', () => {
   );
 });
 
-function brokenPromise({ model }: World, before: unknown, operation: Operation): string | undefined {
+function falseDeclaration({ model }: World, before: unknown, operation: Operation): string | undefined {
   const rule = model.rule(operation.f);
   const after: readonly unknown[] = rule?.step(before, operation) ?? [];
   const pure = isPure(model, operation);

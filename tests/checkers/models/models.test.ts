@@ -28,7 +28,7 @@ function operation(
 
 const state = fc.constantFrom<Value>(null, '', 'a', 'ab', 0, 1, ['a'], ['a', 'b'], { a: 1 });
 
-/** Generates any operation of the model, with any outcome. */
+/** Generates an arbitrary operation of the model, with an arbitrary outcome. */
 function operations(model: AnyModel): fc.Arbitrary<Operation> {
   const names = Object.entries(model.operations).flatMap(([name, rule]) => [name, ...(rule.also ?? [])]);
   return fc
@@ -48,8 +48,8 @@ function operations(model: AnyModel): fc.Arbitrary<Operation> {
     .filter((one) => one.outcome !== 'failed' || model.rule(one.f)?.observed?.(one) === true);
 }
 
-/** Verifies a model's declarations about an operation, which the checker trusts. */
-function brokenPromise(model: AnyModel, given: Operation, before: Value): string | undefined {
+/** Verifies the model's declarations for an operation. The checker trusts these declarations, so they must be true. */
+function falseDeclaration(model: AnyModel, given: Operation, before: Value): string | undefined {
   const rule = model.rule(given.f);
   if (rule === undefined) return 'no rule';
   const after = rule.step(before, given) as readonly Value[];
@@ -70,7 +70,7 @@ describe("a model's declarations are true", () => {
   test.each([register, casRegister, kv, kvText].map((model) => [model.name, model] as const))('%s', (_name, model) => {
     fc.assert(
       fc.property(operations(model), state, (given, before) => {
-        expect(brokenPromise(model, given, before)).toBeUndefined();
+        expect(falseDeclaration(model, given, before)).toBeUndefined();
       }),
       { seed: 1, numRuns: 3_000 },
     );
@@ -80,9 +80,9 @@ describe("a model's declarations are true", () => {
       ...casRegister,
       operations: { ...casRegister.operations, cas: { ...casRegister.operations['cas'], pure: true } as never },
     });
-    expect(brokenPromise(wrong, operation('cas', [0, 1], [0, 1], 'ok'), 0)).toBe('pure, but changes the state');
+    expect(falseDeclaration(wrong, operation('cas', [0, 1], [0, 1], 'ok'), 0)).toBe('pure, but changes the state');
     const lax = defineModel({ ...register, operations: { read: { step: (s: Value) => [s], reads: () => 1 } } });
-    expect(brokenPromise(lax, operation('read', null, 2, 'ok'), 2)).toBe('reads something else');
+    expect(falseDeclaration(lax, operation('read', null, 2, 'ok'), 2)).toBe('reads something else');
   });
 });
 

@@ -13,7 +13,7 @@ import { LEVELS } from '../../../checkers/transactions/levels.js';
 import type { HistoryEvent, Value } from '../../../engine/index.js';
 import { history, inTurn, linesOf, type Done, type Line } from '../workload-histories.js';
 
-/** Returns the reason if the check compared nothing, and otherwise the verdict. */
+/** Returns the reason if the check was vacuous, and otherwise the verdict. */
 function outcome(judgement: Judgement): string {
   if (judgement.isUnanswered !== true) return judgement.verdict;
   expect([judgement.verdict, judgement.report().verdict, judgement.picture().verdict]).toEqual(

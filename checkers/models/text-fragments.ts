@@ -1,18 +1,30 @@
-/** Strings are not split if the pieces have more distinct lengths than this. */
+/**
+ * The maximum number of distinct fragment lengths. Splitting tries every length at each offset, so it is too slow
+ * beyond this limit.
+ */
 const LENGTHS_MAX = 24;
 
-/** The reason a string cannot be split: at some offset, either no piece or several pieces match. */
+/**
+ * The reason why a string cannot be split into known fragments: at some offset, either no fragment or more than one
+ * fragment matches.
+ */
 export type Stopped = 'nothing fits' | 'several fit';
 
-/** The distinct strings from which longer strings are concatenated, numbered from 0 in order of first appearance. */
-export class TextPieces {
+/**
+ * The distinct strings (fragments) that clients wrote or appended, numbered from 0 in order of first appearance. They
+ * are used to split a read into its updates: with the fragments "ab" and "c", the read "cab" splits into "c" and "ab".
+ */
+export class TextFragments {
   private constructor(
     private readonly numbers: ReadonlyMap<string, number>,
     private readonly lengths: readonly number[],
   ) {}
 
-  /** Returns undefined if splitting is impractical, because a piece is empty or there are too many distinct lengths. */
-  static of(texts: Iterable<string>): TextPieces | undefined {
+  /**
+   * Returns undefined if splitting would be impractical, because a fragment is empty or the fragments have too many
+   * distinct lengths.
+   */
+  static of(texts: Iterable<string>): TextFragments | undefined {
     const numbers = new Map<string, number>();
     const lengths = new Set<number>();
     for (const text of texts) {
@@ -20,7 +32,7 @@ export class TextPieces {
       numbers.set(text, numbers.size);
       lengths.add(text.length);
     }
-    return lengths.has(0) || lengths.size > LENGTHS_MAX ? undefined : new TextPieces(numbers, [...lengths]);
+    return lengths.has(0) || lengths.size > LENGTHS_MAX ? undefined : new TextFragments(numbers, [...lengths]);
   }
 
   get size(): number {
@@ -32,15 +44,16 @@ export class TextPieces {
   }
 
   /**
-   * Splits a string, calling `each` with the number and end offset of every piece. Returns the reason if it cannot
-   * finish.
+   * Splits a string into known fragments, and calls `each` with the number and end offset of every fragment. Returns
+   * undefined on success, and otherwise the reason for the failure.
    */
   split(text: string, each: (number: number, end: number) => void): Stopped | undefined {
     for (let place = 0; place < text.length;) {
       let [found, end] = [-1, place];
       for (const length of this.lengths) {
         const number = this.numbers.get(text.slice(place, place + length));
-        // At the end of the string, a longer slice yields the same piece again.
+        // Near the end of the string, slices of different lengths are truncated to the same fragment. Count it only
+        // once.
         if (number === undefined || number === found) continue;
         if (found !== -1) return 'several fit';
         [found, end] = [number, Math.min(text.length, place + length)];
@@ -52,7 +65,7 @@ export class TextPieces {
     return undefined;
   }
 
-  /** Returns the piece that a string starts with, if it is unique. */
+  /** Returns the number of the fragment that the string starts with, or the reason why there is no unique match. */
   firstOf(text: string): number | Stopped {
     let found: number | undefined;
     for (const length of this.lengths) {
@@ -64,7 +77,7 @@ export class TextPieces {
     return found ?? 'nothing fits';
   }
 
-  /** True if the string ends with one of the wanted pieces. */
+  /** True if the string ends with a fragment that `wanted` accepts. */
   isEnd(text: string, wanted: (number: number) => boolean): boolean {
     return this.lengths.some((length) => {
       const number = this.numbers.get(text.slice(-length));

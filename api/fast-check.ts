@@ -39,13 +39,16 @@ const US_PER_MS = 1_000;
 const INJECTION_WINDOW = 0.6;
 const LONGEST_OUTAGE = 0.2;
 /** The smallest cluster that still has a majority when one node is down. */
-const NODES_FEW = 3;
-/** With more keys, a short workload would rarely touch the same key twice. */
-const KEYS_FEW = 2;
+const SMALL_CLUSTER_SIZE = 3;
+/**
+ * The maximum number of keys in a generated workload. With more keys, a short workload would rarely touch the same key
+ * twice.
+ */
+const KEYS_MAX = 2;
 
 /**
- * Generates cluster sizes, by default from 3 up to the scenario's own size, for which its options may be tuned. If the
- * scenario refers to nodes by name, its cluster is kept unchanged.
+ * Generates cluster sizes. By default, they range from 3 to the scenario's own size, because the scenario's options may
+ * not suit a larger cluster. If the scenario refers to nodes by name, its cluster is kept unchanged.
  */
 export function clusters(scenario: Scenario, { min, max }: Bounds = {}): fc.Arbitrary<number | string[]> {
   const { nodes, input } = scenario;
@@ -53,13 +56,13 @@ export function clusters(scenario: Scenario, { min, max }: Bounds = {}): fc.Arbi
   // Every node that the scenario names must exist, including nodes named in the protocol's options.
   if (typeof nodes !== 'number') return fc.constant([...nodes]);
   if (/"n\d+"/.test(JSON.stringify(hasWorkload(scenario) ? world : { ...world, script }))) return fc.constant(nodes);
-  return fc.integer({ min: min ?? Math.min(NODES_FEW, nodes), max: max ?? nodes });
+  return fc.integer({ min: min ?? Math.min(SMALL_CLUSTER_SIZE, nodes), max: max ?? nodes });
 }
 
 /**
- * Generates scripts of 0 to 20 operations (by default) of the kinds that the scenario's clients perform. Arguments are
- * filled in as in `run` and `fuzz`. An operation with `then` counts as one, and adds all of its requests. For a
- * scenario that has only a `script`, it generates subsets of that script.
+ * Generates scripts of 0 to 20 operations (by default), using the request types that the scenario's clients send.
+ * Arguments are filled in as in `run` and `fuzz`. An operation with follow-up requests (`then`) counts as one
+ * operation. If the scenario has a `script` but no workload, subsets of that script are generated instead.
  */
 export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}): fc.Arbitrary<Operation[]> {
   const { clients, until, protocol, input } = scenario;
@@ -71,20 +74,20 @@ export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}
     });
   }
   const kinds = clients!.operations.filter(({ weight = 1 }) => weight > 0);
-  // Each group of nodes has its own keys, and only the engine knows their names.
-  const keys = scenario.groupSize === undefined ? Math.min(clients!.keys ?? 1, KEYS_FEW) : 1;
+  // Each group of nodes has its own keys, whose names are internal to the engine, so use only the first key.
+  const keys = scenario.groupSize === undefined ? Math.min(clients!.keys ?? 1, KEYS_MAX) : 1;
   const operation = fc
     .record({
-      at: moments(until, 1),
+      at: startTimes(until, 1),
       client: fc.integer({ min: 1, max: Math.max(1, clients!.count) }),
       kind: fc.constantFrom(...kinds),
       key: fc.integer({ min: 0, max: keys - 1 }),
     })
     .map(({ at, client, kind, key }) =>
-      // A client issues requests that have the same time in sequence.
+      // If several requests of a client have the same time, the client sends them one after another.
       [kind, ...(kind.then ?? [])].map(
         ({ request, args = usualArguments(request, kindsOf(protocol, request)), keep }) => {
-          // In a script, `$key` is always the first key.
+          // In a script, `$key` always expands to the first key, so any other key must be named explicitly.
           const filled = filledIn(args, (variable) => (variable === '$key' && key > 0 ? keyName(key) : variable));
           return {
             at,
@@ -111,12 +114,16 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
   const { until, protocol, swarm } = scenario;
   const families = swarmFamilies(swarm ?? {});
   if (families.length === 0) return fc.constant([]);
-  const few = nodesOf(scenario).slice(0, NODES_FEW);
+  const few = nodesOf(scenario).slice(0, SMALL_CLUSTER_SIZE);
   const leader = protocol.roles?.includes('leader') === true ? ['leader'] : [];
   const whom = fc.constantFrom<Whom[]>(...few, ...leader, { random: 1 }, { random: 2 });
   const kinds = families.map((family) => actions(family, whom, Object.keys(protocol.onMessage)));
   const fault = fc
-    .record({ action: fc.oneof(...kinds), at: moments(until, INJECTION_WINDOW), for: spans(until * LONGEST_OUTAGE) })
+    .record({
+      action: fc.oneof(...kinds),
+      at: startTimes(until, INJECTION_WINDOW),
+      for: durations(until * LONGEST_OUTAGE),
+    })
     .map(({ action, ...when }) => ({ ...action, ...when }) as Fault);
   return fc.array(fault, { minLength: min, maxLength: max });
 }
@@ -155,14 +162,17 @@ export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<One
     });
 }
 
-/** Times in steps of 1% of the run. Message latencies are random anyway, and coarse steps shrink quickly. */
-function moments(until: Micros, part: number): fc.Arbitrary<string> {
+/**
+ * Generates times in steps of 1% of the run. Finer steps would add little, because message latencies are random, and
+ * coarse steps shrink quickly.
+ */
+function startTimes(until: Micros, part: number): fc.Arbitrary<string> {
   const hundredth = until / 100 / US_PER_MS;
   return fc.integer({ min: 0, max: 100 * part }).map((count) => `${Math.round(count * hundredth)}ms`);
 }
 
-/** Durations of every magnitude: an outage of a few milliseconds exposes bugs that a one-second outage hides. */
-function spans(longest: Micros): fc.Arbitrary<string> {
+/** Generates durations from 1 ms to 5 s, since a very short outage can expose bugs that a long one hides. */
+function durations(longest: Micros): fc.Arbitrary<string> {
   const round = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000];
   return fc.constantFrom(...round.filter((ms) => ms === 1 || ms * US_PER_MS <= longest)).map((ms) => `${ms}ms`);
 }

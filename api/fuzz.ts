@@ -1,5 +1,5 @@
 /**
- * `splitbrain/fuzz`: find, shrink and explain failures in the current thread. `splitbrain/node` does this on all cores.
+ * `splitbrain/fuzz`: find, shrink and explain failures in the current thread. To use all cores, see `splitbrain/node`.
  *
  * @module splitbrain/fuzz
  */

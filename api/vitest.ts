@@ -5,13 +5,13 @@
  */
 import { test } from 'vitest';
 import type { Scenario } from '../scenarios/index.js';
-import { blamedOn, callersOf } from './test-support/scenario-failure.js';
+import { withCallerStack, callersOf } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
 export type { SeedOptions } from './test-support/seed-test.js';
 
 /** Disables vitest's timeout. The number of seeds already bounds the test, and a timeout could hide a failure. */
-const NEVER = 0;
+const NO_TIMEOUT = 0;
 
 /**
  * Declares a vitest test that runs a scenario with many seeds, like `expectNoFailure` from `splitbrain/testing`.
@@ -20,12 +20,16 @@ const NEVER = 0;
 export function testScenario(scenario: Scenario, options: SeedOptions = {}): void {
   const callers = callersOf(testScenario);
   const { bug } = options;
-  test(bug === undefined ? scenario.name : `${scenario.name} with ${bug}`, { timeout: NEVER }, async ({ task }) => {
-    const seedsFile = task.file.filepath.replace(/\.\w+$/, '.seeds');
-    try {
-      await testSeeds(scenario, { seedsFile, ...options }, 'testScenario(scenario');
-    } catch (error) {
-      throw blamedOn(callers, error);
-    }
-  });
+  test(
+    bug === undefined ? scenario.name : `${scenario.name} with ${bug}`,
+    { timeout: NO_TIMEOUT },
+    async ({ task }) => {
+      const seedsFile = task.file.filepath.replace(/\.\w+$/, '.seeds');
+      try {
+        await testSeeds(scenario, { seedsFile, ...options }, 'testScenario(scenario');
+      } catch (error) {
+        throw withCallerStack(callers, error);
+      }
+    },
+  );
 }

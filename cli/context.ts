@@ -10,7 +10,10 @@ export interface CommandContext {
   readonly signal: AbortSignal;
 }
 
-/** Connects a function of `splitbrain/node` to the command's workers, terminal and Ctrl-C. */
+/**
+ * Returns the options that connect a `splitbrain/node` function to the command's worker pool, terminal and abort
+ * signal.
+ */
 export function taskOptions({ terminal, pool, signal }: CommandContext, workers = pool.concurrency): TaskOptions {
   return {
     workers,

@@ -6,7 +6,8 @@ import type { Terminal } from '../report/text/terminal.js';
 import type { Repro } from '../search/index.js';
 
 /**
- * Holds the path of the latest repro. It is always in `.splitbrain`, whatever `--out` says, so that it can be found.
+ * The file that stores the path of the latest repro. It is always in `.splitbrain`, regardless of `--out`, so that
+ * later commands can find it.
  */
 const POINTER = join('.splitbrain', 'latest');
 
@@ -42,7 +43,7 @@ export function latestFailure(command: string, terminal: Terminal): string {
   return file;
 }
 
-/** Nobody asked for these files, so a read-only folder must not change the output or the exit status. */
+/** Saving the latest failure is best-effort: a read-only folder must not change the command's output or exit status. */
 function ignoringWriteErrors(write: () => void): void {
   try {
     write();

@@ -12,12 +12,12 @@ import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
 
-// For the tests, which run the built command in their own process.
+// Exported for tests that run the built command in-process.
 export { terminalOf, WorkerPool };
 
 /** A second Ctrl-C within this time exits immediately. */
 const SECOND_INTERRUPT_MS = 3_000;
-/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
+/** The signals sent by Ctrl-C, by `kill`, and by closing the terminal. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
@@ -69,7 +69,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   return status;
 }
 
-/** Runs one command. The context can be reused afterwards. Pass any error to `report`. */
+/** Runs one command. The context can be reused afterwards. The caller should pass any thrown error to `report`. */
 export async function execute(argv: readonly string[], context: CommandContext): Promise<ExitCode> {
   let code: ExitCode = EXIT.ok;
   const done = (status: ExitCode): void => {

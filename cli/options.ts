@@ -8,7 +8,8 @@ import { NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../scenarios/index.js';
 
 /** Help text for the formats that `writeHistoryFile` selects by file extension. */
-export const HISTORY_FORMATS_HELP = "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
+export const HISTORY_FORMATS_HELP =
+  "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
 /** The help text of `--bug`, shared by all commands that accept it. */
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
@@ -65,7 +66,7 @@ export function seedsOption(text: string): number {
   return countUpTo(SEEDS_MAX, text, '; use fuzz for more');
 }
 
-/** Each seed runs every partition of every store, and the histories are kept in memory. */
+/** The seed limit for `cap`. Each seed runs every store under every partition, and the histories are kept in memory. */
 const CAP_SEEDS_MAX = 10_000;
 
 export function capSeedsOption(text: string): number {
@@ -115,7 +116,7 @@ export function shardOption(text: string): { readonly index: number; readonly co
   return { index: shard, count: of };
 }
 
-/** Parses one `--set key=value` and adds it to the earlier ones. */
+/** Parses one `--set key=value` option and merges it into the earlier settings. */
 export function settingOption(text: string, before: Settings = {}): Settings {
   const at = text.indexOf('=');
   if (at < 1 || text.startsWith('.') || /\.[.=]/.test(text.slice(0, at + 1)))

@@ -2,10 +2,13 @@ import { widthOf } from '../report/text/layout.js';
 import { runScreen, withoutCauses } from '../report/text/run-screen.js';
 import { taskOptions, type CommandContext } from './context.js';
 
-/** The most steps of the causal chain that fit on one screen. */
+/** The maximum number of causal-chain steps to print, so that the chain fits on one screen. */
 const LINKS_MAX = 16;
 
-/** Replays a repro and prints its run. The causes of a minimized run are left to `briefExplanation`. */
+/**
+ * Replays a repro and prints its run. For a minimized run, the causes are omitted, because `briefExplanation` prints
+ * them.
+ */
 export async function printRepro(
   file: string,
   isMinimized: boolean,
@@ -15,7 +18,10 @@ export async function printRepro(
   terminal.out(`${runScreen(isMinimized ? withoutCauses(run) : run, terminal)}\n`);
 }
 
-/** Formats the explanation that `fuzz` and `shrink` print below a minimized run. Empty if there is none. */
+/**
+ * Formats the explanation that `fuzz` and `shrink` print below a minimized run. Returns an empty string if there is no
+ * explanation.
+ */
 export async function briefExplanation(file: string, workers: number, context: CommandContext): Promise<string> {
   const { explainBriefly } = await import('../node/campaign/explain.js');
   const { explanationLines } = await import('../report/text/explain-screen.js');

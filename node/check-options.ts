@@ -2,15 +2,21 @@ import { formatPlain } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { nearest } from '../scenarios/schema/nearest.js';
 
-/** Returns what is wrong with a value, or null if it is valid. These rules avoid zod, which is slow to load. */
+/**
+ * A validation rule. Returns an error message, or null if the value is valid. These rules do not use zod, which is slow
+ * to load.
+ */
 type Rule = (value: unknown) => string | null;
 
 export type Rules<Options> = Readonly<Record<keyof Options, Rule>>;
 
-/** Every thread costs memory, however many cores the machine has. */
+/** The maximum number of workers. Each thread uses memory, even if there is no core to run it on. */
 export const WORKERS_MAX = 256;
 
-/** The limit where every seed's outcome is kept in memory. `fuzz` keeps only failures, and has no limit. */
+/**
+ * The maximum number of seeds for commands that keep every outcome in memory. `fuzz` keeps only failures, so it has no
+ * limit.
+ */
 export const SEEDS_MAX = 1_000_000;
 
 /** The longest delay that a Node timer supports. */

@@ -60,7 +60,7 @@ export async function runTask<Options extends TaskOptions, Result>(
   const executor = options.executor ?? new WorkerPool({ onLog: log });
   const controller = new AbortController();
   const { signal } = controller;
-  // Every running job listens to the signal, and Node would print a warning from the eleventh on.
+  // Every running job listens to the signal, and by default Node warns if there are more than ten listeners.
   setMaxListeners(0, signal);
   const abort = (): void => controller.abort(options.signal?.reason);
   if (options.signal?.aborted === true) abort();
@@ -76,9 +76,9 @@ export async function runTask<Options extends TaskOptions, Result>(
 }
 
 /**
- * Maps items with up to `workers` calls in flight, and starts no more once the task is cancelled.
+ * Maps items with up to `workers` calls in flight. No new calls start once the task is cancelled.
  *
- * @returns the results in the order of the items, without those that are undefined or were never started
+ * @returns the results in item order, omitting undefined results and items that were never started
  */
 export async function mapInParallel<Item, Result>(
   items: readonly Item[],

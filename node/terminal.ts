@@ -18,14 +18,14 @@ interface OutletStream {
 export function terminalOf({ stdout, stderr, env }: Outlet): Terminal {
   const forced = env['FORCE_COLOR'] !== undefined && env['FORCE_COLOR'] !== '0';
   const colour = (stdout.isTTY === true || forced) && (env['NO_COLOR'] ?? '') === '' && env['TERM'] !== 'dumb';
-  let moving = false;
+  let hasStatusLine = false;
   const settle = (): void => {
-    if (moving) stderr.write('\r\x1b[2K');
-    moving = false;
+    if (hasStatusLine) stderr.write('\r\x1b[2K');
+    hasStatusLine = false;
   };
   return {
     colour,
-    columns: stdout.columns ?? columnsFrom(env['COLUMNS']) ?? COLUMNS_ELSEWHERE,
+    columns: stdout.columns ?? columnsFrom(env['COLUMNS']) ?? DEFAULT_COLUMNS,
     out(text) {
       settle();
       stdout.write(`${shown(text, colour)}\n`);
@@ -38,14 +38,14 @@ export function terminalOf({ stdout, stderr, env }: Outlet): Terminal {
     progress(text) {
       if (stderr.isTTY !== true) return;
       stderr.write(`\r\x1b[2K${legible(text).slice(0, Math.max(20, (stderr.columns ?? 80) - 1))}`);
-      moving = true;
+      hasStatusLine = true;
     },
     settle,
   };
 }
 
 /** The width to use when the output is a file or a pipe. */
-const COLUMNS_ELSEWHERE = 120;
+const DEFAULT_COLUMNS = 120;
 
 function columnsFrom(text: string | undefined): number | undefined {
   const value = Number(text);

@@ -8,11 +8,11 @@ const RUNS_WITHOUT_INPUT_MAX = 50;
 const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: readonly CheckTotal[] }>();
 
 /**
- * Fails a property test in which a check never has input, for example because the store answers no request. A single
- * generated run may well be empty, and fast-check has no hook for the end of a property, so the runs of each scenario
- * are added up here.
+ * Fails a property test if one of the scenario's checks never has any input, for example because the store never
+ * responds. A single generated run may legitimately be empty, and fast-check has no hook that runs after a property, so
+ * this function accumulates coverage over all runs of each scenario.
  *
- * @throws ScenarioFailure
+ * @throws ScenarioFailure if a required check has had no input after `RUNS_WITHOUT_INPUT_MAX` runs
  */
 export function expectCoverage(scenario: Scenario, run: ScenarioRun): void {
   const before = seen.get(scenario) ?? { runs: 0, totals: [] };

@@ -21,7 +21,8 @@ export interface FoundFailure {
 
 const SHRINK_RUNS = 5_000;
 /**
- * The limit on shrinking, since someone is waiting for the test. It is CPU time, so load does not change the result.
+ * The time limit for shrinking, which keeps a failing test responsive. It is measured in CPU time, so that the load on
+ * the machine does not affect the result.
  */
 const SHRINK_MS = 10_000;
 
@@ -29,7 +30,8 @@ const SHRINK_MS = 10_000;
  * Runs seeds in this thread until one fails. It never yields to the event loop, so a test runner's timeout cannot fire
  * between a failure and its report.
  *
- * @returns the first failure; otherwise the first undecided seed; otherwise the coverage of the checks
+ * @returns the first failing seed or, if none fails, the first undecided seed. If all seeds pass, returns the coverage
+ *   of each check.
  */
 export async function findFailure(
   scenario: Scenario,

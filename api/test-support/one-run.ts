@@ -22,8 +22,8 @@ export function reproOfRun(scenario: Scenario, run: OneRun): Repro {
 }
 
 /**
- * True if the run is undecided or has a violation. A liveness violation counts only if the run names that property:
- * with few operations, or with permanent faults, clients can wait in vain even though the protocol is correct.
+ * True if the run is undecided or has a violation. A liveness violation counts only if the repro names that property,
+ * because a run with few operations or with permanent faults can fail to make progress even if the protocol is correct.
  */
 export function fails(run: ScenarioRun, repro: Repro): boolean {
   if (run.verdict === 'undecided') return true;

@@ -5,7 +5,10 @@ export class ScenarioFailure extends Error {
   override readonly name = 'ScenarioFailure';
 }
 
-/** Returns the stack above `called`, without the frames of Node and of packages such as the test runner. */
+/**
+ * Returns the stack frames of the callers of `called`, omitting frames from Node and from packages such as the test
+ * runner.
+ */
 export function callersOf(called: (...args: never[]) => unknown): string {
   const holder: { stack?: string } = {};
   Error.captureStackTrace(holder, called);
@@ -14,7 +17,7 @@ export function callersOf(called: (...args: never[]) => unknown): string {
 }
 
 /** Replaces the error's stack with `callers`, so that the test runner points at the test rather than at splitbrain. */
-export function blamedOn(callers: string, error: unknown): unknown {
+export function withCallerStack(callers: string, error: unknown): unknown {
   if (error instanceof ScenarioFailure || error instanceof UsageError)
     error.stack = [`${error.name}: ${error.message}`, callers].join('\n').trimEnd();
   return error;

@@ -44,7 +44,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const seeds = seedsOf(options, file);
   const found = await findFailure(scenario, seeds, bug);
   if ('checks' in found) {
-    // A list of seeds repeats earlier failures, and need not exercise every check.
+    // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object') expectChecked(scenario, seeds.length, found.checks);
     return;
   }
@@ -53,7 +53,7 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const reproduce = `${call}, { ${again} })`;
   const look = page ?? `${call}, { ${again}, page: 'run.html' })`;
   const isKept = file !== null && keepSeeds && verdict === 'violation';
-  const kept = isKept ? keptIn(file, seedsFile!, seed, `${scenario.name}: ${property}`) : null;
+  const kept = isKept ? saveSeed(file, seedsFile!, seed, `${scenario.name}: ${property}`) : null;
   throw new ScenarioFailure(
     textOf(scenario, found, { reproduce, look, ...(page === undefined ? {} : { page }) }, bug, kept),
   );
@@ -71,9 +71,10 @@ function isCi(): boolean {
 }
 
 /**
- * Adds the seed to the file and describes the outcome. A write error must not hide the failure, so it is not thrown.
+ * Adds the seed to the file and returns a message that describes the outcome. Write errors are reported in that message
+ * rather than thrown, so that they cannot hide the test failure.
  */
-function keptIn(file: SeedsFile, path: string, seed: string, why: string): string | null {
+function saveSeed(file: SeedsFile, path: string, seed: string, why: string): string | null {
   try {
     return file.add(seed, why) ? `seed ${seed} in ${shown(path)}; it will run first from now on` : null;
   } catch (error) {
@@ -94,7 +95,7 @@ function textOf(
     ...(small === null ? [] : [shrunkLine(small, `seed ${seed}`, terminal)]),
     ...(kept === null ? [] : wrapped('kept', kept.split(' '), terminal, ' ')),
   ];
-  const unjudged = { scenario, seed, bug, property: undefined, digest: null };
-  const repro = small?.repro ?? outcome.repro ?? reproOf(unjudged, {}, drawSwarm(scenario, seed).added);
+  const runIdentity = { scenario, seed, bug, property: undefined, digest: null };
+  const repro = small?.repro ?? outcome.repro ?? reproOf(runIdentity, {}, drawSwarm(scenario, seed).added);
   return failureText(scenario, repro, advice, more);
 }

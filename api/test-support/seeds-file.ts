@@ -7,12 +7,13 @@ const HEAD = `# Seeds that have failed. The test file next to this one runs them
 # Delete a line when it is no longer useful. In a merge conflict, keep both sides.
 `;
 const SEED_MAX = 200;
-/** A git conflict marker. Markers are skipped, so the seeds from both sides count. */
+/** Matches a git conflict marker. Markers are skipped, so the seeds from both sides of a conflict are run. */
 const MERGE_MARK = /^(<{7}|\|{7}|={7}|>{7})( |$)/;
 
 /**
- * A file of seeds that have failed, one per line, each with the violated property as a comment. Seeds are not tied to a
- * scenario: each costs only one run, so every test in a file runs all of them, and scenarios can be renamed.
+ * A file that lists previously failing seeds, one per line, with the violated property as a comment. Seeds are not tied
+ * to a scenario, so scenarios can be renamed freely. Every test in a test file runs all the seeds, which costs only one
+ * run per seed.
  */
 export class SeedsFile {
   constructor(private readonly path: string) {}
@@ -27,7 +28,7 @@ export class SeedsFile {
   }
 
   /**
-   * Adds a seed. All other lines are preserved, including comments and seeds that another process has added meanwhile.
+   * Adds a seed. All other lines are preserved, including comments and any seeds added by another process.
    *
    * @returns true if the seed was new
    * @throws UsageError if the file cannot be written
@@ -36,7 +37,7 @@ export class SeedsFile {
     if (this.seeds().includes(seed)) return false;
     const before = existsSync(this.path) ? readFileSync(this.path, 'utf8') : HEAD;
     const lines = before.trimEnd().split('\n');
-    // Insert in sorted order. If seeds were appended, any two branches that add one would conflict.
+    // Insert in sorted order. If seeds were appended, two git branches that each add a seed would always conflict.
     const at = lines.findIndex((line, i) => isBefore(seed, this.seedIn(line.trimEnd(), i + 1)));
     const added = `${written(seed)}  # ${legible(why)}`;
     writeAtomically(this.path, [`${lines.toSpliced(at < 0 ? lines.length : at, 0, added).join('\n')}\n`]);

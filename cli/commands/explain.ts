@@ -20,8 +20,8 @@ export function addExplain(program: Command, context: CommandContext, done: (cod
     .command('explain')
     .summary('explain why a run fails')
     .description(
-      'Shows which faults and operations a failure needs, the event that made it likely, the messages that led to it, and where a planted bug took effect. ' +
-        'A repro that has not been minimized is shrunk first, and the subsets of its faults that are enough to cause the failure are listed.',
+      'Shows which faults and operations are needed to reproduce a failure, the event that made the failure likely, the messages that led to it, and where a planted bug took effect. ' +
+        'If the repro has not been minimized, it is shrunk first, and the output also lists which subsets of its faults are enough to cause the failure.',
     )
     .argument('[repro]', 'a repro file (default: the latest failure)')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())

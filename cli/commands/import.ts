@@ -21,7 +21,7 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     )
     .argument(
       '<record...>',
-      'Los Alamos or Failure Trace Archive data, availability samples, an outage list, a latency matrix, a Jepsen history, …',
+      'failure data from Los Alamos or the Failure Trace Archive, availability samples, an outage list, a latency matrix or a Jepsen history',
     )
     .option('--as <format>', 'lanl, fta, avt, changes, outages, disks, profile, matrix or history (default: detected)')
     .option('--every <time>', 'sampling interval of an availability matrix (default: 10min)', instantOption)
@@ -34,12 +34,16 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     .option('--scenario <name>', 'catalogue scenario whose faults are replaced', 'raft/happy-path')
     .option(
       '--nodes <nodes>',
-      'a number, to take the nodes that failed most often; or their names, starting with n1: web1,web7',
+      'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7',
       '5',
     )
     .option('--from <time>', 'skip this much of the log, e.g. 30d', instantOption)
     .option('--for <time>', 'use only this much of the log, e.g. 7d', instantOption)
-    .option('--speed <times>', 'seconds of the log per simulated second (default: fit into one minute)', countOption)
+    .option(
+      '--speed <times>',
+      'speed-up factor, in log seconds per simulated second (default: fit the log into one minute)',
+      countOption,
+    )
     .option(
       '--means <fault>',
       'fault to inject for an outage: crash, wipe (also erases the disk), pause, slow, partition, or zone (isolates the zone)',
@@ -47,7 +51,7 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     )
     .option(
       '--partial <fault>',
-      'fault to inject for a partial outage: loss (drops that fraction of messages) or slow',
+      'fault to inject for a partial outage: loss (drops messages in proportion to the outage) or slow',
       'loss',
     )
     .option('--slowness <time>', 'delay per message at a slow node', instantOption, US_PER_SECOND / 10)

@@ -29,8 +29,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
 };
 
 /**
- * Loads only the named command. For any other word it loads them all, to list them in `--help` or to suggest a
- * spelling.
+ * Loads only the named command. If `verb` is not a command name, all commands are loaded, so that `--help` can list
+ * them and a typo can get a suggestion.
  */
 export function commandsFor(verb: string): Promise<AddCommand[]> {
   const needed = Object.hasOwn(COMMANDS, verb) ? [COMMANDS[verb]!] : Object.values(COMMANDS);

@@ -23,7 +23,7 @@ export function addMutate(program: Command, context: CommandContext, done: (code
       "Makes one small change at a time to a protocol's code, and fuzzes each mutant. A mutant that survives points to a line that no scenario tests.",
     )
     .argument('<protocol...>', 'files that export scenarios, or a catalogue protocol (needs a checkout of splitbrain)')
-    .option('--only <file[:line]>', 'mutate only this file or line (repeatable)', placeOption)
+    .option('--only <file[:line]>', 'mutate only this file or line (repeatable)', locationOption)
     .option('--kinds <names>', `apply only these kinds of mutation: ${Object.keys(KINDS).join(',')}`, kindsOption)
     .option('-n, --seeds <n>', 'seeds per scenario that a mutant must survive', countOption, SEEDS)
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
@@ -60,7 +60,7 @@ async function runMutate(targets: readonly string[], flags: MutateFlags, context
   return report.surviving > 0 || report.stale.length > 0 ? EXIT.violation : EXIT.ok;
 }
 
-function placeOption(text: string, before: readonly Place[] = []): readonly Place[] {
+function locationOption(text: string, before: readonly Place[] = []): readonly Place[] {
   const [, file = '', line] = /^(.+?)(?::(\d+))?(?::\d+)?$/.exec(text) ?? [];
   if (file === '') throw new InvalidArgumentError(`expected file or file:line, got ${JSON.stringify(text)}`);
   return [...before, { file: shown(file), line: line === undefined ? null : Number(line) }];

@@ -82,7 +82,10 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   return status === EXIT.ok && report.run.notWritten !== undefined ? EXIT.usage : status;
 }
 
-/** For a trace, the status says whether the run is identical. For a repro, it says whether the run fails. */
+/**
+ * Returns the exit status. For a trace, it indicates whether the replay was identical; for a repro, whether the run
+ * failed.
+ */
 function exitOf({ of, same, failure }: ReplayReport): ExitCode {
   if (of === 'trace') return same ? EXIT.ok : EXIT.violation;
   if (failure === null) return EXIT.undecided;
@@ -133,8 +136,8 @@ async function replayRunaway(
 }
 
 /**
- * Returns the property that a repro should violate. The file is read again, because the worker that read it was
- * terminated.
+ * Returns the property that a repro is expected to violate. The file must be read again, because the worker that first
+ * read it has been terminated.
  */
 async function propertyOf(file: string): Promise<string | undefined> {
   if (file === '-') return undefined;

@@ -54,7 +54,11 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
     .option('--trace <file>', 'write a trace for `replay` and `open`')
-    .option('--trace-level <level>', "events, or states to also record each step's state changes", 'events')
+    .option(
+      '--trace-level <level>',
+      "detail of the trace: events, or states (also records each step's state changes)",
+      'events',
+    )
     .option('--history <file>', `write the history of the clients' operations: ${HISTORY_FORMATS_HELP}`)
     .option('--evidence <file>', 'write an HTML report with the history, violations, faults and leaders')
     .option('--html <file>', 'write the visualizer for this run as a single HTML file that works offline')
@@ -109,7 +113,11 @@ async function runOne(
   const ended = await pool
     .submit(job, { onProgress: (...soFar) => progress.update(...soFar) })
     .catch((error: unknown) =>
-      runawayReport(error, { scenario: target, ...given }, commandLine('run', target, seed, settings, bug, flags.online)),
+      runawayReport(
+        error,
+        { scenario: target, ...given },
+        commandLine('run', target, seed, settings, bug, flags.online),
+      ),
     );
   if (ended.kind === 'scenario' && ended.repro !== undefined) await rememberRun(ended.repro);
   const report = ended.kind === 'scenario' ? { ...ended, notes: [...noteOf(flags), ...ended.notes] } : ended;

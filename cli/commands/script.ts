@@ -95,7 +95,7 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
       undecided === null
         ? `${terminal.paint('green', '✓')} ${name}   ${counted(count, 'action')}, all output as expected`
         : `${terminal.paint('magenta', '?')} ${name}   ${terminal.paint('magenta', `undecided: ${legible(undecided)}`)}`;
-    // The heading replaces the "checked" line.
+    // Drop the "checked" line, because the heading already says what was checked.
     return [heading, ...coverageLines([], legibleReport(notChecked), terminal).slice(1)].join('\n');
   }
   const { line, action, written, came } = difference;
@@ -117,7 +117,6 @@ function screen({ file, difference, undecided, notChecked, actions: count }: Scr
   ].join('\n');
 }
 
-/** Returns the length of the common prefix. */
 function commonPrefixLength(some: readonly string[], others: readonly string[]): number {
   const at = some.findIndex((text, i) => text !== others[i]);
   return at < 0 ? some.length : at;

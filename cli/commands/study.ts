@@ -12,7 +12,7 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .command('study')
     .summary('run a parameter sweep or reproduce published results')
     .description(
-      'Runs scenarios with every combination of settings, and experiments, each with many seeds. Writes tables with confidence intervals, a manifest and a page of plots. An interrupted study resumes where it stopped. Exits with status 1 if a metric of an experiment is out of tolerance.',
+      'Runs scenarios with every combination of settings, using many seeds for each. A study can also include experiments. Writes tables with confidence intervals, a manifest and a page of plots. An interrupted study resumes where it stopped. Exits with status 1 if an experiment has a metric that is out of tolerance.',
     )
     .argument('<study>', 'a YAML file with the keys name, scenarios, set, experiments and seeds')
     .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')

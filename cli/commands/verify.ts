@@ -24,7 +24,7 @@ export function addVerify(program: Command, context: CommandContext, done: (code
     .command('verify')
     .summary('detect nondeterminism in protocol code')
     .description(
-      'Runs a scenario twice in direct mode and once in recorded mode, with the real clock and random sources replaced by traps. Prints the common digest, or the first event that differs.',
+      'Runs a scenario three times (twice in direct mode and once in recorded mode), and treats any use of the real clock or of ambient randomness as an error. Prints the digest if the runs are identical, and otherwise the first event that differs.',
     )
     .argument('<scenario>', 'a scenario name or file')
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')

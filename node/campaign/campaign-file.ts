@@ -61,14 +61,17 @@ export class CampaignFile {
     if (performance.now() - this.savedAt > SAVE_EVERY_MS) this.save(state, false);
   }
 
-  /** Saves the state, unless the file holds an interrupted run of the same campaign that got further. */
+  /**
+   * Saves the state, unless that would overwrite the checkpoint of an earlier attempt at the same campaign that ran
+   * more seeds. A finished attempt may always overwrite another finished attempt.
+   */
   save({ tally, seconds }: CampaignState, isOver: boolean): void {
-    const there = peek(this.path);
+    const existing = peek(this.path);
     const isFurther =
-      there !== null &&
-      there.tally.runs > tally.runs &&
-      !(there.isOver && isOver) &&
-      differenceFrom(this.key, there.key) === null;
+      existing !== null &&
+      existing.tally.runs > tally.runs &&
+      !(existing.isOver && isOver) &&
+      differenceFrom(this.key, existing.key) === null;
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;
     const kept: StoredCampaign = { ...about, isOver, seconds, tally };
     if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));

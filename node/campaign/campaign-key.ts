@@ -4,7 +4,7 @@ import { codeVersion } from '../loading/code-version.js';
 import type { Settings } from '../../scenarios/index.js';
 import { namePart } from './repro-files.js';
 
-/** Everything that determines the outcome of a campaign's seeds. A campaign can be resumed only with the same key. */
+/** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */
 export interface CampaignKey {
   /** The version of splitbrain. */
   readonly version: string;
@@ -20,7 +20,7 @@ export interface CampaignKey {
 }
 
 export interface Shard {
-  /** Zero-based. */
+  /** The zero-based index of this shard. */
   readonly shard: number;
   readonly of: number;
 }
@@ -53,7 +53,10 @@ export function shardText({ shard, of }: Shard): string {
   return `${shard + 1}/${of}`;
 }
 
-/** Describes how `found` differs from `wanted`, as a phrase to follow its file name. Returns null if they match. */
+/**
+ * Describes how `found` differs from `wanted`, as a phrase that can follow a file name, such as "starts at seed 5, not
+ * 1". Returns null if the keys match.
+ */
 export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string | null {
   const { scenario, version, code, bug, settings, seed, shard } = found;
   const isSameCode = code !== undefined && code === wanted.code;
@@ -64,7 +67,8 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
   if (settingsText(settings) !== settingsText(wanted.settings))
     return `has ${settingsText(settings)} instead of ${settingsText(wanted.settings)}`;
   if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
-  if (placeText(shard) !== placeText(wanted.shard)) return `is ${placeText(shard)}, not ${placeText(wanted.shard)}`;
+  if (shardDescription(shard) !== shardDescription(wanted.shard))
+    return `is ${shardDescription(shard)}, not ${shardDescription(wanted.shard)}`;
   return null;
 }
 
@@ -77,6 +81,6 @@ function settingsText(settings: Settings): string {
   return each.length === 0 ? 'the default settings' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
 }
 
-function placeText(shard: Shard | undefined): string {
+function shardDescription(shard: Shard | undefined): string {
   return shard === undefined ? 'unsharded' : `shard ${shardText(shard)}`;
 }

@@ -11,14 +11,15 @@ import { readReproFile } from './repro-files.js';
 import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
 
 /**
- * The limit for the explanations that `fuzz`, `shrink` and `grade` add unasked, which should take only a second or two.
+ * `fuzz`, `shrink` and `grade` explain failures automatically, which should take only a second or two. They skip the
+ * search for a turning point in runs with more events than this.
  */
 export const QUICK_EVENTS = 300;
 
 /**
- * Explains why a repro file fails: which faults and operations the failure needs, the event that made it likely, the
- * messages that led to it, and where a planted bug took effect. A repro that has not been minimized is shrunk first,
- * in memory. The result is the output of `splitbrain explain --json`.
+ * Explains why a repro file fails: which faults and operations are needed, which event made the failure likely, which
+ * messages led to it, and where a planted bug took effect. A repro that has not been minimized is shrunk first, in
+ * memory. The result is the output of `splitbrain explain --json`.
  *
  * There is no partial explanation, so if the signal is aborted, the promise rejects with the signal's reason.
  *
@@ -46,7 +47,7 @@ export function explainWithRepro(
   });
 }
 
-/** The quick explanation that `fuzz` and `shrink` print for a minimized repro. Null if there is none. */
+/** Returns the short explanation that `fuzz` and `shrink` print for a minimized repro, or null if none can be found. */
 export function explainBriefly(file: string, options: TaskOptions): Promise<Explanation | null> {
   return runTask(options, {}, async (task) => {
     const repro = await readReproFile(file);
@@ -57,9 +58,10 @@ export function explainBriefly(file: string, options: TaskOptions): Promise<Expl
 }
 
 /**
- * Explains a repro that has an explicit plan. Returns null if it does not fail.
+ * Explains a repro that has an explicit plan. Returns null if the repro does not fail.
  *
- * @param turningEventsMax skip the search for a turning point in longer runs, since it costs about 1,000 of them
+ * @param turningEventsMax if the run has more events than this, skip the search for a turning point, which takes about
+ *   1,000 reruns
  */
 export async function explainRepro(
   file: string,
@@ -81,7 +83,7 @@ export async function explainRepro(
   return { file, property: repro.property ?? null, message, needed, turning, turned, chain: links, mistake };
 }
 
-/** Finds subsets of a run's faults that are each enough to cause its failure. */
+/** Finds subsets of a run's faults that are sufficient to cause the failure. */
 async function sufficientFaults(found: Repro, task: Task): Promise<Explanation['sufficient']> {
   reportStep(task, 3, 'finding sufficient faults');
   const host = reproHost(task);

@@ -30,21 +30,21 @@ export interface FuzzOptions extends TaskOptions {
   readonly set?: Readonly<Record<string, string | number | boolean>>;
   /** A planted bug to enable, or `none` to disable the scenario's default bug. */
   readonly bug?: string;
-  /** Run only shard `index` (from 1) of `count`. {@link mergeCampaigns} combines the shards. */
+  /** Run only shard `index` of `count`, where `index` starts at 1. {@link mergeCampaigns} combines the shards. */
   readonly shard?: { readonly index: number; readonly count: number };
   /** The folder for repros and the campaign file. Default: `.splitbrain`. */
   readonly out?: string;
-  /** Continue the campaign saved in `out`. `runs` and `timeMs` include the work that it has already done. */
+  /** Continue the campaign saved in `out`. Work that is already done counts towards `runs` and `timeMs`. */
   readonly resume?: boolean;
   /** Continue after a failure, instead of stopping at the first. */
   readonly keepGoing?: boolean;
-  /** Shrink the first failure of each cause, for up to five causes. Default: true. */
+  /** Whether to shrink failures. One failure is shrunk per distinct cause, for up to five causes. Default: true. */
   readonly shrink?: boolean;
   /** Write repros as commented YAML instead of JSON. */
   readonly yaml?: boolean;
 }
 
-/** The output of `splitbrain fuzz --json`, and any problems with saving it. */
+/** The output of `splitbrain fuzz --json`, plus any errors that occurred while writing files. */
 export interface FuzzResult extends FuzzReport {
   /** The reasons why files could not be written, such as `the disk is full`. These do not stop a campaign. */
   readonly writeErrors: readonly string[];

@@ -42,7 +42,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
     return { ...campaign, file, place: campaign.key.shard ?? { shard: 0, of: 1 } };
   });
   shards.sort((a, b) => a.place.shard - b.place.shard);
-  checkTogether(shards);
+  checkSameCampaign(shards);
   const [{ key, place }] = shards as [ShardFile];
   const { prefix } = seedSeries(key.seed);
   const tally = mergedTally(
@@ -52,7 +52,7 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const state = campaignState(tally, Math.max(...shards.map(({ seconds }) => seconds)));
   const folder = new CampaignFolder(out, onLog);
   const repros = new ReproFiles(folder, campaignName(key));
-  const there = new Set(shards.map((shard) => shard.place.shard));
+  const present = new Set(shards.map((shard) => shard.place.shard));
   return {
     ...fuzzReport(
       key,
@@ -67,13 +67,13 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
       interrupted: !shard.isOver,
     })),
     missing: Array.from({ length: place.of }, (_, shard) => shard)
-      .filter((shard) => !there.has(shard))
+      .filter((shard) => !present.has(shard))
       .map((shard) => shardText({ shard, of: place.of })),
   };
 }
 
 /** @throws UsageError if the files belong to different campaigns, or a shard appears twice */
-function checkTogether(shards: readonly ShardFile[]): void {
+function checkSameCampaign(shards: readonly ShardFile[]): void {
   const [first] = shards as [ShardFile];
   const seen = new Map<number, string>();
   for (const { key, place, file } of shards) {

@@ -74,7 +74,8 @@ function fileText(repro: Repro, file: string): string {
 }
 
 /**
- * Returns the relative path to the repro schema, or undefined if it leaves the project and so would not be portable.
+ * Returns the relative path to the repro schema. Returns undefined if the schema or the folder is outside the working
+ * directory, because the path would not be portable.
  */
 function schemaFrom(folder: string): string | undefined {
   const schema = fileURLToPath(new URL('../../docs/schema/repro.schema.json', import.meta.url));
@@ -88,7 +89,10 @@ export function shrunkName(file: string, ending?: '.yaml'): string {
   return `${name}-small${ending ?? own}`;
 }
 
-/** File names are limited to 255 bytes, and must have room for two such parts, a counter and an extension. */
+/**
+ * The maximum length of one part of a file name. A name has two such parts, a counter and an extension, and must fit in
+ * 255 bytes.
+ */
 const PART_MAX = 100;
 
 /** Makes a string safe for use in a file name. */

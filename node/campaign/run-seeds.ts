@@ -4,7 +4,7 @@ import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 
 const BATCH = 4;
 
-/** Runs a scenario with each seed, without a swarm, and returns the outcomes in the order of the seeds. */
+/** Runs a scenario once per seed, without adding random faults, and returns the outcomes in seed order. */
 export function runSeeds(
   job: Omit<Extract<Job, { kind: 'seeds' }>, 'kind' | 'swarm'>,
   options: TaskOptions,

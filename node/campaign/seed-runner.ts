@@ -9,13 +9,16 @@ import type { CampaignKey } from './campaign-key.js';
 const UNRUNNABLE_MAX = 5;
 
 /**
- * Runs a campaign's seeds on an executor. A seed that kills its worker gets an outcome like any other, and the campaign
- * continues.
+ * Runs a campaign's seeds on an executor. If a seed crashes its worker, the crash is recorded as that seed's outcome,
+ * and the campaign continues.
  */
 export class SeedRunner {
   /** The outcomes of seeds that killed their worker. */
   private readonly lost = new Map<string, SeedOutcome>();
-  /** Seeds during which a worker died. Earlier seeds may be to blame, so each suspect is retried in a fresh worker. */
+  /**
+   * Seeds that were running when a worker died. An earlier seed may have been the real cause, so each of these seeds is
+   * retried in a fresh worker.
+   */
   private readonly suspects = new Set<string>();
   private unrunnable = 0;
   private hasWarnedOfLeak = false;
@@ -25,7 +28,10 @@ export class SeedRunner {
     private readonly task: Task,
   ) {}
 
-  /** Returns the outcomes for a prefix of `seeds`. */
+  /**
+   * Runs the seeds in order and returns their outcomes. It may stop early, in which case only the first seeds have
+   * outcomes.
+   */
   async run(seeds: readonly string[]): Promise<readonly SeedOutcome[]> {
     const [first] = seeds as [string];
     const known = this.lost.get(first);
@@ -43,7 +49,7 @@ export class SeedRunner {
     } catch (error) {
       if (!isWorkerLost(error)) throw error;
 
-      // The batch's results died with the worker, so the earlier seeds are run again.
+      // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.
       const seed = some[error.seedIndex]!;
       const isProven = this.suspects.has(seed) || (error instanceof RunawayHandler && !error.outOfMemory);
       if (!isProven) this.suspects.add(seed);
@@ -71,7 +77,7 @@ export class SeedRunner {
     this.lost.set(seed, { ...nothing, seed, verdict: 'undecided', message });
   }
 
-  /** Records that a suspect ran normally in a fresh worker, which points to a memory leak across runs. */
+  /** Records that a suspected seed ran normally in a fresh worker. This suggests that memory is leaking across runs. */
   private cleared(seed: string): void {
     this.suspects.delete(seed);
     if (this.hasWarnedOfLeak) return;

@@ -10,7 +10,10 @@ export interface SmallFailure extends Omit<ShrinkState, 'repro'> {
   readonly repro: string;
 }
 
-/** With `keepGoing`, a campaign can find hundreds of failures. Only this many causes are shrunk automatically. */
+/**
+ * With `keepGoing`, a campaign can find hundreds of failures. One failure per cause is shrunk, for at most this many
+ * causes.
+ */
 const CAUSES_MAX = 5;
 
 /** Shrinks the first failure of each cause, and writes the result next to the original repro. */

@@ -18,15 +18,15 @@ import { readReproFile, shrunkName, writeUnderFreeName, writeRepro } from './rep
 export interface ShrinkOptions extends TaskOptions {
   /** The file to write. Default: the input's name with `-small` added, or the next free name if that one is taken. */
   readonly out?: string;
-  /** A vitest file to write the failure to as well, such as `store.test.ts`. */
+  /** If set, the failure is also written to this file as a vitest test, for example `store.test.ts`. */
   readonly test?: string;
   /** The maximum number of runs. Default: 5,000. */
   readonly runs?: number;
-  /** Write commented YAML instead of JSON. Ignored with `out`, whose extension decides. */
+  /** Write commented YAML instead of JSON. Ignored if `out` is set, because its extension determines the format. */
   readonly yaml?: boolean;
 }
 
-/** The output of `splitbrain shrink --json`, and whether the search was cut short. */
+/** The output of `splitbrain shrink --json`, plus a flag that indicates whether shrinking was interrupted. */
 export interface ShrinkResult extends ShrinkReport {
   /** True if the signal was aborted. The repro still fails, but may not be minimal. */
   readonly interrupted: boolean;
@@ -64,8 +64,8 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
 }
 
 /**
- * Shrinks a failure in parallel. If the two execution modes disagree about the result, that disagreement is shrunk
- * instead, as a `determinism` failure.
+ * Shrinks a failure in parallel. If the direct and recorded execution modes give different results, the repro is shrunk
+ * as a `determinism` failure instead.
  *
  * @returns null if the repro does not fail
  */
@@ -93,7 +93,8 @@ async function confirmedShrink(repro: Repro, runsMax: number, task: Task): Promi
 
 /** Returns the digest that a user will get from replaying the repro, or null if the failure would not recur. */
 function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
-  // State that a protocol keeps outside its nodes persists in a worker, so nondeterminism needs a fresh one.
+  // State that a protocol keeps outside its nodes persists in a worker, so a determinism failure must be confirmed in a
+  // fresh worker.
   return executor.submit({ kind: 'confirm', repro }, { isolated: repro.property === DETERMINISM });
 }
 
@@ -119,10 +120,10 @@ export function noFailure(file: string, to: 'shrink' | 'explain'): UsageError {
 export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
   return {
     run: async (repros) => {
-      const shares = Array.from({ length: Math.min(workers, repros.length) }, (_, share) =>
+      const batches = Array.from({ length: Math.min(workers, repros.length) }, (_, share) =>
         repros.filter((__, i) => i % workers === share),
       );
-      const outcomes = await Promise.all(shares.map((share) => runBatch(share, executor)));
+      const outcomes = await Promise.all(batches.map((share) => runBatch(share, executor)));
       return repros.map((_, i) => outcomes[i % workers]![Math.floor(i / workers)]!);
     },
     writeOut: (repro) => executor.submit({ kind: 'write-out', repro }),
@@ -132,8 +133,8 @@ export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
 }
 
 /**
- * Runs a batch of candidates. A hung handler is a different failure and kills the worker, so the batch is then retried
- * one by one.
+ * Runs a batch of candidate repros. If a handler hangs, the worker is killed and the candidates are retried one at a
+ * time. A hang does not count as reproducing the original failure.
  */
 async function runBatch(repros: readonly Repro[], executor: Executor): Promise<readonly Outcome[]> {
   try {
@@ -147,7 +148,10 @@ async function runBatch(repros: readonly Repro[], executor: Executor): Promise<r
   }
 }
 
-/** Swallows a hung handler during shrinking or explaining, so that the original failure is still reported. */
+/**
+ * Ignores the error from a handler that hangs during shrinking or explaining, so that the original failure is still
+ * reported.
+ */
 export function ignoreRunaway(error: unknown): null {
   if (error instanceof RunawayHandler) return null;
   throw error;

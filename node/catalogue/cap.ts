@@ -28,7 +28,10 @@ export function measureStores(
   });
 }
 
-/** Returns indices into `stores`. The control always comes last: it shows that the test can detect a violation. */
+/**
+ * Returns the indices of the selected stores. The control store is always included, and comes last; it confirms that
+ * the test can detect a violation.
+ */
 function chosenStores(names: readonly string[], stores: readonly CapStore[]): number[] {
   const known = [...new Set(stores.map(({ protocol }) => protocol.name))];
   for (const name of names) {
@@ -69,7 +72,10 @@ function rowOf({
   };
 }
 
-/** The first half of Abadi's PACELC label: what a store keeps in a partition. `–` means neither, `?` means unknown. */
+/**
+ * The first half of Abadi's PACELC label: whether a store preserves availability (A) or consistency (C) during a
+ * partition. `–` means neither, and `?` means unknown.
+ */
 const PARTITIONED: Readonly<Record<CapReport['class'], string>> = {
   AP: 'PA',
   CP: 'PC',

@@ -18,7 +18,7 @@ import { Search } from './text-search.js';
 export function listCatalogue(text: string | undefined, checkFound: boolean): Listing {
   const search = text === undefined ? undefined : new Search(text);
   const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
-  // The name of a protocol, scenario or bug matches only names. Any other text also matches descriptions.
+  // If the query is the name of a protocol, scenario or bug, search only names. Otherwise, search descriptions too.
   const isName =
     text === 'bug' || text?.includes('/') || [...protocols.map(({ name }) => name), ...bugNames].includes(text ?? '');
   const wanted = (name: string, ...texts: (string | undefined)[]): boolean =>
@@ -67,7 +67,10 @@ function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options
   });
 }
 
-/** Returns the models and consistency levels that match `text`. A `Listing` always contains all of them. */
+/**
+ * Returns the models and consistency levels that match `text`. These are filtered separately, because a `Listing`
+ * always includes the full lists.
+ */
 export function matchingChecks(text: string | undefined): Listing['models'] {
   const search = text === undefined ? undefined : new Search(text);
   const all = [...MODELS, ...CONSISTENCY];

@@ -1,4 +1,4 @@
-/** Synonyms. Each key is a phrase that a user might type; its values are the phrases to search for as well. */
+/** Search synonyms. Each key is a phrase that a user might type, mapped to additional phrases to search for. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   '2pc': ['two phase commit'],
   '3pc': ['three phase commit'],
@@ -31,8 +31,8 @@ export class Search {
     const words = stemmedWords(text);
     const plain = words.join(' ');
     const others = Object.entries(SYNONYMS)
-      .filter(([called]) => ` ${plain} `.includes(` ${stemmedWords(called).join(' ')} `))
-      .flatMap(([called, alike]) => alike.map((other) => plain.replace(stemmedWords(called).join(' '), other)));
+      .filter(([phrase]) => ` ${plain} `.includes(` ${stemmedWords(phrase).join(' ')} `))
+      .flatMap(([phrase, synonyms]) => synonyms.map((other) => plain.replace(stemmedWords(phrase).join(' '), other)));
     this.wordings = [words, ...others.map(stemmedWords)].filter((wording) => wording.length > 0);
   }
 
@@ -42,8 +42,8 @@ export class Search {
 
   /** True if the texts contain every word of the query, or of one of its synonyms. */
   inTexts(...texts: readonly (string | undefined)[]): boolean {
-    const there = stemmedWords(texts.join(' '));
-    return this.wordings.some((wording) => wording.every((word) => there.some((one) => one.startsWith(word))));
+    const textWords = stemmedWords(texts.join(' '));
+    return this.wordings.some((wording) => wording.every((word) => textWords.some((one) => one.startsWith(word))));
   }
 }
 

@@ -7,7 +7,7 @@ import { seedsFrom } from '../campaign/seeds.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 
-/** A protocol with one of its planted bugs, or with none. */
+/** A test subject: a protocol with one planted bug enabled, or with no bug as a control. */
 type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
 
 interface ZooPlan {
@@ -18,7 +18,7 @@ interface ZooPlan {
   readonly shrink: boolean;
 }
 
-/** Returns the specimens for these protocols or planted bugs, or all of them if there are no names. */
+/** Returns the protocol and bug combinations that match the given names, or all combinations if `names` is empty. */
 export async function zooSpecimens(names: readonly string[]): Promise<readonly Specimen[]> {
   const { protocols } = await import('../../scenarios/registry.js');
   const all = protocols.flatMap(({ name: protocol, bugs }) => {
@@ -39,7 +39,7 @@ export async function zooSpecimens(names: readonly string[]): Promise<readonly S
   );
 }
 
-/** Fuzzes each specimen in several campaigns, and reports how soon it fails. */
+/** Runs several fuzzing campaigns for each protocol and bug, and reports how many seeds it takes to find a failure. */
 export function runZoo(
   specimens: readonly Specimen[],
   { budget, campaigns, seed, shrink }: ZooPlan,
@@ -73,7 +73,8 @@ function nameOf({ protocol, bug }: Specimen): string {
 
 function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding): ZooRow {
   const sorted = campaigns.toSorted((a, b) => (a.seeds ?? Infinity) - (b.seeds ?? Infinity) || a.seconds - b.seconds);
-  // The report shows one real campaign, so this is the upper middle one rather than an average of two.
+  // The report shows an actual campaign, so for an even count, take the upper median instead of averaging two
+  // campaigns.
   const median = sorted[campaigns.length >> 1]!;
   const { scenario, seed, property, says, sizeBefore, sizeAfter, withoutBug } = failure ?? {};
   return {

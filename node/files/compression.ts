@@ -18,11 +18,11 @@ export type Compression = keyof typeof MAGIC_BYTES;
  * @throws UsageError for any other format
  */
 export function compressionOf(file: string, bytes: Buffer, read: readonly Compression[]): Compression | null {
-  const found = Object.entries(MAGIC_BYTES).find(([, begins]) => bytes.subarray(0, begins.length).equals(begins));
-  const packing = (found?.[0] ?? null) as Compression | null;
-  if (packing === null || read.includes(packing)) return packing;
+  const found = Object.entries(MAGIC_BYTES).find(([, magic]) => bytes.subarray(0, magic.length).equals(magic));
+  const format = (found?.[0] ?? null) as Compression | null;
+  if (format === null || read.includes(format)) return format;
   const known = read.length === 1 ? `only ${read[0]!} is supported` : `only ${read.join(' and ')} are supported`;
-  throw new UsageError('compressed', `${file} is compressed with ${packing}`, `decompress it first; ${known}`);
+  throw new UsageError('compressed', `${file} is compressed with ${format}`, `decompress it first; ${known}`);
 }
 
 /**
@@ -35,14 +35,14 @@ export function isGzip(file: string, bytes: Buffer): boolean {
 }
 
 /** Returns the error for compressed data that is truncated or corrupt. */
-export function compressionError(file: string, packing: Compression, isCutOff: boolean): UsageError {
+export function compressionError(file: string, format: Compression, isCutOff: boolean): UsageError {
   return isCutOff
     ? new UsageError(
         'compressed',
-        `${file} is truncated: the ${packing} data ends too early`,
+        `${file} is truncated: the ${format} data ends too early`,
         'check that the file was copied completely',
       )
-    : new UsageError('compressed', `${file} is corrupt: it is not valid ${packing} data`, 'copy or compress it again');
+    : new UsageError('compressed', `${file} is corrupt: it is not valid ${format} data`, 'copy or compress it again');
 }
 
 /**
@@ -50,7 +50,7 @@ export function compressionError(file: string, packing: Compression, isCutOff: b
  *
  * @throws UsageError if the data is truncated, corrupt, or expands to more than `bytesMax`
  */
-export function gunzipped(file: string, bytes: Buffer, bytesMax: number): Buffer {
+export function gunzip(file: string, bytes: Buffer, bytesMax: number): Buffer {
   try {
     return gunzipSync(bytes, { maxOutputLength: bytesMax });
   } catch (error) {

@@ -63,7 +63,10 @@ export function extensionOf(file: string): string {
   return extname(file).toLowerCase();
 }
 
-/** The key of an id that distinguishes this process from others writing the same file. Worker threads inherit it. */
+/**
+ * The environment-data key for this process's unique id, which keeps its temporary files distinct from those of other
+ * processes. Worker threads inherit the id.
+ */
 const COMMAND = 'splitbrain command';
 if (getEnvironmentData(COMMAND) === undefined)
   setEnvironmentData(COMMAND, `${process.pid}-${randomUUID().slice(0, 8)}`);
@@ -81,8 +84,8 @@ function resolvedName(file: string): string {
 const ABANDONED_MS = 60_000;
 
 /**
- * Removes temporary copies of this file left by a killed process. The process must be gone and the copy must be old,
- * because in a shared folder the writer could be on another machine.
+ * Removes temporary copies of this file that were left by a killed process. A copy is removed only if its process is
+ * gone and the copy is old, because in a shared folder the writer could be running on another machine.
  */
 export function removeAbandoned(file: string): void {
   const whole = resolvedName(file);
@@ -94,7 +97,7 @@ export function removeAbandoned(file: string): void {
     if (writer === undefined || isRunning(Number(writer))) continue;
     const path = join(dirname(whole), name);
     const { mtimeMs } = statSync(path, { throwIfNoEntry: false }) ?? { mtimeMs: Infinity };
-    if (Date.now() - mtimeMs > ABANDONED_MS) removeIfThere(path);
+    if (Date.now() - mtimeMs > ABANDONED_MS) removeIfExists(path);
   }
 }
 
@@ -129,7 +132,7 @@ export function writeAtomically(file: string, pieces: Iterable<string> | Uint8Ar
     else writePieces(partial ?? file, pieces);
     if (partial !== undefined) renameSync(partial, resolvedName(file));
   } catch (error) {
-    if (partial !== undefined) removeIfThere(partial);
+    if (partial !== undefined) removeIfExists(partial);
     if (error instanceof Error && 'syscall' in error) throw fileProblem('cannot write', file, error);
     throw error;
   }
@@ -172,7 +175,7 @@ function viaTemporaryFile<T>(file: string, text: string, place: (partial: string
   } catch (error) {
     throw fileProblem('cannot write', file, error);
   } finally {
-    removeIfThere(partial);
+    removeIfExists(partial);
   }
 }
 
@@ -197,11 +200,11 @@ function writePieces(file: string, pieces: Iterable<string>, isDurable = false):
 }
 
 /** Removes a file, ignoring any error. */
-export function removeIfThere(file: string): void {
+export function removeIfExists(file: string): void {
   try {
     rmSync(file, { force: true });
   } catch {
-    // If the file cannot be removed, this process did not write it.
+    // Cleanup is best-effort. A file that cannot be removed was not written by this process.
   }
 }
 
@@ -294,7 +297,7 @@ export function fileProblem(what: string, file: string, error: unknown): UsageEr
 export class FileProblem extends UsageError {
   constructor(
     what: string,
-    /** For example, `the disk is full`. */
+    /** The cause of the error, such as `the disk is full`. */
     readonly reason: string,
   ) {
     super('file', `${what}: ${reason}`);

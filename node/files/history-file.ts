@@ -12,7 +12,8 @@ type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable
 /** Writers by file extension. Keep `HISTORY_FORMATS_HELP`, the help text, in sync. */
 const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
   ['.edn', (history) => jepsenLines(history)],
-  // Porcupine assumes an empty initial state and takes read results literally, so both are made explicit.
+  // Porcupine assumes an empty initial state and takes read results literally, so rewrite the history to make the
+  // initial value and the meaning of null reads explicit.
   ['.txt', (history, known) => porcupineKvLines(spelledOut(history, known))],
   ['.log', (history, known) => etcdLogLines(spelledOut(history, known))],
 ]);
@@ -29,7 +30,11 @@ export function writeHistoryFile(file: string, history: readonly HistoryEvent[],
     writeAtomically(file, write(history, known));
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    throw new UsageError('history-format', `${file}: ${error.message}`, 'use .jsonl or .edn, which can represent any history');
+    throw new UsageError(
+      'history-format',
+      `${file}: ${error.message}`,
+      'use .jsonl or .edn, which can represent any history',
+    );
   }
 }
 

@@ -4,7 +4,7 @@ import { FormatError, type ReadHistory } from '../../checkers/index.js';
 import { UsageError } from '../../engine/errors.js';
 import type { HistoryEvent, Value } from '../../engine/index.js';
 
-/** A history, the file that its line numbers refer to, and a note for anything that was taken from another file. */
+/** A parsed history, with the file that its line numbers refer to and notes about any data taken from another file. */
 export interface RunHistory {
   readonly read: ReadHistory;
   readonly file: string;
@@ -12,11 +12,11 @@ export interface RunHistory {
 }
 
 /**
- * Reads a history file. If it is a `history.edn`, the `history.txt` beside it supplies what it lacks: the results of
- * the final polls of Maelstrom's Kafka workload, or the end of a file that was cut off. The two files must list the
- * same operations in the same order.
+ * Reads a history file. If the file is `history.edn`, missing data is taken from the `history.txt` in the same folder:
+ * either the results of the final polls in Maelstrom's Kafka workload, or the end of a truncated history. The two files
+ * must list the same operations in the same order.
  *
- * @throws the errors of `readFile` for `file`. A `history.txt` that cannot be read is ignored.
+ * @throws any error that `readFile` throws for `file`. An unreadable `history.txt` is ignored.
  */
 export function readRunHistory(file: string, readFile: (file: string) => ReadHistory): RunHistory {
   const textFile = join(dirname(file), 'history.txt');

@@ -25,8 +25,8 @@ interface KnownTest {
   /** The value for `--model`. */
   readonly model: string;
   /**
-   * Every operation that the test's clients invoke. A history with other operations comes from a different test of the
-   * same name.
+   * The names of all operations that the test's clients invoke. If a history contains any other operation, it comes
+   * from a different test with the same name.
    */
   readonly operations: readonly string[];
   /** Matches the name of the test. */
@@ -81,7 +81,7 @@ export function recordedSettings(historyFile: string, history: History): Recorde
   );
 }
 
-/** The name of a test, and the text of its `results.edn` and `jepsen.log`; empty if a file is missing. */
+/** The name of a test, and the contents of its `results.edn` and `jepsen.log`. A missing file is an empty string. */
 export interface RunFiles {
   readonly name: string;
   readonly results: string;
@@ -109,13 +109,14 @@ export function settingsFrom({ name, results, log }: RunFiles, history: History)
 }
 
 /**
- * A state of a Knossos model, such as `#knossos.model.CASRegister{:value nil}`. The groups are the type and the fields.
+ * Matches a Knossos model state, such as `#knossos.model.CASRegister{:value nil}`. The two capture groups are the type
+ * and the fields.
  */
 const STATE = String.raw`(?:#([\w.]{1,80})\s*)?(\{(?:[^{}]|\{[^{}]{0,2000}\}){0,2000}\})`;
 
 /**
- * Knossos prints the state before any operation in a configuration without a last operation, and at the start of a
- * path.
+ * Patterns for the two places where Knossos prints the initial state: a configuration whose `:last-op` is nil, and the
+ * first step of a path.
  */
 const INITIAL_STATES: readonly RegExp[] = [
   new RegExp(String.raw`\{:model\s+${STATE},?\s+:last-op\s+nil\b`, 'g'),
@@ -145,7 +146,8 @@ function ednValue(text: string): Value | undefined {
 }
 
 /**
- * The strongest isolation level that the test asked Elle for, from the options of the test or from its command line.
+ * Returns the strongest isolation level that the test asked Elle to check, taken from the test's options or its command
+ * line.
  */
 function isolationIn(log: string): RecordedSettings['isolation'] {
   const listed = /^[{ ]:consistency-models\s+#?[([{]([^)\]}]*)/m.exec(log) ?? /--consistency-models[ =](\S+)/.exec(log);
@@ -156,7 +158,7 @@ function isolationIn(log: string): RecordedSettings['isolation'] {
   return { value: levels.reduce((best, level) => (impliesLevel(level, best) ? level : best)), source: 'jepsen.log' };
 }
 
-/** The options of Jepsen's bank test, as parameters of the workload: `:100,overdraft`. */
+/** Converts the options of Jepsen's bank test into workload parameters, such as `:100,overdraft`. */
 function parametersOf(model: string, log: string): string {
   if (model !== 'bank') return '';
   const total = /^[{ ]:total-amount (\d{1,18})\b/m.exec(log)?.[1];

@@ -10,16 +10,16 @@ import { isFolder } from './files.js';
  * jepsen.store, and Maelstrom's doc/results.md.
  */
 const HISTORY = 'history.edn';
-/** In order of preference. Bug reports often include only the last two. */
+/** The names of history files, in order of preference. Bug reports often include only `history.txt` or `jepsen.log`. */
 const HISTORIES: readonly string[] = [HISTORY, `${HISTORY}.gz`, 'history.txt', 'jepsen.log'];
 const LINKS: readonly string[] = ['latest', 'current'];
 const BINARY = /\.(jepsen|fressian)$/i;
 
 /**
- * Finds the history file in the folder of a run, of a test or of a whole store, choosing the newest run. A path that is
- * not a folder is returned unchanged.
+ * Finds the history file in a Jepsen run folder. Given a test folder or a whole store, it uses the newest run. A path
+ * that is not a folder is returned unchanged.
  *
- * @throws UsageError if the folder has no history, or only one in Jepsen's binary format
+ * @throws UsageError if the folder contains no history, or only a history in Jepsen's binary format
  */
 export function historyIn(file: string): string {
   if (BINARY.test(file)) throw binary(file, existsSync(join(dirname(file), HISTORY)));
@@ -49,8 +49,8 @@ function historyOf(folder: string): string | undefined {
 }
 
 /**
- * Finds the newest run without links, which archives often lose. Run folders are named by start time, so the newest
- * sorts last.
+ * Finds the newest run without relying on symbolic links, which are often lost in archives. Run folders are named by
+ * start time, so the newest sorts last.
  */
 function newestIn(folder: string): string | undefined {
   const below = (path: string): string[] =>
@@ -62,12 +62,12 @@ function newestIn(folder: string): string | undefined {
     .map(historyOf)
     .filter((path) => path !== undefined)
     .reduce<string | undefined>(
-      (last, path) => (last === undefined || begun(path) > begun(last) ? path : last),
+      (last, path) => (last === undefined || startTimeOf(path) > startTimeOf(last) ? path : last),
       undefined,
     );
 }
 
-function begun(history: string): string {
+function startTimeOf(history: string): string {
   return basename(dirname(history));
 }
 

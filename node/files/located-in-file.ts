@@ -3,7 +3,8 @@ import { placeOfName } from '../../scenarios/schema/yaml.js';
 import { isYaml, readText } from './files.js';
 
 /**
- * Prefixes an error about a name with the file that contains the name and, if it can be found, its line and column.
+ * Adds a location to an error about an unknown name: the file that uses the name and, if they can be found, the line
+ * and column.
  *
  * @param text the contents of the file, if they are already loaded
  */

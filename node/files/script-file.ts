@@ -24,7 +24,9 @@ export async function protocolOfScript(
   return () => protocol;
 }
 
-/** Returns the scenario defined by a script's header. Traces of scripted runs refer to the script for it. */
+/**
+ * Returns the scenario defined by a script's header. The trace of a scripted run names the script file as its scenario.
+ */
 export async function scenarioOfScript(file: string, load: LoadScenario): Promise<Scenario> {
   const text = readText(file);
   return readYamlScenario(scenarioText(text, shown(file)), shown(file), await protocolOfScript(text, file, load));

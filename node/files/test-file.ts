@@ -16,7 +16,11 @@ export function checkTestName(file: string): void {
 export async function writeTest(file: string, repro: Repro): Promise<void> {
   const text = await testFileOf(repro, file);
   if (existsSync(file) && readText(file) !== text)
-    throw new UsageError('exists', `${file} already exists with different content`, 'choose another name, or remove it');
+    throw new UsageError(
+      'exists',
+      `${file} already exists with different content`,
+      'choose another name, or remove it',
+    );
   writeAtomically(file, [text]);
 }
 
@@ -26,10 +30,10 @@ export async function testFileOf(repro: Repro, file: string): Promise<string> {
 }
 
 async function fromFile(source: string, file: string): Promise<ScenarioCode> {
-  const way = relative(dirname(resolve(file)), resolve(source))
+  const relativePath = relative(dirname(resolve(file)), resolve(source))
     .split(sep)
     .join('/');
-  const path = way.startsWith('.') ? way : `./${way}`;
+  const path = relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
   if (isYaml(source)) {
     const text = `readFileSync(new URL(${quoted(path)}, import.meta.url), 'utf8')`;
     return {

@@ -20,7 +20,8 @@ export class TextDecoding {
 
   /**
    * @param file the name to use in errors
-   * @param strayBytes `escape` preserves invalid bytes, for parsers that reject them only where they matter
+   * @param strayBytes `escape` preserves invalid bytes instead of throwing, so that the parser can decide whether they
+   *   matter
    */
   constructor(
     private readonly file: string,

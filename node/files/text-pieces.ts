@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
-import { gunzipped, isGzip } from './compression.js';
+import { gunzip, isGzip } from './compression.js';
 import { checkSize, fileProblem, READ_MAX_BYTES } from './files.js';
 import { TextDecoding, type StrayBytes } from './text-decoding.js';
 
@@ -48,8 +48,8 @@ export class TextPieces implements Iterable<string> {
 }
 
 /** Decompresses and decodes a gzip file. */
-function* textIn(file: string, packed: Buffer, decoding: TextDecoding): Generator<string, void> {
-  const bytes = gunzipped(file, packed, READ_MAX_BYTES);
+function* textIn(file: string, compressed: Buffer, decoding: TextDecoding): Generator<string, void> {
+  const bytes = gunzip(file, compressed, READ_MAX_BYTES);
   for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield decoding.next(bytes.subarray(at, at + CHUNK_BYTES));
   yield decoding.end();
 }
@@ -71,18 +71,21 @@ async function piecesOf(stream: AsyncIterable<unknown>, strayBytes: StrayBytes):
   const file = 'standard input';
   const decoding = new TextDecoding(file, strayBytes);
   const pieces: string[] = [];
-  let packed: Buffer[] | undefined;
+  let compressed: Buffer[] | undefined;
   for await (const chunk of stream) {
     const bytes = chunk as Buffer;
-    if (pieces.length === 0 && packed === undefined && isGzip(file, bytes)) packed = [];
-    if (packed === undefined) pieces.push(decoding.next(bytes));
-    else packed.push(bytes);
+    if (pieces.length === 0 && compressed === undefined && isGzip(file, bytes)) compressed = [];
+    if (compressed === undefined) pieces.push(decoding.next(bytes));
+    else compressed.push(bytes);
   }
-  const rest = packed === undefined ? [decoding.end()] : textIn(file, Buffer.concat(packed), decoding);
+  const rest = compressed === undefined ? [decoding.end()] : textIn(file, Buffer.concat(compressed), decoding);
   return [...pieces, ...rest].filter((piece) => piece !== '');
 }
 
-/** Longer lines are split at about this length, which is still long enough for parsers to reject them. */
+/**
+ * Lines longer than this are split, to bound memory use. The parts still exceed the parsers' own line limits, so the
+ * input is rejected.
+ */
 const LINE_CHARS_MAX = 1 << 25;
 
 /** Splits chunks of text into lines, without the newline characters. */

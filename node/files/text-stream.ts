@@ -17,7 +17,7 @@ export async function* textStream(file: string): AsyncGenerator<string, void> {
   const decoding = new TextDecoding(name);
   try {
     const source = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: PIECE_BYTES });
-    for await (const piece of unpacked(name, source as AsyncIterable<Buffer>)) {
+    for await (const piece of decompress(name, source as AsyncIterable<Buffer>)) {
       const text = decoding.next(piece);
       if (text !== '') yield text;
     }
@@ -28,13 +28,13 @@ export async function* textStream(file: string): AsyncGenerator<string, void> {
   }
 }
 
-async function* unpacked(file: string, source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+async function* decompress(file: string, source: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
   const pieces = source[Symbol.asyncIterator]();
   const { value: first = Buffer.alloc(0) } = (await pieces.next()) as { readonly value?: Buffer };
-  const packing = compressionOf(file, first, ['gzip', 'xz']);
+  const format = compressionOf(file, first, ['gzip', 'xz']);
   const all = beginningWith(first, pieces);
-  if (packing === null) yield* all;
-  else yield* unpackedBy(packing, file, Readable.from(all, { objectMode: false }));
+  if (format === null) yield* all;
+  else yield* decompressAs(format, file, Readable.from(all, { objectMode: false }));
 }
 
 async function* beginningWith(first: Buffer, rest: AsyncIterator<Buffer>): AsyncGenerator<Buffer, void> {
@@ -42,16 +42,16 @@ async function* beginningWith(first: Buffer, rest: AsyncIterator<Buffer>): Async
   for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
 }
 
-async function* unpackedBy(packing: Compression, file: string, packed: Readable): AsyncGenerator<Buffer, void> {
+async function* decompressAs(format: Compression, file: string, compressed: Readable): AsyncGenerator<Buffer, void> {
   try {
-    if (packing === 'gzip') yield* packed.pipe(createGunzip({ chunkSize: PIECE_BYTES })) as AsyncIterable<Buffer>;
+    if (format === 'gzip') yield* compressed.pipe(createGunzip({ chunkSize: PIECE_BYTES })) as AsyncIterable<Buffer>;
     else {
       const { default: xz } = await import('xz-decompress');
-      for await (const piece of new xz.XzReadableStream(Readable.toWeb(packed))) yield Buffer.from(piece.buffer);
+      for await (const piece of new xz.XzReadableStream(Readable.toWeb(compressed))) yield Buffer.from(piece.buffer);
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     // xz-decompress puts its error code in the message. Code 8 means that the input is truncated.
-    throw compressionError(file, packing, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
+    throw compressionError(file, format, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
   }
 }

@@ -1,7 +1,7 @@
 import type { Explanation } from '../../search/explain/explanation.js';
 import type { Repro } from '../../search/index.js';
 
-/** The work of grading one submission. */
+/** The input for grading one submission. */
 export interface Assignment {
   /** The student's file. */
   readonly file: string;
@@ -24,7 +24,7 @@ export interface GoalResult extends GoalFile {
   readonly first: Miss | null;
 }
 
-/** The first seed that missed a goal. */
+/** The first seed for which the submission failed to meet a goal. */
 export interface Miss {
   readonly seed: string;
   readonly property: string | null;
@@ -35,7 +35,7 @@ export interface Miss {
 
 /** A message from the grading process. Each result is sent as soon as it is known. */
 export type Finding =
-  /** The file cannot be graded, or not completely. `why` is a phrase to follow the file name. */
+  /** The file could not be graded completely. `why` is a phrase that follows the file name, such as "is empty". */
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'goal'; readonly result: GoalResult }
   /** One minimized failure with its explanation. */

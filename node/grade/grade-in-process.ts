@@ -17,7 +17,7 @@ export function gradeInProcess(assignment: Assignment, interrupted: () => boolea
     const end = (findings: Findings | null): void => {
       clearInterval(watch);
       child.removeAllListeners().kill('SIGKILL');
-      // If every goal has a result, only the explanation exceeded a limit, and the grade still counts.
+      // If every goal has a result, the limit was exceeded while explaining a failure, so the grade is still valid.
       const isWhole = findings?.goals.length === assignment.goals.length;
       resolve(isWhole ? { ...findings!, refused: null } : findings);
     };

@@ -31,7 +31,7 @@ export async function gradeSubmission(
   if (repro) await explain(repro, task, send);
 }
 
-/** Node's error when a submission violates the permissions of the grading process. */
+/** Matches the error that Node throws when a submission violates the permissions of the grading process. */
 const RESTRICTED = /it threw Error: Access to this API has been restricted.*/;
 
 /** Converts a job's error into the reason why the submission cannot be graded. */
@@ -45,7 +45,7 @@ function refusal(error: unknown): string {
   throw error;
 }
 
-/** Ignores a run that kills its worker, since the goal results already report it. */
+/** Ignores the error from a run that crashes its worker, since the goal results already report that crash. */
 function ignoreLostWorker(error: unknown): null {
   if (isWorkerLost(error) || error instanceof UsageError) return null;
   throw error;
@@ -65,8 +65,9 @@ async function gradeGoal(
 }
 
 /**
- * Detects state outside the nodes. With such state, a seed runs differently alone than after other seeds, and nodes can
- * learn things without messages. Side effects that do not change the run, such as debug output, are allowed.
+ * Detects state that the protocol keeps outside its nodes. Such state makes a run depend on earlier runs, and lets
+ * nodes share information without sending messages. Side effects that do not change the run, such as debug output, are
+ * allowed.
  */
 async function externalState(
   target: string,
@@ -94,7 +95,8 @@ interface Outcomes {
 }
 
 /**
- * Runs seeds until one fails to finish. The remaining seeds are skipped, since they would probably take just as long.
+ * Runs seeds in order, and stops at the first run that does not finish. The remaining seeds would probably be just as
+ * slow.
  */
 async function outcomesOf(target: string, seeds: readonly string[], executor: Executor): Promise<Outcomes> {
   const outcomes: SeedOutcome[] = [];
@@ -120,7 +122,7 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
     const at = isWorkerLost(error) ? error.seedIndex : 0;
     const property = error instanceof RunawayHandler ? error.property : null;
     const lost = { seed: seeds[at]!, property, message: error.message, repro: null };
-    // The batch's results died with the worker, so the earlier seeds are run again.
+    // The results of this batch were lost with the worker, so the seeds before the failing one must be run again.
     const before = await batchOf(target, seeds.slice(0, at), executor);
     return { outcomes: before.outcomes, lost: before.lost ?? lost };
   }

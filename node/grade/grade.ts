@@ -11,7 +11,7 @@ import { writeRepro } from '../campaign/repro-files.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { checkArgument, rules } from '../check-options.js';
 import { GRADE_FOLDER } from '../defaults.js';
-import { checkFolder, checkOutputs, readText, removeIfThere, shown, writeAtomically } from '../files/files.js';
+import { checkFolder, checkOutputs, readText, removeIfExists, shown, writeAtomically } from '../files/files.js';
 import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import type { Findings, GoalFile, GoalResult } from './assignment.js';
 import { gradeCsv } from './csv.js';
@@ -33,7 +33,7 @@ export interface GradeOptions extends TaskOptions {
   readonly csv?: string;
 }
 
-/** The output of `splitbrain grade --json`, and the size of the class. */
+/** The output of `splitbrain grade --json`, plus the number of submissions. */
 export interface GradeResult extends GradeReport {
   /** The number of submissions found. If grading was interrupted, `students` may have fewer entries. */
   readonly submissions: number;
@@ -91,7 +91,7 @@ export function grade(folder: string, options: GradeOptions = {}): Promise<Grade
 interface GradingPlan {
   readonly exercise: Exercise;
   readonly seeds: readonly string[];
-  /** The result of `flagsFor`. */
+  /** The command-line flags that reproduce this grading, as returned by `flagsFor`. */
   readonly flags: string;
 }
 
@@ -105,7 +105,9 @@ function flagsFor({ exercise, seeds = GOAL_SEEDS, seed = '1' }: GradeOptions): s
   return options.map((word) => ` ${word}`).join('');
 }
 
-/** Assigns each student a unique folder. Names are compared without case, because some file systems ignore it. */
+/**
+ * Assigns each student a unique folder. Names are compared case-insensitively, because some file systems ignore case.
+ */
 function foldersFor(students: readonly Student[], out: string): readonly string[] {
   const taken = new Set<string>();
   return students.map(({ name }) => {
@@ -126,7 +128,7 @@ async function gradeStudent(
   const repro = join(folder, 'failure.json');
   const feedback = join(folder, 'feedback.txt');
   // Remove the repro left by an earlier version of the submission.
-  removeIfThere(repro);
+  removeIfExists(repro);
   const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
   const found: Findings | null =
     file === null || problem !== null
@@ -153,7 +155,7 @@ async function gradeStudent(
   return student;
 }
 
-/** Detects the problems that do not require running the file. */
+/** Checks a submission for problems that can be detected without running it. */
 function staticProblem(file: string, { start }: Exercise): string | null {
   let text: string;
   try {

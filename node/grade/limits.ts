@@ -5,5 +5,8 @@ export const MEMORY_MAX = 1.5e9;
 export const HEAP_MAX_MB = 500;
 /** A handler that runs longer than this is considered hung. `SPLITBRAIN_HANG_MS` overrides the limit. */
 export const HANG_MS = 3_000;
-/** A process that is silent for this long is too stuck to enforce its own limits, and is killed. */
+/**
+ * If a grading process sends no message for this long, it is assumed to be unable to enforce its own limits, and is
+ * killed.
+ */
 export const SILENCE_MS = 20 * CPU_MS_MAX;

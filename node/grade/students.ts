@@ -21,7 +21,8 @@ const IN_FOLDER = ['protocol', 'index'].flatMap((name) => CODE.map((ending) => n
 const inOrder = new Intl.Collator('en', { numeric: true }).compare;
 
 /**
- * Finds the submissions in a folder: `anna.ts` or `anna/protocol.ts`. A single file is treated as a class of one.
+ * Finds the submissions in a folder, such as `anna.ts` or `anna/protocol.ts`. If `folder` is a file, it is the only
+ * submission.
  *
  * @param ours the output folder, which is skipped
  * @throws UsageError if there are no submissions
@@ -70,7 +71,7 @@ function nameOf(file: string): string {
 }
 
 function fileIn(folder: string): string | null {
-  const there = namesIn(folder);
-  const name = IN_FOLDER.find((one) => there.includes(one));
+  const entries = namesIn(folder);
+  const name = IN_FOLDER.find((one) => entries.includes(one));
   return name === undefined ? null : join(folder, name);
 }

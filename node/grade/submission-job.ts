@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import { loadExports } from '../loading/load-code.js';
 
-// Captured before a submission can replace them.
+// Capture these built-ins before a submission can replace them.
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const { is } = Object;
 const BUILT_IN = [
@@ -15,7 +15,10 @@ const BUILT_IN = [
   { name: 'JSON', owner: JSON },
 ];
 
-/** Loads a submission. Returns why it cannot be graded, as a phrase to follow its name, or null if it can. */
+/**
+ * Loads a submission and checks that it can be graded. Returns null if so, and otherwise the reason, as a phrase that
+ * follows the file name.
+ */
 export async function examineSubmission(file: string): Promise<string | null> {
   const before = builtIns();
   const exported = await loadExports(file).catch((error: unknown) => {

@@ -48,14 +48,14 @@ export interface ImportOptions {
 }
 
 /**
- * Reads a failure log, a Jepsen history or a latency matrix, detecting which one it is.
+ * Detects whether the input is a failure log, a Jepsen history or a latency matrix, and reads it.
  *
  * @throws UsageError if the input cannot be parsed
  */
 export async function importFiles(files: readonly string[], flags: ImportOptions): Promise<Imported> {
   const text = textStream(files[0]!);
-  const begun = await beginningOf(text);
-  const beginning = linesAtMost(linesOf(begun), BEGINNING_LINES);
+  const head = await beginningOf(text);
+  const beginning = linesAtMost(linesOf(head), BEGINNING_LINES);
   const isMatrix = flags.as === undefined && isLatencyMatrix(beginning);
   const readOne = isHistory(beginning, flags) ? importHistory : isMatrix ? latenciesOf : null;
   if (readOne !== null && files.length > 1)
@@ -63,12 +63,13 @@ export async function importFiles(files: readonly string[], flags: ImportOptions
       'record',
       'only failure logs can be split across several files; pass a single history or latency matrix',
     );
-  const whole = wholeText(begun, text);
+  const whole = wholeText(head, text);
   return readOne === null ? failuresOf(whole, files, flags) : readOne(whole, files[0]!, flags);
 }
 
 /**
- * Writes a scenario that replays the input and returns it. With `generate`, writes a synthetic log and returns null.
+ * Writes and returns a scenario that replays the input. If `generate` is set, writes a synthetic log instead and
+ * returns null.
  */
 export async function writeImported(
   imported: Imported,
@@ -100,17 +101,17 @@ function linesAtMost(lines: Iterable<string>, most: number): string[] {
 
 /** Reads just enough chunks to detect the format. */
 async function beginningOf(text: AsyncGenerator<string, void>): Promise<string[]> {
-  const begun: string[] = [];
-  while (linesAtMost(linesOf(begun), BEGINNING_LINES + 1).length <= BEGINNING_LINES) {
+  const head: string[] = [];
+  while (linesAtMost(linesOf(head), BEGINNING_LINES + 1).length <= BEGINNING_LINES) {
     const { value } = await text.next();
     if (value === undefined) break;
-    begun.push(value);
+    head.push(value);
   }
-  return begun;
+  return head;
 }
 
-async function* wholeText(begun: readonly string[], rest: AsyncIterable<string>): AsyncGenerator<string, void> {
-  yield* begun;
+async function* wholeText(head: readonly string[], rest: AsyncIterable<string>): AsyncGenerator<string, void> {
+  yield* head;
   yield* rest;
 }
 
@@ -129,7 +130,7 @@ interface ImportedScenario {
   readonly comment: readonly string[];
   readonly changes: Partial<ScenarioInput>;
   readonly description: string;
-  /** Anything in the input that the scenario omits or alters. */
+  /** Notes about any parts of the input that the scenario omits or alters. */
   readonly notes: readonly string[];
 }
 
@@ -236,7 +237,7 @@ function oneOf<T extends string>(known: readonly T[], given: string, option: str
   throw new UsageError('option', `${option}: expected one of ${known.join(', ')}, got ${JSON.stringify(given)}`);
 }
 
-/** Each group of nodes needs its own client. */
+/** Raises the number of clients if necessary, so that each group of nodes has its own client. */
 function clientForEachGroup({ groupSize, clients }: Partial<ScenarioInput>, nodes: unknown): Partial<ScenarioInput> {
   if (groupSize === undefined || clients === undefined || typeof nodes !== 'number') return {};
   return { clients: { ...clients, count: Math.max(clients.count, Math.ceil(nodes / groupSize)) } };

@@ -20,7 +20,7 @@ const RUN_US = 60 * US_PER_SECOND;
 const GRACE_US = US_PER_SECOND;
 /** The spacing of events in a history that has no timestamps. */
 const SPACING_US = 10_000;
-/** No test waits an hour for its first event, so a later first timestamp must be an absolute time. */
+/** A first timestamp later than this must be an absolute time, since no test waits an hour for its first event. */
 const LATE_US = 3_600 * US_PER_SECOND;
 const SKIPPED_SHOWN_MAX = 5;
 
@@ -78,8 +78,8 @@ export async function importHistory(
 }
 
 /**
- * Normalises timestamps. Jepsen counts from the start of the test, other tools from 1970, and histories that record
- * only an order use the index as the time.
+ * Normalises timestamps to start near zero. Jepsen measures time from the start of the test, other tools use the Unix
+ * epoch, and histories without timestamps use the event index as the time.
  */
 function withTimes(history: History): History {
   const [first] = history as readonly [History[number]];

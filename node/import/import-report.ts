@@ -24,7 +24,7 @@ const failureLog = z
     nodes: count,
     outages: count,
     seconds: z.number().describe('The time that the log covers'),
-    availability: z.number().describe('The fraction of the time that a node was up, over all nodes'),
+    availability: z.number().describe('The fraction of time that nodes were up, averaged over all nodes'),
     upSeconds: durations.describe("The time from the end of an outage to the same node's next outage"),
     downSeconds: durations.describe('The duration of outages'),
     together: z.number().describe("The fraction of outages that start within five minutes of another node's outage"),
@@ -33,7 +33,7 @@ const failureLog = z
       .array(z.tuple([z.string(), count]).readonly())
       .readonly()
       .describe('Each cause with its number of outages, most frequent first'),
-    remarks: strings.describe('Anything in the log that was skipped or corrected'),
+    remarks: strings.describe('Notes about log entries that were skipped or corrected'),
   })
   .describe('The summary of a failure log');
 
@@ -44,12 +44,14 @@ const latencyMatrix = z
     least: z.number().describe('The lowest one-way latency between two sites, in milliseconds'),
     median: z.number().describe('The median one-way latency, in milliseconds'),
     most: z.number().describe('The highest one-way latency, in milliseconds'),
-    uneven: count.describe('The number of pairs whose two directions differ by more than 10%'),
-    detours: count.describe('The number of pairs that would be faster through a third site'),
+    uneven: count.describe('The number of site pairs whose latencies in the two directions differ by more than 10%'),
+    detours: count.describe(
+      'The number of site pairs for which a route through a third site is faster than the direct route',
+    ),
     worst: z
       .object({ from: z.string(), to: z.string(), by: z.string(), saves: z.number() })
       .nullable()
-      .describe('The pair that would save the most milliseconds by going through a third site'),
+      .describe('The site pair that would gain the most, in milliseconds, from a route through a third site'),
   })
   .describe('The summary of a latency matrix');
 

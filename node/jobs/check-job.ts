@@ -26,7 +26,10 @@ function orderText(checked: Judgement, bars: readonly EvidenceBar[], colour: boo
   return formatOrders(orders, (id) => texts.get(id) ?? String(id), { colour });
 }
 
-/** Passes chunks through until the check is cancelled. There is no partial result while reading, so it throws. */
+/**
+ * Yields the input chunks, and throws if the check is cancelled, because there is no partial result until the history
+ * has been read.
+ */
 function* untilStopped(pieces: Iterable<string>, stopped: () => boolean): Generator<string, void> {
   for (const piece of pieces) {
     if (stopped()) throw new UsageError('interrupted', 'the check was interrupted while reading the history');

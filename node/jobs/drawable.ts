@@ -2,7 +2,10 @@ import { grouped } from '../../report/text/layout.js';
 import type { RunOptions, Scenario } from '../../scenarios/index.js';
 import { countEvents } from '../../scenarios/run/run.js';
 
-/** The visualizer embeds every event, at about 35 bytes each. A browser needs 20 seconds and 2 GB to open this many. */
+/**
+ * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a
+ * browser needs 20 seconds and 2 GB to open it.
+ */
 const DRAWN_EVENTS_MAX = 2_500_000;
 
 /**

@@ -27,7 +27,7 @@ export interface ExportFlags {
 /** Formats that always contain the whole run. */
 const WHOLE = ['html', 'repro'];
 const FORMS = [...Object.keys(EXPORTS), 'png', ...WHOLE, 'test'];
-/** The base of the replay jobs for an export. Their text output is discarded. */
+/** The options shared by all replay jobs in an export. The jobs' text output is discarded. */
 const QUIET_REPLAY = { kind: 'replay', colour: false, columns: 100 } as const;
 
 /**
@@ -52,7 +52,8 @@ export async function exportRun(
   else if (to === 'repro') write(reproText(await reproIn(file, executor)));
   else if (to === 'test' && out !== undefined) await writeTest(out, await reproIn(file, executor));
   else if (to === 'test') write(await testFileOf(await reproIn(file, executor), 'failure.test.ts'));
-  else if (to === 'png') writeAtomically(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, executor)) as string));
+  else if (to === 'png')
+    writeAtomically(out!, await pngOf((await runAs(EXPORTS.svg, file, flags, executor)) as string));
   else write(await runAs(EXPORTS[to as keyof typeof EXPORTS], file, flags, executor));
 }
 
@@ -127,13 +128,14 @@ function traceAs(
 }
 
 /**
- * A trace does not record which choices were overridden. If its seed alone gives a different run, the repro lists every
- * choice.
+ * Returns the repro in a file, or builds one from a trace. A trace does not record which choices were overridden, so if
+ * its seed alone does not reproduce the run, the repro overrides every choice.
  */
 async function reproIn(file: string, executor: Executor): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
-  // An older trace of a failing run can replay identically and still have a different digest today.
+  // A failing trace written by an older release can replay identically but have a different digest, so prefer the
+  // digest of the replay.
   const replayed = await executor.submit({ ...QUIET_REPLAY, file });
   const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
   const drawn = { ...reproOfTrace(trace), digest };

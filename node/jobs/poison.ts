@@ -6,8 +6,8 @@ import os from 'node:os';
 import { ProtocolFault } from '../../engine/index.js';
 
 /**
- * The `Math` functions that are random, or that JavaScript engines may round differently. A test keeps the linter's
- * list in sync.
+ * The `Math` functions that are random, or whose rounding may differ between JavaScript engines. A test checks that the
+ * linter's list matches this one.
  */
 export const INEXACT_MATH: readonly string[] = [
   ...['acos', 'acosh', 'asin', 'asinh', 'atan', 'atan2', 'atanh', 'cbrt', 'cos', 'cosh', 'exp', 'expm1', 'hypot'],
@@ -34,7 +34,7 @@ const MODULES: readonly (readonly [module: object, name: string, poisoned: RegEx
   [crypto, 'crypto', /^(random|generate|getRandom)/],
 ];
 
-/** Runs a synchronous `action` with every source of nondeterminism replaced by a trap that throws. */
+/** Runs a synchronous `action` with every source of nondeterminism replaced by a stub that throws. */
 export function withPoisonedGlobals<T>(action: () => T): T {
   const restore: (() => void)[] = [];
   const poison = (owner: object, name: string, poisoned: PropertyDescriptor): void => {
@@ -45,7 +45,10 @@ export function withPoisonedGlobals<T>(action: () => T): T {
   };
   const trap = (name: string): (() => never) => {
     return () => {
-      throw new ProtocolFault('determinism', `${name} is not deterministic: protocol code must get time and randomness from its node`);
+      throw new ProtocolFault(
+        'determinism',
+        `${name} is not deterministic: protocol code must get time and randomness from its node`,
+      );
     };
   };
   const sort = Array.prototype.sort;

@@ -88,20 +88,23 @@ export async function executeRun(
   return { ...report, repro: makeRepro(run, job.settings) };
 }
 
-/** Progress is throttled, because a message between threads costs as much as dozens of steps. */
+/**
+ * Progress reports are throttled, because sending a message between threads takes as long as dozens of simulation
+ * steps.
+ */
 const PROGRESS_EVERY_MS = 200;
 
-function throttled({ now }: HostServices, tell: (time: Micros) => void): (time: Micros) => void {
-  let warn = now?.() ?? 0;
+function throttled({ now }: HostServices, onProgress: (time: Micros) => void): (time: Micros) => void {
+  let reportedAt = now?.() ?? 0;
   return (time) => {
     const at = now?.() ?? 0;
-    if (at - warn < PROGRESS_EVERY_MS) return;
-    warn = at;
-    tell(time);
+    if (at - reportedAt < PROGRESS_EVERY_MS) return;
+    reportedAt = at;
+    onProgress(time);
   };
 }
 
-/** Loads the code that only HTML output needs, and bundles a user's scenario for the browser. */
+/** Loads the code for HTML output on demand, and bundles a user's scenario for the browser. */
 export async function forPage({ file }: Scenario, htmlFile: string | undefined): Promise<Pick<Outputs, 'partsOf'>> {
   if (htmlFile === undefined) return {};
   const { pageParts } = await import('../../search/fuzz/page-parts.js');
@@ -132,7 +135,7 @@ export function drawableOutputs(
   return { ...others, notWritten: [warn(`cannot write ${htmlFile!}: ${why}`)] };
 }
 
-/** Warns about a missing output file immediately, since the report may come much later. */
+/** Warns immediately that an output file will not be written, since the report may be printed much later. */
 function warn(message: string): string {
   process.stderr.write(`splitbrain: ${message}\n`);
   return message;
@@ -154,17 +157,17 @@ export interface Outputs {
   readonly historyFile?: string;
   readonly evidenceFile?: string;
   readonly htmlFile?: string;
-  /** With `htmlFile`: returns the data that the visualizer needs besides the events. */
+  /** Returns the data that the visualizer needs in addition to the events. Used with `htmlFile`. */
   readonly partsOf?: (run: ScenarioRun, settings: Settings, choices: Outputs['choices']) => PageParts;
-  /** With `htmlFile`, instead of `partsOf`: renders only the latency plots. */
+  /** Renders a page with only the latency plots. Used with `htmlFile`, as an alternative to `partsOf`. */
   readonly latencyPage?: (props: LatencyPageProps) => string;
-  /** With `evidenceFile`: renders the report. */
+  /** Renders the HTML report that is written to `evidenceFile`. */
   readonly verdictPage?: (data: EvidenceData, program: string) => string;
   /** The overridden choices, if the run comes from a repro. */
   readonly choices?: Pick<Repro, 'overrides' | 'others'>;
   /** Whether to report where the slowest requests spent their time. */
   readonly slowest?: boolean;
-  /** Messages about outputs that have already been dropped. */
+  /** Warnings about output files that were skipped before the run started. */
   readonly notWritten?: readonly string[];
   readonly colour: boolean;
   readonly columns: number;
@@ -185,7 +188,7 @@ export function reportOf(
   const added = addedReport(run.added);
   const { sent, delivered, dropped, bytes, syncs } = result.statistics;
   const { judgement } = run;
-  const isTold = judgement !== null && judgement.verdict !== 'ok' && judgement.isUnanswered !== true;
+  const hasEvidence = judgement !== null && judgement.verdict !== 'ok' && judgement.isUnanswered !== true;
   return {
     kind: 'scenario',
     scenario: scenario.name,
@@ -220,7 +223,7 @@ export function reportOf(
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
     ...publishedReport(scenario),
     ...causesOf(run),
-    drawing: isTold ? judgement.text({ colour: outputs.colour, columnsMax: outputs.columns }) : null,
+    drawing: hasEvidence ? judgement.text({ colour: outputs.colour, columnsMax: outputs.columns }) : null,
     ...lines,
     ...written,
     notes: [...harmlessBugNote(run), ...planNotes(run), ...notesOf(result)],
@@ -234,11 +237,11 @@ const CAUSES_MAX = 6;
 function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
   if (run.verdict !== 'violation' || run.result.trace === null) return {};
   const causes = lastCauses(run, CAUSES_MAX);
-  const telling = causes.filter(({ at, did }) => did !== '' && !/^c\d+$/.test(at[0] ?? '')).length > 1;
-  return telling ? { causes: causes.map(({ event, time, says }) => ({ event, time, says })) } : {};
+  const isInformative = causes.filter(({ at, did }) => did !== '' && !/^c\d+$/.test(at[0] ?? '')).length > 1;
+  return isInformative ? { causes: causes.map(({ event, time, says }) => ({ event, time, says })) } : {};
 }
 
-/** If a planted bug caused no violation, returns a note that names the scenario that exposes it. */
+/** If a planted bug caused no violation, returns a note that names a scenario designed to expose the bug. */
 function harmlessBugNote({ scenario, verdict, bug }: ScenarioRun): string[] {
   if (bug === undefined || verdict !== 'ok') return [];
   const planted = scenario.protocol.bugs[bug];
@@ -330,7 +333,7 @@ function latenciesOfRun({ scenario, seed, result }: ScenarioRun, reproduce: stri
   };
 }
 
-/** Collects the data for `--evidence`: the clients' history, with faults and leaders alongside. */
+/** Collects the data for `--evidence`: the client history, annotated with faults and leadership periods. */
 function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceData {
   return evidenceData({
     history: result.history,

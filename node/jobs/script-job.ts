@@ -23,7 +23,7 @@ export async function executeScript(job: ScriptJob, load: LoadScenario, host: Ho
   return { file, verdict, actions: steps, difference, undecided, notChecked, text: answered };
 }
 
-/** Reruns the script's actions as recorded interventions, to write the trace and the HTML output. */
+/** Runs the script again with recording enabled, in order to write the trace and the HTML output. */
 async function writeRun(
   { run, seed, bug }: ScriptOutcome,
   { file, traceFile, htmlFile }: ScriptJob,

@@ -42,7 +42,7 @@ export async function executeSeeds(
   return outcomes;
 }
 
-/** Runs a seed without a swarm, and compares the result with what the scenario expects. */
+/** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */
 function plainSeed(one: Scenario, seed: string, { bug, online, settings }: SeedsJob, host: HostServices): SeedOutcome {
   const options = { ...(bug === undefined ? {} : { bug }), ...(online === undefined ? {} : { online }) };
   const run = runScenario(one, { seed, host, evidence: false, ...options });

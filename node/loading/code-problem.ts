@@ -30,11 +30,14 @@ function whatHappened(error: Error, firstLine: string, place: CodeLocation | nul
 
 interface CodeLocation {
   readonly file: string;
-  /** For example `:3:7`, or empty if only the file is known. */
+  /** The line and column, such as `:3:7`. Empty if only the file is known. */
   readonly at: string;
 }
 
-/** Finds an error's position: on the line after the message for a parse error, and in the stack otherwise. */
+/**
+ * Finds an error's source position. A parse error gives it on the line after the message; for other errors, it comes
+ * from the stack trace.
+ */
 function locationOf(error: Error): CodeLocation | null {
   if (error.message.startsWith('ParseError: ')) {
     const found = /\n\s*(\S.*?):(\d+):(\d+)\s*$/.exec(error.message);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-// This module is two folders deep, both in the source tree and in the bundle.
+// The package root. This module is two folders below it, both in the source tree and in the bundle.
 const root = new URL('../../', import.meta.url);
 
 const { exports } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8')) as {

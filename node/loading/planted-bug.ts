@@ -9,9 +9,9 @@ interface BugFlags {
 }
 
 /**
- * Resolves which planted bug to run a scenario with. An explicit `bug` wins. Otherwise a scenario named `…/bug-…` gets
- * the first planted bug that refers to it. Other scenarios that can show a bug are also useful without it, so they run
- * unchanged.
+ * Determines which planted bug to enable for a scenario. An explicit `bug` takes precedence. Otherwise, a scenario
+ * named `…/bug-…` runs with the first planted bug whose `scenario` field names it. All other scenarios run unchanged,
+ * even if they can expose a bug.
  */
 export async function withPlantedBug<Flags extends BugFlags>(target: string, flags: Flags): Promise<Flags> {
   const { bug: asked, ...others } = flags;
@@ -27,8 +27,8 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
 }
 
 /**
- * True if the scenario has its own `bug` field. Such a bug is disabled by a setting, so that traces and repros record
- * it.
+ * True if the scenario enables a bug through its own `bug` field. `--bug none` then overrides that field as `--set`
+ * would, so that traces and repros record the change.
  */
 async function hasBugField(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;

@@ -9,8 +9,8 @@ import { readText } from '../files/files.js';
 import type { Fate } from './test-mutants.js';
 
 /**
- * The schema of `mutants.yaml`. Each entry justifies a survivor that is equivalent or only slower. Entries quote code,
- * because line numbers change.
+ * The schema of `mutants.yaml`. Each entry explains why a surviving mutant is equivalent to the original code, or
+ * merely slower. Entries identify mutants by quoting code, because line numbers change.
  */
 const explanationsSchema = z.array(
   z.strictObject({
@@ -25,7 +25,7 @@ const explanationsSchema = z.array(
 
 type Explanation = z.infer<typeof explanationsSchema>[number];
 
-/** The file that explains survivors, in the same folder as the code. */
+/** The name of the file that explains surviving mutants. It is in the same folder as the mutated code. */
 const NAME = 'mutants.yaml';
 
 export class Explanations {
@@ -46,7 +46,7 @@ export class Explanations {
   }
 
   /**
-   * Returns the entries that match no survivor.
+   * Returns the entries that do not match any surviving mutant.
    *
    * @param isWhole true if every mutant was tested
    */

@@ -105,7 +105,7 @@ async function instrumentingLoader(targets: readonly string[], mutants: Mutant[]
     }
     return { code };
   };
-  // The caller uses the synchronous loader, because `import` would pass JavaScript files to Node without transforming
+  // Callers must use the synchronous loader, because `import` would pass JavaScript files to Node without transforming
   // them.
   return createJiti(import.meta.url, { ...options, transform });
 }

@@ -22,7 +22,7 @@ export function listOf({ scenarios, mutants }: Mutable): MutantList {
   return { scenarios: named, mutants };
 }
 
-/** Runs trials with one mutant, or with none, until one kills it or the job is cancelled. */
+/** Runs trials against one mutant or the unmodified code, until a trial fails or the job is cancelled. */
 export async function executeTrials(
   { mutant, trials }: TrialsJob,
   { scenarios, mutants, switches }: Mutable,
@@ -42,7 +42,10 @@ export async function executeTrials(
   return outcomes;
 }
 
-/** Treats any exception as a kill: a mutant may send replies that no checker can parse, or break the engine's rules. */
+/**
+ * Runs one trial. Any exception counts as killing the mutant, because a mutant may send replies that no checker can
+ * parse, or violate the engine's rules.
+ */
 function attemptWith(mutant: number, ...given: Parameters<typeof attempt>): ReturnType<typeof attempt> {
   try {
     return attempt(...given);

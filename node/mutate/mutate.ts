@@ -5,7 +5,7 @@ import { runTask, type TaskOptions } from '../task.js';
 import { Explanations } from './explanations.js';
 import { testMutants } from './test-mutants.js';
 
-/** Selects the mutants to test, and how thoroughly. */
+/** Options that select which mutants to test and how many seeds to use. */
 export interface MutationPlan {
   readonly only?: readonly Place[];
   readonly kinds?: readonly Kind[];
@@ -64,11 +64,11 @@ export function mutate(targets: readonly string[], plan: MutationPlan, options: 
 }
 
 function isChosen({ file, line, kind }: Mutant, { only, kinds }: MutationPlan): boolean {
-  const isPlace = only?.some((place) => isEndOf(file, place.file) && (place.line ?? line) === line) ?? true;
+  const isPlace = only?.some((place) => hasPathSuffix(file, place.file) && (place.line ?? line) === line) ?? true;
   return isPlace && (kinds?.includes(kind) ?? true);
 }
 
 /** Matches a path suffix, so that `election.ts` selects `protocols/raft/election.ts`. */
-function isEndOf(file: string, asked: string): boolean {
+function hasPathSuffix(file: string, asked: string): boolean {
   return file === asked || file.endsWith(`/${asked}`);
 }

@@ -44,14 +44,17 @@ export interface TestOptions {
 }
 
 /**
- * A mutant that needs this many times the events or steps of the original, plus a margin, is treated as
- * non-terminating.
+ * A mutant is treated as non-terminating if its run takes this many times as many events or steps as the original run,
+ * plus a fixed margin.
  */
 const SLOWDOWN_MAX = 20;
 const EVENTS_SPARE = 10_000;
 const STEPS_SPARE = 1_000_000;
 
-/** A run of the unmodified code. A mutant can change the run only if it would have computed a different value in it. */
+/**
+ * A run of the unmodified code. `seen` records which mutants would have computed a different value during this run;
+ * only those mutants can change its outcome.
+ */
 interface Baseline extends Trial {
   readonly digest: string | null;
   readonly seen: Uint8Array;
@@ -101,7 +104,7 @@ export async function testMutants(
   };
 
   const tried = new Set<number>();
-  // Most killable mutants die on the first seed of some scenario.
+  // Iterate over seeds in the outer loop, because most mutants are killed by the first seed of some scenario.
   for (let seed = 1; seed <= seeds; seed++) {
     const left = chosen.filter((mutant) => !killers.has(mutant));
     const trials = scenarios.flatMap(({ hasSwarm }, scenario) =>
@@ -113,7 +116,7 @@ export async function testMutants(
     baselines.sort((a, b) => a.stepsMax - b.stepsMax);
     await mapInParallel(left, task, async (mutant) => {
       const relevant = baselines.filter((one) => (one.seen[mutant]! & SEEN.differs) !== 0);
-      // Mutants that survive the first seed get one run in both execution modes.
+      // A mutant that survives the first seed is also run once in both execution modes, to detect nondeterminism.
       const both = seed === 2;
       if (relevant.length > 0) await tryMutant(mutant, [{ ...relevant[0]!, both }, ...relevant.slice(1)]);
       if (!signal.aborted) tried.add(mutant);
@@ -122,7 +125,7 @@ export async function testMutants(
   }
 
   const fates = chosen
-    .filter((mutant) => isOfHandlers(mutants, mutant, seen))
+    .filter((mutant) => isInHandlerCode(mutants, mutant, seen))
     .map((mutant): Fate => {
       const by = killers.get(mutant) ?? null;
       const survived = changed.has(mutant) ? 'unnoticed' : 'without-effect';
@@ -135,10 +138,11 @@ export async function testMutants(
 const UNLIMITED = { eventsMax: 10_000_000, stepsMax: Infinity, both: false };
 
 /**
- * True if a mutant is in handler code, as opposed to the invariants, roles and scenarios in the same files. Code that
- * never ran is classified like the innermost enclosing function that did run, or else like its file.
+ * True if a mutant is in handler code rather than in the invariants, roles or scenarios in the same files. If the
+ * mutated code never ran, the result is taken from the innermost enclosing function that did run or, failing that, from
+ * the file as a whole.
  */
-function isOfHandlers(mutants: readonly Mutant[], index: number, seen: Uint8Array): boolean {
+function isInHandlerCode(mutants: readonly Mutant[], index: number, seen: Uint8Array): boolean {
   const own = seen[index]!;
   if ((own & SEEN.byHandler) !== 0) return true;
   if ((own & SEEN.elsewhere) !== 0) return false;

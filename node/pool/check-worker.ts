@@ -5,17 +5,18 @@ import { SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { threadId } from './thread-time.js';
 
 /**
- * The worker thread for history checks. It loads no protocols or scenarios, which would take longer than most checks.
+ * The worker thread for history checks. It does not load protocols or scenarios, because loading them would take longer
+ * than most checks do.
  */
 
 const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;
-const say = (message: WorkerMessage): void => port.postMessage(message);
+const post = (message: WorkerMessage): void => port.postMessage(message);
 
 Atomics.store(progress, SHARED.thread, threadId());
 port.on('message', (job: Extract<Job, { kind: 'check' }>) => {
   executeCheck(job, () => Atomics.load(progress, SHARED.stop) === 1).then(
-    (result) => say({ type: 'result', result }),
-    (error: unknown) => say({ type: 'error', error: serializeError(error) }),
+    (result) => post({ type: 'result', result }),
+    (error: unknown) => post({ type: 'error', error: serializeError(error) }),
   );
 });

@@ -26,8 +26,8 @@ export interface Executor {
 /** Options for {@link Executor.submit}. */
 export interface SubmitOptions {
   /**
-   * Cancels the job. A job with a partial result, such as a batch of seeds, resolves with what it has so far. Any other
-   * job rejects with the signal's reason. An executor that cannot cancel may let the job finish instead.
+   * Cancels the job. A job that supports partial results, such as a batch of seeds, resolves with its results so far.
+   * Any other job rejects with the signal's reason. An executor that cannot cancel jobs may let the job finish instead.
    */
   readonly signal?: AbortSignal;
   /** Run the job in a worker that has run nothing else, so that state left behind by protocol code cannot affect it. */
@@ -42,7 +42,10 @@ export interface SubmitOptions {
   readonly onProgress?: (done: number | null, steps: number, time?: Micros) => void;
 }
 
-/** Thrown by an executor when a handler does not finish in its step. This is a violation in the protocol under test. */
+/**
+ * Thrown by an executor when a handler hangs, or starts code that keeps running after the handler returns. This is a
+ * violation in the protocol under test.
+ */
 export class RunawayHandler extends Error {
   override readonly name = 'RunawayHandler';
 
@@ -50,9 +53,12 @@ export class RunawayHandler extends Error {
     message: string,
     /** `handlers-return` if the handler never returned; `no-waiting` if code that it started outlived the run. */
     readonly property: 'handlers-return' | 'no-waiting',
-    /** The index of the seed that was running, in a job with several. */
+    /** The index of the seed that was running, if the job has several seeds. */
     readonly seedIndex: number,
-    /** True if the handler exhausted the memory. Earlier runs in the same worker may be to blame for that. */
+    /**
+     * True if the worker ran out of memory in this handler. The real cause may be a leak in earlier runs in the same
+     * worker.
+     */
     readonly outOfMemory = false,
   ) {
     super(message);
@@ -65,7 +71,7 @@ export class WorkerFailure extends Error {
 
   constructor(
     message: string,
-    /** The index of the seed that was running, in a job with several. */
+    /** The index of the seed that was running, if the job has several seeds. */
     readonly seedIndex: number,
   ) {
     super(message);
@@ -76,7 +82,7 @@ export class WorkerFailure extends Error {
 export class OutOfMemory extends UsageError {
   constructor(
     message: string,
-    /** The index of the seed that was running, in a job with several. */
+    /** The index of the seed that was running, if the job has several seeds. */
     readonly seedIndex: number,
   ) {
     const hint = 'raise the limit, e.g. NODE_OPTIONS=--max-old-space-size=8000, or shorten the run (--set until=…)';
@@ -84,7 +90,7 @@ export class OutOfMemory extends UsageError {
   }
 }
 
-/** True for the errors that mean that a job's worker is gone. */
+/** True if the error means that the job's worker was terminated or crashed. */
 export function isWorkerLost(error: unknown): error is RunawayHandler | OutOfMemory | WorkerFailure {
   return error instanceof RunawayHandler || error instanceof OutOfMemory || error instanceof WorkerFailure;
 }

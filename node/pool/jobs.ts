@@ -16,7 +16,7 @@ import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { Assignment, Findings } from '../grade/assignment.js';
 
-/** A history value in a wrapper, so that `null` differs from an absent option. */
+/** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
   readonly value: Value;
 }
@@ -165,7 +165,7 @@ export interface JobResults {
   check: CheckedHistory;
   cap: CapReport;
   zoo: ZooFinding;
-  /** Why the file cannot be graded, as a phrase to follow its name; null if it can. */
+  /** The reason why the file cannot be graded, as a phrase that follows the file name; null if the file is valid. */
   submission: string | null;
   /** Null if the job was cancelled. */
   grade: Findings | null;
@@ -187,14 +187,15 @@ export interface CheckedHistory {
 export type ResultOf<J extends Job> = JobResults[J['kind']];
 
 /**
- * Indices into the memory shared with a worker. The main thread uses it to see which handler is running, and to cancel.
+ * Indices into the memory shared with a worker. The main thread uses this memory to see which handler is running and to
+ * cancel the job.
  */
 export const SHARED = {
   /** The number of steps so far. */
   steps: 0,
   /** The key of the running handler; 0 between steps; `LOADING` while a scenario file loads. */
   handler: 1,
-  /** The index of the current seed, in a job with several. */
+  /** The index of the current seed, if the job has several seeds. */
   seed: 2,
   /** Set to 1 to make the job return early with partial results. */
   stop: 3,

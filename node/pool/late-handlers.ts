@@ -6,7 +6,10 @@ import { asProtocolFault } from '../../engine/errors.js';
  */
 const late: unknown[] = [];
 
-/** splitbrain awaits all of its own promises, so any unhandled error in a worker must come from a handler. */
+/**
+ * Collects unhandled errors in the worker. splitbrain awaits all of its own promises, so any such error must come from
+ * a protocol handler.
+ */
 export function listenForLateHandlers(): void {
   process.on('unhandledRejection', (error) => late.push(error));
   process.on('uncaughtException', (error) => late.push(error));

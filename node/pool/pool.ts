@@ -5,7 +5,7 @@ import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, ms, type Micros } from '../../engine/time.js';
-import { partialName, removeAbandoned, removeIfThere } from '../files/files.js';
+import { partialName, removeAbandoned, removeIfExists } from '../files/files.js';
 import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import { LOADING, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { ShareOfProcess, StepWatch, threadUsage, type Hang } from './thread-time.js';
@@ -17,7 +17,7 @@ const HANG_MS = hangMs(process.env['SPLITBRAIN_HANG_MS']);
 const LOADING_MS = 5 * HANG_MS;
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;
-/** The CPU time that a cancelled history check has to return its partial result. */
+/** The CPU time allowed for a cancelled history check to return its partial result. */
 const STOPPING_MS = 500;
 const POLL_MS = Math.min(250, HANG_MS / 4);
 
@@ -35,7 +35,9 @@ function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: nu
   return new RunawayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
 }
 
-/** The jobs that return a partial result when they are cancelled. The others have their thread terminated. */
+/**
+ * The kinds of job that return a partial result when cancelled. Any other job is cancelled by terminating its thread.
+ */
 const STOPS_EARLY: ReadonlySet<Job['kind']> = new Set(['seeds', 'trials', 'zoo', 'check']);
 
 /** The state that a pool shares with its workers. */
@@ -48,13 +50,16 @@ interface PoolState {
   readonly log: (text: string) => void;
 }
 
-/** A worker thread with a watchdog. The thread is terminated if a job fails badly, and recreated for the next job. */
+/**
+ * A worker thread with a watchdog. If a job hangs or crashes, the thread is terminated, and a new one is started for
+ * the next job.
+ */
 class WatchedWorker {
   private worker: Worker | null = null;
   private readonly shared = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
   private readonly handlers = new Map<number, string>();
   private readonly share = new ShareOfProcess();
-  /** Resolves when the last thread has terminated, or the wait for it has timed out. */
+  /** Resolves when the previous thread has terminated, or after `TERMINATE_MS` at the latest. */
   private ended: Promise<void> = Promise.resolve();
 
   constructor(
@@ -77,13 +82,13 @@ class WatchedWorker {
       const steps = new StepWatch(HANG_MS);
       const loading = new StepWatch(LOADING_MS);
       const stopping = new StepWatch(STOPPING_MS);
-      let looked = performance.now();
+      let sampledAt = performance.now();
       const watch = setInterval(() => {
         const now = performance.now();
         // If this process was suspended or the timer fired late, do not count the unobserved time.
-        const lookedMs = Math.min(now - looked, POLL_MS);
-        const use = threadUsage(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - looked);
-        looked = now;
+        const observedMs = Math.min(now - sampledAt, POLL_MS);
+        const use = threadUsage(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - sampledAt);
+        sampledAt = now;
         const [step, handler] = [this.at(SHARED.steps), this.at(SHARED.handler)];
         memory.look(step);
         try {
@@ -91,11 +96,11 @@ class WatchedWorker {
         } catch (error) {
           return abandon(error);
         }
-        if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, lookedMs) !== null)
+        if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, observedMs) !== null)
           return abandon(failure('the check did not stop when it was cancelled', undefined));
         const lost =
-          steps.look(handler > 0 ? step + 1 : 0, use, lookedMs) ??
-          loading.look(handler === LOADING ? 1 : 0, use, lookedMs);
+          steps.look(handler > 0 ? step + 1 : 0, use, observedMs) ??
+          loading.look(handler === LOADING ? 1 : 0, use, observedMs);
         if (lost === null) return;
         const error =
           handler === LOADING ? stillLoading(job) : neverReturned(this.running(), lost, step, this.at(SHARED.seed));
@@ -127,14 +132,15 @@ class WatchedWorker {
         void this.end();
       };
       const finish = (settle: () => void): void => {
-        // A progress callback can cancel the job in the same tick in which the watchdog gives up on it.
+        // Guard against finishing twice: a progress callback can cancel the job in the same tick in which the watchdog
+        // aborts it.
         if (isFinished) return;
         isFinished = true;
         clearInterval(watch);
         this.pool.busy--;
         this.pool.closed.removeEventListener('abort', onClose);
         signal?.removeEventListener('abort', onCancel);
-        // Remove only these listeners. The worker's internal ones keep its messages flowing.
+        // Remove only our own listeners. Node's internal listeners are needed to keep delivering the worker's messages.
         worker.off('message', onMessage).off('error', onError).off('exit', onExit);
         // An idle thread must not keep the process alive.
         worker.unref();
@@ -175,7 +181,7 @@ class WatchedWorker {
 class MemoryWatch {
   private readonly atFirst = process.memoryUsage.rss();
   private latest = 0;
-  /** The growth of the process before the current step, measured at the last sample before that step was first seen. */
+  /** The increase in the process's memory use, in bytes, as of the last sample before the current step was observed. */
   private grown = 0;
   private step = 0;
 
@@ -305,7 +311,7 @@ export class WorkerPool implements Executor {
     try {
       return await worker.run(job, options);
     } catch (error) {
-      // A thread that merely rejected its input can be reused.
+      // After a `UsageError`, the thread is still healthy and can be reused.
       if (!(error instanceof UsageError)) await worker.end();
       throw error;
     } finally {
@@ -313,10 +319,13 @@ export class WorkerPool implements Executor {
     }
   }
 
-  /** Terminates all threads and removes their unfinished output files. Running jobs and any later ones are rejected. */
+  /**
+   * Terminates all threads and removes their unfinished output files. Running jobs are rejected, as are jobs submitted
+   * later.
+   */
   async close(): Promise<void> {
     this.closing.abort(new UsageError('closed', 'the worker pool has been closed'));
     await Promise.all(this.all.map((worker) => worker.end()));
-    for (const file of this.outputs) removeIfThere(partialName(file));
+    for (const file of this.outputs) removeIfExists(partialName(file));
   }
 }

@@ -28,8 +28,8 @@ export function threadId(): number {
 export function threadUsage(thread: number): ThreadUsage | null {
   if (thread === 0) return null;
   try {
-    // The name is in parentheses and may contain any character. After it come the state and, at offsets 11 and 12, the
-    // user and system times.
+    // The thread's name is in parentheses and may contain any character, so parse from the last `)`. In the remaining
+    // fields, the state is at index 0, and the user and system times are at indices 11 and 12.
     const stat = readFileSync(`/proc/self/task/${thread}/stat`, 'latin1');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     return { cpuMs: (Number(fields[11]) + Number(fields[12])) * TICK_MS, asleep: fields[0] === 'S' };
@@ -59,12 +59,12 @@ export class ShareOfProcess {
   }
 }
 
-/** How a step is hung: it either spins on the CPU or is blocked. */
+/** The kind of hang: `loops` if the step is spinning on the CPU, or `waits` if it is blocked. */
 export type Hang = 'loops' | 'waits';
 
 /**
- * Detects a hung step by sampling its thread. Only the thread's own time counts, so a busy machine or a suspended
- * process (Ctrl-Z) is never blamed on a handler.
+ * Detects a hung step by sampling its thread. Only the thread's own CPU time and blocked time count, so a busy machine
+ * or a suspended process (Ctrl-Z) does not cause a false alarm.
  */
 export class StepWatch {
   private step = 0;
@@ -76,16 +76,16 @@ export class StepWatch {
 
   /**
    * @param step the number of the current step, or 0 if there is none
-   * @param lookedMs the time observed since the previous sample
+   * @param observedMs the time observed since the previous sample
    */
-  look(step: number, { cpuMs, asleep }: ThreadUsage, lookedMs: number): Hang | null {
+  look(step: number, { cpuMs, asleep }: ThreadUsage, observedMs: number): Hang | null {
     if (step === 0 || step !== this.step) {
       this.step = step;
       this.cpuMsBefore = cpuMs;
       this.asleepMs = 0;
       return null;
     }
-    this.asleepMs = asleep ? this.asleepMs + lookedMs : 0;
+    this.asleepMs = asleep ? this.asleepMs + observedMs : 0;
     if (cpuMs - this.cpuMsBefore > this.limitMs) return 'loops';
     return this.asleepMs > this.limitMs ? 'waits' : null;
   }

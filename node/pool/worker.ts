@@ -15,11 +15,14 @@ type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
 
 const { progress } = workerData as { readonly progress: Int32Array };
 const port = parentPort!;
-// Captured now, because `verify` replaces the global with a trap.
+// Capture the clock at start-up, because `verify` replaces the `performance` global with a getter that throws.
 const now = performance.now.bind(performance);
-const say = (message: WorkerMessage): void => port.postMessage(message);
+const post = (message: WorkerMessage): void => port.postMessage(message);
 
-/** Each handler's name is sent to the main thread only once, because a message costs as much as dozens of steps. */
+/**
+ * Maps handler names to numeric keys. Each name is sent to the main thread only once, because sending a message takes
+ * as long as dozens of simulation steps.
+ */
 const handlerKeys = new Map<string, number>();
 
 function keyOf(handler: string): number {
@@ -27,7 +30,7 @@ function keyOf(handler: string): number {
   if (key === undefined) {
     key = handlerKeys.size + 1;
     handlerKeys.set(handler, key);
-    say({ type: 'announce', key, handler });
+    post({ type: 'announce', key, handler });
   }
   return key;
 }
@@ -49,13 +52,13 @@ const load: typeof loadScenario = (target, source) => underWatch(() => loadScena
 Atomics.store(progress, SHARED.thread, threadId());
 restrictProcess(
   () => Atomics.load(progress, SHARED.handler) !== 0,
-  (text) => say({ type: 'printed', text }),
+  (text) => post({ type: 'printed', text }),
 );
 listenForLateHandlers();
 port.on('message', (job: RunningJob) => {
   void finished(job).then(
-    (result) => say({ type: 'result', result }),
-    (error: unknown) => say({ type: 'error', error: serializeError(error) }),
+    (result) => post({ type: 'result', result }),
+    (error: unknown) => post({ type: 'error', error: serializeError(error) }),
   );
 });
 
@@ -69,7 +72,7 @@ async function finished(job: RunningJob): Promise<unknown> {
 async function execute(job: RunningJob): Promise<unknown> {
   switch (job.kind) {
     case 'run':
-      return executeRun(job, load, host, (done, time) => say({ type: 'progress', done, ...(time && { time }) }));
+      return executeRun(job, load, host, (done, time) => post({ type: 'progress', done, ...(time && { time }) }));
     case 'replay':
       return (await import('../jobs/replay-job.js')).executeReplay(job, load, host);
     case 'verify':
@@ -88,12 +91,12 @@ async function execute(job: RunningJob): Promise<unknown> {
       return (await import('../jobs/repros-job.js')).confirmRepro(job.repro, load, host);
     case 'cap': {
       const { capStores, measureCap } = await import('../../scenarios/index.js');
-      // No host is passed, so there is no hang detection. These are all built-in protocols.
-      return measureCap(capStores[job.store]!, job.seeds, (done) => say({ type: 'progress', done }));
+      // Hang detection is not needed here, because `cap` runs only built-in protocols, so no host is passed.
+      return measureCap(capStores[job.store]!, job.seeds, (done) => post({ type: 'progress', done }));
     }
     case 'zoo':
       return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) =>
-        say({ type: 'progress', done }),
+        post({ type: 'progress', done }),
       );
     case 'script':
       return (await import('../jobs/script-job.js')).executeScript(job, load, host);

@@ -33,9 +33,9 @@ export function sumUpFigures(study: Study, measured: readonly Measured[]): reado
 }
 
 /**
- * The expected value and the tolerance can also vary with the seed, because they may come from a random model or from
- * the sample. All three are averaged the same way, so a metric that matches exactly with every seed also matches on
- * average.
+ * Averages one metric over all seeds. The expected value and the tolerance can also vary with the seed, because they
+ * may come from a random model or from the sample. They are averaged in the same way as the measurement, so a metric
+ * that matches exactly with every seed also matches on average.
  */
 function rowOf(figures: ExperimentFigures['figures']): FigureRow {
   const { name, unit } = figures[0]!;

@@ -19,7 +19,7 @@ export interface ExperimentFigures {
   readonly source: string;
   readonly notes: readonly string[];
   readonly figures: readonly (Omit<Comparison, 'holds' | 'measured'> & {
-    /** Null if the metric is undefined, such as the median duration of something that rarely finishes. */
+    /** Null if the metric is undefined, such as the median duration of an operation that rarely completes. */
     readonly measured: number | null;
   })[];
 }

@@ -62,7 +62,7 @@ export function estimateOf(values: readonly number[]): Estimate | null {
   const mean = values.reduce((sum, value) => sum + value, 0) / count;
   if (count === 1) return { mean, low: -Infinity, high: Infinity };
   const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (count - 1);
-  // Beyond 30 degrees of freedom, the value falls only 4% further, towards 1.96, so an approximation is enough.
+  // Beyond 30 degrees of freedom, the t value is within about 4% of its limit of 1.96, so an approximation is enough.
   const half = (STUDENT[count - 2] ?? 1.96 + 2.5 / count) * Math.sqrt(variance / count);
   return { mean, low: mean - half, high: mean + half };
 }
@@ -96,7 +96,7 @@ function settingNames({ configurations }: Pick<Study, 'configurations'>): readon
   return [...new Set(configurations.flatMap(({ settings }) => Object.keys(settings)))];
 }
 
-/** Converts a numeric setting to a number, so that it is written as one. */
+/** Converts a numeric setting from a string to a number, so that the CSV cell is numeric. */
 function valueOf(text = ''): string | number {
   return text !== '' && Number.isFinite(Number(text)) ? Number(text) : text;
 }

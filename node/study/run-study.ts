@@ -35,7 +35,9 @@ export interface StudyResult {
   readonly experiments: readonly FigureTable[];
   /** The number of runs that were reused from an earlier attempt. */
   readonly resumed: number;
-  /** The tables, the manifest and the page of plots. None are written if the study was interrupted. */
+  /**
+   * The paths of the files written: the tables, the manifest and the page of plots. Empty if the study was interrupted.
+   */
   readonly files: readonly string[];
   /** True if the signal was aborted. The results then cover only the runs that finished. */
   readonly interrupted: boolean;
@@ -43,9 +45,10 @@ export interface StudyResult {
 
 /**
  * Runs the study described in a YAML file, and writes its tables, a manifest and a page of plots. Runs that are already
- * in the output folder are reused, so calling it again resumes an interrupted study.
+ * in the output folder are reused, so calling this function again resumes an interrupted study.
  *
- * @throws UsageError if the study or an option is invalid, or the folder holds runs of different scenario files
+ * @throws UsageError if the study or an option is invalid, or the output folder contains runs from different scenario
+ *   files
  */
 export function runStudy(file: string, options: StudyOptions = {}): Promise<StudyResult> {
   return runTask(options, { out: rules.string }, async (task) => {
@@ -124,7 +127,7 @@ function measuredIn(
 
 interface Inputs {
   readonly version: string;
-  /** Identifies the build of splitbrain, even within one version. */
+  /** A hash that distinguishes builds of splitbrain, even if they have the same version. */
   readonly build: string;
   readonly node: string;
   /** SHA-256 hashes of the study file and of any scenario files. */
@@ -145,13 +148,18 @@ function inputsOf({ name, configurations }: Study, text: string): Inputs {
   };
 }
 
-/** Hashes the names of the bundle's chunks, each of which contains a hash of its code. */
+/**
+ * Returns a build id by hashing the file names of the bundle's chunks. Each name includes a hash of that chunk's code.
+ */
 function buildId(): string {
   const names = readdirSync(new URL('../chunks/', import.meta.url)).filter((name) => name.endsWith('.js'));
   return createHash('sha256').update(names.sort().join()).digest('hex').slice(0, 16);
 }
 
-/** Serializes a run with its configuration spelled out, so that settings and seeds can be added to a study later. */
+/**
+ * Serializes a run with its full configuration rather than an index, so that saved runs stay valid if settings or seeds
+ * are added to the study.
+ */
 function lineOf({ configurations }: Study, { configuration, ...rest }: Measured): string {
   return JSON.stringify({ of: configurationText(configurations[configuration]!), ...rest });
 }
@@ -160,8 +168,8 @@ function lineOf({ configurations }: Study, { configuration, ...rest }: Measured)
 const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|index\.html)$/;
 
 /**
- * Another release may measure differently, so its runs are never mixed with new ones. They move to a subfolder and are
- * run again.
+ * Moves results from a different build of splitbrain to a subfolder, so that their runs are repeated. Another build may
+ * measure differently, so its results must not be mixed with new ones.
  */
 function setAsideOtherBuild(folder: string, { build }: Inputs, log: Task['log']): void {
   const file = join(folder, RUNS);

@@ -11,7 +11,7 @@ import { Workplace } from '../cli/workplace.js';
  */
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-// Inside the checkout, so that `splitbrain` in an import means this package.
+// The folder must be inside the checkout, so that imports of `splitbrain` resolve to this package.
 const place = new Workplace(join(root, '.splitbrain'));
 afterAll(() => place.remove());
 

@@ -10,7 +10,7 @@ interface Store {
   requests: { read: { args: object; result: null }; write: { args: object; result: null } };
 }
 
-/** Forgets every write, and does not declare the arguments of its requests. */
+/** A store that forgets every write and does not declare the arguments of its requests. */
 const forgetful = defineProtocol<Store>({
   name: 'forgetful',
   options: { answers: true },
@@ -51,5 +51,5 @@ describe('a store that never replies', () => {
   const silent = (): Scenario => store({ clients, options: { answers: false } });
   const message = 'undecided: linearizable was not checked in any run';
   it('fails a property test', () => expect(checkAll(silent())).toContain(message));
-  it('fails a test over seeds', () => expect(expectNoFailure(silent(), { seeds: 3 })).rejects.toThrow(message));
+  it('fails a multi-seed test', () => expect(expectNoFailure(silent(), { seeds: 3 })).rejects.toThrow(message));
 });

@@ -30,7 +30,7 @@ const neverFalls: Invariant<Forgetful> = invariant({
   },
 });
 
-/** A counter that fails on any crash and shrinks quickly. */
+/** A counter protocol that fails after any crash, and whose failures shrink quickly. */
 export const counter = defineScenario({
   protocol: defineProtocol<Forgetful>({
     name: 'forgetful',

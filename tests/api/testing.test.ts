@@ -54,7 +54,7 @@ describe('expectNoFailure', () => {
       expect(readFileSync(seedsFile, 'utf8')).toMatch(
         new RegExp(`^${first} {2}# counter: Never Falls\n2\\d {2}#`, 'm'),
       );
-      // The saved seed runs first, whatever `first` is.
+      // The saved seed runs first, regardless of `first`.
       expect((await run({ first: '30' })).message).toContain(`{ seeds: ['${first}'] }`);
     } finally {
       if (before === undefined) delete process.env['CI'];

@@ -58,7 +58,7 @@ function summaryOf(history: readonly HistoryEvent[], model: AnyModel, known?: Mo
 describe('inferring the initial value of a register from its reads', () => {
   const says = (value: string, by: string): string => `starts at ${value}, as ${by} shows; --initial overrides it`;
 
-  test('a value that no operation writes', () => {
+  test('a value that no operation writes is taken as the initial value', () => {
     expect(summaryOf(events('0 read', '0 ok 0', '1 write 1', '1 ok'), register)).toBe(`ok; ${says('0', 'read → 0')}`);
     expect(summaryOf(events('0 cas [0, 3]', '0 ok', '0 read', '0 ok 3'), casRegister)).toBe(
       `ok; ${says('0', 'cas 0→3')}`,
@@ -67,7 +67,7 @@ describe('inferring the initial value of a register from its reads', () => {
     expect(summaryOf(appended, kv)).toBe(`ok; x ${says('""', 'read x → ""')}`);
     expect(summaryOf(appended, kvText)).toBe('ok');
   });
-  test("is not mentioned if it matches the model's default or was given explicitly", () => {
+  test("the inferred value is not reported if it matches the model's default or was given explicitly", () => {
     expect(summaryOf(events('0 read', '0 ok null', '1 write 1', '1 ok'), register)).toBe('ok');
     const history = events('0 read', '0 ok 0');
     expect(summaryOf(history, register, { initial: 0 })).toBe('ok');
@@ -80,7 +80,7 @@ describe('inferring the initial value of a register from its reads', () => {
     const nothing = events('0 read', '0 ok null', '1 read', '1 ok 7');
     expect(summaryOf(nothing, register)).toBe('violation');
   });
-  test('a value that is read late, or reappears, is a violation', () => {
+  test('reading the initial value after it has been overwritten is a violation', () => {
     expect(summaryOf(events('0 write 1', '0 ok', '1 read', '1 ok 0'), register)).toBe(
       'violation; 0 was never written, but it is not treated as the initial value because read → 0 came after an acknowledged write (pass --initial 0 if it is)',
     );
@@ -90,7 +90,7 @@ describe('inferring the initial value of a register from its reads', () => {
     expect(summaryOf(again, register)).toBe(`violation; ${says('0', 'read → 0')}`);
     expect(judge(again, register).judgement.text()).toContain('returned after write=1 was acknowledged');
   });
-  test('a value that only a failed write wrote is a dirty read', () => {
+  test('reading the value of a failed write is a dirty read', () => {
     expect(summaryOf(events('0 write 5', '0 fail', '1 read', '1 ok 5'), register)).toBe('violation');
     expect(summaryOf(events('0 write 5', '0 fail', '1 read', '1 ok 5', '0 cas [5, 6]', '0 ok'), casRegister)).toBe(
       'violation',
@@ -111,7 +111,7 @@ describe('inferring the initial value of a register from its reads', () => {
     const txn = events('0 txn [["r", "x", null], ["w", "y", 1]]', '0 ok [["r", "x", 0], ["w", "y", 1]]');
     expect(summaryOf(txn, transactionalRegister)).toContain('ok; x starts at 0');
   });
-  test('an initial value other than empty, or 0 for all keys, is a guess and cannot give ok', () => {
+  test('the verdict cannot be ok if the initial value is a guess (anything but empty, or 0 for all keys)', () => {
     expect(summaryOf(events('0 read', '0 ok 4', '1 write 1', '1 ok'), register)).toMatch(
       /^undecided; pass --initial 4 /,
     );
@@ -130,7 +130,7 @@ describe('inferring the initial value of a register from its reads', () => {
     expect(summaryOf(overlapping(4), casRegister)).toMatch(/^undecided; pass --initial 4 /);
     expect(summaryOf(overlapping(0), casRegister)).toMatch(/^ok; assuming the initial value 0/);
   });
-  test('a key that was read empty shows that all keys start empty', () => {
+  test('an empty read of one key implies that all keys start empty', () => {
     expect(summaryOf(events('0 read.x', '0 ok 0', '0 read.y', '0 ok null'), kv)).toBe(
       'violation; 0 is not treated as an initial value, because read y → null shows that keys start empty; --initial overrides it',
     );
@@ -153,7 +153,7 @@ describe('compared with the definition of linearizability, for any initial value
     const tally = { ok: 0, assumed: 0, violation: 0 };
     for (let seed = 0; seed < 600 * SOAK; seed++) {
       const history = randomHistory({ ...shape, initial: seed % 3, lies: 0.15 }, seed);
-      // A value that is read too early may be rejected only if the write that it came from is known.
+      // An early read may be rejected only if it can be attributed to a specific write.
       if (!history.some(({ f }) => f === 'cas')) continue;
       const { judgement, model } = judge(history, casRegister);
       const isAssumed = judgement.report()['assumed'] !== undefined;
@@ -208,8 +208,8 @@ describe('transactional registers', () => {
       if (verdict !== 'undecided') tally[verdict]++;
       expect(judgeFrom(started)('first').verdict, `seed ${seed}`).toBe(verdict);
       const { judgement } = judgeTransactionsWithout(started, undefined, judgeFrom(started));
-      // A serial store never returns an initial value late. Other stores may, and then it is not treated as initial. A
-      // guessed initial value leaves the verdict undecided.
+      // A serial store never returns an initial value after it has been overwritten. Other stores may, and such a value
+      // is then not treated as initial. If the initial value has to be guessed, the verdict is undecided.
       const isGuessed = judgeFrom(started)(undefined).verdict === 'violation';
       if (seed % 3 === 0) expect(judgement.verdict, `seed ${seed}`).toBe(isGuessed ? 'undecided' : verdict);
       else if (verdict === 'violation') expect(judgement.verdict, `seed ${seed}`).toBe(verdict);
@@ -224,7 +224,7 @@ describe('a read that returns null', () => {
     expect(summaryOf(stale, register)).toBe(
       'violation; a read that returned null is assumed to have found no value; pass --nil unknown to ignore such reads',
     );
-    // Once the null read is ignored, the history needs another read, or there is nothing to check.
+    // If the null read is ignored, the history needs a second read so that there is still something to check.
     expect(summaryOf(stale, register, { nil: 'unknown' })).toMatch(/^undecided; reads that returned null are ignored/);
     const readAgain = events('0 write 1', '0 ok', '1 read', '1 ok null', '1 read', '1 ok 1');
     expect(summaryOf(readAgain, register, { nil: 'unknown' })).toBe(

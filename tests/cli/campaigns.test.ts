@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { FuzzReport, MergeReport } from '../../report/json/campaign-reports.js';
 import { ended, toyScenario, Workplace } from './workplace.js';
 
-/** A protocol that fails with a few percent of seeds. */
+/** A protocol that fails for a few percent of seeds. */
 const TOY = toyScenario({
   onTimer: 'if (node.random.integer("luck", 1, 2000) === 1) node.volatile.last = -1;',
   more: `marks: ['made', 'never-made'],
@@ -39,7 +39,7 @@ describe('a resumed campaign', () => {
     expect((whole as FuzzReport).failures.length).toBeGreaterThan(1);
   });
 
-  it('reports the same after kill -9 as an uninterrupted one', async () => {
+  it('gives the same report after kill -9 as an uninterrupted campaign', async () => {
     const child = place.start(fuzz(`${runs} --out killed`));
     const done = ended(child);
     const file = place.path('killed/toy-ts.campaign');
@@ -117,7 +117,7 @@ describe('merge', () => {
   });
   const file = (shard: number): string => `${shard}of3/toy-ts-${shard}-of-3.campaign`;
 
-  it('reports the same for shards as a single machine would, and writes all repros', async () => {
+  it('gives the same report for merged shards as for a single machine, and writes all repros', async () => {
     const whole = await place.run(fuzz('--runs 150 --out one'));
     const merged = await place.run(['merge', file(3), file(1), file(2), '--out', 'merged', '--json']);
     const { campaign: _, ...alone } = summaryOf(whole.stdout, 'one') as FuzzReport;

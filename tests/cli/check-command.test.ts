@@ -12,7 +12,7 @@ beforeAll(() => {
 });
 afterAll(() => place.remove());
 
-// Two clients see two writes in opposite orders: causal, and not causal convergence.
+// Two clients see two writes in opposite orders. This satisfies causal consistency, but not causal convergence.
 const OPPOSITE = `{:process 1 :type :invoke :f :write :key :x :value 1}
 {:process 1 :type :ok :f :write :key :x :value 1}
 {:process 2 :type :invoke :f :write :key :x :value 2}
@@ -83,7 +83,7 @@ describe('check --explain', () => {
 });
 
 describe('information that a history lacks', () => {
-  it('is given explicitly or inferred from reads, and the verdict says which', async () => {
+  it('can be given explicitly or inferred from reads, and the output names the source', async () => {
     place.write(
       'zero.edn',
       '{:process 0 :type :invoke :f :read :value nil}\n{:process 0 :type :ok :f :read :value 0}\n',
@@ -265,8 +265,8 @@ it('check can be interrupted while it is reading', async () => {
   await expect(executeCheck(job, () => pieces === 100)).rejects.toThrow('interrupted while reading');
 });
 
-describe('check of a folder', () => {
-  it('accepts a Jepsen or Maelstrom run, or a store, from which it takes the newest run', async () => {
+describe('check with a folder as input', () => {
+  it('accepts a Jepsen or Maelstrom run folder, or picks the newest run in a store folder', async () => {
     place.write('store/lin-kv/run/history.edn', OPPOSITE);
     place.write('store/latest/history.edn', SKEW);
     expect((await check('store/lin-kv/run', '-m', 'kv', '-c', 'causal')).status).toBe(0);
@@ -311,7 +311,7 @@ describe('check --html and --svg', () => {
   });
 });
 
-describe('check of transactions', () => {
+describe('check with a transactional history', () => {
   it('detects transactions from their operations, and checks an isolation level', async () => {
     const strict = await check('skew.edn');
     expect(strict.status).toBe(1);

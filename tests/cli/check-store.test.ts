@@ -21,7 +21,7 @@ async function check(...argv: string[]): Promise<[status: number | null, output:
 }
 const has = (status: number, text: string): unknown[] => [status, expect.stringContaining(text)];
 
-/** An operation in EDN: its name, the value of the invocation and, if different, of the completion. */
+/** An operation in EDN: its name, its invocation value and, if different, its completion value. */
 type Operation = readonly [f: string, input: string, output?: string];
 
 const lines = (operations: readonly Operation[], line: (type: string, f: string, value: string) => string): string =>
@@ -31,7 +31,7 @@ const edn = (...all: Operation[]): string =>
 const txt = (...all: Operation[]): string => lines(all, (type, f, value) => `0\t:${type}\t:${f}\t${value}`);
 
 let runs = 0;
-/** Writes the folder of a run of the test `name`. */
+/** Creates a Jepsen run folder for the test called `name`. */
 function run(name: string, files: Readonly<Record<string, string>>): string {
   const folder = `store/${name}/${++runs}`;
   for (const [file, text] of Object.entries(files)) place.write(`${folder}/${file}`, text);
@@ -44,7 +44,7 @@ describe('a read of a value before its write', () => {
   const startingAt = (value: string): string =>
     `{:valid? false,\n :configs\n ({:model #knossos.model.CASRegister{:value ${value}},\n   :last-op nil,\n   :pending []})}`;
 
-  it('is undecided without evidence, unless the value is 0', async () => {
+  it('is undecided if the initial value is unknown, unless the value read is 0', async () => {
     const file = place.write('early.edn', early(4));
     expect(await check(file, '-m', 'cas-register')).toEqual(has(3, 'pass --initial 4'));
     const json: unknown = JSON.parse((await check(file, '-m', 'cas-register', '--json', '--certify'))[1]);
@@ -54,7 +54,7 @@ describe('a read of a value before its write', () => {
     expect((await check(place.write('zero.edn', early(0)), '-m', 'cas-register'))[0]).toBe(0);
     expect(new DroppedHistory(early(4), file).evidence('cas-register', '').verdict).toBe('undecided');
   });
-  it('is a violation in lin-kv, however the history is named', async () => {
+  it('is a violation in lin-kv, regardless of the path used to name the history', async () => {
     const folder = run('lin-kv', { 'history.edn': early(0), 'independent/7/history.edn': early(0) });
     symlinkSync(place.path(folder), place.path('store/latest'));
     for (const path of [folder, `${folder}/history.edn`, `${folder}/independent/7`, 'store'])
@@ -77,7 +77,7 @@ describe('a read of a value before its write', () => {
 });
 
 describe('the folder of a run', () => {
-  it('supplies the workload from its name, unless the operations or the options indicate another', async () => {
+  it('determines the workload by its name, unless the operations or the options indicate a different workload', async () => {
     const counted = edn(['add', '2'], ['read', 'nil', '0'], ['read', 'nil', '2']);
     const folder = run('g-counter', { 'history.edn': counted });
     expect(await check(folder)).toEqual(has(0, '✓ pn-counter'));
@@ -173,7 +173,7 @@ describe('history.txt beside history.edn', () => {
 });
 
 describe('a history file', () => {
-  it('without operations is not checked', async () => {
+  it('without operations is reported as not checked', async () => {
     const nemesis = '{:type :info, :process :nemesis, :f :start}';
     for (const [text, ...argv] of [[''], ['[]', '-m', 'kv'], [nemesis], ['', '-c', 'serializable'], ['', '-m', 'bank']])
       expect((await check(place.write('empty.edn', text!), ...argv))[0]).toBe(3);

@@ -16,7 +16,7 @@ it('exports the states of any protocol for Apalache and Quint', async () => {
   expect((JSON.parse(stdout) as { states: unknown[] }).states.length).toBeGreaterThan(3);
 });
 
-it('rejects an unsuitable trace by name', async () => {
+it('rejects an unsuitable trace, and names the file in the error', async () => {
   expect(await place.refusal(['export', 'events.jsonl', '--to', 'itf'])).toContain(
     'events.jsonl does not contain node states',
   );

@@ -63,7 +63,7 @@ beforeAll(async () => {
 afterAll(() => place.remove());
 
 describe('grade', () => {
-  it('grades every submission, whatever the others do', () => {
+  it('grades every submission, even if other submissions misbehave', () => {
     expect([done.status, done.stderr]).toEqual([1, '']);
     expect(gradeShape.parse(report)).toEqual(report);
     const passed = report.students.filter((student) => student.passed).map(({ name }) => name);
@@ -113,7 +113,7 @@ describe('grade', () => {
     expect((await place.run(['replay', failure])).status).toBe(1);
   });
 
-  it('does not pass a safety goal because nothing happened', async () => {
+  it('does not pass a safety goal vacuously', async () => {
     const safety = "property: 'one leader a term', leads: { mark: 'leads' }, term: 'term'";
     place.write('safe.ts', exercise.replace(/property: 'eventually'.*'50ms'/, safety));
     const { status, stdout } = await place.run([
@@ -130,7 +130,7 @@ describe('grade', () => {
     expect(stdout).not.toContain('keep triggering further messages');
   });
 
-  it('grades a file the same alone as in a class', async () => {
+  it('gives a submission the same grade on its own as in a folder with others', async () => {
     const { status, stdout } = await place.run([
       'grade',
       'class/=1+1.ts',

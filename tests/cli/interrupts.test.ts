@@ -24,7 +24,10 @@ describe('Ctrl-C', () => {
   });
 });
 
-/** Returns a history too hard to check: pending compare-and-sets, with reads that depend on more and more of them. */
+/**
+ * Returns a history that is too expensive to check: it has many pending compare-and-set operations, and each read
+ * depends on more of them.
+ */
 function endless(): string {
   const lines: string[] = [];
   let drawn = 11;

@@ -21,7 +21,7 @@ it('a command killed while writing leaves no partial file under the output name'
   expect(begun()).toBe(true);
 });
 
-it("the next write of the same file removes a killed command's temporary file, and nothing else", async () => {
+it('writing the same file again removes only the temporary file left by a killed command', async () => {
   // No operating system assigns a process id this high.
   const [gone, running] = [2 ** 31 - 2, process.pid];
   const rests = (name: string): string => {

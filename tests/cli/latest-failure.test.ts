@@ -25,7 +25,7 @@ it('a failing run becomes the latest failure, and a passing run does not replace
   expect(JSON.parse(stdout)).toMatchObject({ failure: 'there', digest: failed.digest });
 });
 
-it('fuzz and shrink each replace it, wherever --out points', async () => {
+it('fuzz and shrink each update the latest failure, regardless of --out', async () => {
   await place.run(['fuzz', STALE_READ, '--no-shrink', '--out', 'found']);
   const found = 'found/raft-bug-stale-read-reads-local-1';
   const shrunk = await place.run(['shrink', '--runs', '50', '--json']);

@@ -3,7 +3,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { MutateReport } from '../../report/json/mutate-report.js';
 import { Workplace } from './workplace.js';
 
-/** n1 counts to 9 and broadcasts each number; the larger number wins. The comparison is in a separate file. */
+/**
+ * A protocol in which n1 counts to 9 and broadcasts each number, and receivers keep the largest. The comparison is in a
+ * separate file.
+ */
 const rule = `export const isNewer = (told, known) => told > known;\n`;
 
 const scenario = (more = ''): string => `import { defineProtocol, invariant } from 'splitbrain';

@@ -34,7 +34,7 @@ describe('new', () => {
     expect(existsSync(place.path('.splitbrain'))).toBe(true);
   });
 
-  // The settings that `tsc --init` writes, from TypeScript 5.9 on and before it.
+  // The compiler options that `tsc --init` writes, both before and since TypeScript 5.9.
   const strict = { strict: true, skipLibCheck: true, noEmit: true };
   const { ESNext, ES2016 } = ts.ScriptTarget;
   const { NodeNext, CommonJS } = ts.ModuleKind;

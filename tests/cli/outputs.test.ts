@@ -41,7 +41,7 @@ describe('an output file', () => {
     expect(readdirSync(place.folder).filter((name) => name.startsWith('cut'))).toEqual([]);
   });
 
-  it('written by two commands at once comes entirely from one of them', () => {
+  it('is never a mix of two concurrent writes', () => {
     // Each process writes to its own temporary name, which all of its threads share.
     place.write(
       'names.mjs',

@@ -15,7 +15,7 @@ function suggestedCommand(stdout: string, label: 'reproduce' | 'visualize'): str
 }
 
 describe('a scenario that shows a planted bug', () => {
-  it('is referred to by a planted bug, throughout the catalogue', () => {
+  it('is always named by at least one planted bug', () => {
     const named = new Set(protocols.flatMap(({ bugs }) => Object.values(bugs).map(({ scenario }) => scenario)));
     const unnamed = catalogue.map(({ name }) => name).filter((name) => name.includes('/bug-') && !named.has(name));
     expect(unnamed).toEqual([]);
@@ -47,7 +47,7 @@ describe('a scenario that shows a planted bug', () => {
     expect(suggestedCommand(stdout, 'visualize').slice(-2)).toEqual(['--bug', 'none']);
   });
 
-  it('has its own bug field disabled by --bug none, also when the run is repeated', async () => {
+  it('has its own bug field disabled by --bug none, including when the run is repeated', async () => {
     const { stdout } = await place.run(['run', 'outages/zookeeper-2845', '--bug', 'none', '--json']);
     const { bug, verdict, digest, reproduce } = JSON.parse(stdout) as Record<string, string>;
     expect([bug, verdict]).toEqual([undefined, 'ok']);
@@ -71,13 +71,13 @@ describe('a scenario that shows a planted bug', () => {
     expect([fuzzed.status, JSON.parse(fuzzed.stdout)]).toMatchObject([1, { bug: 'reads-local' }]);
   });
 
-  it('uses the first of several bugs that refer to it, unless another is requested', async () => {
+  it('uses the first planted bug that names it, unless another bug is requested', async () => {
     expect((await place.run(['run', 'raft/bug-stale-candidate'])).stdout).toContain('bug skips-log-check');
     const other = ['run', 'raft/bug-stale-candidate', '--bug', 'refuses-only-if-both-higher'];
     expect((await place.run(other)).stdout).toContain('bug refuses-only-if-both-higher');
   });
 
-  it('runs unchanged if it is also useful without the bug', async () => {
+  it('runs without the bug by default if it is a general-purpose scenario', async () => {
     const { status, stdout } = await place.run(['run', 'message-queue/consumer-crash']);
     expect([status, stdout]).toEqual([0, expect.not.stringContaining('planted bug')]);
   });

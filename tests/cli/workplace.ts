@@ -24,8 +24,8 @@ interface Surroundings {
 }
 
 /**
- * A temporary folder in which to run the command, without a terminal. A process takes a second to start, so `run` works
- * in-process. Use `spawn` to test the process itself, standard input or signals.
+ * A temporary folder in which to run the command, without a terminal. Starting a process takes about a second, so `run`
+ * executes the command in-process. Use `spawn` to test the process itself, standard input or signals.
  */
 export class Workplace {
   readonly folder: string;
@@ -45,7 +45,7 @@ export class Workplace {
   /** Runs the command to completion, in this process unless it reads standard input. */
   async run(argv: readonly string[], options: Surroundings = {}): Promise<Done> {
     if (argv.includes('-')) return this.spawn(argv, options);
-    // Workers cache the scenario of a multi-seed job, and a test may have rewritten the file since.
+    // Workers cache the scenario of a multi-seed job, and a test may have rewritten the file since it was cached.
     const pool = argv[0] === 'fuzz' || argv.includes('--seeds') ? this.newPool() : this.pool;
     const done = (this.done = { stdout: '', stderr: '' });
     const tty = options.columns === undefined ? {} : { isTTY: true, columns: options.columns };

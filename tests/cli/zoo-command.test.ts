@@ -17,7 +17,7 @@ async function zoo(line: string, status = 0): Promise<ZooReport> {
 }
 
 describe('zoo', () => {
-  it('reports how many seeds each bug takes, and that the protocol passes without bugs', async () => {
+  it('reports how many seeds it takes to find each bug, and that the protocol passes without bugs', async () => {
     const { rows } = await zoo('lcr --budget 3 --campaigns 2 --no-shrink');
     expect(rows.map(({ bug }) => bug)).toEqual([null, 'relays-smaller', 'halts-before-relaying']);
     expect(rows[0]).toMatchObject({ found: false, seedsMedian: null, property: null, undecided: 0 });
@@ -39,7 +39,7 @@ describe('zoo', () => {
     ]);
     expect(rows[0]!.sizeAfter).toBeLessThanOrEqual(rows[0]!.sizeBefore!);
   });
-  it('reports the same as text and as Markdown', async () => {
+  it('reports the same results in text and in Markdown', async () => {
     const line = ['zoo', 'relays-smaller', '--budget', '1', '--campaigns', '1', '--no-shrink'];
     const { stdout } = await place.run(line);
     expect(stdout).toMatch(

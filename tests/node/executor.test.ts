@@ -11,13 +11,13 @@ const pool = new node.WorkerPool();
 afterAll(() => Promise.all([place.remove(), pool.close()]));
 
 /**
- * Behaves like a remote queue at its least convenient: it copies jobs and results, reports no progress, and serves
- * the most recently submitted job first.
+ * Simulates a worst-case remote queue: it copies jobs and results, reports no progress, and runs the most recently
+ * submitted job first.
  */
 class LastInFirstOut implements Executor {
   readonly concurrency = 3;
   readonly kinds = new Set<string>();
-  /** The number of jobs that were answered while an earlier one was still waiting. */
+  /** The number of jobs that completed while an earlier job was still waiting. */
   overtakes = 0;
   private readonly waiting: (() => Promise<void>)[] = [];
   private isServing = false;
@@ -45,7 +45,8 @@ class LastInFirstOut implements Executor {
 }
 
 /**
- * Runs the work with the pool alone and with the other executor, in the same empty folder, and compares the results.
+ * Runs the same work twice in the same empty folder, once on the plain pool and once on the reordering executor, and
+ * compares the results.
  */
 async function expectSameResults(work: (out: string, options: TaskOptions) => Promise<object>): Promise<Set<string>> {
   const out = place.path('out');
@@ -92,7 +93,7 @@ it('grading gives the same results when jobs finish out of order', async () => {
   expect([...kinds]).toEqual(['grade']);
 });
 
-it('cancelling a job leaves the other jobs of the pool alone', async () => {
+it('cancelling a job does not affect the other jobs in the pool', async () => {
   const job = { kind: 'seeds', target: 'abd/happy-path', settings: {}, seeds: ['1', '2'], swarm: false } as const;
   const [cancelled, other] = await Promise.all([pool.submit(job, { signal: AbortSignal.abort() }), pool.submit(job)]);
   expect([cancelled.length, other.length]).toEqual([0, 2]);

@@ -11,7 +11,7 @@ afterAll(() => place.remove());
 const SOME = '--seed 122 --runs 6 --workers 2';
 const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
 
-/** Among the seeds in `SOME`, this triggers only in seed 124. */
+/** Returns handler code that runs `what` very rarely. Of the seeds in `SOME`, only seed 124 triggers it. */
 const atTimes = (what: string): string => `if (node.random.integer("luck", 1, 6000) === 1) { ${what} }`;
 
 function fuzz(
@@ -51,5 +51,7 @@ it('a protocol that leaks memory across runs gets a warning, but no seed fails',
     'const all: any[] = [];',
   );
   expect([status, report.runs, report.undecided]).toEqual([0, 16, 0]);
-  expect(stderr).toMatch(/a worker died in seed \d+, which passes in a fresh worker; the protocol may be leaking memory/);
+  expect(stderr).toMatch(
+    /a worker died in seed \d+, which passes in a fresh worker; the protocol may be leaking memory/,
+  );
 });

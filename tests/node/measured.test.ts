@@ -26,7 +26,8 @@ it('a run with history: measured reports latencies over time, plots and faults',
     'messages: loss 20 % for 500 ms',
   ]);
   const page = readFileSync(place.path('plots.html'), 'utf8');
-  // Two plots for each of three requests; the latency of `cas` has a gap wherever none succeeded.
+  // There are two plots for each of the three request types. The latency plot for `cas` has a gap wherever no `cas`
+  // request succeeded.
   expect(page.match(/<svg class="plot"/g)).toHaveLength(6);
   expect(page.match(/class="plot-line" points/g)!.length).toBeGreaterThan(12);
 });

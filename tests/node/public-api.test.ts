@@ -95,7 +95,7 @@ it.each<[() => Promise<unknown>, string]>([
   });
 });
 
-it('a program prints nothing unless it asks to, and exits even if it never closes its pool', () => {
+it('the API prints nothing by default, and a program exits even if it never closes its pool', () => {
   mkdirSync(place.path('node_modules'));
   symlinkSync(fileURLToPath(new URL('../../', import.meta.url)), place.path('node_modules/splitbrain'));
   place.write('noisy.ts', toyScenario({ outside: `console.log('loaded');` }));

@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readText } from '../../node/files/files.js';
 import { linesOf, TextPieces } from '../../node/files/text-pieces.js';
-import { gunzipped } from '../../node/files/compression.js';
+import { gunzip } from '../../node/files/compression.js';
 import { UsageError } from '../../engine/index.js';
 import { Workplace } from '../cli/workplace.js';
 
@@ -66,10 +66,14 @@ describe('a gzip file', () => {
     ['damaged', bytes(0x1f, 0x8b, 'no gzip at all'), /f is corrupt: it is not valid gzip data/],
     ['that is really a zip file', bytes('PK\u0003\u0004 and more'), /f is compressed with zip/],
     ['with invalid text', gzipSync(bytes('a', 0xff)), /f:1:2: the byte 0xff is not valid UTF-8/],
-  ])('%s is rejected with a specific message', (_, content, message) => expect(() => pieces('f', content)).toThrow(message));
+  ])('%s is rejected with a specific message', (_, content, message) =>
+    expect(() => pieces('f', content)).toThrow(message),
+  );
   it('is subject to the size limit after decompression', () => {
-    expect(gunzipped('f', packed, Buffer.byteLength(text)).toString()).toBe(text);
-    expect(() => gunzipped('f', packed, Buffer.byteLength(text) - 1)).toThrow(/f is too large: it expands to more than the limit of \d+ bytes/);
+    expect(gunzip('f', packed, Buffer.byteLength(text)).toString()).toBe(text);
+    expect(() => gunzip('f', packed, Buffer.byteLength(text) - 1)).toThrow(
+      /f is too large: it expands to more than the limit of \d+ bytes/,
+    );
   });
   it('is read from standard input, too', async () => {
     const read = (type: string): string => `{"process":0,"type":"${type}","f":"read","value":null}\n`;

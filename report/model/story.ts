@@ -2,12 +2,13 @@
  * The story of a run is a timeline of its notable events. The terminal prints a brief story, and the visualizer shows a
  * detailed one. Both are built by `storyEntries`, and differ only in how they describe each event.
  */
-import type { Role, RunResult, TraceEvent, TraceKind } from '../../engine/index.js';
+import type { Role, RunResult, TraceEvent, TraceKind, Violation } from '../../engine/index.js';
 import { actionInWords } from '../../search/explain/plan-in-words.js';
 import { inWords } from '../../search/explain/words.js';
+import type { PageRecord } from '../embed/embed-run.js';
 import type { StoryLine } from '../json/reports.js';
 import { isObject } from './json-object.js';
-import type { RunModel } from './run-model.js';
+import type { RoleStyle } from './role-style.js';
 import { describeEvent, describeViolation } from './sentences.js';
 
 export type StoryKind = 'published' | 'fault' | 'role' | 'mark' | 'violation';
@@ -104,7 +105,15 @@ function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
   return inWords(`${node} ${name.replaceAll('-', ' ')}`, body ?? undefined);
 }
 
-type StorySource = Pick<RunModel, 'record' | 'roles' | 'termName' | 'positionOf' | 'placeOf' | 'lastAt'>;
+/** The parts of a `RunModel` that the detailed story needs. */
+interface StorySource {
+  readonly record: PageRecord;
+  readonly roles: ReadonlyMap<string, RoleStyle>;
+  readonly termName: string;
+  positionOf(id: number): number | undefined;
+  placeOf(violation: Violation): number;
+  lastAt(time: number): number;
+}
 
 /**
  * Returns the detailed story of a run: all faults, role changes, marks and violations, in order. If the scenario

@@ -30,7 +30,7 @@ describe('reasons for rejection', () => {
   });
 
   it.each([
-    ['two-phase-commit/stormy-small', '2', 'Abort', /: (n\d votes No|it votes No|no vote from .* in time)/],
+    ['two-phase-commit/stormy-small', '2', 'Abort', /: (n\d voted No|it voted No|timed out waiting for votes from )/],
     ['transactions/deadlocks', '1', 'reply:fail', /aborted .*(victim of a deadlock|not enough in)/],
     ['sagas/sold-out', '1', 'reply:ok', /refused .*: the (payment|stock) service refused the order/],
     ['leases/paused-holder', '1', 'Refused', /fenced .*: the storage has already seen token \d/],
@@ -57,9 +57,9 @@ describe('reasons for rejection', () => {
         for (const wait of waits) said.add(wait.replaceAll(/\d+/g, '#'));
       }
     }
-    expect([...said]).toContain('is not the leader yet: it needs votes from a majority and has them only from n#');
+    expect([...said]).toContain('not yet leader: needs votes from a majority, received from n# so far');
     expect([...said]).toContain(
-      'entry # is not committed: it must be stored on a majority and is confirmed only on n#',
+      'entry # is not committed: needs to be stored on a majority, confirmed on n# so far',
     );
   });
 });

@@ -4,17 +4,12 @@ import type { WithTarget } from './fault-target.js';
 import { plain } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { disk, nodeCount, planSchema, scripted, type ScenarioInput } from './schema.js';
+import { RECOVERY_SEED } from './recovery-seed.js';
 
 /** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';
 /** The current version of the repro format. */
 export const REPRO_VERSION = 1;
-
-/**
- * The seed from which random choices are drawn during a recovery period. Repro files spell it `recovery` (`peace` in
- * older releases). Internally it is still `peace`, because changing the seed would change the random numbers.
- */
-export const RECOVERY_SEED = { written: 'recovery', internal: 'peace' } as const;
 
 function withInternalSeed<T extends object>(item: T): T {
   return 'seed' in item && item.seed === RECOVERY_SEED.written ? { ...item, seed: RECOVERY_SEED.internal } : item;

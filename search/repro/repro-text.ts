@@ -1,11 +1,7 @@
 import type { ClockConfig, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import type * as Schema from '../../scenarios/schema/repro-schema.js';
+import { RECOVERY_SEED } from '../../scenarios/schema/recovery-seed.js';
 import type { Repro } from './repro.js';
-
-// This constant is duplicated because importing the schema would add zod to the visualizer's start-up script. The type
-// annotation ensures that the two copies stay equal.
-const RECOVERY_SEED: typeof Schema.RECOVERY_SEED = { written: 'recovery', internal: 'peace' };
 
 /** Fields that hold times, except inside request arguments and protocol options. */
 const TIMES: ReadonlySet<string> = new Set([

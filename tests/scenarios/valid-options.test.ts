@@ -20,9 +20,9 @@ const define = (more: object) => () =>
 describe('a scenario', () => {
   it.each([
     [{ options: { acks: 'ALL' } }, 'options.acks: expected leader or all, got "ALL"; did you mean all?'],
-    [{ options: { minMs: 0 } }, 'options.minMs: expected a whole number from 1, got 0'],
-    [{ options: { minMs: 1.5 } }, 'options.minMs: expected a whole number from 1, got 1.5'],
-    [{ options: { maxMs: 100 } }, 'options.maxMs: expected a number above 0 and below 100, got 100'],
+    [{ options: { minMs: 0 } }, 'options.minMs: expected an integer of at least 1, got 0'],
+    [{ options: { minMs: 1.5 } }, 'options.minMs: expected an integer of at least 1, got 1.5'],
+    [{ options: { maxMs: 100 } }, 'options.maxMs: expected a number greater than 0 and less than 100, got 100'],
     [{ options: { peers: 'n1' } }, 'options.peers: expected a list of names, got "n1"'],
     [{ options: { minMs: 20 } }, 'options: minMs (20) is above maxMs (10)'],
     [{ options: { minMs: 5 }, nodeOptions: { n1: { maxMs: 2 } } }, 'nodeOptions.n1: minMs (5) is above maxMs (2)'],

@@ -159,7 +159,7 @@ describe('a swarm', () => {
     [{ options: { snapshotAftr: [1] } }, 'swarm.options.snapshotAftr: unknown option'],
     [
       { options: { snapshotAfter: [1, 'two'] } },
-      'swarm.options.snapshotAfter: expected a whole number from 1, got "two"',
+      'swarm.options.snapshotAfter: expected an integer of at least 1, got "two"',
     ],
     [{ late: true, families: ['crash'] }, 'swarm.late: this setting requires link in swarm.families'],
     [

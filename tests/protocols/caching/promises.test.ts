@@ -191,7 +191,7 @@ describe('invariants', () => {
 it.each([
   ['writes', 'write-back', 'aside, through, back, around'],
   ['eviction', 'fifo', 'lru or lfu'],
-  ['connections', '0', 'a whole number from 1'],
+  ['connections', '0', 'an integer of at least 1'],
 ])('%s: %s is rejected', (option, value, valid) => {
   expect(() => withSettings(named('caching/happy-path'), { [`options.${option}`]: value })).toThrow(valid);
 });

@@ -130,7 +130,7 @@ it('lists and maps can be record values', () => {
 it.each([
   ['acks', 'ALL', 'one of none, leader, all'],
   ['delivery', 'exactly-once', 'one of at-most-once, at-least-once, effectively-once'],
-  ['partitions', '0', 'a whole number from 1'],
+  ['partitions', '0', 'an integer of at least 1'],
 ])('options.%s = %s is rejected', (option, value, expected) => {
   expect(refusalOf('partitioned-log/happy-path', option, value)).toContain(expected);
 });

@@ -120,7 +120,7 @@ it('a refused payment for a free item does not wait for goods', () => {
 
 it.each([
   ['style', 'choreography', 'orchestrated or choreographed'],
-  ['price', '9.99', 'a whole number from 0'],
+  ['price', '9.99', 'an integer of at least 0'],
 ])('%s: %s is rejected', (option, value, valid) => {
   expect(() => withSettings(named('sagas/happy-path'), { [`options.${option}`]: value })).toThrow(valid);
 });

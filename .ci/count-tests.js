@@ -1,4 +1,5 @@
-// Reads vitest's JSON report and prints `passed failed`. A file that failed before its first test counts as one failure.
+// Reads vitest's JSON report and prints `passed failed`. A file that failed before its first test counts as one
+// failure.
 
 import { readFileSync } from 'node:fs';
 

@@ -1,9 +1,9 @@
-import { checkerSuite } from './checker-suite.js';
-import { transactionsSuite } from './transactions-suite.js';
-import { engineSuite } from './engine-suite.js';
-import { kernelSuite } from './kernel-suite.js';
-import { protocolsSuite } from './protocols-suite.js';
-import { raftSuite } from './raft-suite.js';
+import { checkerSuite } from './suites/checker-suite.js';
+import { transactionsSuite } from './suites/transactions-suite.js';
+import { engineSuite } from './suites/engine-suite.js';
+import { kernelSuite } from './suites/kernel-suite.js';
+import { protocolsSuite } from './suites/protocols-suite.js';
+import { raftSuite } from './suites/raft-suite.js';
 import type { BenchSuite } from './suites.js';
 
 /** The suites that `npm run bench` runs. Register new suites here. */

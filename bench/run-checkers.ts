@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../engine/history.js';
 import { conformance, conformanceTable, conforms } from './conformance.js';
 import { ROOT } from './contestants.js';
 import { cpuClock } from './cpu-clock.js';
-import { besideHardKeys, objectHistory, withLateFault } from './object-history.js';
+import { besideHardKeys, objectHistory, withLateFault } from './histories/object-history.js';
 import { table } from './report.js';
 import { scaling, scalingReport } from './scaling.js';
 import { spread, type Spread } from './statistics.js';

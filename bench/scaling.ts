@@ -1,7 +1,7 @@
 import { linearizable, modelNamed } from '../checkers/index.js';
 import type { CpuClock } from './cpu-clock.js';
-import { BEHAVIOURS, type ObjectName } from './object-behaviours.js';
-import { objectHistory } from './object-history.js';
+import { BEHAVIOURS, type ObjectName } from './histories/object-behaviours.js';
+import { objectHistory } from './histories/object-history.js';
 import { table } from './report.js';
 import { spread, type Spread } from './statistics.js';
 

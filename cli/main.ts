@@ -4,7 +4,7 @@ import { UsageError } from '../engine/errors.js';
 import { withSourceLocations } from '../node/loading/source-locations.js';
 import { RunawayHandler } from '../node/pool/executor.js';
 import { WorkerPool } from '../node/pool/pool.js';
-import { terminalOf } from '../node/terminal.js';
+import { terminalOf } from './terminal.js';
 import type { Terminal } from '../report/text/terminal.js';
 import { VERSION } from '../scenarios/version.js';
 import { commandsFor } from './commands/index.js';

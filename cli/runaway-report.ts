@@ -1,5 +1,5 @@
 import { RunawayHandler } from '../node/pool/executor.js';
-import type { StrayReport } from '../report/json/reports.js';
+import type { RunawayReport } from '../report/json/reports.js';
 import type { Settings } from '../scenarios/index.js';
 
 /** Builds the report for a run with a runaway handler. Any other error is rethrown. */
@@ -7,7 +7,7 @@ export function runawayReport(
   error: unknown,
   run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },
   reproduce: string,
-): StrayReport {
+): RunawayReport {
   if (!(error instanceof RunawayHandler)) throw error;
   return {
     kind: 'stray',

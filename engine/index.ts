@@ -76,7 +76,7 @@ export { InternalError, ProtocolFault, ReplayMismatch, UsageError } from './erro
 export type { HandAction, Intervention } from './control/intervention.js';
 export type { UnusedIntervention } from './control/driver.js';
 export type { Future } from './control/time-travel.js';
-export type { ClockLook, DiskLook, LinkLook, PendingLook } from './control/looks.js';
+export type { ClockLook, DiskLook, LinkLook, PendingLook } from './control/inspection.js';
 
 // Histories and traces.
 export type { History, HistoryEvent, ProcessId, Value } from './history.js';

@@ -12,7 +12,7 @@ import {
   type DiskLook,
   type LinkLook,
   type PendingLook,
-} from './control/looks.js';
+} from './control/inspection.js';
 import { afterEvents, afterTime, type Target } from './control/snapshots.js';
 import { TimeTravel, type Future } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';

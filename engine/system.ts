@@ -4,7 +4,7 @@ import { checkConfig } from './config-check.js';
 import type { ClientsConfig, SimulationConfig } from './config.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
-import { resolveWhom } from './faults/whom.js';
+import { resolveWhom } from './faults/resolve-target.js';
 import { Dispatcher } from './kernel/dispatcher.js';
 import { CALL } from './kernel/events.js';
 import { Interner } from './kernel/interner.js';

@@ -1,6 +1,6 @@
 import { formatPlain } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
-import { nearest } from '../scenarios/schema/nearest.js';
+import { nearest } from '../scenarios/nearest.js';
 
 /**
  * A validation rule. Returns an error message, or null if the value is valid. These rules do not use zod, which is slow

@@ -30,7 +30,7 @@ export {
 export {
   /** @deprecated Error hints already suggest the closest name. */
   nearest,
-} from './schema/nearest.js';
+} from './nearest.js';
 export {
   /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
   notesOf,

@@ -1,6 +1,6 @@
 import { UsageError, type AnyProtocol } from '../engine/index.js';
 import { protocols } from './generated/protocols.js';
-import { nearest } from './schema/nearest.js';
+import { nearest } from './nearest.js';
 
 export { protocols };
 

@@ -25,7 +25,7 @@ export type OperationsOptions = Omit<ConsistencyOptions, 'levels'> & Pick<CheckO
  * @throws HistoryError if the history is malformed or does not match the model.
  * @throws UnknownConsistencyError if the level is unknown.
  */
-export function judgeOperations(
+export function checkSingleOperations(
   history: History,
   model: AnyModel,
   level: string,
@@ -57,7 +57,7 @@ function checkLevel(history: History, model: AnyModel, level: string, options: O
  * @throws HistoryError if the history is malformed.
  * @throws UnknownLevelError if the level is unknown.
  */
-export function judgeTransactions(history: History, options: TransactionOptions): Judgement {
+export function checkTransactions(history: History, options: TransactionOptions): Judgement {
   const judgement = ofTransactions(transactions(history, options));
   return unlessVacuous(judgement, options.consistency, () => whyTransactionsVacuous(history, options));
 }
@@ -67,6 +67,6 @@ export function judgeTransactions(history: History, options: TransactionOptions)
  *
  * @throws HistoryError if the history is malformed or belongs to another workload.
  */
-export function judgeWorkload(history: History, workload: Workload, options?: WorkloadOptions): Judgement {
+export function checkWorkload(history: History, workload: Workload, options?: WorkloadOptions): Judgement {
   return ofWorkload(workload.judge(history, options));
 }

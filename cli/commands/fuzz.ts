@@ -5,7 +5,7 @@ import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { addedLines } from '../../report/text/added-lines.js';
 import { fuzzScreen, shrunkLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
-import { strayScreen } from '../../report/text/runaway-screen.js';
+import { runawayScreen } from '../../report/text/runaway-screen.js';
 import type { Settings } from '../../scenarios/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -96,7 +96,7 @@ async function print(report: FuzzReport, workers: number, context: CommandContex
     const { seed, property, message, reproduce, added } = first;
     const violations = [{ property: property!, message: message ?? '' }];
     const what = { kind: 'stray', scenario: report.scenario, seed, verdict: 'violation' } as const;
-    const screen = strayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
+    const screen = runawayScreen({ ...what, expected: false, digest: null, violations, reproduce }, terminal);
     terminal.out(`${[screen, ...addedLines(added, terminal)].join('\n')}\n`);
   } else if (first !== undefined) {
     const { small } = first;

@@ -7,7 +7,7 @@ import type { ReplayReport } from '../../report/json/reports.js';
 import { fileLines } from '../../report/reproduce.js';
 import { grouped, paragraph, widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import { strayScreen } from '../../report/text/runaway-screen.js';
+import { runawayScreen } from '../../report/text/runaway-screen.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -131,7 +131,7 @@ async function replayRunaway(
   const failure = shown === undefined || shown === error.property ? 'there' : 'another';
   const report = { file, of: 'repro', same: true, difference: null, failure, digest: null, recorded: null, run };
   terminal.settle();
-  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : strayScreen(run, terminal));
+  terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : runawayScreen(run, terminal));
   return EXIT.violation;
 }
 

@@ -4,15 +4,15 @@ import { seedsFrom } from '../../node/campaign/seeds.js';
 import { standardInput } from '../../node/files/text-pieces.js';
 import { withPlantedBug } from '../../node/loading/planted-bug.js';
 import type { Job, JobResults } from '../../node/pool/jobs.js';
-import type { ExperimentRunReport, StrayReport, RunReport, SeedsReport } from '../../report/json/reports.js';
+import type { ExperimentRunReport, RunawayReport, RunReport, SeedsReport } from '../../report/json/reports.js';
 import { commandLine } from '../../report/reproduce.js';
 import { experimentScreen } from '../../report/text/experiment-screen.js';
 import { copyLines, counted, widthOf, wrapped } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import { runScreen } from '../../report/text/run-screen.js';
-import { strayScreen } from '../../report/text/runaway-screen.js';
+import { runawayScreen } from '../../report/text/runaway-screen.js';
 import type { Settings } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -123,7 +123,7 @@ async function runOne(
   const report = ended.kind === 'scenario' ? { ...ended, notes: [...noteOf(flags), ...ended.notes] } : ended;
   terminal.settle();
   if (json === true) terminal.out(JSON.stringify(publicReport(report), null, 2));
-  else if (report.kind === 'stray') terminal.out(strayScreen(report, terminal));
+  else if (report.kind === 'stray') terminal.out(runawayScreen(report, terminal));
   else terminal.out(report.kind === 'experiment' ? experimentScreen(report, terminal) : runScreen(report, terminal));
   return exitOf(report);
 }
@@ -132,13 +132,13 @@ function noteOf({ bugNote }: RunFlags): string[] {
   return bugNote === undefined ? [] : [bugNote];
 }
 
-export function exitOf(report: RunReport | ExperimentRunReport | StrayReport): ExitCode {
+export function exitOf(report: RunReport | ExperimentRunReport | RunawayReport): ExitCode {
   if (report.expected) return report.kind === 'scenario' && report.notWritten !== undefined ? EXIT.usage : EXIT.ok;
   return report.verdict === 'undecided' ? EXIT.undecided : EXIT.violation;
 }
 
 /** Returns the report for `--json`, without the text diagram and the repro. */
-export function publicReport(report: JobResults['run'] | StrayReport): object {
+export function publicReport(report: JobResults['run'] | RunawayReport): object {
   if (report.kind !== 'scenario') return report;
   const { drawing: _, repro: __, ...rest } = report;
   return rest;

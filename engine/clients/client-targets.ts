@@ -3,7 +3,7 @@ import type { ClientsConfig } from '../config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { NONE } from '../trace/log.js';
 import { toInteger } from '../random/choices.js';
-import { nodesByName, resolveWhom, type WhomContext } from '../faults/whom.js';
+import { nodesByName, resolveWhom, type WhomContext } from '../faults/resolve-target.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
 interface Attempt {

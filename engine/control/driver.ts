@@ -2,7 +2,7 @@ import { ProtocolFault } from '../errors.js';
 import type { System } from '../system.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
-import { ManualActions } from './hand.js';
+import { ManualActions } from './manual-actions.js';
 import type { Intervention } from './intervention.js';
 import { RunLoop } from './run-loop.js';
 import type { Target } from './snapshots.js';

@@ -16,9 +16,9 @@ import type { Plain } from '../protocol/shape.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Micros } from '../time.js';
 import { KIND, NONE } from '../trace/log.js';
-import { namesOf, struckFault } from './struck-fault.js';
+import { namesOf, struckFault } from './injected-fault.js';
 import { Survival } from './survival.js';
-import { ascending, resolveWhom, type WhomContext } from './whom.js';
+import { ascending, resolveWhom, type WhomContext } from './resolve-target.js';
 
 interface ArmedTrigger {
   readonly fault: Fault;

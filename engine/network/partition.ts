@@ -1,7 +1,7 @@
 import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
 import type { PartitionShape, Whom } from '../faults/fault.js';
 import type { Cut } from './links.js';
-import { resolveWhom, type WhomContext } from '../faults/whom.js';
+import { resolveWhom, type WhomContext } from '../faults/resolve-target.js';
 
 /** An active partition, with a description for the trace and groups for the visualizer. */
 export interface Partition extends Cut {

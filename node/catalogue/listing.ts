@@ -5,7 +5,7 @@ import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.
 import type { Listing } from '../../report/json/reports.js';
 import { showingLine } from '../../report/planted-bug.js';
 import { catalogue, protocols } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { CONSISTENCY, MODELS } from './checker-names.js';
 import { Search } from './text-search.js';
 

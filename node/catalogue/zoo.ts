@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import type { ZooReport, ZooRow } from '../../report/json/zoo-report.js';
 import { counted } from '../../report/text/layout.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { SHRINK_RUNS } from '../defaults.js';

@@ -1,6 +1,6 @@
 import { csvLine } from '../../report/csv.js';
 import type { GradedStudent, GradeReport } from '../../report/json/grade-report.js';
-import { tellingGoal } from '../../report/decisive-goal.js';
+import { decisiveGoal } from '../../report/decisive-goal.js';
 
 /** Formats grades as CSV. The byte-order mark stops spreadsheets from guessing the wrong encoding. */
 export function gradeCsv({ goals, students }: GradeReport): string {
@@ -9,7 +9,7 @@ export function gradeCsv({ goals, students }: GradeReport): string {
     student.name,
     String(student.goals.filter(({ reached }) => reached).length),
     ...goals.map((goal) => resultText(student, goal)),
-    student.problem ?? tellingGoal(student.goals)?.message ?? '',
+    student.problem ?? decisiveGoal(student.goals)?.message ?? '',
     student.look ?? '',
   ]);
   return `\ufeff${[titles, ...rows].map(csvLine).join('')}`;

@@ -1,6 +1,6 @@
 import { exercises, type Exercise } from '../../teaching/exercises/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { shown } from '../files/files.js';
 import { loadExports } from '../loading/load-code.js';
 
@@ -35,8 +35,7 @@ function checked(exercise: Exercise, file: string): Exercise {
     throw new UsageError('exercise', `${file}: ${what}`);
   };
   for (const field of ['name', 'title', 'task', 'start'] as const)
-    if (typeof exercise[field] !== 'string' || exercise[field] === '')
-      fail(`${field} is missing: expected a string`);
+    if (typeof exercise[field] !== 'string' || exercise[field] === '') fail(`${field} is missing: expected a string`);
   const says = exercise.goals.map((goal) => goal.says);
   if (says.length === 0) fail('the exercise has no goals');
   for (const [i, one] of says.entries()) {

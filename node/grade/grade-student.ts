@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/errors.js';
-import { tellingGoal } from '../../report/decisive-goal.js';
+import { decisiveGoal } from '../../report/decisive-goal.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { explainRepro, QUICK_EVENTS } from '../campaign/explain.js';
@@ -27,7 +27,7 @@ export async function gradeSubmission(
     results.push(result);
     send({ kind: 'goal', result: result });
   }
-  const repro = tellingGoal(results)?.first?.repro;
+  const repro = decisiveGoal(results)?.first?.repro;
   if (repro) await explain(repro, task, send);
 }
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { tellingGoal } from '../../report/decisive-goal.js';
+import { decisiveGoal } from '../../report/decisive-goal.js';
 import type { GradedStudent, GradeReport } from '../../report/json/grade-report.js';
 import { commandLine, fileLines, shellWord } from '../../report/reproduce.js';
 import { feedbackText } from '../../report/text/grade-screen.js';
@@ -185,7 +185,7 @@ function writeGoals(file: string, exercise: Exercise, folder: string): readonly 
 }
 
 function viewCommand(goals: readonly GoalResult[]): string | null {
-  const missed = tellingGoal(goals);
+  const missed = decisiveGoal(goals);
   if (missed === undefined) return null;
   const { repro, seed } = missed.first!;
   // The visualizer cannot show a run that never finishes.

@@ -2,9 +2,9 @@ import { valueToJson, type EvidenceBar, type HistoryFormat, type Judgement } fro
 import { historyFormats } from '../../checkers/formats/history-formats.js';
 import { formatOrders } from '../../checkers/report/orders.js';
 import { UsageError } from '../../engine/errors.js';
-import { certify, evidenceOf, judgeHistory, knownModel } from '../../scenarios/check/check-history.js';
+import { certify, evidenceOf, checkHistory, knownModel } from '../../scenarios/check/check-history.js';
 import { readHistoryText } from '../../scenarios/check/history-text.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { checkOutputs, writeAtomically } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';
@@ -71,7 +71,7 @@ export async function executeCheck(
   checkOutputs([flags.history, flags.html, flags.svg], [historyFile]);
   const { read, file: shown, notes } = readInput(historyFile, source, flags, stopped);
   const end = flags.time === undefined ? Infinity : performance.now() + flags.time;
-  const found = judgeHistory(read, shown, {
+  const found = checkHistory(read, shown, {
     model: flags.model,
     consistency: flags.consistency,
     staleness: flags.staleness,

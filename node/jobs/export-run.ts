@@ -6,7 +6,7 @@ import { formatDuration } from '../../engine/time.js';
 import { readTrace, readTraceEvents } from '../../engine/trace/file.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
 import { buildRunModel } from '../../report/model/run-model.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../search/repro/repro-of-trace.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { readRepro, type Repro } from '../../search/repro/repro.js';

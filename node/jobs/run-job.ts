@@ -25,7 +25,7 @@ import { notesOf } from '../../scenarios/run/notes.js';
 import { planNotes } from '../../scenarios/run/plan-notes.js';
 import { clientsOf } from '../../scenarios/run/run.js';
 import { timeSpent } from '../../scenarios/run/time-spent.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { modelOf } from '../../scenarios/schema/scenario.js';
 import { lastCauses } from '../../search/explain/last-causes.js';
 import type { PageParts } from '../../search/fuzz/page-parts.js';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { createJiti, type JitiOptions, type TransformOptions } from 'jiti';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { catalogue, protocols, type Scenario } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { alter } from '../../search/mutate/alter.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';

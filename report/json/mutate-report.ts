@@ -42,4 +42,4 @@ export const mutateShape = z.object({
 });
 
 export type MutateReport = z.infer<typeof mutateShape>;
-export type JudgedMutant = z.infer<typeof mutant>;
+export type TestedMutant = z.infer<typeof mutant>;

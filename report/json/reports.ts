@@ -224,7 +224,7 @@ export const experimentShape = z.object({
 });
 
 /** The report for a handler that hung or kept running after the run ended. In that case the run produces no result. */
-export const strayShape = z.object({
+export const runawayShape = z.object({
   kind: z.literal('stray'),
   scenario: z.string(),
   seed: z.string(),
@@ -256,7 +256,7 @@ export const seedsShape = z.object({
 });
 
 /** The output of `run --json`. */
-export const runOutputShape = z.union([runShape, experimentShape, strayShape, seedsShape]);
+export const runOutputShape = z.union([runShape, experimentShape, runawayShape, seedsShape]);
 
 export const replayShape = z.object({
   file: z.string(),
@@ -271,7 +271,7 @@ export const replayShape = z.object({
     ),
   digest: z.string().nullable(),
   recorded: z.string().nullable().describe('The digest stored in the file'),
-  run: z.union([runShape, strayShape]),
+  run: z.union([runShape, runawayShape]),
 });
 
 const verifyReportShape = z.object({
@@ -308,7 +308,7 @@ export const shrinkShape = z.object({
 /** `drawing` is the evidence as shown in the terminal. It is omitted from the JSON output. */
 export type RunReport = z.infer<typeof runShape> & { readonly drawing: string | null };
 export type ExperimentRunReport = z.infer<typeof experimentShape>;
-export type StrayReport = z.infer<typeof strayShape>;
+export type RunawayReport = z.infer<typeof runawayShape>;
 export type ReplayReport = Omit<z.infer<typeof replayShape>, 'run'> & { readonly run: RunReport };
 export type VerifyReport = z.infer<typeof verifyReportShape>;
 export type SeedsReport = z.infer<typeof seedsShape>;

@@ -1,5 +1,5 @@
 import type { GradedStudent, GradeReport } from '../json/grade-report.js';
-import { tellingGoal } from '../decisive-goal.js';
+import { decisiveGoal } from '../decisive-goal.js';
 import { silentTerminal, type Terminal } from './terminal.js';
 import { eventLines, explanationLines, isNotable } from './explain-screen.js';
 import { counted, paragraph, table } from './layout.js';
@@ -82,7 +82,7 @@ function briefLines(student: GradedStudent, terminal: Terminal): string[] {
  * its nodes and times match the causal chain.
  */
 function missLines({ goals, explanation }: GradedStudent, terminal: Terminal): string[] {
-  const missed = tellingGoal(goals);
+  const missed = decisiveGoal(goals);
   if (missed === undefined) return [];
   return [`${missed.goal}: failed with seed ${missed.seed!}`, explanation?.message ?? missed.message!].flatMap((text) =>
     paragraph(text, 4, terminal),

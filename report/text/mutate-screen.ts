@@ -1,4 +1,4 @@
-import type { JudgedMutant, MutateReport } from '../json/mutate-report.js';
+import type { TestedMutant, MutateReport } from '../json/mutate-report.js';
 import type { Terminal } from './terminal.js';
 import { counted, paragraph } from './layout.js';
 
@@ -38,7 +38,7 @@ export function mutateScreen(report: MutateReport, terminal: Terminal): string {
   return lines.join('\n');
 }
 
-function survivor({ file, line, column, source, from, to }: JudgedMutant, fate: string, terminal: Terminal): string[] {
+function survivor({ file, line, column, source, from, to }: TestedMutant, fate: string, terminal: Terminal): string[] {
   const altered = to === '' ? `removed: ${from}` : `${from}   →   ${to}`;
   return [`  ${terminal.paint('bold', `${file}:${line}:${column}`)}   ${fate}`, `    ${source}`, `    ${altered}`];
 }

@@ -1,10 +1,10 @@
-import type { StrayReport } from '../json/reports.js';
+import type { RunawayReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { copyLines, paragraph } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
 /** Formats the report for a hung or runaway handler in the same style as a failed run. */
-export function strayScreen(stray: StrayReport, terminal: Terminal): string {
+export function runawayScreen(stray: RunawayReport, terminal: Terminal): string {
   const { paint } = terminal;
   const report = legibleReport(stray);
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;

@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/index.js';
 import type { Experiment } from '../experiments/experiment.js';
 import { definitions } from '../generated/catalogue.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { defineScenario, type Scenario } from '../schema/scenario.js';
 
 /**

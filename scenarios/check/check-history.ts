@@ -24,13 +24,13 @@ import {
   type Workload,
 } from '../../checkers/index.js';
 import { locateProblems } from '../../checkers/formats/read-history.js';
-import { judgeOperations, judgeTransactions, judgeWorkload } from '../../checkers/verdict/check.js';
+import { checkSingleOperations, checkTransactions, checkWorkload } from '../../checkers/verdict/check.js';
 import { countsTime, LEVELS } from '../../checkers/transactions/levels.js';
 import { showValue } from '../../checkers/values.js';
 import type { Micros, Value } from '../../engine/index.js';
 import { InternalError, UsageError } from '../../engine/errors.js';
-import { nearest } from '../schema/nearest.js';
-import { judgeTransactionsWithout, judgeWithout, withAssumptions, type JudgedWith } from './history-prefixes.js';
+import { nearest } from '../nearest.js';
+import { checkTransactionsWithout, checkWithout, withAssumptions, type CheckedWith } from './history-prefixes.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
 interface Recorded<T> {
@@ -67,8 +67,8 @@ export interface Asked {
  * A check result. `model` is the model that the operations were checked against. A result for transactions has no
  * model, and contains the `initial` register values instead.
  */
-export type Judged =
-  | JudgedWith
+export type CheckedHistory =
+  | CheckedWith
   | { readonly judgement: Judgement; readonly model: undefined; readonly initial?: TransactionOptions['initial'] };
 
 const KINDS: readonly TransactionKind[] = ['list-append', 'rw-register'];
@@ -86,7 +86,7 @@ const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
  * @throws UsageError if the level is unknown, the model is missing, or the history is malformed. Errors in the history
  *   include their line numbers.
  */
-export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Judged {
+export function checkHistory(read: ReadHistory, shown: string, asked: Asked): CheckedHistory {
   const { model, notes = [] } = asked.recorded ?? {};
   const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
   const judged = located(read, shown, () => judgeByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
@@ -94,7 +94,7 @@ export function judgeHistory(read: ReadHistory, shown: string, asked: Asked): Ju
   return withNotes(judged, [...notes, ofModel]);
 }
 
-function judgeByModel(read: ReadHistory, asked: Asked): Judged {
+function judgeByModel(read: ReadHistory, asked: Asked): CheckedHistory {
   const { model, consistency = '' } = asked;
   const workload = model === undefined ? workloadOf(read.history) : workloadNamed(model);
   if (workload !== undefined) return judgeAsWorkload(read, workload, asked);
@@ -120,7 +120,7 @@ function isEmpty({ history }: ReadHistory): boolean {
   return history.every(({ process }) => process === 'nemesis');
 }
 
-function withNotes<J extends Judged>(judged: J, notes: readonly (string | undefined)[]): J {
+function withNotes<J extends CheckedHistory>(judged: J, notes: readonly (string | undefined)[]): J {
   const assumed = notes.filter((note) => note !== undefined).map((note) => ({ says: [`  ${note}`] }));
   return { ...judged, judgement: withAssumptions(judged.judgement, assumed) };
 }
@@ -137,7 +137,7 @@ export function usualIsolationLevel(hasTimes: boolean): IsolationLevel {
 }
 
 /** Returns the data needed to draw the result. */
-export function evidenceOf({ judgement, model }: Judged, history: ReadHistory['history']): EvidenceData {
+export function evidenceOf({ judgement, model }: CheckedHistory, history: ReadHistory['history']): EvidenceData {
   return evidenceData({ history, judgement, model });
 }
 
@@ -152,17 +152,17 @@ export function knownModel(name: string): void {
   modelNamed(name, [...KINDS, ...workloads.map((workload) => workload.name)]);
 }
 
-function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): Judged {
+function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): CheckedHistory {
   rejectUnusedOptions(asked, `${workload.name} is a workload`);
   if (asked.consistency !== undefined) {
     const hint = `omit --consistency: ${workload.name} defines its own properties`;
     throw new UsageError('consistency', `${workload.name} is a workload and has no consistency levels`, hint);
   }
-  const judgement = judgeWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
+  const judgement = checkWorkload(history, workload, { budget: asked.budget ?? {}, shouldStop: asked.shouldStop });
   return { judgement, model: undefined };
 }
 
-function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): Judged {
+function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): CheckedHistory {
   rejectUnusedOptions({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);
@@ -175,7 +175,7 @@ function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
       `the strongest level that can be checked is ${STRONGEST_WITHOUT_TIMES}`,
     );
   const judge = (initial: TransactionOptions['initial']): Judgement =>
-    judgeTransactions(history, {
+    checkTransactions(history, {
       kind: (asked.model as TransactionKind | undefined) ?? 'auto',
       consistency: level as IsolationLevel | typeof ALL,
       hasTimes,
@@ -184,20 +184,20 @@ function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
       shouldStop: asked.shouldStop,
     });
   const start = asked.initial === undefined ? asked.recorded?.initial : undefined;
-  const guessed = start?.value === null ? judgeTransactionsWithout(history, undefined, judge) : undefined;
+  const guessed = start?.value === null ? checkTransactionsWithout(history, undefined, judge) : undefined;
   // Maelstrom also accepts a store that returns 0 for a key that was never written, as a map in Go does.
   const isConventional = guessed !== undefined && guessed.judgement.report().exhausted !== 'initial-value';
   const recorded = isConventional ? undefined : start;
   const value = recorded === undefined ? asked.initial : recorded.value;
   const initial = typeof value === 'function' ? (key: Value): Value => value(undefined, key) : value;
-  const judged = isConventional ? guessed : judgeTransactionsWithout(history, initial, judge);
+  const judged = isConventional ? guessed : checkTransactionsWithout(history, initial, judge);
   return withNotes({ ...judged, model: undefined }, [
     recorded && initialNote(recorded),
     isolation && `level ${isolation.value}, according to ${isolation.source}; --consistency overrides it`,
   ]);
 }
 
-function checkOperations(read: ReadHistory, asked: Asked): Judged {
+function checkOperations(read: ReadHistory, asked: Asked): CheckedHistory {
   const { history } = read;
   if (asked.model === undefined && !isEmpty(read)) {
     const names = [...models, ...workloads].map(({ name }) => name).join(', ');
@@ -224,8 +224,8 @@ function checkOperations(read: ReadHistory, asked: Asked): Judged {
   const recorded = asked.initial === undefined && plain.initial !== undefined ? asked.recorded?.initial : undefined;
   // The model defines the value of an empty register: null or the empty string.
   const initial = recorded === undefined ? asked.initial : (recorded.value ?? plain.initial);
-  const judged = judgeWithout(history, plain, { initial, nil: asked.nil }, (model) => {
-    const judgement = judgeOperations(history, model, level, { ...options, budget: { ...budget, steps } });
+  const judged = checkWithout(history, plain, { initial, nil: asked.nil }, (model) => {
+    const judgement = checkSingleOperations(history, model, level, { ...options, budget: { ...budget, steps } });
     if (judgement.kind === 'linearizability') steps = Math.max(0, steps - judgement.result.steps);
     return judgement;
   });
@@ -239,14 +239,14 @@ function checkOperations(read: ReadHistory, asked: Asked): Judged {
  * @returns false if the result has no certificate.
  * @throws InternalError if the certificate is invalid.
  */
-export function certify(judged: Judged, { history }: ReadHistory): boolean {
+export function certify(judged: CheckedHistory, { history }: ReadHistory): boolean {
   const fault = certified(judged, history);
   if (typeof fault === 'boolean') return fault;
   throw new InternalError(`the certificate for the verdict ${judged.judgement.verdict} is invalid: ${fault}`);
 }
 
 /** @returns true if the certificate is valid, false if there is none, or a description of its defect. */
-function certified(judged: Judged, history: ReadHistory['history']): boolean | string {
+function certified(judged: CheckedHistory, history: ReadHistory['history']): boolean | string {
   const { judgement, model } = judged;
   if (judgement.verdict === 'undecided') return false;
   if (judgement.kind === 'linearizability' && model !== undefined)

@@ -21,7 +21,7 @@ import type { History, Value } from '../../engine/index.js';
 import { shorten } from '../../engine/content/format-plain.js';
 
 /** A check result and the model that it was checked against. Certificates and diagrams need the model too. */
-export interface JudgedWith {
+export interface CheckedWith {
   readonly judgement: Judgement;
   readonly model: AnyModel;
 }
@@ -42,12 +42,12 @@ interface Assumed {
  * initial states, all registers empty and all registers 0, can give `ok`. A history that passes only with another guess
  * is `undecided`.
  */
-export function judgeWithout(
+export function checkWithout(
   history: History,
   plain: AnyModel,
   { initial, nil }: ModelOptions,
   judge: (model: AnyModel) => Judgement,
-): JudgedWith {
+): CheckedWith {
   const model = modelWith(plain, { initial, nil });
   const found =
     initial === undefined ? judgeFromReads(history, model, judge) : { judgement: judge(model), model, assumed: [] };
@@ -56,10 +56,10 @@ export function judgeWithout(
 }
 
 /**
- * Like `judgeWithout`, but for transactions over registers. The initial value can be common to all registers or given
+ * Like `checkWithout`, but for transactions over registers. The initial value can be common to all registers or given
  * per register; null means that the key is absent.
  */
-export function judgeTransactionsWithout(
+export function checkTransactionsWithout(
   history: History,
   given: TransactionOptions['initial'],
   judge: (initial: TransactionOptions['initial']) => Judgement,
@@ -118,7 +118,7 @@ function startsEmpty(refused: Value, { text }: FirstValue): Assumed {
   };
 }
 
-interface Found extends JudgedWith {
+interface Found extends CheckedWith {
   readonly assumed: readonly Assumed[];
 }
 

@@ -53,7 +53,7 @@ export class OnlineProperties {
 }
 
 /** True if any of these properties can be checked online. */
-export function areJudgedOnline(properties: readonly Property[]): boolean {
+export function areCheckedOnline(properties: readonly Property[]): boolean {
   return new OnlineProperties(properties, []).names.length > 0;
 }
 

@@ -28,7 +28,7 @@ const THINK_FRACTION_MAX = 0.1;
  * @param recoveryFrom the start of the recovery period; Infinity if there is none.
  * @returns null if the scenario has no `progress` requirement.
  */
-export function judgeProgress(
+export function checkProgress(
   scenario: Scenario,
   added: readonly Fault[],
   result: RunResult,

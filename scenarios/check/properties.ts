@@ -59,7 +59,7 @@ export interface JudgedProperty {
 }
 
 /** Checks a scenario's `properties`. */
-export function judgeProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
+export function checkProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
   return properties.map((property) => {
     const { found, at } = judgeOne(property, observation);
     const name = property.name ?? property.property;

@@ -1,5 +1,5 @@
 import { ms, UsageError } from '../../engine/index.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import type { ScenarioInput } from '../schema/schema.js';
 import { median } from '../statistics.js';
 import { cellsOf, numberIn, separatorOf } from './cells.js';

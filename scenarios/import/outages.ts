@@ -169,6 +169,7 @@ export class Outages implements Iterable<Outage> {
     };
   }
 
+  /** Yields each outage. */
   *[Symbol.iterator](): Generator<Outage, void> {
     for (let index = 0; index < this.length; index++) yield this.at(index);
   }

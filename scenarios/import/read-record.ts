@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/index.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { cellsOf, separatorOf, type Cells } from './cells.js';
 import { headingOf, type TableParser, type RecordFormat } from './formats/format.js';
 import { recordFormats, type FormatOptions } from './formats/formats.js';

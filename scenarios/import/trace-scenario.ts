@@ -1,5 +1,5 @@
 import { ms, seconds, UsageError, type Micros } from '../../engine/index.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import type { NormalizedInput } from '../schema/schema.js';
 import type { Outage } from './outages.js';
 import type { FailureRecord } from './record.js';

@@ -1,5 +1,5 @@
 import { UsageError, type NotChecked, type Plain } from '../../engine/index.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { fieldsOf, partOf, stateOf } from '../script/show.js';
 import type { StillRun } from '../script/scripted-run.js';
 import { valueText } from '../script/value-text.js';

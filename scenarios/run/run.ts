@@ -6,7 +6,7 @@ import {
   type LinearizabilityResult,
   type TransactionsResult,
 } from '../../checkers/index.js';
-import { judgeOperations, judgeTransactions } from '../../checkers/verdict/check.js';
+import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
 import {
   Simulation,
   UsageError,
@@ -22,11 +22,11 @@ import {
 import type { ProcessId } from '../../engine/history.js';
 import { addedBy, type Added } from './added.js';
 import { coverageOf, notCheckedIn, type CheckCoverage } from '../check/coverage.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/quiescence.js';
-import { isEndless, judgeProgress, whyNoMajority, type Progress } from '../check/progress.js';
-import { judgeProperties, type JudgedProperty } from '../check/properties.js';
+import { isEndless, checkProgress, whyNoMajority, type Progress } from '../check/progress.js';
+import { checkProperties, type JudgedProperty } from '../check/properties.js';
 import { whyUnchecked, whyUnfinished } from '../check/undecided.js';
 import { VERSION } from '../version.js';
 import { modelOf, nodesOf, NO_BUG, stalenessOf, type Scenario } from '../schema/scenario.js';
@@ -253,7 +253,7 @@ export function judge(
   const judgement = judgeHistory(scenario, result, options.evidence !== false);
   violations.push(...(judgement?.breaches ?? []).map((breach) => asViolation(breach, result)));
   const recoveryFrom = recoveryStart(result.quietSince, scenario.network, options);
-  const properties = judgeProperties(watch === undefined ? [] : (scenario.properties ?? []), {
+  const properties = checkProperties(watch === undefined ? [] : (scenario.properties ?? []), {
     events: watch?.events ?? [],
     nodes: nodesOf(scenario),
     quietSince: Math.min(recoveryFrom, scenario.until),
@@ -265,7 +265,7 @@ export function judge(
     livenessWaived: whyLivenessWaived(scenario, options, result),
   });
   violations.push(...properties.filter(({ verdict }) => verdict === 'violation').map(brokenProperty));
-  const progress = judgeProgress(scenario, options.faults ?? [], result, recoveryFrom);
+  const progress = checkProgress(scenario, options.faults ?? [], result, recoveryFrom);
   const online = watch?.findings(result.violations, progress !== null && progress.unjudged === null) ?? null;
   violations.push(...onlineViolations(online, violations));
   if (progress?.unjudged === null && progress.broken !== null && violations.length === 0)
@@ -344,10 +344,10 @@ function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean):
   const { check } = scenario;
   if (check === undefined) return null;
   const history = judgedHistory(scenario, result);
-  if ('isolation' in check) return judgeTransactions(history, { consistency: check.isolation });
+  if ('isolation' in check) return checkTransactions(history, { consistency: check.isolation });
   const model = modelOf(scenario);
   if (model === null || history.length === 0) return null;
-  return judgeOperations(history, model, check.consistency, {
+  return checkSingleOperations(history, model, check.consistency, {
     evidence,
     // Replicas cannot be expected to converge while faults are active.
     ...(check.settle !== undefined && { settleUs: check.settle, quietSinceUs: result.quietSince }),

@@ -4,7 +4,7 @@ import type { WithTarget } from './fault-target.js';
 import { plain } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { disk, nodeCount, planSchema, scripted, type ScenarioInput } from './schema.js';
-import { RECOVERY_SEED } from './recovery-seed.js';
+import { RECOVERY_SEED } from '../recovery-seed.js';
 
 /** The value of `format` in a repro file. */
 export const REPRO_FORMAT = 'splitbrain-repro';

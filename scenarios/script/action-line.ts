@@ -1,7 +1,7 @@
 import { parseDuration, type AnyProtocol, type Micros, type Plain } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
 import { LocatedDocument } from '../schema/located-document.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { ScenarioFileError } from '../schema/yaml.js';
 
 /** The context needed to resolve the names on a line. */

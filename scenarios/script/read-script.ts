@@ -1,5 +1,5 @@
 import type { AnyProtocol } from '../../engine/index.js';
-import { nearest } from '../schema/nearest.js';
+import { nearest } from '../nearest.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { readYamlScenario, ScenarioFileError } from '../schema/yaml.js';
 import { ActionLine, type ScriptContext } from './action-line.js';

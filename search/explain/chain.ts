@@ -4,7 +4,7 @@ import { nodesOf } from '../../scenarios/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';
-import { latestPeace } from '../shrink/recovery-period.js';
+import { latestRecoveryStart } from '../shrink/recovery-period.js';
 import { mergeParallel, collapseRepeats, withoutRepeats } from './fewer-links.js';
 import { failingStep } from './last-causes.js';
 import { mistakeOf, type Mistake } from './mistake.js';
@@ -56,7 +56,9 @@ export async function chainOf(
     if (!isMissing) return linksOf(run, relevantEvents(trace, last, needed));
     if (markedSteps(trace).size === 0) return detailedLinks(run, eventsOfSubject(run));
     const decisive = last < LONG ? decisiveMessages(planned, rest, run, options) : new Set<number>();
-    const selected = [...new Set([...markedEvents(run), ...decisive, ...fewLosses(trace, latestPeace(outcome))])];
+    const selected = [
+      ...new Set([...markedEvents(run), ...decisive, ...fewLosses(trace, latestRecoveryStart(outcome))]),
+    ];
     const inTime = selected.filter((id) => trace.event(id).time <= outcome.at).sort((a, b) => a - b);
     return linksOf(run, inTime, { decisive });
   };

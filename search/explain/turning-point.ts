@@ -1,7 +1,7 @@
 import { wilson, Z_95 } from '../../scenarios/statistics.js';
 import type { Repro } from '../repro/repro.js';
 import type { Outcome } from '../shrink/outcome.js';
-import { peaceOf, withPeace } from '../shrink/recovery-period.js';
+import { recoveryStartOf, withRecoveryStart } from '../shrink/recovery-period.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 
 /**
@@ -50,7 +50,7 @@ export async function turningPoint(
   const shareAt = async (event: number): Promise<FailingShare> => {
     const known =
       shares.get(event) ??
-      (await failingShare(event < recoveryStart ? withPeace(repro, undefined) : repro, failure, event, host));
+      (await failingShare(event < recoveryStart ? withRecoveryStart(repro, undefined) : repro, failure, event, host));
     shares.set(event, known);
     return known;
   };
@@ -70,7 +70,7 @@ export async function turningPoint(
 }
 
 async function eventsBeforeRecovery(repro: Repro, host: ShrinkHost): Promise<number> {
-  const until = peaceOf(repro);
+  const until = recoveryStartOf(repro);
   if (until === undefined || repro.plan === undefined) return 0;
   const [outcome] = await host.run([{ ...repro, plan: { ...repro.plan, until } }]);
   return outcome!.events;

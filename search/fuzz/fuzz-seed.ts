@@ -1,6 +1,6 @@
 import type { HostServices } from '../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
-import { areJudgedOnline } from '../../scenarios/check/online-properties.js';
+import { areCheckedOnline } from '../../scenarios/check/online-properties.js';
 import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
@@ -100,7 +100,7 @@ export function runSwarm(
 function canCheckOnline({ expects, protocol, properties = [], check }: Scenario, bug: string | undefined): boolean {
   const level = check !== undefined && 'model' in check ? check.consistency : undefined;
   const sought = [typeof expects === 'object' ? expects.violation : undefined, bug && protocol.bugs[bug]?.property];
-  return sought.every((property) => property === undefined || (property === level && !areJudgedOnline(properties)));
+  return sought.every((property) => property === undefined || (property === level && !areCheckedOnline(properties)));
 }
 
 function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: HandlerCoverage): SeedOutcome {

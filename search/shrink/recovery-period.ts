@@ -1,6 +1,6 @@
 import type { Intervention, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { RECOVERY_SEED } from '../../scenarios/schema/recovery-seed.js';
+import { RECOVERY_SEED } from '../../scenarios/recovery-seed.js';
 import type { Repro } from '../repro/repro.js';
 import type { Outcome } from './outcome.js';
 
@@ -20,17 +20,17 @@ const MARGIN: Micros = 100 * US_PER_MS;
 /**
  * Returns the latest time at which random choices may resume while still giving the system a fair chance to recover.
  */
-export function latestPeace({ peaceFrom }: Outcome): Micros {
+export function latestRecoveryStart({ peaceFrom }: Outcome): Micros {
   return (Math.floor(peaceFrom / MARGIN) + 2) * MARGIN;
 }
 
 /** Returns the time at which a repro switches from default to random choices, or undefined if it never does. */
-export function peaceOf({ interventions = [] }: Repro): Micros | undefined {
+export function recoveryStartOf({ interventions = [] }: Repro): Micros | undefined {
   return interventions.find(isRecoveryReseed)?.afterTime;
 }
 
 /** Sets the time at which a repro switches to random choices. Pass undefined to remove the switch. */
-export function withPeace<T extends Repro>(repro: T, from: Micros | undefined): T {
+export function withRecoveryStart<T extends Repro>(repro: T, from: Micros | undefined): T {
   const { interventions: all = [], ...rest } = repro;
   const interventions = all.filter((one) => !isRecoveryReseed(one));
   if (from !== undefined) interventions.push({ do: 'reseed', seed: SEED, afterTime: from });

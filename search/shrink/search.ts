@@ -4,7 +4,7 @@ import { edit } from './edit.js';
 import { entryCount } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { Outcome } from './outcome.js';
-import { latestPeace, peaceOf, withPeace } from './recovery-period.js';
+import { latestRecoveryStart, recoveryStartOf, withRecoveryStart } from './recovery-period.js';
 import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
@@ -211,8 +211,8 @@ export class Search {
    */
   private withPeace(candidate: Candidate): Candidate {
     const { repro, outcome } = this.found;
-    if (!outcome.isMissing || (repro.others === 'dull' && peaceOf(repro) === undefined)) return candidate;
-    return withPeace(candidate, candidate.others === 'dull' ? latestPeace(this.outcome) : undefined);
+    if (!outcome.isMissing || (repro.others === 'dull' && recoveryStartOf(repro) === undefined)) return candidate;
+    return withRecoveryStart(candidate, candidate.others === 'dull' ? latestRecoveryStart(this.outcome) : undefined);
   }
 
   /**
@@ -221,7 +221,7 @@ export class Search {
    */
   private async withFairRecovery(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
-    const sooner = withPeace(candidate, latestPeace(outcome));
+    const sooner = withRecoveryStart(candidate, latestRecoveryStart(outcome));
     const again = await this.workers.run(sooner);
     this.count(again);
     return [sooner, isFair(sooner, again) ? again : NO_FAILURE];
@@ -368,7 +368,7 @@ function linesOf(repro: Repro): number {
 }
 
 function isFair(repro: Repro, outcome: Outcome): boolean {
-  return (peaceOf(repro) ?? 0) <= latestPeace(outcome);
+  return (recoveryStartOf(repro) ?? 0) <= latestRecoveryStart(outcome);
 }
 
 function endOf({ plan }: Repro): number {

@@ -3,7 +3,7 @@ import { assertSameWork, ratiosOf, type Row } from '../../bench/compare.js';
 import type { ContestantName } from '../../bench/contestants.js';
 import type { Measurement } from '../../bench/measure.js';
 import { runWorkload } from '../../bench/ours/run-workload.js';
-import { registerHistory } from '../../bench/register-history.js';
+import { registerHistory } from '../../bench/histories/register-history.js';
 import { spread } from '../../bench/statistics.js';
 import { linearizable, register } from '../../checkers/index.js';
 import { absorb, foldChecksum, workloadNamed, WORKLOADS } from '../../bench/workloads.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { cpuClock } from '../../bench/cpu-clock.js';
-import { protocolsSuiteOf } from '../../bench/protocols-suite.js';
+import { protocolsSuiteOf } from '../../bench/suites/protocols-suite.js';
 import { timeTask, type TaskResult } from '../../bench/time-task.js';
 import { protocols } from '../../scenarios/index.js';
 

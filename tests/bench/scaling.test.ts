@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { BEHAVIOURS, type ObjectName } from '../../bench/object-behaviours.js';
-import { objectHistory, withLateFault } from '../../bench/object-history.js';
+import { BEHAVIOURS, type ObjectName } from '../../bench/histories/object-behaviours.js';
+import { objectHistory, withLateFault } from '../../bench/histories/object-history.js';
 import { fittedExponent, scaling, scalingReport, type ScalingPoint } from '../../bench/scaling.js';
 import { kvText, linearizable, modelNamed } from '../../checkers/index.js';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { gradeShape, type GradedStudent, type GradeReport } from '../../report/json/grade-report.js';
-import { tellingGoal } from '../../report/decisive-goal.js';
+import { decisiveGoal } from '../../report/decisive-goal.js';
 import { Workplace, type Done } from './workplace.js';
 
 /** A protocol in which each node greets the others. `first` is the body of its start handler. */
@@ -150,7 +150,7 @@ it.each([
   [[0, 0, 0, 0], -1],
 ])('if goals are missed with %j of 100 seeds, explains the one at index %i', (missed, at) => {
   const goals = missed.map((count) => ({ runs: 100, missed: count }));
-  expect(tellingGoal(goals)).toBe(goals[at]);
+  expect(decisiveGoal(goals)).toBe(goals[at]);
 });
 
 describe('grade rejects', () => {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { RunProgress } from '../../cli/run-progress.js';
-import { terminalOf } from '../../node/terminal.js';
+import { terminalOf } from '../../cli/terminal.js';
 import { seconds } from '../../engine/index.js';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));

@@ -7,7 +7,7 @@ const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 // The bundler puts a comment with the source path before each module's code.
 const HOOKS = `export async function load(url, context, next) {
   const loaded = await next(url, context);
-  const [heavy] = /^.. (scenarios.schema.(?!nearest)|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
+  const [heavy] = /^.. (scenarios.schema|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
   if (heavy !== undefined) throw new Error('loads ' + url + ' with ' + heavy);
   return loaded;
 }`;

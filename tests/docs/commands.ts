@@ -1,6 +1,6 @@
 import { makeProgram } from '../../cli/main.js';
 import { WorkerPool } from '../../node/pool/pool.js';
-import { terminalOf } from '../../node/terminal.js';
+import { terminalOf } from '../../cli/terminal.js';
 import { catalogue, scenarioNamed, withSettings } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
 

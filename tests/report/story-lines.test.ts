@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StoryLine } from '../../report/json/reports.js';
 import { storyLines } from '../../report/text/story-lines.js';
-import { terminalOf } from '../../node/terminal.js';
+import { terminalOf } from '../../cli/terminal.js';
 
 const quiet = { columns: 60, write: () => undefined };
 const terminal = terminalOf({ stdout: quiet, stderr: quiet, env: {} });

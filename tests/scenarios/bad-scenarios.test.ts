@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { catalogue, readYamlScenario, ScenarioFileError, withSettings, type Scenario } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/schema/nearest.js';
+import { nearest } from '../../scenarios/nearest.js';
 import { UsageError } from '../../engine/index.js';
 
 const good = `name: mine

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation, type History } from '../../engine/index.js';
-import { courseOf } from '../../scenarios/experiments/compare/course.js';
+import { crashRunOf } from '../../scenarios/experiments/compare/crash-run.js';
 import { isLinearizable, lossesOf, outageOf } from '../../scenarios/experiments/compare/figures.js';
 import { comparedStores, type ComparedStore } from '../../scenarios/experiments/compare/stores.js';
 import { scenarioNamed, type ExperimentReport, type Table } from '../../scenarios/index.js';
@@ -54,7 +54,7 @@ describe('compare/leader-crash', () => {
 });
 
 describe('the crash measurements', () => {
-  const course = courseOf(storeNamed('raft'), 'append', 'figures');
+  const course = crashRunOf(storeNamed('raft'), 'append', 'figures');
   const result = new Simulation(course.config).run();
 
   it('count an acknowledged append that is missing from the final reads', () => {
@@ -74,13 +74,13 @@ describe('the crash measurements', () => {
   });
 
   it('throw if no node crashed', () => {
-    const { config, crashAt } = courseOf(storeNamed('raft'), 'write', 'figures');
+    const { config, crashAt } = crashRunOf(storeNamed('raft'), 'write', 'figures');
     const calm = new Simulation({ ...config, faults: [] }).run();
     expect(() => outageOf(calm, crashAt)).toThrow('no leader to crash');
   });
 
   it('detect a stale read', () => {
-    const writes = new Simulation(courseOf(storeNamed('raft'), 'write', 'figures').config).run();
+    const writes = new Simulation(crashRunOf(storeNamed('raft'), 'write', 'figures').config).run();
     expect(isLinearizable(writes)).toBe(true);
     const read = writes.history.findLast(({ type, f }) => type === 'ok' && f === 'read')!;
     const history = writes.history.map((event) => (event === read ? { ...event, value: null } : event));

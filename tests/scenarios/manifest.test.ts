@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { manifest } from '../../scenarios/manifest.js';
-import { folders, generatedFiles, protocols, root } from './register.js';
+import { folders, generatedFiles, protocols, root } from '../../tools/register.js';
 
 function foldersIn(path: string): string[] {
   return readdirSync(root + path, { withFileTypes: true }).flatMap((entry) =>

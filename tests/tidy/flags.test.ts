@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { makeProgram } from '../../cli/main.js';
 import { WorkerPool } from '../../node/pool/pool.js';
-import { terminalOf } from '../../node/terminal.js';
+import { terminalOf } from '../../cli/terminal.js';
 import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm and TypeScript that the sources mention. */

@@ -2,7 +2,7 @@ import { deflateRawSync } from 'node:zlib';
 import { embedLongRun } from '../../report/embed/embed-run.js';
 import { Simulation, type RunRecord } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
-import { oneCourse, standingAfter } from '../../scenarios/catalogue/store-course.js';
+import { fixedSchedule, standingAfter } from '../../scenarios/catalogue/scripted-workload.js';
 import {
   defineScenario,
   judge,
@@ -36,7 +36,7 @@ const SCRIPT = [
  * clients send only reads.
  */
 export const staleRead = defineScenario({
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/stale-read',
   summary: 'An isolated leader serves a read, and later a follower crashes.',

@@ -11,7 +11,12 @@ import {
 import { countsTime } from '../../checkers/transactions/levels.js';
 import { UsageError } from '../../engine/index.js';
 import { readHistoryText } from '../../scenarios/check/history-text.js';
-import { evidenceOf, judgeHistory, usualIsolationLevel, type Judged } from '../../scenarios/check/check-history.js';
+import {
+  evidenceOf,
+  checkHistory,
+  usualIsolationLevel,
+  type CheckedHistory,
+} from '../../scenarios/check/check-history.js';
 
 /**
  * The models and consistency levels that apply to a history, with the default level first. A list is empty if there is
@@ -81,8 +86,8 @@ export class DroppedHistory {
     }
   }
 
-  private check(read: ReadHistory, model: string, level: string, shouldStop: () => boolean): Judged {
-    return judgeHistory(read, this.file, {
+  private check(read: ReadHistory, model: string, level: string, shouldStop: () => boolean): CheckedHistory {
+    return checkHistory(read, this.file, {
       model: model === '' ? undefined : model,
       consistency: level === '' ? undefined : level,
       shouldStop,

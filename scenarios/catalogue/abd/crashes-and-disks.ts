@@ -1,7 +1,7 @@
 import { abd } from '../../../protocols/abd/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore } from '../key-value-workload.js';
-import { oneCourse, read, write } from '../store-course.js';
+import { fixedSchedule, read, write } from '../scripted-workload.js';
 import { evenNetwork, readersAndWriters } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
@@ -110,7 +110,7 @@ export const wipedDisk: ScenarioDefinition = {
     'Quorums work only if their members keep their state. A node that has lost its disk must not reply as if it had ' +
     'never stored anything. Here it does, and a read misses an acknowledged write.',
   nodes: 3,
-  network: oneCourse.network,
+  network: fixedSchedule.network,
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [
@@ -118,7 +118,7 @@ export const wipedDisk: ScenarioDefinition = {
     { do: 'crash', whom: 'n2', disk: 'wiped', at: '200ms', for: '50ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '260ms' },
   ],
-  check: oneCourse.check,
+  check: fixedSchedule.check,
   expects: { violation: 'linearizable' },
 };
 
@@ -148,8 +148,8 @@ export const bugForgottenRegister: ScenarioDefinition = {
     'A replica must keep every write that it has acknowledged. With --bug forgets-registers, n2 restarts empty and ' +
     'forms a majority with n3 in which neither node has the write.',
   nodes: 3,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [

@@ -1,7 +1,7 @@
 import { abd } from '../../../protocols/abd/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { linearizableStore } from '../key-value-workload.js';
-import { oneCourse, read, write } from '../store-course.js';
+import { fixedSchedule, read, write } from '../scripted-workload.js';
 import { evenNetwork } from './workload.js';
 
 /** The write of 2 reaches only n1. A read through n2 finds it there. A later read through n3 contacts n2 but not n1. */
@@ -14,8 +14,8 @@ export const bugNewOldInversion: ScenarioDefinition = {
     'A read must write its value back to a majority before returning it. With --bug reads-without-write-back, the ' +
     'second read returns the old value after the first returned the new one (a new/old inversion).',
   nodes: 3,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [
     write('100ms', 'c1', 'n1', 1),
@@ -39,8 +39,8 @@ export const bugForgottenQuery: ScenarioDefinition = {
     'Only a single writer can know the highest tag without a query. With --bug writes-without-query, the second ' +
     'writer picks a tag that is too low, so its write is acknowledged but never read.',
   nodes: 3,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [
     write('100ms', 'c1', 'n1', 1),
@@ -82,8 +82,8 @@ export const bugDuplicatedReply: ScenarioDefinition = {
     'A majority counts nodes, not messages. With --bug counts-replies-not-repliers, two nodes count as three, and ' +
     'the write is acknowledged although only a minority has stored it.',
   nodes: 5,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1)],
   faults: [
@@ -101,8 +101,8 @@ export const bugLateReply: ScenarioDefinition = {
     'A reply counts only if it was sent after the query. With --bug counts-replies-of-earlier-lives, an old reply is ' +
     'accepted for the new query, and a read misses a write that completed before the read began.',
   nodes: 3,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [
     write('20ms', 'c1', 'n3', 1),

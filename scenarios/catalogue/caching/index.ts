@@ -32,7 +32,7 @@ import {
   writeBack,
   writeBackCrash,
   writeThrough,
-} from './keeping-right.js';
+} from './strategies.js';
 import { overtakenFetch, overtakenFill, overtakenFlush, overtakenLease, overtakenWrite } from './races.js';
 import { overloadedStore, slowStore, slowStoreThrough } from './slow-store.js';
 

@@ -1,7 +1,7 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: multiPaxos,
@@ -43,7 +43,7 @@ export const leaderCrash: ScenarioDefinition = {
 };
 
 export const gap: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/gap',
   summary: 'A leader proposes commands for three slots and then crashes. Only the third proposal is delivered.',
@@ -119,7 +119,7 @@ export const minority: ScenarioDefinition = {
 };
 
 export const bugOmittedSnapshot: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-omitted-snapshot',
   summary: 'A previously partitioned node becomes leader after the others have compacted the slots that it missed.',
@@ -127,7 +127,7 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
     'A compacted slot is not a free slot, so a promise must include the acceptor’s snapshot. With --bug ' +
     'omits-snapshot, the new leader fills those slots with no-ops.',
   nodes: 3,
-  options: { ...oneCourse.options, snapshotAfter: 3 },
+  options: { ...fixedSchedule.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1500ms',
   script: [1, 2, 3, 4, 5].map((value) => write(`${300 + 20 * value}ms`, 'c1', 'n1', value)),
@@ -138,7 +138,7 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
 };
 
 export const bugStaleRead: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-stale-read',
   summary: 'A partitioned leader that does not know it has been replaced receives a read.',

@@ -1,7 +1,7 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 
 export const flexibleQuorums: ScenarioDefinition = {
   protocol: multiPaxos,
@@ -65,7 +65,7 @@ export const bugUnsafeQuorums: ScenarioDefinition = {
 };
 
 export const bugLastPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-last-promise',
   summary:
@@ -90,7 +90,7 @@ export const bugLastPromise: ScenarioDefinition = {
 };
 
 export const bugForgottenPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-forgotten-promise',
   summary: 'An acceptor makes a promise to a new leader, restarts, and is then asked to vote by the old leader.',
@@ -111,7 +111,7 @@ export const bugForgottenPromise: ScenarioDefinition = {
 };
 
 export const bugIgnoredVotes: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-ignored-votes',
   summary: 'A previously partitioned node becomes leader and must learn from the promises which commands were chosen.',
@@ -130,7 +130,7 @@ export const bugIgnoredVotes: ScenarioDefinition = {
 };
 
 export const bugOwnVote: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-own-vote',
   summary: 'A node votes for a command that is not chosen, and is later told that the slot has been decided.',
@@ -146,7 +146,7 @@ export const bugOwnVote: ScenarioDefinition = {
 };
 
 export const bugOldPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-old-promise',
   summary:
@@ -156,7 +156,7 @@ export const bugOldPromise: ScenarioDefinition = {
     'ballot and sends n1 a snapshot containing commands chosen under n4. n1 announces those slots, and n3 mistakes ' +
     'its own vote from the older ballot for the chosen command.',
   nodes: 7,
-  options: { ...oneCourse.options, snapshotAfter: 3 },
+  options: { ...fixedSchedule.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(7, { n1: 150, n4: 200 }),
   until: '1s',
   script: [
@@ -183,7 +183,7 @@ export const bugOldPromise: ScenarioDefinition = {
 };
 
 export const bugDuplicatedVote: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-duplicated-vote',
   summary:

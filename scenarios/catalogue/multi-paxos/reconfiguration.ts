@@ -1,7 +1,7 @@
 import { multiPaxos } from '../../../protocols/multi-paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 import { administer, linearizableWithAdministration } from './administration.js';
 
 export const grow: ScenarioDefinition = {
@@ -121,7 +121,7 @@ export const laggingReconfiguration: ScenarioDefinition = {
 };
 
 export const bugWindow: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-window',
   summary:
@@ -130,14 +130,14 @@ export const bugWindow: ScenarioDefinition = {
     'Beyond the next two slots, the configuration is not known yet and may be different. With --bug leaves-window, ' +
     'the leader proposes all five commands, possibly to the wrong acceptors.',
   nodes: 3,
-  options: { ...oneCourse.options, alpha: 2 },
+  options: { ...fixedSchedule.options, alpha: 2 },
   nodeOptions: standingAfter(3, { n1: 150 }),
   until: '1s',
   script: [1, 2, 3, 4, 5].map((value) => write('300ms', `c${value}`, 'n1', value)),
 };
 
 export const bugUnpromised: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-unpromised',
   summary: 'The new acceptors n4, n5 and n6 choose a command from n1. n1 is then partitioned, and n2 takes over.',
@@ -145,7 +145,7 @@ export const bugUnpromised: ScenarioDefinition = {
     'Promises from the old acceptors say nothing about the votes of the new ones. With --bug skips-new-promises, n2 ' +
     'proposes to the new acceptors without running phase 1, and a second command is chosen for the slot.',
   nodes: 6,
-  options: { ...oneCourse.options, configuration: ['n1', 'n2', 'n3'], alpha: 3 },
+  options: { ...fixedSchedule.options, configuration: ['n1', 'n2', 'n3'], alpha: 3 },
   nodeOptions: standingAfter(6, { n1: 150, n2: 300 }),
   until: '2s',
   script: [

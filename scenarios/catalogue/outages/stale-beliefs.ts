@@ -5,7 +5,7 @@ import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 import { repaired } from './repaired.js';
 
 const hbaseLease: ScenarioDefinition = {
@@ -51,7 +51,7 @@ const hbaseLease: ScenarioDefinition = {
 };
 
 const etcd2014: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'outages/etcd-2014',
   summary:
@@ -72,7 +72,7 @@ const etcd2014: ScenarioDefinition = {
   },
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 100, n2: 250 }),
-  options: { ...oneCourse.options, readMode: 'local' },
+  options: { ...fixedSchedule.options, readMode: 'local' },
   until: '3s',
   script: [write('500ms', 'c1', 'n1', 1), write('1500ms', 'c1', 'n2', 2), read('1600ms', 'c2', 'n1')],
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '1s' }],
@@ -101,7 +101,7 @@ const zookeeper2845: ScenarioDefinition = {
   options: { synchronization: 'zookeeper' },
   bug: 'keeps-uncommitted',
   until: '1500ms',
-  network: oneCourse.network,
+  network: fixedSchedule.network,
   script: [write('200ms', 'c1', 'n3', 1), write('320ms', 'c1', 'n3', 2), write('1s', 'c2', 'n2', 3)],
   faults: [
     { do: 'link', from: 'n3', types: ['PROPOSE'], rule: { hold: true }, at: '300ms', for: '200ms' },

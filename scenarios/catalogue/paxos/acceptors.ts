@@ -1,6 +1,6 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { holdUntil, lose, oneCourse, propose, proposers } from './course.js';
+import { holdUntil, lose, fixedSchedule, propose, proposers } from './workload.js';
 
 export const lossyDisks: ScenarioDefinition = {
   protocol: paxos,
@@ -20,7 +20,7 @@ export const lossyDisks: ScenarioDefinition = {
 };
 
 export const wipedDisk: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/wiped-disk',
   summary:
@@ -40,7 +40,7 @@ export const wipedDisk: ScenarioDefinition = {
 };
 
 export const bugForgottenPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-forgotten-promise',
   summary: 'An acceptor makes a promise, restarts, and is then asked to vote in a lower ballot.',
@@ -61,7 +61,7 @@ export const bugForgottenPromise: ScenarioDefinition = {
 };
 
 export const bugLateAccept: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-late-accept',
   summary: 'The Phase 2a message of an old ballot arrives after a newer ballot has chosen its value.',

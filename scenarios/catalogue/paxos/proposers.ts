@@ -1,7 +1,7 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
-import { holdUntil, lose, oneCourse, propose, proposers } from './course.js';
+import { holdUntil, lose, fixedSchedule, propose, proposers } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: paxos,
@@ -86,7 +86,7 @@ export const noMajority: ScenarioDefinition = {
 };
 
 export const bugLastPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-last-promise',
   summary:
@@ -109,7 +109,7 @@ export const bugLastPromise: ScenarioDefinition = {
 };
 
 export const bugOwnValue: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-own-value',
   summary:
@@ -126,7 +126,7 @@ export const bugOwnValue: ScenarioDefinition = {
 };
 
 export const bugDuplicatedPromise: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-duplicated-promise',
   summary: 'Two of five acceptors promise, and one of the promises is duplicated.',
@@ -145,7 +145,7 @@ export const bugDuplicatedPromise: ScenarioDefinition = {
 };
 
 export const bugReusedBallot: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: paxos,
   name: 'paxos/bug-reused-ballot',
   summary: 'A proposer crashes after sending Phase 2a, restarts, and proposes a different value.',

@@ -1,7 +1,7 @@
 import { paxos } from '../../../protocols/paxos/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
-import { proposers } from './course.js';
+import { proposers } from './workload.js';
 
 export const stormy: ScenarioDefinition = {
   protocol: paxos,

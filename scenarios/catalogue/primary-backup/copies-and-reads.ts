@@ -1,7 +1,7 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
-import { oneCourse, read, write } from '../store-course.js';
+import { fixedSchedule, read, write } from '../scripted-workload.js';
 import { takingOverAfter, threeAndTwoWitnesses, twoAndAWitness } from './configurations.js';
 
 export const semiSynchronous: ScenarioDefinition = {
@@ -71,8 +71,8 @@ export const bugEarlyAnswer: ScenarioDefinition = {
     'A write must be replicated before it is acknowledged. With --bug acknowledges-before-copies, the client gets an ' +
     'acknowledgement, and the backup then takes over without the write.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1500ms',
   script: [write('100ms', 'c1', 'n1', 1), write('220ms', 'c1', 'n1', 2)],
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '200ms', for: '800ms' }],
@@ -87,8 +87,8 @@ export const bugOvertakenCopy: ScenarioDefinition = {
     'Sequence numbers let backups apply updates in the primary’s order. With --bug applies-out-of-order, n2 skips an ' +
     'update and diverges from the primary.',
   nodes: 3,
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1s',
   script: [
     ...[1, 2, 3, 4, 5, 6, 7, 8].map((value) => write(`${40 * value}ms`, 'c1', 'n1', value)),
@@ -107,8 +107,8 @@ export const bugStaleRead: ScenarioDefinition = {
     'A read must be confirmed by all nodes that a write would need, because any new primary is among them. With ' +
     '--bug reads-local, n1 returns a value that was overwritten before the read began.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1500ms',
   script: [write('100ms', 'c1', 'n1', 1), write('620ms', 'c1', 'n2', 2), read('700ms', 'c2', 'n1')],
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '600ms' }],
@@ -126,8 +126,8 @@ export const bugLateConfirmation: ScenarioDefinition = {
     'learning that n2 is now the primary.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '3500ms',
   script: [
     write('100ms', 'c1', 'n1', 1),

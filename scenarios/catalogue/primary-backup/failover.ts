@@ -2,7 +2,7 @@ import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, read, write } from '../store-course.js';
+import { fixedSchedule, read, write } from '../scripted-workload.js';
 import { takingOverAfter, threeAndTwoWitnesses, throughBoth, twoAndAWitness } from './configurations.js';
 
 export const happyPath: ScenarioDefinition = {
@@ -189,8 +189,8 @@ export const bugLaggingBackup: ScenarioDefinition = {
     'The witness votes for the backup but reports that it is not in sync, so the backup must not take over. With ' +
     '--bug promotes-out-of-sync, it takes over anyway, and the writes that it missed are lost.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '2s',
   script: [write('100ms', 'c1', 'n1', 1), write('700ms', 'c1', 'n1', 2)],
   faults: [
@@ -212,8 +212,8 @@ export const bugForgottenVote: ScenarioDefinition = {
     'A witness stores no data, but its vote must be durable. With --bug forgets-vote, it grants epoch 2 twice, and ' +
     'that epoch has two primaries.',
   nodeOptions: takingOverAfter(threeAndTwoWitnesses.nodes, { n2: 250, n3: 400 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1500ms',
   script: [write('100ms', 'c1', 'n1', 1)],
   faults: [
@@ -233,8 +233,8 @@ export const bugEarlyJoin: ScenarioDefinition = {
     'A backup is not in sync until its state transfer has completed. With --bug joins-before-caught-up, it is ' +
     'recorded as in sync immediately and takes over with its old state, so an acknowledged write is lost.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n1: 400, n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '2s',
   script: [write('100ms', 'c1', 'n1', 1), write('480ms', 'c2', 'n2', 2)],
   faults: [

@@ -1,7 +1,7 @@
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, write } from '../store-course.js';
+import { fixedSchedule, write } from '../scripted-workload.js';
 import { pair, takingOverAfter, throughBoth, twoAndAWitness } from './configurations.js';
 
 export const pairFailStop: ScenarioDefinition = {
@@ -108,8 +108,8 @@ export const bugStalePrimary: ScenarioDefinition = {
     'with the same sequence number.',
   nodes: 3,
   nodeOptions: takingOverAfter(['n1', 'n2', 'n3'], { n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1500ms',
   script: [
     write('100ms', 'c1', 'n1', 1),
@@ -134,8 +134,8 @@ export const bugEarlyDrop: ScenarioDefinition = {
     'Dropping a backup revokes its right to take over, so a majority must record the change. With ' +
     '--bug drops-before-recorded, the primary acknowledges a write as soon as it has proposed the change.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
-  network: oneCourse.network,
-  check: oneCourse.check,
+  network: fixedSchedule.network,
+  check: fixedSchedule.check,
   until: '1500ms',
   script: [write('100ms', 'c1', 'n1', 1), write('650ms', 'c2', 'n1', 2)],
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '200ms', for: '800ms' }],

@@ -1,11 +1,11 @@
 import type { Experiment } from '../../experiments/experiment.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { happyPath, levels, minority, refusals } from './calm.js';
+import { happyPath, levels, minority, refusals } from './basics.js';
 import { convergenceScenarios } from './convergence.js';
 import { deleteScenarios } from './deletes.js';
 import { handoverScenarios } from './handovers.js';
 import { pbs } from '../../experiments/quorum/pbs.js';
-import { quorumCourses } from './quorums.js';
+import { quorumOverlapScenarios } from './quorums.js';
 import { ring } from '../../experiments/quorum/ring.js';
 import { storms } from './stormy.js';
 import { versionScenarios } from './versions.js';
@@ -16,7 +16,7 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   minority,
   refusals,
   ...versionScenarios,
-  ...quorumCourses,
+  ...quorumOverlapScenarios,
   ...deleteScenarios,
   ...convergenceScenarios,
   ...handoverScenarios,

@@ -123,7 +123,7 @@ export const bugFirstReply: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n3' }, at: '200ms', for: '300ms' }],
 };
 
-export const quorumCourses = [
+export const quorumOverlapScenarios = [
   notLinearizable,
   sloppyQuorum,
   strictQuorum,

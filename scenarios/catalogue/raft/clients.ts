@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore } from '../key-value-workload.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 import { never } from './workload.js';
 
 const updates = {
@@ -65,7 +65,7 @@ export const lockedUpdate: ScenarioDefinition = {
 };
 
 export const overload: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/overload',
   summary:

@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore } from '../key-value-workload.js';
-import { oneCourse, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 import { blackouts, busyWriters, manyBlackouts, slowDisk } from './workload.js';
 
 export const unsyncedDisk: ScenarioDefinition = {
@@ -55,7 +55,7 @@ export const lyingDisk: ScenarioDefinition = {
 };
 
 export const bugCorruptTail: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-corrupt-tail',
   summary:

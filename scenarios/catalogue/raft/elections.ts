@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { invariantsOnly, oneCourse, standingAfter, write } from '../store-course.js';
+import { invariantsOnly, fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 import { administer, linearizableWithAdministration } from './workload.js';
 
 export const leadershipTransfer: ScenarioDefinition = {
@@ -126,7 +126,7 @@ export const bugDelayedVoteRequest: ScenarioDefinition = {
 
 /** n3 falls behind n1 and n2. Then n1 crashes, and n3 asks n2 for its vote. */
 export const bugStaleCandidate: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-stale-candidate',
   summary: 'A server that missed two writes during a partition starts an election.',
@@ -149,7 +149,7 @@ export const bugStaleCandidate: ScenarioDefinition = {
  * log.
  */
 export const bugLongStaleLog: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-long-stale-log',
   summary:

@@ -1,10 +1,10 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 
 /** n1 leads terms 1 and 3. n2 leads term 2, and also term 4 if the run gets that far. */
 export const leadingByTurns = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),

@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 import { administer, linearizableWithAdministration, never } from './workload.js';
 
 /**
@@ -101,7 +101,7 @@ export const learnerIsNoReserve: ScenarioDefinition = {
 };
 
 export const bugCountedLearner: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-counted-learner',
   summary:
@@ -111,7 +111,7 @@ export const bugCountedLearner: ScenarioDefinition = {
     'Two of four servers have the entry, but only one of the three voters does, so it is not committed. With --bug ' +
     'counts-learners, the leader acknowledges the write and the next leader does not have it.',
   nodes: 4,
-  options: { ...oneCourse.options, voters: ['n1', 'n2', 'n3'] },
+  options: { ...fixedSchedule.options, voters: ['n1', 'n2', 'n3'] },
   nodeOptions: standingAfter(4, { n1: 150, n2: 400 }),
   until: '3s',
   script: [

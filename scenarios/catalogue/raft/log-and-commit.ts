@@ -1,6 +1,6 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { invariantsOnly, oneCourse, standingAfter, write } from '../store-course.js';
+import { invariantsOnly, fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 
 /** Figure 8 of the Raft paper, (a) to (d): S1 is n1, S5 is n5. */
 export const bugFigure8: ScenarioDefinition = {
@@ -52,7 +52,7 @@ export const bugFigure8: ScenarioDefinition = {
  * partitioned.
  */
 export const bugLateAppend: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-late-append',
   summary: 'An entry overtakes an earlier heartbeat, which arrives after the entry has been stored.',
@@ -108,7 +108,7 @@ export const bugMinorityCommit: ScenarioDefinition = {
  * then gives n1 their commit index.
  */
 export const bugDivergentSuffix: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-divergent-suffix',
   summary: 'An old leader rejoins with uncommitted entries at indexes where the others have committed different ones.',

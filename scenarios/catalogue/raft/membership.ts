@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../key-value-workload.js';
-import { invariantsOnly, oneCourse, standingAfter, write } from '../store-course.js';
+import { invariantsOnly, fixedSchedule, standingAfter, write } from '../scripted-workload.js';
 import { administer, n1LeadsFirst, linearizableWithAdministration, theLeaderStays } from './workload.js';
 
 export const membershipChange: ScenarioDefinition = {
@@ -157,7 +157,7 @@ function ask(at: number, client: string, target: string, request: string, args: 
 }
 
 export const soleVoter: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/sole-voter',
   summary: 'Two successive leaders are partitioned, and each is asked to make itself the only voter.',

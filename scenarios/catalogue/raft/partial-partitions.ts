@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { write } from '../store-course.js';
+import { write } from '../scripted-workload.js';
 import { n1LeadsFirst, flapping, chainPartition } from './workload.js';
 
 export const deafLeader: ScenarioDefinition = {

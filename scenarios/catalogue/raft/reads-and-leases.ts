@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { leaseReaders, linearizableStore } from '../key-value-workload.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 import {
   askedInTwoTerms,
   cutOffInTermThree,
@@ -103,7 +103,7 @@ export const clockSkewLeaseBroken: ScenarioDefinition = {
 
 /** n1 leads with a 500 ms lease. n3 starts an election 600 ms after it last hears from n1. */
 const leaseOfN1 = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   nodes: 3,
   options: { readMode: 'lease' },
@@ -188,7 +188,7 @@ export const lateTransfer: ScenarioDefinition = {
 };
 
 export const bugStaleRead: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-stale-read',
   summary: 'A partitioned leader that does not know it has been replaced receives a read.',
@@ -207,7 +207,7 @@ export const bugStaleRead: ScenarioDefinition = {
  * lost.
  */
 export const bugEarlyReadIndex: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-early-read-index',
   summary: 'A new leader receives a read before it knows what its predecessor committed.',

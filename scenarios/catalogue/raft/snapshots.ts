@@ -1,7 +1,7 @@
 import { raft } from '../../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { oneCourse, read, standingAfter, write } from '../store-course.js';
+import { fixedSchedule, read, standingAfter, write } from '../scripted-workload.js';
 import { fourteenWrites, lateSnapshot, leadingByTurns } from './leading-by-turns.js';
 import { administer, busyWriters, linearizableWithAdministration } from './workload.js';
 
@@ -32,7 +32,7 @@ function entriesAreLost(to: string, at: string): NonNullable<ScenarioDefinition[
 }
 
 export const snapshotBehindLog: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/snapshot-behind-log',
   summary: 'A follower acknowledges entries 2 and 3, and then receives a snapshot that ends at entry 2.',
@@ -64,7 +64,7 @@ const clientNames = (from: number, count: number): string[] => Array.from({ leng
 
 /** n1, the old leader, has a conflicting entry at the snapshot's last index. */
 export const bugConflictingSnapshot: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-conflicting-snapshot',
   summary: 'An old leader rejoins with uncommitted entries and needs a snapshot that ends in the middle of them.',
@@ -90,7 +90,7 @@ export const bugConflictingSnapshot: ScenarioDefinition = {
 };
 
 export const bugNewerSnapshot: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-newer-snapshot',
   summary:

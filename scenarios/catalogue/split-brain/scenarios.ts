@@ -1,7 +1,7 @@
 import { splitBrain } from '../../../protocols/split-brain/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { marksOnce } from '../liveness-properties.js';
-import { CLUSTER, clients, partitioned } from './course.js';
+import { CLUSTER, clients, partitioned } from './workload.js';
 
 export const noQuorum = partitioned(
   {

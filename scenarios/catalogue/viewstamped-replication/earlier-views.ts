@@ -1,15 +1,15 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
-import { read, standingAfter, write } from '../store-course.js';
-import { cutOff, oneCourse } from './workload.js';
+import { read, standingAfter, write } from '../scripted-workload.js';
+import { cutOff, fixedSchedule } from './workload.js';
 
 // These scenarios check that state and messages from an earlier view have no effect in a later view.
 
 const HELD = { hold: true } as const;
 
 export const inheritedOperation: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/inherited-operation',
   summary:
@@ -37,7 +37,7 @@ export const inheritedOperation: ScenarioDefinition = {
 };
 
 export const latePrepareOk: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-prepare-ok',
   summary:
@@ -72,7 +72,7 @@ export const latePrepareOk: ScenarioDefinition = {
 };
 
 export const lateDoViewChange: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-do-view-change',
   summary:
@@ -101,7 +101,7 @@ export const lateDoViewChange: ScenarioDefinition = {
 };
 
 export const startViewWithGap: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/start-view-with-gap',
   summary:

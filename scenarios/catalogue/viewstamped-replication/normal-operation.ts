@@ -1,13 +1,13 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
-import { read, write } from '../store-course.js';
-import { administer, cutOff, linearizableWithAdministration, oneCourse } from './workload.js';
+import { read, write } from '../scripted-workload.js';
+import { administer, cutOff, linearizableWithAdministration, fixedSchedule } from './workload.js';
 
 const noViewChange = never('the view stays', { mark: 'started-view-change' });
 
 export const lostMessages: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-messages',
   summary:
@@ -39,7 +39,7 @@ export const lostMessages: ScenarioDefinition = {
 };
 
 export const lostReply: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-reply',
   summary: 'The reply to a compare-and-set is lost, and the client retries the request.',
@@ -62,7 +62,7 @@ export const lostReply: ScenarioDefinition = {
 };
 
 export const refusals: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/refusals',
   summary:
@@ -92,7 +92,7 @@ export const refusals: ScenarioDefinition = {
 };
 
 export const catchUp: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/catch-up',
   summary: 'n4 misses the last of six writes and n5 misses all of them. Both find out from a COMMIT.',

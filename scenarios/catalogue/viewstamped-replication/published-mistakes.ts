@@ -2,13 +2,13 @@ import { viewstampedReplication } from '../../../protocols/viewstamped-replicati
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { servedWithin } from '../liveness-properties.js';
-import { standingAfter, write } from '../store-course.js';
-import { cutOff, oneCourse } from './workload.js';
+import { standingAfter, write } from '../scripted-workload.js';
+import { cutOff, fixedSchedule } from './workload.js';
 
 /** Three view changes. In each, a replica learns of a later view but never receives its state. */
 const threeViewChanges = {
   // The correct protocol replies to no client here, so there is no history to check.
-  network: oneCourse.network,
+  network: fixedSchedule.network,
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 200, n2: 200 }),
   until: '2500ms',
@@ -34,7 +34,7 @@ const threeViewChanges = {
 
 /** n4 and n5 each send a view-change message for view 1, crash, and recover in view 0. */
 const repliesFromBefore = {
-  ...oneCourse,
+  ...fixedSchedule,
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 500 }),
   until: '1500ms',

@@ -1,8 +1,8 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { leaseReaders, linearizableStore } from '../key-value-workload.js';
-import { read, standingAfter, write } from '../store-course.js';
-import { cutOff, oneCourse } from './workload.js';
+import { read, standingAfter, write } from '../scripted-workload.js';
+import { cutOff, fixedSchedule } from './workload.js';
 
 export const fastReads: ScenarioDefinition = {
   protocol: viewstampedReplication,
@@ -51,7 +51,7 @@ export const fastReadsBroken: ScenarioDefinition = {
 };
 
 export const bugStaleRead: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-stale-read',
   summary: 'A partitioned primary that does not know about a later view receives a read.',
@@ -66,7 +66,7 @@ export const bugStaleRead: ScenarioDefinition = {
 };
 
 export const bugForgottenLease: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-lease',
   summary:

@@ -2,8 +2,8 @@ import { viewstampedReplication } from '../../../protocols/viewstamped-replicati
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
-import { read, standingAfter, write } from '../store-course.js';
-import { administer, cutOff, linearizableWithAdministration, oneCourse } from './workload.js';
+import { read, standingAfter, write } from '../scripted-workload.js';
+import { administer, cutOff, linearizableWithAdministration, fixedSchedule } from './workload.js';
 
 export const changingGroups: ScenarioDefinition = {
   protocol: viewstampedReplication,
@@ -63,7 +63,7 @@ export const reconfiguration: ScenarioDefinition = {
 };
 
 export const handover: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/handover',
   summary:
@@ -93,7 +93,7 @@ export const handover: ScenarioDefinition = {
 };
 
 export const secondHandover: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/second-handover',
   summary:
@@ -117,7 +117,7 @@ export const secondHandover: ScenarioDefinition = {
 };
 
 export const viewChangeInNewEpoch: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/view-change-in-new-epoch',
   summary: 'n3 was in view 1 of the old epoch, misses a write in view 0 of the new epoch, and then becomes primary.',
@@ -139,7 +139,7 @@ export const viewChangeInNewEpoch: ScenarioDefinition = {
 };
 
 export const orphanedEpoch: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/orphaned-epoch',
   summary:
@@ -161,7 +161,7 @@ export const orphanedEpoch: ScenarioDefinition = {
 };
 
 export const bugLateRequest: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-late-request',
   summary: 'A client writes during a reconfiguration that replaces two of three replicas.',
@@ -186,7 +186,7 @@ export const bugLateRequest: ScenarioDefinition = {
 };
 
 export const bugForgottenEpoch: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-epoch',
   summary:

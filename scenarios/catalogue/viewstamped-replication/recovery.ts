@@ -1,8 +1,8 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { standingAfter, write } from '../store-course.js';
-import { cutOff, oneCourse } from './workload.js';
+import { standingAfter, write } from '../scripted-workload.js';
+import { cutOff, fixedSchedule } from './workload.js';
 
 export const recovery: ScenarioDefinition = {
   protocol: viewstampedReplication,
@@ -41,7 +41,7 @@ export const tooManyCrashes: ScenarioDefinition = {
 };
 
 export const bugOldPrimary: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-primary',
   summary: 'A recovering replica can reach the primary of an old view, but only a backup from the latest view.',
@@ -71,7 +71,7 @@ export const bugOldPrimary: ScenarioDefinition = {
 };
 
 export const bugOldResponse: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-response',
   summary: 'A replica crashes twice. During its second recovery, it receives delayed responses to the first.',
@@ -98,7 +98,7 @@ export const bugOldResponse: ScenarioDefinition = {
 
 export const bugAnswersInViewChange: ScenarioDefinition = {
   // The correct protocol replies to no client here, so there is no history to check.
-  network: oneCourse.network,
+  network: fixedSchedule.network,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-answers-in-view-change',
   summary: 'A replica joins a view change, crashes, and recovers while the view change is still in progress.',

@@ -1,8 +1,8 @@
 import { viewstampedReplication } from '../../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../key-value-workload.js';
-import { read, standingAfter, write } from '../store-course.js';
-import { cutOff, oneCourse } from './workload.js';
+import { read, standingAfter, write } from '../scripted-workload.js';
+import { cutOff, fixedSchedule } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: viewstampedReplication,
@@ -87,7 +87,7 @@ export const partitions: ScenarioDefinition = {
 };
 
 export const bugLongestLog: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-longest-log',
   summary:
@@ -109,7 +109,7 @@ export const bugLongestLog: ScenarioDefinition = {
 };
 
 export const bugDuplicatedPrepareOk: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-duplicated-prepare-ok',
   summary:
@@ -129,7 +129,7 @@ export const bugDuplicatedPrepareOk: ScenarioDefinition = {
 };
 
 export const bugDoneTwice: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-done-twice',
   summary: 'A client retries a request that is in the new primary’s log but has not been executed yet.',

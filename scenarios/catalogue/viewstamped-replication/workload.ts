@@ -6,7 +6,7 @@ export { administer, linearizableWithAdministration } from '../multi-paxos/admin
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** Shared settings for scripted scenarios: a fast network, and a linearizability check if there are any reads. */
-export const oneCourse = {
+export const fixedSchedule = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
 } as const satisfies Partial<ScenarioInput>;

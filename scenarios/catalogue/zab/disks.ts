@@ -2,7 +2,7 @@ import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore, mixedWorkload } from '../key-value-workload.js';
-import { dataCentreConnections } from './course.js';
+import { dataCentreConnections } from './workload.js';
 
 const powerFailures = {
   nodes: 3,

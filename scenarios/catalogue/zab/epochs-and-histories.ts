@@ -1,9 +1,9 @@
 import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { oneCourse, write } from './course.js';
+import { fixedSchedule, write } from './workload.js';
 
 export const bugMissedProposal: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-missed-proposal',
   summary:
@@ -21,7 +21,7 @@ export const bugMissedProposal: ScenarioDefinition = {
 };
 
 export const bugWholeHistory: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-whole-history',
   summary:
@@ -42,7 +42,7 @@ export const bugWholeHistory: ScenarioDefinition = {
 };
 
 export const bugKeptUncommitted: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-kept-uncommitted',
   summary: 'A partitioned leader has a write on disk that no other node has, and later rejoins as a follower.',
@@ -61,7 +61,7 @@ export const bugKeptUncommitted: ScenarioDefinition = {
 };
 
 export const bugUnsyncedHistory: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-unsynced-history',
   summary:
@@ -84,7 +84,7 @@ export const bugUnsyncedHistory: ScenarioDefinition = {
 };
 
 export const bugEpochBeforeHistory: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-epoch-before-history',
   summary:
@@ -107,7 +107,7 @@ export const bugEpochBeforeHistory: ScenarioDefinition = {
 };
 
 export const bugForgottenEpoch: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-forgotten-epoch',
   summary:
@@ -128,7 +128,7 @@ export const bugForgottenEpoch: ScenarioDefinition = {
 };
 
 export const bugEpochAgain: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-epoch-again',
   summary: 'Two prospective leaders choose the same epoch, and a follower moves from one to the other.',
@@ -170,7 +170,7 @@ export const bugEpochAgain: ScenarioDefinition = {
 };
 
 export const bugRepeatedAck: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-repeated-ack',
   summary:

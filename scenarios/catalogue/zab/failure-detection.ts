@@ -1,10 +1,10 @@
 import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { follows, happens, never, servedWithin } from '../liveness-properties.js';
-import { oneCourse, read, write } from './course.js';
+import { fixedSchedule, read, write } from './workload.js';
 
 export const idleLeader: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/idle-leader',
   summary:
@@ -28,7 +28,7 @@ export const idleLeader: ScenarioDefinition = {
 };
 
 export const silentLeader: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/silent-leader',
   summary:
@@ -59,7 +59,7 @@ export const silentLeader: ScenarioDefinition = {
 };
 
 export const connectionReset: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/connection-reset',
   summary:
@@ -87,7 +87,7 @@ export const connectionReset: ScenarioDefinition = {
 };
 
 export const noQuorum: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/no-quorum',
   summary:

@@ -2,7 +2,7 @@ import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload } from '../key-value-workload.js';
 import { happens, servedWithin } from '../liveness-properties.js';
-import { dataCentreConnections, oneCourse, read, write } from './course.js';
+import { dataCentreConnections, fixedSchedule, read, write } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: zab,
@@ -90,7 +90,7 @@ export const twoLeaders: ScenarioDefinition = {
 };
 
 export const overloaded: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/overloaded',
   summary: 'The leader allows only one outstanding proposal, and a second write arrives before the first is committed.',

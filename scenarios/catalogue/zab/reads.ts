@@ -3,7 +3,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { linearizableStore } from '../key-value-workload.js';
 import { servedWithin } from '../liveness-properties.js';
-import { oneCourse, read, write } from './course.js';
+import { fixedSchedule, read, write } from './workload.js';
 
 /** Clients read from random nodes and write through the leader. */
 const readers = {
@@ -47,7 +47,7 @@ export const syncReads: ScenarioDefinition = {
 };
 
 export const syncDeposed: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/sync-deposed',
   summary:
@@ -81,7 +81,7 @@ export const broadcastDeposed: ScenarioDefinition = {
 };
 
 export const readModes: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/read-modes',
   summary: 'n1 reads locally and the other nodes sync before reading, while a write is waiting for acknowledgements.',
@@ -108,7 +108,7 @@ export const readModes: ScenarioDefinition = {
 };
 
 export const bugLateSync: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/bug-late-sync',
   summary: 'n1 sends a sync that has to wait for a write, restarts, and sends another sync after a second write.',

@@ -2,10 +2,10 @@ import { zab } from '../../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { happens, never, servedWithin } from '../liveness-properties.js';
-import { oneCourse, read, write } from './course.js';
+import { fixedSchedule, read, write } from './workload.js';
 
 export const refusedEpoch: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/refused-epoch',
   summary:
@@ -35,7 +35,7 @@ export const refusedEpoch: ScenarioDefinition = {
  * completes n2's quorum.
  */
 const followerAhead = {
-  ...oneCourse,
+  ...fixedSchedule,
   nodes: 3,
   until: '1500ms',
   script: [write('200ms', 'c1', 'n3', 1), write('320ms', 'c2', 'n3', 2)],
@@ -82,7 +82,7 @@ export const notMostRecent: ScenarioDefinition = {
 };
 
 export const catchUp: ScenarioDefinition = {
-  ...oneCourse,
+  ...fixedSchedule,
   protocol: zab,
   name: 'zab/zookeeper/catch-up',
   summary: 'n1 misses two writes, n2 misses nine, and n5 restarts with a write that the next epoch has dropped.',

@@ -10,7 +10,7 @@ import {
   CALM,
   CUT_AT,
   HEAL_AT,
-  JUDGED,
+  MEASURED_WINDOW,
   leaderBefore,
   probeConfig,
   READS_AND_WRITES,
@@ -140,15 +140,21 @@ function cutReport(cut: CutName, seeds: readonly string[], results: readonly Cut
     cut,
     sides: describeSides(first!),
     all: BOUNDS.map((bound) =>
-      worst(results.map(({ result, nodes }) => availability(result.history, JUDGED, bound, nodes, allNodes(nodes)))),
+      worst(
+        results.map(({ result, nodes }) =>
+          availability(result.history, MEASURED_WINDOW, bound, nodes, allNodes(nodes)),
+        ),
+      ),
     ),
     bySide: [0, 1].map((side) =>
       worst(
-        results.map(({ result, nodes, sides }) => availability(result.history, JUDGED, BOUNDS[0], nodes, sides[side]!)),
+        results.map(({ result, nodes, sides }) =>
+          availability(result.history, MEASURED_WINDOW, BOUNDS[0], nodes, sides[side]!),
+        ),
       ),
     ),
     byNode: allNodes(first!.nodes).map((node) =>
-      availability(first!.result.history, JUDGED, BOUNDS[0], first!.nodes, [node]),
+      availability(first!.result.history, MEASURED_WINDOW, BOUNDS[0], first!.nodes, [node]),
     ),
     verdict: refuted >= 0 ? 'refuted' : verdicts.includes('undecided') ? 'undecided' : 'not refuted',
     operations: results.reduce(

@@ -23,7 +23,7 @@ const READS_EVERY = 200 * MS;
 export const END = HEAL_AT + 10_000 * MS;
 
 /** Requests sent in this period determine the availability under partition. */
-export const JUDGED = { from: CUT_AT + SETTLING, to: HEAL_AT - BOUNDS[2] } as const;
+export const MEASURED_WINDOW = { from: CUT_AT + SETTLING, to: HEAL_AT - BOUNDS[2] } as const;
 /** Requests sent in this period determine the availability without faults. */
 export const CALM = { from: START + 500 * MS, to: CUT_AT - BOUND } as const;
 

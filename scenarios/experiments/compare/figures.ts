@@ -1,6 +1,6 @@
 import { kv, linearizable, type Operation, operationsOf } from '../../../checkers/index.js';
 import { type Micros, type RunResult, toJson, type TraceEvent } from '../../../engine/index.js';
-import { CALM_FROM, CLIENTS, isFinal, STOP } from './course.js';
+import { CALM_FROM, CLIENTS, isFinal, STOP } from './crash-run.js';
 
 /** Baseline measurements from before the crash. Only messages between nodes are counted. */
 export interface Calm {

@@ -11,7 +11,7 @@ import {
   type Table,
 } from '../experiment.js';
 import { bar, Bench, exactly, Mean } from '../measure.js';
-import { type Course, courseOf, LATENCY_MS_MEAN, NODES, CLIENT_TIMEOUT, RATE } from './course.js';
+import { type CrashRun, crashRunOf, LATENCY_MS_MEAN, NODES, CLIENT_TIMEOUT, RATE } from './crash-run.js';
 import { calmOf, isLinearizable, lossesOf, type Outage, outageOf } from './figures.js';
 import { type MeasuredCost, operationCost } from './operation-costs.js';
 import { type ComparedStore, comparedStores, COPY_DELAY_MS } from './stores.js';
@@ -32,7 +32,7 @@ interface Measured {
 }
 
 /** Like `Bench.run`, but tolerates invariant violations in stores that do not promise linearizability. */
-function runStore(bench: Bench, store: ComparedStore, { config }: Course): RunResult {
+function runStore(bench: Bench, store: ComparedStore, { config }: CrashRun): RunResult {
   const result = new Simulation(config).run();
   const mayBreak = result.ending === 'violation' && !store.promisesLinearizability;
   if (result.ending !== 'finished' && !mayBreak) {
@@ -61,7 +61,7 @@ function initialMeasurements(store: ComparedStore, seed: string, bench: Bench): 
 
 function addSeed(measured: Measured, seed: string, runs: Bench): void {
   const { store, linearizable, appends } = measured;
-  const course = courseOf(store, 'write', seed);
+  const course = crashRunOf(store, 'write', seed);
   const result = runStore(runs, store, course);
   const calm = calmOf(result, course.crashAt);
   const latencies = calm.latencies.toSorted((a, b) => a - b);
@@ -74,7 +74,7 @@ function addSeed(measured: Measured, seed: string, runs: Bench): void {
   const verdict = isLinearizable(result);
   linearizable[verdict === null ? 'undecided' : verdict ? 'yes' : 'no']++;
   if (!servesAppends(store)) return;
-  const { acknowledged, lost } = lossesOf(runStore(runs, store, courseOf(store, 'append', seed)));
+  const { acknowledged, lost } = lossesOf(runStore(runs, store, crashRunOf(store, 'append', seed)));
   appends.acknowledged += acknowledged;
   appends.lost += lost;
 }

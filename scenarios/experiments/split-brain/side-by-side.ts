@@ -1,7 +1,7 @@
 import { type HistoryEvent, Simulation } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { splitBrain, type SplitBrain } from '../../../protocols/split-brain/protocol.js';
-import { HEALED_AT, PARTITION_AT, partitioned } from '../../catalogue/split-brain/course.js';
+import { HEALED_AT, PARTITION_AT, partitioned } from '../../catalogue/split-brain/workload.js';
 import { simulationConfig } from '../../run/run.js';
 import { defineScenario } from '../../schema/scenario.js';
 import { compare, defineExperiment, type ExperimentContext, type ExperimentReport } from '../experiment.js';

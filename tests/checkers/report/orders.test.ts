@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { evidenceData, kv, type EvidenceData } from '../../../checkers/index.js';
-import { judgeOperations, judgeTransactions } from '../../../checkers/verdict/check.js';
+import { checkSingleOperations, checkTransactions } from '../../../checkers/verdict/check.js';
 import type { HistoryEvent } from '../../../engine/history.js';
 import { formatOrders, momentsOf } from '../../../checkers/report/orders.js';
 import { randomHistory } from '../random-history.js';
 
 function picture(history: readonly HistoryEvent[]): EvidenceData {
-  return evidenceData({ history, model: kv, judgement: judgeOperations(history, kv, 'linearizable') });
+  return evidenceData({ history, model: kv, judgement: checkSingleOperations(history, kv, 'linearizable') });
 }
 
 describe('the order that proves an ok verdict', () => {
@@ -44,7 +44,7 @@ describe('the order that proves an ok verdict', () => {
   });
   test('is absent for a violation', () => {
     const history = randomHistory({ operations: 20, processes: 3, names: ['read', 'write'], values: 0, lies: 1 }, 1);
-    expect(judgeOperations(history, kv, 'linearizable')).toMatchObject({ verdict: 'violation' });
+    expect(checkSingleOperations(history, kv, 'linearizable')).toMatchObject({ verdict: 'violation' });
     expect(picture(history).orders).toEqual([]);
   });
   test('is a commit order for transactions', () => {
@@ -55,7 +55,7 @@ describe('the order that proves an ok verdict', () => {
     const history = [0, 1].map((index): HistoryEvent => {
       return { index, time: index, type: index === 0 ? 'invoke' : 'ok', process: 0, f: 'txn', value };
     });
-    const judgement = judgeTransactions(history, {});
+    const judgement = checkTransactions(history, {});
     expect(judgement.orders()).toEqual([{ of: '', operations: [0] }]);
     expect(judgement.report()).toMatchObject({ certificate: { order: [0] } });
   });

@@ -7,7 +7,7 @@ import {
   workloadNamed,
   workloads,
 } from '../../../checkers/index.js';
-import { judgeOperations, judgeTransactions, judgeWorkload } from '../../../checkers/verdict/check.js';
+import { checkSingleOperations, checkTransactions, checkWorkload } from '../../../checkers/verdict/check.js';
 import type { Judgement } from '../../../checkers/verdict/judgement.js';
 import { LEVELS } from '../../../checkers/transactions/levels.js';
 import type { HistoryEvent, Value } from '../../../engine/index.js';
@@ -26,9 +26,9 @@ function outcome(judgement: Judgement): string {
 }
 
 const ofModel = (model: string, events: HistoryEvent[], level = 'linearizable'): string =>
-  outcome(judgeOperations(events, modelNamed(model), level));
+  outcome(checkSingleOperations(events, modelNamed(model), level));
 const ofWorkload = (name: string, events: HistoryEvent[]): string =>
-  outcome(judgeWorkload(events, workloadNamed(name)!));
+  outcome(checkWorkload(events, workloadNamed(name)!));
 const ended = (type: 'fail' | 'info', process: number, f: string, value: Value): Line[] => [
   ['invoke', process, f, value],
   [type, process, f, value],
@@ -41,10 +41,10 @@ test('an empty history is not checked, by any model, level or workload', () => {
   const reason = 'the history has no operations';
   for (const { name } of models) expect(ofModel(name, []), name).toBe(reason);
   for (const level of [...CONSISTENCY_LEVELS, 'all'])
-    expect(judgeOperations([], modelNamed('kv'), level).verdict, level).toBe('undecided');
+    expect(checkSingleOperations([], modelNamed('kv'), level).verdict, level).toBe('undecided');
   for (const consistency of [...LEVELS, 'all' as const])
-    expect(outcome(judgeTransactions([], { consistency })), consistency).toBe(reason);
-  for (const workload of workloads) expect(judgeWorkload([], workload).isUnanswered, workload.name).toBe(true);
+    expect(outcome(checkTransactions([], { consistency })), consistency).toBe(reason);
+  for (const workload of workloads) expect(checkWorkload([], workload).isUnanswered, workload.name).toBe(true);
 });
 
 describe.each<[model: string, write: Done, emptyRead: Done, read: Done]>([
@@ -80,7 +80,8 @@ test('a read of the initial value and a rejected compare-and-set count as compar
 });
 
 test('a history with only writes, or without any result, is not checked', () => {
-  const check = (events: HistoryEvent[]): string => outcome(judgeOperations(events, modelNamed('kv'), 'linearizable'));
+  const check = (events: HistoryEvent[]): string =>
+    outcome(checkSingleOperations(events, modelNamed('kv'), 'linearizable'));
   expect(check(inTurn([0, 'write', 1]))).toBe(NO_READ);
   expect(check(history(...ended('info', 0, 'write', 1)))).toBe('no operation is known to have taken effect');
 });
@@ -88,7 +89,7 @@ test('a history with only writes, or without any result, is not checked', () => 
 test('reads of null compare nothing with nil: unknown', () => {
   const model = modelWith(modelNamed('multi-register'), { nil: 'unknown' });
   const events = inTurn([0, 'write', { x: 1 }], [1, 'read', ['x'], { x: null }], [1, 'txn', [['r', 'x', null]]]);
-  expect(outcome(judgeOperations(events, model, 'linearizable'))).toBe(NO_READ);
+  expect(outcome(checkSingleOperations(events, model, 'linearizable'))).toBe(NO_READ);
 });
 
 test('a single id, and a lease that was only released, are not checked', () => {
@@ -109,7 +110,7 @@ describe('a consistency level', () => {
     );
     for (const level of CONSISTENCY_LEVELS)
       expect([FAILED, 'undecided'], level).toContain(ofModel('kv', failed, level));
-    const all = judgeOperations(inTurn(write), modelNamed('kv'), 'all');
+    const all = checkSingleOperations(inTurn(write), modelNamed('kv'), 'all');
     expect([outcome(all), all.report()['strongest']]).toEqual([NO_READ, []]);
     expect(JSON.stringify(all.report())).not.toContain('"ok"');
   });
@@ -133,7 +134,7 @@ test.each<[string, Value, Value]>([
   ['w', null, 1],
   ['append', [], [1]],
 ])('transactions with %s need a committed read, and a write that took effect', (f, empty, full) => {
-  const check = (...lines: Line[]): string => outcome(judgeTransactions(history(...lines), {}));
+  const check = (...lines: Line[]): string => outcome(checkTransactions(history(...lines), {}));
   const write: Value = [[f, 'x', 1]];
   const read = (seen: Value): Line[] => linesOf([1, 'txn', [['r', 'x', null]], [['r', 'x', seen]]]);
   expect(check(...ended('fail', 0, 'txn', write))).toBe('no transaction is known to have committed');

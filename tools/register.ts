@@ -4,9 +4,9 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { manifest } from '../../scenarios/manifest.js';
+import { manifest } from '../scenarios/manifest.js';
 
-export const root = fileURLToPath(new URL('../../', import.meta.url));
+export const root = fileURLToPath(new URL('../', import.meta.url));
 export const folders = Object.keys(manifest);
 export const protocols = Object.values(manifest).flatMap((entry) => entry.protocols);
 
@@ -21,7 +21,7 @@ const withOverviews = protocols.filter((name) => existsSync(`${root}protocols/${
 
 const sources = {
   'scenarios/generated/protocols.ts': `
-    import type { AnyProtocol } from '../../engine/index.js';
+    import type { AnyProtocol } from '../engine/index.js';
     ${each(protocols, (name, id) => `import * as ${id} from '../../protocols/${name}/protocol.js';`)}
 
     /** The built-in protocols. */

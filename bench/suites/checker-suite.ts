@@ -9,11 +9,11 @@ import {
   stack,
   writeJsonl,
   type AnyModel,
-} from '../checkers/index.js';
-import type { HistoryEvent } from '../engine/history.js';
-import { besideHardKeys, objectHistory, withLateFault } from './object-history.js';
-import type { BenchSuite, BenchTask } from './suites.js';
-import { registerHistory } from './register-history.js';
+} from '../../checkers/index.js';
+import type { HistoryEvent } from '../../engine/history.js';
+import { besideHardKeys, objectHistory, withLateFault } from '../histories/object-history.js';
+import type { BenchSuite, BenchTask } from '../suites.js';
+import { registerHistory } from '../histories/register-history.js';
 
 function task(operations: number, clients: number, unknownEvery: number): BenchTask {
   const history = registerHistory({ operations, clients, unknownEvery, seed: 'bench' });

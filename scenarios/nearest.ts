@@ -1,4 +1,4 @@
-import { nearestName } from '../../checkers/values.js';
+import { nearestName } from '../checkers/values.js';
 
 const LISTED_MAX = 14;
 const PARTS_MAX = 5;

@@ -4,7 +4,7 @@ type Scripted = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** Shared settings for scripted scenarios: a fast network, and proposers that never retry. */
-export const oneCourse = {
+export const fixedSchedule = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   options: { timeoutMs: 60_000, cure: 'none' },
   until: '600ms',

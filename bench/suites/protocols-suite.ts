@@ -4,11 +4,11 @@ import {
   type AnyProtocol,
   type RunResult,
   type SimulationConfig,
-} from '../engine/index.js';
-import { US_PER_SECOND } from '../engine/time.js';
-import { catalogue, protocols, simulationConfig, type Scenario } from '../scenarios/index.js';
-import type { BenchSuite, BenchTask } from './suites.js';
-import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from './workloads.js';
+} from '../../engine/index.js';
+import { US_PER_SECOND } from '../../engine/time.js';
+import { catalogue, protocols, simulationConfig, type Scenario } from '../../scenarios/index.js';
+import type { BenchSuite, BenchTask } from '../suites.js';
+import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from '../workloads.js';
 
 const EVENTS_MIN = 20_000;
 /** Every catalogue scenario has its expected outcome with this seed. */

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Rolldown from 'rolldown';
-import type { Scenario } from '../scenarios/index.js';
-import type * as Entry from './random-and-drafts-entry.js';
-import { cpuClock } from './cpu-clock.js';
-import { table } from './report.js';
+import type { Scenario } from '../../scenarios/index.js';
+import type * as Entry from './entry.js';
+import { cpuClock } from '../cpu-clock.js';
+import { table } from '../report.js';
 
 /*
  * Measures how much faster one engine module is than an alternative implementation. The library is bundled twice, once
@@ -57,7 +57,7 @@ async function load(name: string, swaps: Readonly<Record<string, string>>): Prom
   const { build } = (await import(String(bundler))) as typeof Rolldown;
   const file = `${ROOT}dist/bench/swapped-${name}-${process.pid}.js`;
   await build({
-    input: `${ROOT}bench/random-and-drafts-entry.ts`,
+    input: `${ROOT}bench/libraries/entry.ts`,
     platform: 'node',
     external: /^(immer|seedrandom)\b/,
     treeshake: { moduleSideEffects: false },

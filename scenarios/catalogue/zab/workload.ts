@@ -1,13 +1,13 @@
 import type { ScenarioInput } from '../../schema/schema.js';
 import { dataCentre, linearizableIfRead } from '../key-value-workload.js';
 
-export { read, write } from '../store-course.js';
+export { read, write } from '../scripted-workload.js';
 
 /**
  * Shared settings for scripted scenarios, with a fast network. When histories are equal, the highest node wins the
  * election.
  */
-export const oneCourse = {
+export const fixedSchedule = {
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
 } as const satisfies Partial<ScenarioInput>;

@@ -10,9 +10,9 @@ import {
   type ModelOptions,
   type TransactionOptions,
 } from '../../checkers/index.js';
-import { judgeOperations, judgeTransactions } from '../../checkers/verdict/check.js';
+import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
 import { Beginnings, mayBeginElsewhere } from '../../checkers/models/beginnings.js';
-import { judgeTransactionsWithout, judgeWithout, type JudgedWith } from '../../scenarios/check/history-prefixes.js';
+import { checkTransactionsWithout, checkWithout, type CheckedWith } from '../../scenarios/check/history-prefixes.js';
 import type { HistoryEvent, Value } from '../../engine/history.js';
 import { linearizableByDefinition } from '../checkers/oracle.js';
 import { randomHistory, type HistoryShape } from '../checkers/random-history.js';
@@ -24,8 +24,8 @@ function judge(
   model: AnyModel,
   known: ModelOptions = {},
   level = 'linearizable',
-): JudgedWith {
-  return judgeWithout(history, model, known, (one) => judgeOperations(history, one, level));
+): CheckedWith {
+  return checkWithout(history, model, known, (one) => checkSingleOperations(history, one, level));
 }
 
 /** Builds a history with one event per string: `0 read`, `0 ok 5`, `1 write 5`, `1 info`. `read.x` uses the key x. */
@@ -136,7 +136,7 @@ describe('inferring the initial value of a register from its reads', () => {
     );
     expect(summaryOf(events('0 read.x', '0 ok ""', '0 read.y', '0 ok "a"'), kv)).toMatch(/^violation/);
     const txn = events('0 txn [["r", "x", null], ["r", "y", null]]', '0 ok [["r", "x", 0], ["r", "y", null]]');
-    const { judgement } = judgeTransactionsWithout(txn, undefined, (initial) => judgeTransactions(txn, { initial }));
+    const { judgement } = checkTransactionsWithout(txn, undefined, (initial) => checkTransactions(txn, { initial }));
     expect([judgement.verdict, judgement.text()]).toEqual(['violation', expect.stringContaining('garbage-read')]);
   });
   test.each(['sequential', 'causal', 'eventual', 'regular'])('%s infers the same value', (level) => {
@@ -203,11 +203,11 @@ describe('transactional registers', () => {
         return { ...event, value: steps.map(([f, key, value]) => [f, key, value ?? 'first']) };
       });
       const judgeFrom = (events: readonly HistoryEvent[]) => (initial: TransactionOptions['initial']) =>
-        judgeTransactions(events, { initial, kind: 'rw-register', consistency: 'serializable' });
+        checkTransactions(events, { initial, kind: 'rw-register', consistency: 'serializable' });
       const { verdict } = judgeFrom(history)(undefined);
       if (verdict !== 'undecided') tally[verdict]++;
       expect(judgeFrom(started)('first').verdict, `seed ${seed}`).toBe(verdict);
-      const { judgement } = judgeTransactionsWithout(started, undefined, judgeFrom(started));
+      const { judgement } = checkTransactionsWithout(started, undefined, judgeFrom(started));
       // A serial store never returns an initial value after it has been overwritten. Other stores may, and such a value
       // is then not treated as initial. If the initial value has to be guessed, the verdict is undecided.
       const isGuessed = judgeFrom(started)(undefined).verdict === 'violation';

@@ -1,5 +1,5 @@
-import { Choices } from '../engine/random/choices.js';
-import type { HistoryEvent } from '../engine/history.js';
+import { Choices } from '../../engine/random/choices.js';
+import type { HistoryEvent } from '../../engine/history.js';
 
 export interface RegisterHistoryOptions {
   readonly operations: number;

@@ -1,4 +1,4 @@
-import type { Value } from '../engine/history.js';
+import type { Value } from '../../engine/history.js';
 
 /** The inputs for generating a client's next operation. */
 export interface Asking {

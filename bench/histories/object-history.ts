@@ -1,5 +1,5 @@
-import { Choices } from '../engine/random/choices.js';
-import type { HistoryEvent, Value } from '../engine/history.js';
+import { Choices } from '../../engine/random/choices.js';
+import type { HistoryEvent, Value } from '../../engine/history.js';
 import { BEHAVIOURS, type Behaviour, type ObjectName } from './object-behaviours.js';
 
 export interface ObjectHistoryOptions {

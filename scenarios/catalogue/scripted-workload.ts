@@ -16,7 +16,7 @@ export const invariantsOnly = {
 } as const satisfies Partial<ScenarioInput>;
 
 /** `invariantsOnly` plus a linearizability check. */
-export const oneCourse = { ...invariantsOnly, check: linearizableIfRead } as const satisfies Partial<ScenarioInput>;
+export const fixedSchedule = { ...invariantsOnly, check: linearizableIfRead } as const satisfies Partial<ScenarioInput>;
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 

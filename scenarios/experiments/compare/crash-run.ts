@@ -32,7 +32,7 @@ const KEYS = ['x', 'y', 'z', 'k4', 'k5'];
 /** The client timeout, after which the next request goes to another node. No store is this slow without faults. */
 export const CLIENT_TIMEOUT = ms(100);
 
-export interface Course {
+export interface CrashRun {
   readonly config: SimulationConfig;
   readonly crashAt: Micros;
 }
@@ -44,7 +44,7 @@ export interface Course {
 export type Writing = 'write' | 'append';
 
 /** Builds the configuration of a run. Only the protocol, its options and the node to crash differ between stores. */
-export function courseOf(store: ComparedStore, writing: Writing, seed: string): Course {
+export function crashRunOf(store: ComparedStore, writing: Writing, seed: string): CrashRun {
   const choices = new Choices(seed);
   const crashAt = toInteger(choices.draw(choices.stream('compare', 'crash', 0.5)), CRASH_FROM, CRASH_TO);
   return {

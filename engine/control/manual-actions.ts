@@ -4,7 +4,7 @@ import type { System } from '../system.js';
 import { formatDuration, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import type { HandAction, Intervention } from './intervention.js';
-import { nodeIndex } from './looks.js';
+import { nodeIndex } from './inspection.js';
 import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
 
 /**

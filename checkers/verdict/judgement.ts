@@ -8,20 +8,20 @@ import type { WorkloadResult } from '../workloads/workload.js';
 
 /** The result of any checker, in a uniform shape. `kind` identifies the checker and the type of `result`. */
 export type Judgement =
-  | KindAndResult<'linearizability', LinearizabilityResult>
-  | KindAndResult<'levels', ConsistencyResult>
-  | KindAndResult<'transactions', TransactionsResult>
-  | KindAndResult<'workload', WorkloadResult>;
+  | Judged<'linearizability', LinearizabilityResult>
+  | Judged<'levels', ConsistencyResult>
+  | Judged<'transactions', TransactionsResult>
+  | Judged<'workload', WorkloadResult>;
 
 /** A check result, with methods that render it as text, as JSON and as a diagram. */
-export interface KindAndResult<Kind extends string, Result> {
+export interface Judged<Kind extends string, Result> {
   readonly kind: Kind;
   readonly result: Result;
   readonly verdict: 'ok' | 'violation' | 'undecided';
   /** A description of each level that was checked, such as `linearizable (kv, 40 operations)`. */
   readonly judged: readonly string[];
   /** The violations found. Empty unless the verdict is `violation`. */
-  readonly breaches: readonly ReportedViolation[];
+  readonly breaches: readonly Breach[];
   /** The reason for an `undecided` verdict, or null for any other verdict. */
   readonly open: string | null;
   /**
@@ -51,7 +51,7 @@ export interface FoundOrder {
 }
 
 /** One violation, described in a sentence. */
-export interface ReportedViolation {
+export interface Breach {
   /** The violated level or the name of the anomaly. */
   readonly property: string;
   readonly message: string;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { US_PER_SECOND } from '../../engine/time.js';
 import { checkOutputs } from '../../node/files/files.js';
-import type { ImportOptions } from '../../node/import/import-files.js';
+import type { ImportOptions } from '../../node/import/imported.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';

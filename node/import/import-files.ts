@@ -2,7 +2,6 @@ import { stringify } from 'yaml';
 import { UsageError } from '../../engine/errors.js';
 import { formatLongDuration, US_PER_SECOND } from '../../engine/time.js';
 import { recordScreen, latencyScreen } from '../../report/text/record-screen.js';
-import type { Terminal } from '../../report/text/terminal.js';
 import { generateRecord } from '../../scenarios/import/generate.js';
 import { linksAt, readLatencies, summariseLatencies, isLatencyMatrix } from '../../scenarios/import/latencies.js';
 import type { ReadOptions } from '../../scenarios/import/read-record.js';
@@ -24,28 +23,7 @@ import { readRecordStream } from '../files/record-file.js';
 import { linesOf } from '../files/text-pieces.js';
 import { textStream } from '../files/text-stream.js';
 import { importHistory, isHistory } from './import-history.js';
-import type { ImportReport } from './import-report.js';
-
-/** The options of `splitbrain import`. Times are in microseconds. */
-export interface ImportOptions {
-  readonly as?: string;
-  readonly every?: number;
-  readonly unit?: string;
-  readonly dayFirst?: boolean;
-  readonly timeZone?: string;
-  readonly lasts?: number;
-  readonly zone?: string;
-  readonly scenario: string;
-  readonly nodes: string;
-  readonly from?: number;
-  readonly for?: number;
-  readonly speed?: number;
-  readonly means: string;
-  readonly partial: string;
-  readonly slowness: number;
-  readonly roundTrip?: boolean;
-  readonly generate?: number;
-}
+import type { Imported, ImportedScenario, ImportOptions } from './imported.js';
 
 /**
  * Detects whether the input is a failure log, a Jepsen history or a latency matrix, and reads it.
@@ -113,25 +91,6 @@ async function beginningOf(text: AsyncGenerator<string, void>): Promise<string[]
 async function* wholeText(head: readonly string[], rest: AsyncIterable<string>): AsyncGenerator<string, void> {
   yield* head;
   yield* rest;
-}
-
-/** The result of reading a log, a history or a latency matrix. */
-export interface Imported {
-  readonly summary: ImportReport;
-  screen(terminal: Terminal): string;
-  toScenario(): ImportedScenario;
-  /** Generates a synthetic log for this many nodes. */
-  generate?(nodes: number): Iterable<string>;
-}
-
-/** The changes that make a catalogue scenario replay the input. */
-interface ImportedScenario {
-  /** Comment lines for the top of the scenario file. */
-  readonly comment: readonly string[];
-  readonly changes: Partial<ScenarioInput>;
-  readonly description: string;
-  /** Notes about any parts of the input that the scenario omits or alters. */
-  readonly notes: readonly string[];
 }
 
 async function failuresOf(

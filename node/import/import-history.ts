@@ -4,7 +4,7 @@ import { counted } from '../../report/text/layout.js';
 import { reliveHistory, type RelivedHistory } from '../../scenarios/import/jepsen/history-scenario.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { shown } from '../files/files.js';
-import type { Imported, ImportOptions } from './import-files.js';
+import type { Imported, ImportOptions } from './imported.js';
 
 /** Matches the start of a Jepsen history in EDN, JSON or log format. */
 const BEGINNING =

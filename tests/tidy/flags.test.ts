@@ -5,7 +5,8 @@ import { terminalOf } from '../../cli/terminal.js';
 import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm and TypeScript that the sources mention. */
-const FOREIGN = /^--(?:max-old-space-size|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect|save-dev)$/;
+const FOREIGN =
+  /^--(?:max-old-space-size|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect|input-type|save-dev)$/;
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */
@@ -43,8 +44,8 @@ it('every flag that a message names exists', () => {
     .flatMap(([path, text]) =>
       text.split('\n').flatMap((line, at) => {
         if (!line.includes('--') || COMMENT.test(line)) return [];
-        // In the visualizer, a string that starts with two dashes is a CSS variable.
-        const message = path.startsWith('visualizer/') ? line.replaceAll(/['`]--[\w-]+/g, '') : line;
+        // In the visualizer and HTML reports, a string that starts with two dashes is a CSS variable.
+        const message = /^(visualizer|report\/(html|model))\//.test(path) ? line.replaceAll(/['`]--[\w-]+/g, '') : line;
         return unknownFlags(message).map((flag) => `${path}:${at + 1}: ${flag}`);
       }),
     );

@@ -12,7 +12,7 @@ export interface HistoryVerdictProps extends HistoryChoices {
 
 const UNCHOSEN = 'choose …';
 
-type Judgement = { readonly page: string } | { readonly problem: string };
+type CheckResult = { readonly page: string } | { readonly problem: string };
 
 /** Shows a dropped history file: selectors for the model and consistency level, and the check result. */
 export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictProps): JSX.Element {
@@ -21,7 +21,7 @@ export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictPr
   const offered = models.length > 1 ? [UNCHOSEN, ...models] : models;
   const model = useSignal(offered[0] ?? '');
   const level = useSignal(levels[0] ?? '');
-  const result = useSignal<Judgement | null>(null);
+  const result = useSignal<CheckResult | null>(null);
   useEffect(() => {
     document.title = `${file} · splitbrain`;
     let isWanted = true;
@@ -29,7 +29,7 @@ export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictPr
     if (model.value === UNCHOSEN) return;
     void check(model.value, level.value)
       .then(
-        (page): Judgement => ({ page }),
+        (page): CheckResult => ({ page }),
         (error: Error) => ({ problem: error.message }),
       )
       .then((found) => isWanted && (result.value = found));

@@ -1,3 +1,4 @@
+import { isRecord } from '../checkers/values.js';
 import { formatPlain } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { nearest } from '../scenarios/nearest.js';
@@ -34,10 +35,6 @@ function isCount(value: unknown, max = Infinity): boolean {
 
 function fields(value: unknown): Readonly<Record<string, unknown>> {
   return Object(value) as Record<string, unknown>;
-}
-
-function isRecord(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** A seed is any non-empty string that a terminal can display. */

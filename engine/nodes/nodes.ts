@@ -132,11 +132,6 @@ export class NodeTable {
     return (this.peers[index] ??= this.members[index]!.filter((id) => id !== this.ids[index]));
   }
 
-  setMembers(index: Endpoint, members: readonly NodeId[]): void {
-    this.members[index] = members;
-    this.peers[index] = undefined;
-  }
-
   /** Returns a read-only view of a node. Each node has one view object, which always reflects its current state. */
   view(index: Endpoint): NodeView<object> {
     return (this.views[index] ??= new TableView(this, index));

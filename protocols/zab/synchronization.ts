@@ -20,7 +20,7 @@ import { ZERO, compareZxids, copyZxid, showZxid, type Zxid } from './zxid.js';
 
 const SYNCHRONIZING: readonly Phase[] = ['synchronization'];
 
-/** Compares by f.a first, and then by the zxid of the last transaction. */
+/** Compares by `currentEpoch` (f.a in the paper), and then by the zxid of the last transaction. */
 function isMoreRecent(a: AckEpoch, b: AckEpoch): boolean {
   return a.currentEpoch !== b.currentEpoch ? a.currentEpoch > b.currentEpoch : compareZxids(a.lastZxid, b.lastZxid) > 0;
 }

@@ -8,8 +8,8 @@ const LINES_MAX = 14;
 const INDENT = 13;
 
 /**
- * A formatted timeline entry. `timeUs` is infinite for an event of a published outage report that happened after the
- * run ended.
+ * A formatted timeline entry. `timeUs` is infinite if a published outage report places the event after the end of the
+ * run.
  */
 interface TimelineEntry {
   readonly timeUs: number;

@@ -52,7 +52,7 @@ function lateFaults(faults: readonly Fault[], until: number): string[] {
     return `fault ${number} (${fault.do}) is never injected: ${when}`;
   });
   const others = late.length - notes.length;
-  return others === 0 ? notes : [...notes, `also due after the end of the run: ${others} more`];
+  return others === 0 ? notes : [...notes, `and ${others} more scheduled after the end of the run`];
 }
 
 function lateScript(script: readonly ScriptedOperation[], until: number): string[] {

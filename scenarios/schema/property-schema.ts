@@ -15,7 +15,7 @@ const EVENTS = ['start', 'crash', 'halt', 'pause', 'resume', 'fault', 'invoke', 
 export interface EventPattern {
   readonly mark?: string | undefined;
   readonly event?: (typeof EVENTS)[number] | undefined;
-  /** For `invoke`, `ok`, `fail` and `info`, the request name. For `fault`, `begin` or `end`. */
+  /** The request name for `invoke`, `ok`, `fail` and `info` events. For `fault` events it is `begin` or `end`. */
   readonly name?: string | undefined;
   readonly node?: string | undefined;
   readonly detail?: Readonly<Record<string, Plain>> | undefined;

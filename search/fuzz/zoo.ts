@@ -66,7 +66,8 @@ export function stormsOf(protocol: AnyProtocol): readonly Scenario[] {
 const OWN_SCENARIO_SEEDS = 20;
 
 /**
- * Runs each campaign's seeds in every storm scenario of the protocol until a run fails, then shrinks the first failure.
+ * For each campaign, tries successive seeds on all of the protocol's fuzzing scenarios until a run fails. The first
+ * failure is then shrunk.
  */
 export async function examine(specimen: Specimen, options: ZooOptions): Promise<ZooFinding> {
   const storms = stormsOf(specimen.protocol);

@@ -41,7 +41,7 @@ export class Switches {
   /**
    * Selects the mutant for the next run.
    *
-   * @param stepsMax the limit on switch evaluations, used to detect infinite loops in handlers
+   * @param stepsMax how often a run may pass through instrumented code before it counts as an infinite loop
    */
   choose(mutant: number, mutants: number, stepsMax: number): void {
     this.seen = new Uint8Array(mutants);

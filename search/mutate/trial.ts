@@ -12,7 +12,7 @@ export interface Trial {
   readonly scenario: number;
   readonly seed: string;
   readonly eventsMax: number;
-  /** The limit on switch evaluations. */
+  /** How often the run may pass through instrumented code. This stops a mutant that loops forever. */
   readonly stepsMax: number;
   /** Whether to run in both execution modes and compare the digests. */
   readonly both: boolean;

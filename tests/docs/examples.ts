@@ -19,9 +19,9 @@ export interface Examples {
 }
 
 /**
- * Extracts one file per TypeScript block. A `ts continued` block extends the previous one, and a first line such as `//
- * notebook/protocol.ts` names the file. If a document redefines a file, the other named files are copied into a new
- * folder with the new version, which matches the reader's folder at that point.
+ * Extracts one file per TypeScript block. A `ts continued` block extends the previous one. A first line such as
+ * `// notebook/protocol.ts` names the file. When a document shows a second version of a file, that version goes into a
+ * new folder, together with copies of the other named files.
  */
 export function examplesOf(tree: Tree): Examples {
   const examples: Example[] = [];

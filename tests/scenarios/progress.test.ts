@@ -140,7 +140,7 @@ describe('notes about the plan', () => {
   ])('report %s', (_, more, note) => expect(planNotes(run({ ...calm, ...more }))).toEqual([note]));
   it('list the first late faults and count the rest', () => {
     const notes = planNotes(run({ ...calm, faults: Array.from({ length: 9 }, () => late) }));
-    expect([notes.length, notes.at(-1)]).toEqual([4, 'also due after the end of the run: 6 more']);
+    expect([notes.length, notes.at(-1)]).toEqual([4, 'and 6 more scheduled after the end of the run']);
   });
   it('are empty if the whole plan is executed', () =>
     expect(planNotes(run({ ...calm, faults: [{ ...late, at: '4s' }] }))).toEqual([]));

@@ -214,7 +214,7 @@ export class ListOrder {
     return this.unseen.filter((write) => write.by !== read.by && write.by !== partOf);
   }
 
-  /** Returns transaction `by`'s append to this key if the read definitely missed it, and otherwise undefined. */
+  /** Returns the given transaction's append to this key if the read definitely missed it, or undefined. */
   misses(read: Read, by: number): Write | undefined {
     if (this.misfits.has(read)) return undefined;
     const own = (this.table.writesOf[by] as Write[]).find((write) => write.key === this.key);

@@ -17,11 +17,7 @@ export interface KnownOrder {
 /** The `reason` value for a permanent edge, which does not depend on any decision of the search. */
 export const CERTAIN = -1;
 
-/**
- * Memory per point in a `MovingOrder`, in bytes. It covers the point's position, its visited flag and its back
- * pointers.
- */
-export const POINT_BYTES = 32;
+/** The memory charged to the budget for each added edge. */
 const ADDED_BYTES = 24;
 /** Moving this many points costs one step of the budget. */
 const MOVES_PER_STEP = 16;

@@ -112,7 +112,7 @@ export const bugLostHint: ScenarioDefinition = {
     'All replicas of a key are partitioned away. Fallback nodes accept a write and immediately try to hand it off.',
   teaches:
     'Until a replica acknowledges the handoff, the hint is the only copy. With --bug forgets-hint-at-once, a single ' +
-    'lost message loses an acknowledged write.',
+    'dropped message is enough to lose an acknowledged write.',
   nodes: 5,
   options: { sloppy: true, r: 1, w: 1, antiEntropyMs: 0, settledAfterMs: 3_000 },
   until: '4s',

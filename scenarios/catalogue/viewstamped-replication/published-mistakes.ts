@@ -7,7 +7,7 @@ import { cutOff, fixedSchedule } from './workload.js';
 
 /** Three view changes. In each, a replica learns of a later view but never receives its state. */
 const threeViewChanges = {
-  // The correct protocol replies to no client here, so there is no history to check.
+  // The correct protocol never replies to a client here, so there is no history to check.
   network: fixedSchedule.network,
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 200, n2: 200 }),

@@ -44,7 +44,8 @@ export const againstTwoPhaseCommit = defineExperiment({
     'crashed coordinator. In two-phase commit, the participants block if none of them knows the decision, even if they ask one ' +
     'another.',
   protocol: threePhaseCommit,
-  source: 'Bernstein, Hadzilacos, Goodman 1987, sections 7.4 and 7.5: 3n messages in 3 rounds, 5n in 5',
+  source:
+    'Bernstein, Hadzilacos, Goodman 1987, sections 7.4 and 7.5: 2PC sends 3n messages in 3 rounds, and 3PC sends 5n in 5',
   settings: {},
   run: report,
 });

@@ -21,7 +21,7 @@ const withOverviews = protocols.filter((name) => existsSync(`${root}protocols/${
 
 const sources = {
   'scenarios/generated/protocols.ts': `
-    import type { AnyProtocol } from '../engine/index.js';
+    import type { AnyProtocol } from '../../engine/index.js';
     ${each(protocols, (name, id) => `import * as ${id} from '../../protocols/${name}/protocol.js';`)}
 
     /** The built-in protocols. */

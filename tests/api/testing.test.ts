@@ -13,9 +13,9 @@ const folder = mkdtempSync(join(tmpdir(), 'splitbrain-testing-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const bug = 'writes-without-query';
-/** Runs a test that is expected to fail, and returns its error. */
 const seeds = ['29'];
 
+/** Runs a test that is expected to fail, and returns its error. */
 async function failureOf(options: SeedOptions, scenario = store): Promise<Error> {
   return expectNoFailure(scenario, options).then(
     () => expect.unreachable('the test passed'),

@@ -21,12 +21,15 @@ describe('verdicts.csv', () => {
     ]);
   });
   test.each([
-    ['', 'verdicts.csv:1:1: nothing where the heading'],
-    ['a.log,ok\n', 'verdicts.csv:1:1: a.log,ok where the heading'],
-    ['file,verdict\n', 'verdicts.csv:2:1: nothing where at least one file'],
-    ['file,verdict\na.log,ok\nb.log,fine\n', 'verdicts.csv:3:1: b.log,fine where'],
-    ['file,verdict\n,ok\n', 'verdicts.csv:2:1: ,ok where'],
-    ['file,verdict\na,ok,ok\n', 'verdicts.csv:2:1: a,ok,ok where'],
+    ['', 'verdicts.csv:1:1: expected the heading file,verdict, got nothing'],
+    ['a.log,ok\n', 'verdicts.csv:1:1: expected the heading file,verdict, got a.log,ok'],
+    ['file,verdict\n', 'verdicts.csv:2:1: expected at least one file, got nothing'],
+    [
+      'file,verdict\na.log,ok\nb.log,fine\n',
+      'verdicts.csv:3:1: expected a file name, a comma, and ok or violation, got b.log,fine',
+    ],
+    ['file,verdict\n,ok\n', 'verdicts.csv:2:1: expected a file name, a comma, and ok or violation, got ,ok'],
+    ['file,verdict\na,ok,ok\n', 'verdicts.csv:2:1: expected a file name, a comma, and ok or violation, got a,ok,ok'],
   ])('rejects %j and reports the location', (csv, message) => {
     expect(() => expectationsFrom(csv)).toThrow(FormatError);
     expect(() => expectationsFrom(csv)).toThrow(message);

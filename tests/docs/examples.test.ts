@@ -44,7 +44,10 @@ beforeAll(() => {
   project = new ReaderProject();
   expect(project.type('npx splitbrain new my-register')).toMatchObject({ status: 0 });
   for (const { path, text } of examples) project.write(path, text);
-  const typeErrors = project.typeErrors([...examples.map(({ path }) => path), ...fromNew]);
+  // Only examples that import from Node need its types. All others must compile without them.
+  const needNode = examples.filter(({ text }) => text.includes("from 'node:")).map(({ path }) => path);
+  const others = [...examples.map(({ path }) => path).filter((path) => !needNode.includes(path)), ...fromNew];
+  const typeErrors = new Map([...project.typeErrors(others), ...project.typeErrors(needNode, ['node'])]);
   const programs = examples.filter(({ path }) => !path.endsWith('.test.ts'));
   const outcomes = project.run(new Map(programs.map(({ path, text }) => [path, text])));
   const record = (document: string, message: string): void => {

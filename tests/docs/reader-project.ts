@@ -40,7 +40,7 @@ export class ReaderProject {
     const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')) as {
       dependencies: Record<string, string>;
     };
-    for (const name of [...Object.keys(dependencies), 'fast-check', 'typescript', 'vitest']) {
+    for (const name of [...Object.keys(dependencies), '@types', 'fast-check', 'typescript', 'vitest']) {
       symlinkSync(join(root, 'node_modules', name), join(this.folder, 'node_modules', name));
     }
     mkdirSync(join(this.folder, 'node_modules/.bin'));
@@ -58,14 +58,14 @@ export class ReaderProject {
   }
 
   /** Type-checks the given project files and returns the errors by path. */
-  typeErrors(paths: readonly string[]): Map<string, Finding[]> {
+  typeErrors(paths: readonly string[], types: readonly string[] = []): Map<string, Finding[]> {
     const { config } = ts.readConfigFile(join(this.folder, 'tsconfig.json'), (path) => readFileSync(path, 'utf8')) as {
       config: object;
     };
     const { options } = ts.parseJsonConfigFileContent({ ...config, files: paths }, ts.sys, this.folder);
     const program = ts.createProgram(
       paths.map((path) => join(this.folder, path)),
-      { ...options, noEmit: true },
+      { ...options, types: [...types], noEmit: true },
     );
     return new Map(
       paths.map((path) => {

@@ -50,7 +50,10 @@ export function chargeForOrder({ size, sessions, weight }: ClientHistory, meter:
   return meter.take(weight + size * Math.ceil(k / CLOCK_ENTRIES_PER_STEP), size * (4 * k + 16));
 }
 
-/** Computes the causal order, or returns the cycle that prevents one. Call `chargeForOrder` first. */
+/**
+ * Computes the causal order. If session order and reads-from form a cycle, returns that cycle instead. Call
+ * `chargeForOrder` first.
+ */
 export function causalOrder(history: ClientHistory, meter: BudgetMeter): CausalOrder | Exclude<Search, undefined> {
   const { size, session, position, sessions, firstSource, sources } = history;
   const k = sessions.length;
@@ -126,10 +129,10 @@ export function isBefore(history: ClientHistory, { clock }: CausalOrder, a: numb
 }
 
 /**
- * Computes, for each operation, a vector clock of the reads that it depends on: the earlier reads of its own client,
- * and the reads that a writer made before an update that the operation saw. Each entry is the length of the shortest
- * prefix of a client's session that contains all such reads by that client. The layout is the same as for
- * `CausalOrder.clock`.
+ * Computes, for each operation, a vector clock of the reads that the operation depends on. These include the earlier
+ * reads of its own client. If the operation saw an update, they also include the reads that the writer made before that
+ * update. The entry for a client is the length of the shortest prefix of its session that contains all such reads. The
+ * layout is the same as for `CausalOrder.clock`.
  */
 export function knownReads(history: ClientHistory, order: CausalOrder | undefined): Int32Array {
   const { session, position, sessions, firstSource, sources } = history;

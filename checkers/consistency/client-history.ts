@@ -20,12 +20,12 @@ export abstract class ClientHistory {
   readonly sessions: readonly (readonly number[])[];
   readonly keys: readonly string[];
   /**
-   * The updates that each read definitely saw, limited to the last update of each client. The entries for read i are
-   * `sources[firstSource[i]]` up to, but excluding, `sources[firstSource[i + 1]]`.
+   * The updates that each read definitely saw. Only the last such update from each client is stored. The entries for
+   * read i run from `sources[firstSource[i]]` up to, but excluding, `sources[firstSource[i + 1]]`.
    */
   abstract readonly firstSource: Int32Array;
   abstract readonly sources: Int32Array;
-  /** The cost in steps of one pass over all operations and their results. */
+  /** The number of budget steps needed for one pass over all operations and their results. */
   abstract readonly weight: number;
   private readonly writersByKey: readonly (readonly (readonly number[])[])[];
 

@@ -23,8 +23,8 @@ export interface ConsistencyOptions {
   /** The bound for `bounded-staleness`. Without a bound, staleness is only measured. */
   readonly staleness?: StalenessBound;
   /**
-   * For `eventual`: the time after a key's last write, in microseconds, from which all reads of the key must agree. If
-   * omitted, only the last read of each client must agree.
+   * For the `eventual` level: how long replicas have to converge after a key's last write, in microseconds. After that,
+   * all reads of the key must agree. If omitted, only the clients' last reads must agree.
    */
   readonly settleUs?: Micros;
   /**

@@ -30,20 +30,23 @@ import { measureStaleness, type Staleness } from './registers/staleness.js';
 export interface LevelVerdict {
   readonly level: ConsistencyLevel;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** The level that implies this verdict: a weaker level that is violated, or a stronger level that holds. */
+  /**
+   * Set if this verdict follows from the verdict for another level: either a weaker level that is violated, or a
+   * stronger level that holds.
+   */
   readonly follows?: ConsistencyLevel;
-  /** For a `violation`: a small sub-history that demonstrates it. Absent if the verdict is implied. */
+  /** For a `violation`, a small sub-history that demonstrates it. Absent if the verdict follows from another level. */
   readonly evidence?: LevelEvidence;
   /** The reason for an `undecided` verdict. */
   readonly unjudged?: Unjudged;
   /**
-   * For an `undecided` search, the longest valid order found. For `linearizable`, see
+   * The longest valid order that the search found, if it ended as `undecided`. For `linearizable`, see
    * `ConsistencyResult.linearizability` instead.
    */
   readonly longest?: LongestOrder;
   /**
-   * The resources used, including the search for evidence. Absent if the verdict was implied or the level could not be
-   * checked.
+   * The resources used to check this level, including the search for evidence. Absent if the verdict was inferred from
+   * another level without a check, or if the level could not be checked.
    */
   readonly spent?: Spent;
 }
@@ -59,7 +62,7 @@ export interface ConsistencyResult extends Spent {
   readonly operations: number;
   /** The verdict for each requested level. */
   readonly levels: readonly LevelVerdict[];
-  /** The requested levels that hold and are not implied by another requested level that holds. */
+  /** The strongest of the requested levels that hold. A level is left out if a stronger requested level also holds. */
   readonly strongest: readonly ConsistencyLevel[];
   /**
    * The measured staleness of the reads. Null if the history does not consist of reads and updates of registers, sets
@@ -173,8 +176,8 @@ export function consistency(history: History, model: AnyModel, options: Consiste
 type OwnVerdict = LevelVerdict & { readonly level: CurrentLevel };
 
 /**
- * Returns a level's verdict under the requested name. If both an alias and the current name were requested, the alias's
- * entry has no evidence of its own and points to the current name.
+ * Returns a level's verdict, labelled with the name that the caller used. If the caller asked for a level under both
+ * its alias and its current name, the entry for the alias carries no evidence and refers to the other entry.
  */
 function underRequestedName(
   name: ConsistencyLevel,
@@ -191,8 +194,8 @@ function underRequestedName(
 const ANY_OPERATIONS: readonly ConsistencyLevel[] = ['linearizable', 'sequential'];
 
 /**
- * Returns the history as register reads and writes. If it has other operations, throws a `HistoryError` when an
- * explicitly requested level needs reads and writes, and otherwise returns undefined.
+ * Converts the history to register reads and writes. If the history contains other kinds of operation, returns
+ * undefined, or throws a `HistoryError` if the caller explicitly requested a level that only supports reads and writes.
  */
 function readsAndWrites(
   model: AnyModel,

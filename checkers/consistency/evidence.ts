@@ -26,7 +26,7 @@ export interface LevelEvidence {
     readonly type: string;
     readonly says: string;
   }[];
-  /** True if no operation can be removed without losing the violation. */
+  /** True if the sub-history is minimal: removing any operation makes the violation disappear. */
   readonly minimal: boolean;
 }
 

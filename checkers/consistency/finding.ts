@@ -41,7 +41,10 @@ export interface Finding {
   readonly steps: readonly FoundStep[];
 }
 
-/** The result of looking for a violation: the violation, the exhausted resource, or undefined if there is none. */
+/**
+ * The result of looking for a violation: the violation that was found, the name of the resource that ran out, or
+ * undefined if there is no violation.
+ */
 export type Search = Finding | Exhausted | undefined;
 
 /** A mask that matches every kind of edge used by the consistency checks. */
@@ -86,8 +89,8 @@ interface Walk {
 const STARTS_MAX = 64;
 
 /**
- * Finds a short closed walk through two distinct nodes accepted by `counts`, by joining a shortest path in each
- * direction.
+ * Finds a short closed walk through two distinct nodes accepted by `counts`. It takes a shortest path from one node to
+ * the other, followed by a shortest path back.
  */
 function shortestThrough(
   part: Graph,
@@ -182,7 +185,10 @@ function describeWalk(
   };
 }
 
-/** Collapses each path through auxiliary nodes into one edge, which keeps the reason of the path's last edge. */
+/**
+ * Replaces each path through auxiliary nodes with a single edge. The new edge takes its kind and explanation from the
+ * last edge of the path.
+ */
 function withoutAuxiliaryNodes(history: ClientHistory, { nodes, kinds, keys }: Walk): Walk {
   const turn = nodes.findIndex((node) => node < history.size);
   const kept: { node: number; kind: number; key: number }[] = [];

@@ -25,8 +25,8 @@ import { sessionGuarantee } from './registers/session-guarantees.js';
 import { boundedStaleness, regular, safe } from './registers/staleness.js';
 
 /**
- * The reason a level is undecided: the budget ran out, or the history has too little information. `hidden` means that
- * the verdict depends on which updates the reads saw, and the results do not reveal that.
+ * The reason why a level is undecided: either the budget ran out, or the history has too little information. `hidden`
+ * means that the verdict depends on which updates each read saw, which cannot be determined from the values returned.
  */
 export type Unjudged = Exhausted | 'no-late-reads' | 'operations' | 'hidden';
 
@@ -116,14 +116,15 @@ export class LevelChecker {
   }
 
   /**
-   * Checks a history of sets or lists. The level is violated if the unambiguous reads alone violate it. It holds if all
-   * reads satisfy it under some assumption about which updates the ambiguous reads saw.
+   * Checks a history of sets or lists. A read is ambiguous if its result does not show which updates it saw. The level
+   * is violated if the unambiguous reads alone violate it. The level holds if there is some assumption about the
+   * ambiguous reads under which every read is valid.
    */
   private collection(level: WeakLevel, history: CollectionHistory, meter: BudgetMeter): LevelOutcome {
     const certain = certainPart(history, level);
     const found = this.again(level, certain, meter);
     if (found !== undefined) return this.judged(certain, found);
-    // Try one assumption: every read that contains an element saw the first add of that element.
+    // Try assuming that every read that contains an element saw the first add of that element.
     const isKept = !isOpen(history, level) && (certain === history || this.again(level, history, meter) === undefined);
     return isKept || this.isLinearizable(meter) ? 'ok' : { unjudged: meter.out ?? 'hidden' };
   }

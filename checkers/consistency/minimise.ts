@@ -8,8 +8,9 @@ export interface BrokenPart {
 }
 
 /**
- * Minimizes a violating history until no operation can be removed. Removing a write also removes its reads. This is
- * sound only for levels where removing operations cannot introduce a violation.
+ * Shrinks a history that violates a level, until removing any further operation would make the violation disappear.
+ * When a write is removed, the reads that saw it are removed too. This is sound only for levels where removing
+ * operations cannot introduce a violation.
  *
  * @param broken the full history and its violation.
  * @param check returns the violation in a sub-history, or undefined if there is none or the budget has run out.

@@ -98,15 +98,15 @@ interface Source {
   /** Infinity while the write is pending, or if it is indeterminate. */
   return: number;
   /**
-   * The number of writes that definitely followed this one. `missedAt` and `missedTime` record when the first of them
-   * completed.
+   * The number of writes that definitely came after this one. `missedAt` and `missedTime` record when the first of
+   * those later writes completed.
    */
   later: number;
   missedAt: number;
   missedTime: Micros;
   /** The history position at which `later` exceeded the bound. */
   tooManyAt: number;
-  /** True if an earlier read becomes a violation should this pending write fail. */
+  /** True if an earlier read relies on this pending write, so that the read becomes a violation if the write fails. */
   needed: boolean;
 }
 
@@ -200,8 +200,8 @@ class OnlineRegister {
   }
 
   /**
-   * Checks a completed read at the `safe` level. A read that overlaps a write may return anything, unless that write
-   * later fails.
+   * Checks a completed read at the `safe` level. A read that overlaps a write may return anything, but the overlap no
+   * longer counts if the write later fails.
    */
   private endSafeRead(read: Operation, isRight: boolean): OnlineAnswer {
     if (isRight || this.lastEnd > read.call) return 'ok';
@@ -213,8 +213,8 @@ class OnlineRegister {
 
   private endWrite(write: Source, { id, outcome }: Operation, time: Micros, at: number): OnlineAnswer {
     if (outcome === 'failed') return this.failed(write, id);
-    // This write did not fail, so it justifies the reads that overlapped it. They no longer rely on pending writes
-    // that were invoked later.
+    // This write did not fail, so the reads that overlapped it were allowed to return anything. Their validity no
+    // longer depends on the pending writes that were invoked after this one.
     if (this.level === 'safe')
       for (const open of this.writes.values()) if (open.call >= write.call) open.needed = false;
     this.writes.delete(id);
@@ -246,8 +246,8 @@ class OnlineRegister {
     this.writes.delete(id);
     this.sources.delete(write.value);
     if (!write.needed) return 'ok';
-    // Under `safe`, reads that were justified by overlapping the failed write also overlap any earlier write that is
-    // still pending. They now rely on the most recent such write.
+    // Under `safe`, a read may have been accepted only because it overlapped the write that just failed. Such a read
+    // also overlaps any earlier write that is still pending, so it now relies on the most recent of those writes.
     const other =
       this.level === 'safe' ? [...this.writes.values()].findLast(({ call }) => call < write.call) : undefined;
     if (other === undefined) return 'violation';

@@ -60,7 +60,10 @@ export function* shortestCycles(
 /** A breadth-first search over pairs of a node and a pattern state. */
 class WalkSearch {
   private readonly states: number;
-  /** The edge and the predecessor by which each search position was reached. A position is node × states + state. */
+  /**
+   * For each search position, the edge that reached it and the previous position. A position is encoded as node ×
+   * states + state.
+   */
   private readonly by: Int32Array;
   private readonly previous: Int32Array;
   private readonly round: Int32Array;
@@ -145,8 +148,8 @@ export function rwApart(kinds: readonly number[]): boolean {
 
 /**
  * Reduces a closed walk to a simple cycle by splitting it at each repeated node and keeping one half. If the walk has
- * no adjacent rw edges, the same is true of at least one half: for both halves to have an rw edge on each side of the
- * split, the original walk must have had two adjacent rw edges.
+ * no adjacent rw edges, then at least one half has none either. A half can only gain such a pair if it both starts and
+ * ends with an rw edge, and if both halves did, the original walk would already have had two adjacent rw edges.
  */
 function simple(walk: Cycle): Cycle {
   const first = new Map<number, number>();

@@ -6,7 +6,9 @@ export const WR = 2;
 export const RW = 4;
 export const PROCESS = 8;
 export const REALTIME = 16;
-/** An ordering inferred from what a transaction read and what it was required to see. */
+/**
+ * An edge inferred from the values that a transaction read and the writes that its isolation level required it to see.
+ */
 export const INFERRED = 32;
 
 /** The placeholder key for session and real-time edges, which are not associated with a key. */

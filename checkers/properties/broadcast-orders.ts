@@ -3,14 +3,14 @@ import { broken, type PropertyFinding, type PropertyOptions } from './finding.js
 import { OnlineProperty } from './online-property.js';
 
 /*
- * The broadcast properties that a single event can violate. Each applies to a given set of nodes: all nodes for a
- * uniform property, and otherwise the correct nodes, which are only known at the end of the trace. Each checker stores
- * all message ids, because any message may be delivered again.
+ * Checkers for the broadcast properties that can be violated by a single event. Each checker applies to a given set of
+ * nodes. For a uniform property, that set is all nodes. Otherwise it is the correct nodes, which are only known at the
+ * end of the trace. Every checker stores all message ids, because any message may be delivered again.
  */
 
 type Found = PropertyFinding<BroadcastProperty> | undefined;
 
-/** For each node, the messages it delivered and the position of each first delivery. */
+/** For each node, the messages it delivered and the trace position at which it first delivered each one. */
 type Delivered = ReadonlyMap<string, Map<string, number>>;
 
 function emptyDeliveries(nodes: readonly string[]): Delivered {
@@ -59,7 +59,7 @@ interface Common {
 
 /** No two nodes deliver two messages in opposite orders. */
 export class TotalOrder extends OnlineProperty<BroadcastEvent, BroadcastProperty> {
-  /** For each message, the nodes that delivered it and the position of each first delivery. */
+  /** For each message, the nodes that delivered it and the trace position at which each node first did so. */
   private readonly delivered = new Map<string, Map<string, number>>();
   private readonly common: ReadonlyMap<string, Map<string, Common>>;
 
@@ -104,8 +104,8 @@ export class CausesFirst extends OnlineProperty<BroadcastEvent, BroadcastPropert
   private readonly delivered: Delivered;
   /**
    * The direct predecessors of each message. Indirect predecessors need not be stored: if m1 precedes m2 and m2
-   * precedes m3, a missing m1 is detected when m2 is delivered. Each set reaches back only to the sender's previous
-   * broadcast, so the total size is bounded by the number of events.
+   * precedes m3, a missing m1 is detected when m2 is delivered. Each set contains only the sender's previous broadcast
+   * and the messages it has delivered since, so the total size is bounded by the number of events.
    */
   private readonly causes = new Map<string, ReadonlySet<string>>();
   private readonly past = new Map<string, Set<string>>();

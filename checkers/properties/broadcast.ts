@@ -49,8 +49,8 @@ export function broadcastProperties(
 
 /**
  * Returns an incremental checker for a broadcast property, or undefined if the property cannot be checked online.
- * Agreement and validity depend on the end of the trace, and a non-uniform property does not apply to a node that
- * crashes later.
+ * Agreement and validity can only be decided at the end of the trace. The same is true of the non-uniform properties,
+ * because they do not apply to a node that crashes later on.
  */
 export function onlineBroadcast(
   property: BroadcastProperty,
@@ -89,7 +89,7 @@ function onlineCheckerOf(
 interface Run {
   /** For each message, the node that first broadcast it and the position in the trace. */
   readonly sent: ReadonlyMap<string, { readonly node: string; readonly at: number }>;
-  /** For each node, the messages it delivered and the position of each first delivery. */
+  /** For each node, the messages it delivered and the trace position at which it first delivered each one. */
   readonly delivered: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 

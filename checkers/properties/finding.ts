@@ -5,7 +5,7 @@ import { describeExhaustion } from '../report/exhaustion.js';
 export interface PropertyFinding<Name extends string = string> {
   readonly property: Name;
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** A description of the violation, or of what has not happened yet. */
+  /** A description of the violation or, if the verdict is undecided, of the reason why. */
   readonly says?: string;
   /** The positions in the trace, starting at 0, of the events involved. */
   readonly events: readonly number[];
@@ -39,7 +39,10 @@ export function broken<Name extends string>(
   return { property, verdict: 'violation', says, events };
 }
 
-/** Reports that a required event did not happen. This is a violation only if the trace is complete. */
+/**
+ * Reports that a required event did not happen. This is a violation if the trace is complete; otherwise the verdict is
+ * `undecided`.
+ */
 export function missing<Name extends string>(
   property: Name,
   complete: boolean,

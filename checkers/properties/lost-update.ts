@@ -41,7 +41,7 @@ export class NoLostUpdate extends OnlineProperty<UpdateEvent, 'no lost update'> 
       this.read.set(place, value ?? null);
       return undefined;
     }
-    // A blind write cannot cause a lost update.
+    // A client that writes without reading first (a blind write) cannot cause a lost update.
     if (known === undefined) return undefined;
     this.read.delete(place);
     const version = canonical([key, known]);

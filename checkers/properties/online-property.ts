@@ -49,12 +49,15 @@ export abstract class OnlineProperty<Event, Name extends string = string> {
   /** Checks the event at position `at` of the trace (from 0), and returns the violation it causes, if any. */
   protected abstract judge(event: Event, at: number): PropertyFinding<Name> | undefined;
 
-  /** Charges steps in addition to the one step per event. */
+  /** Charges extra steps to the budget, on top of the one step that every event costs. */
   protected spend(steps: number): void {
     this.meter.spend(steps);
   }
 
-  /** Charges the memory budget for `names` new map entries. A negative count releases memory. */
+  /**
+   * Charges the memory budget for new map entries. `names` is the number of entries, and a negative number releases
+   * memory.
+   */
   protected remember(names: number): void {
     this.meter.memory.take(names * ENTRY_BYTES);
   }

@@ -95,8 +95,8 @@ export function leadsTo<State>(
       const answer = next[at] as number;
       const until = Math.max(time, from) + within;
       if (answer !== Infinity && trace.states[answer]!.time <= until) continue;
-      // Later states that satisfy p have the same or a later deadline, so if the result for this state is undecided,
-      // theirs are too.
+      // Stop at the first state without a response. Later states that satisfy `p` have the same deadline or a later
+      // one, so if the result is undecided for this state, it is undecided for them too.
       return late(
         'leadsTo',
         trace.end,

@@ -38,7 +38,9 @@ export class Analysis {
   readonly findings: Findings;
   readonly verdicts: IsolationVerdicts;
   readonly dependencies: Dependencies;
-  /** The levels that no anomaly refutes, but for which no commit order exists. */
+  /**
+   * The levels that are violated because no valid commit order exists, even though no named anomaly was found for them.
+   */
   readonly withoutOrder: (readonly [IsolationLevel, LevelOutcome & { verdict: 'violation' }])[] = [];
   readonly accesses: Accesses;
   private readonly edges: EdgeList;
@@ -67,8 +69,8 @@ export class Analysis {
     const graph = this.edges.graph(transactions.length);
     const half = meter.part({ steps: Math.ceil(meter.left / 2) });
     const { ranOut } = findCycles(graph, this.findings.refuted, half, ({ name, cycle }) => this.addCycle(name, cycle));
-    // If the cycle search ran out of steps, charge its entire allocation. Otherwise, increasing the budget could
-    // leave fewer steps for the later phases.
+    // If the cycle search ran out of steps, charge all the steps that it was given. Otherwise, a larger total budget
+    // could end up leaving fewer steps for the later phases.
     if (ranOut === 'steps') half.spend(half.left);
     half.release();
     const { table, dependencies, accesses } = this;
@@ -87,8 +89,9 @@ export class Analysis {
   private addCycle(name: Parameters<typeof forbiddenAt>[0], cycle: Cycle): void {
     const { table, findings } = this;
     const steps = stepsOf(table, this.dependencies.explain, cycle);
-    // A register does not reveal its write order, and a transaction with an unknown outcome may have aborted. In both
-    // cases, the cycle could instead be explained by a dirty read (such as G1a), which read uncommitted allows.
+    // The cycle might really be caused by a dirty read (such as G1a), which read uncommitted allows. This is possible
+    // with registers, which do not reveal the order of their writes, and when a transaction in the cycle has an unknown
+    // outcome and may have aborted.
     const mayBeDirty = this.kind === 'rw-register' || cycle.nodes.some((t) => table.fates[t] === 'seen');
     const forbidden = [...forbiddenAt(name)];
     if (missesCausalPast(cycle)) forbidden.push('causal');
@@ -118,8 +121,8 @@ export class Analysis {
       const judged = this.judge?.judge(level, share) ?? { verdict: 'undecided', unjudged: 'memory' };
       verdicts.note(level, judged);
       if (judged.verdict === 'violation') this.withoutOrder.push([level, judged]);
-      // Never charge more than this level's allocation, and charge all of it if the search ran out of steps.
-      // Otherwise, increasing the budget could leave fewer steps for the next level.
+      // Never charge more steps than this level was given, but charge all of them if the search ran out. Otherwise, a
+      // larger total budget could end up leaving fewer steps for the next level.
       const ranOut = judged.verdict === 'undecided' && judged.unjudged === 'steps';
       meter.spend(ranOut ? steps : Math.min(steps, share.spent.steps));
       meter.memory.take(share.spent.memoryBytes);
@@ -133,16 +136,16 @@ export class Analysis {
 }
 
 /**
- * Replaces read uncommitted with read committed, for an anomaly that might really be a dirty read. Read uncommitted is
- * the only level that allows dirty reads, so such an anomaly cannot refute it.
+ * Maps a read uncommitted level to the corresponding read committed level. This is used for an anomaly that might
+ * really be a dirty read: read uncommitted allows dirty reads, so the anomaly does not prove that it is violated.
  */
 function orDirtyRead(level: IsolationLevel): IsolationLevel {
   return level.replace('read-uncommitted', 'read-committed') as IsolationLevel;
 }
 
 /**
- * True if a transaction missed a write in its causal past: the cycle has one rw edge, and otherwise only wr and session
- * edges.
+ * True if the cycle shows that a transaction missed a write in its causal past. Such a cycle has exactly one rw edge,
+ * and all its other edges are wr or session edges.
  */
 function missesCausalPast({ kinds }: Cycle): boolean {
   return kinds.filter((kind) => kind === RW).length === 1 && kinds.every((kind) => (kind & (RW | WR | PROCESS)) !== 0);
@@ -150,7 +153,7 @@ function missesCausalPast({ kinds }: Cycle): boolean {
 
 /**
  * True if a transaction in the cycle read null for a key that the next transaction wrote. This counts as a phantom,
- * because the predicate "the item exists" changed.
+ * because the write changed the result of the predicate "the item exists".
  */
 function isPhantom(table: Table, { nodes, kinds, keys }: Cycle): boolean {
   return nodes.some(

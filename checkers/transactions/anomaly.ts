@@ -65,8 +65,8 @@ export interface Anomaly {
    */
   readonly cycle: readonly CycleStep[];
   /**
-   * Present if the order of some writes is unknown and every possible order leads to a cycle. It has one entry per
-   * order.
+   * Present if the order of some writes is unknown and every possible order leads to a cycle. The list has one entry
+   * for each possible order.
    */
   readonly cases?: readonly RefutedCase[];
 }
@@ -79,7 +79,10 @@ export interface RefutedCase {
 
 const SHOWN_MAX = 4;
 
-/** Collects anomalies. For each name it counts all occurrences and keeps a few examples, preferring small ones. */
+/**
+ * Collects anomalies. For each type of anomaly, it counts all occurrences and keeps a few examples, preferring those
+ * that involve few transactions.
+ */
 export class Findings {
   readonly counts = new Map<AnomalyName, number>();
   readonly refuted = new Set<IsolationLevel>();
@@ -142,8 +145,9 @@ export class Findings {
   }
 
   /**
-   * Returns the index at which to store an anomaly, or undefined to discard it. Once there are enough examples, a new
-   * anomaly can replace a larger one of the same name, provided that it refutes at least the same levels.
+   * Returns the index at which to store an example of an anomaly, or undefined to discard it. Once there are enough
+   * examples of one type, a new example can replace a stored one that involves more transactions. It does so only if it
+   * violates every isolation level that the stored example violates.
    */
   private placeFor(
     name: AnomalyName,

@@ -1,7 +1,10 @@
 import type { EdgeList } from '../graph/edges.js';
 import type { Read } from './table.js';
 
-/** Sentinel sources of a read: the initial value, or an unknown writer. */
+/**
+ * Sentinel values for the writer that a read saw. INITIAL stands for the initial value, and NOBODY for an unknown
+ * writer.
+ */
 export const INITIAL = -1;
 export const NOBODY = -2;
 

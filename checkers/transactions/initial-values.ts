@@ -4,9 +4,9 @@ import { sameValue } from '../values.js';
 import { textOf, transactionsOf, type MicroOperation, type Transaction, type TransactionKind } from './transaction.js';
 
 /**
- * Parses the transactions of a history whose registers start with `initial`. The checkers represent the initial version
- * of a register as null, so a read of the initial value gets the `value` null and keeps its original value in
- * `recorded`.
+ * Parses the transactions of a history whose registers start with the value `initial`. The checkers represent the
+ * initial version of a register as null. When a read returned the initial value, its `value` field is therefore set to
+ * null, and the original value is kept in `recorded`.
  *
  * @throws HistoryError in the same cases as `transactionsOf`, and if a transaction writes the initial value.
  */

@@ -9,14 +9,18 @@ export interface IsolationVerdict {
   readonly level: IsolationLevel;
   /** `ok` means that a commit order proves the level. */
   readonly verdict: 'ok' | 'violation' | 'undecided';
-  /** The level that implies this verdict: a weaker level that is violated, or a stronger level that holds. */
+  /**
+   * Set if this verdict follows from the verdict for another level: either a weaker level that is violated, or a
+   * stronger level that holds.
+   */
   readonly follows?: IsolationLevel;
   /** The smallest anomaly found that violates the level. */
   readonly evidence?: Anomaly;
   /** A commit order that proves the level. If `follows` is set, the order was found for that stronger level. */
   readonly certificate?: CommitOrder;
   /**
-   * The reason the level is undecided: the exhausted resource, or `not asked for` if only another level was requested.
+   * The reason why the level is undecided. This is either the resource that ran out, or `not asked for` if the caller
+   * requested a different level.
    */
   readonly unjudged?: Exhausted | 'not asked for';
 }
@@ -33,7 +37,7 @@ export class IsolationVerdicts {
     this.judged.set(level, judged);
   }
 
-  /** True if the level is neither decided nor implied by a decided level. */
+  /** True if the level has no verdict yet, either of its own or implied by another level. */
   isOpen(level: IsolationLevel): boolean {
     return this.verdictOf(level, []).verdict === 'undecided';
   }
@@ -43,7 +47,9 @@ export class IsolationVerdicts {
     return !LEVELS.some((one) => impliesLevel(level, one) && this.refuted.has(one));
   }
 
-  /** Returns the verdicts of all levels, strongest first. A level inherits the violation of a weaker one. */
+  /**
+   * Returns the verdicts of all levels, strongest first. A level counts as violated if any weaker level is violated.
+   */
   rows(anomalies: readonly Anomaly[]): IsolationVerdict[] {
     return LEVELS.map((level) => this.verdictOf(level, anomalies)).reverse();
   }

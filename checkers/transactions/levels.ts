@@ -107,8 +107,8 @@ export const isolationLattice = new Lattice<IsolationLevel>({
  */
 export type Sees = 'anything' | 'committed' | 'read before' | 'read' | 'causes' | 'versions' | 'snapshot' | 'latest';
 /**
- * The additional order that commits must respect. `real time of keys` applies only between transactions that access the
- * same key.
+ * The additional ordering that the commit order must respect. `real time of keys` means real-time order, but only
+ * between transactions that access the same key.
  */
 export type Keeps = 'nothing' | 'sessions' | 'real time' | 'real time of keys';
 
@@ -118,8 +118,8 @@ export interface Guarantee {
 }
 
 /**
- * The definition of each level: there is a commit order that respects `Keeps`, and in which every transaction sees what
- * `Sees` requires.
+ * The definition of each level, as a pair of rules. A level holds if there is a commit order that satisfies its
+ * visibility rule (`Sees`) and its ordering rule (`Keeps`).
  */
 const GUARANTEES: Readonly<Record<IsolationLevel, readonly [Sees, Keeps]>> = {
   'read-uncommitted': ['anything', 'nothing'],
@@ -173,8 +173,8 @@ const FORBIDDEN_AT: Readonly<Record<AnomalyName, readonly IsolationLevel[]>> = {
   'garbage-read': ['read-uncommitted'],
   'duplicate-append': ['read-uncommitted'],
   G0: ['read-uncommitted'],
-  // Two lists, neither of which is a prefix of the other, imply that one of the reads saw an aborted write
-  // (Kingsbury and Alvaro, Elle, 2020).
+  // If two reads of a list disagree, so that neither is a prefix of the other, one of them must have seen an aborted
+  // write (Kingsbury and Alvaro, Elle, 2020).
   'incompatible-order': ['read-committed'],
   'cyclic-versions': ['read-committed'],
   'cyclic-commits': ['causal'],
@@ -225,7 +225,8 @@ export function countsTime(level: IsolationLevel): boolean {
 }
 
 /**
- * Derives the strongest possible and the weakest refuted levels from a set of violations.
+ * Given the levels that were violated, works out the strongest levels that may still hold and the weakest levels that
+ * are ruled out.
  *
  * @param broken the levels that were refuted directly.
  * @param levels the levels to include in the result.

@@ -32,8 +32,8 @@ export interface Write {
   /** For lists: the position in the version order, or -1 if it has none. */
   place: number;
   /**
-   * For lists: the id of the last scan of a read result that encountered this value. Meeting the value twice in one
-   * scan reveals a duplicate.
+   * For lists: the id of the last scan that came across this value. Each scan goes through the result of one read, so
+   * finding the value twice in the same scan reveals a duplicate.
    */
   look: number;
 }
@@ -55,7 +55,8 @@ export interface Key {
 }
 
 /**
- * The outcome of a transaction. An indeterminate one is `seen` if one of its writes was read, and `unseen` otherwise.
+ * The outcome of a transaction. If the client does not know whether it committed, the outcome is `seen` when one of its
+ * writes was read, and `unseen` otherwise.
  */
 export type Fate = 'aborted' | 'committed' | 'unseen' | 'seen';
 
@@ -143,7 +144,7 @@ export class Table {
     return this.keys[id] as Key;
   }
 
-  /** True if the transaction committed, or is indeterminate and was observed. */
+  /** True if the transaction committed, or if its outcome is unknown but one of its writes was read. */
   tookEffect(t: number): boolean {
     const fate = this.fates[t];
     return fate === 'committed' || fate === 'seen';

@@ -13,7 +13,10 @@ export interface MicroOperation {
   readonly f: MicroName;
   readonly key: Value;
   readonly value: Value;
-  /** The value recorded in the history, if this step read a non-null initial value. In that case, `value` is null. */
+  /**
+   * The value as it appears in the history. It is set only if this step read an initial value other than null, in which
+   * case `value` is replaced by null.
+   */
   readonly recorded?: Value;
 }
 
@@ -67,7 +70,10 @@ export function transactionsOf(
   return { kind: found, transactions };
 }
 
-/** Infers the kind from the first write or, if there are only reads, from whether any of them returned a list. */
+/**
+ * Infers whether the keys are lists or registers from the first write. If there are no writes, the keys are taken to be
+ * lists if any read returned a list.
+ */
 function guessedKind(transactions: readonly Transaction[]): TransactionKind {
   let lists = false;
   for (const { operations } of transactions) {
@@ -133,7 +139,10 @@ class TransactionReader implements EndVisitor {
     return done ?? [];
   }
 
-  /** Returns the invoked steps with null read results, for a transaction that did not complete with `ok`. */
+  /**
+   * Returns the steps of a transaction that did not complete with `ok`. They are taken from the invocation, and the
+   * result of each read is set to null.
+   */
   private asked(input: Value, call: number): readonly MicroOperation[] {
     const asked = this.steps(input, call);
     return asked?.map((step) => (step.f === 'r' ? { ...step, value: null } : step)) ?? [];

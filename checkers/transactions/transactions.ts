@@ -50,7 +50,10 @@ export interface GraphTaken {
 
 /** The result of `transactions`. */
 export interface TransactionsResult extends Standing, Spent {
-  /** The verdict for the requested level. `undecided` means that the budget ran out before it was proved or refuted. */
+  /**
+   * The verdict for the requested level. `undecided` means that the budget ran out before the level was proved or
+   * refuted.
+   */
   readonly verdict: 'ok' | 'violation' | 'undecided';
   /** The level that was requested. */
   readonly consistency: IsolationLevel | 'all';

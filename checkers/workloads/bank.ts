@@ -14,7 +14,7 @@ export interface BankOptions {
   readonly mayOverdraw?: boolean;
 }
 
-/** A read, with its balances keyed by account name. */
+/** One read of all accounts, with the balances keyed by account name. */
 interface Statement {
   readonly read: Operation;
   readonly balances: ReadonlyMap<string, number | bigint | null>;

@@ -20,23 +20,23 @@ export interface Exchange {
   readonly operation: Operation;
   readonly sent: readonly Message[];
   /**
-   * The messages that were polled. They count even if the operation failed or is indeterminate, because consumers only
-   * see committed messages.
+   * The messages that were polled. These are counted even if the operation failed or its outcome is unknown, because
+   * consumers only ever see committed messages.
    */
   readonly polled: readonly Message[];
   /** True if the operation succeeded but the history lacks the result of one of its polls. */
   readonly lacksResult: boolean;
 }
 
-/** The observations about one key, which represents a partition. */
+/** Everything that the history reveals about one key. Each key represents a Kafka partition. */
 export interface Log {
   readonly name: string;
   readonly senders: ValueMap<Exchange>;
   /** For each value, the first successful operation that polled it. */
   readonly pollers: ValueMap<Exchange>;
   /**
-   * The values seen at each offset, by polls and by sends that took effect. An offset has several values if these
-   * observations disagree.
+   * The values seen at each offset, either in a poll or in a send that took effect. An offset has several values if
+   * different operations disagree about it.
    */
   readonly offsets: Map<number, Value[]>;
   /** The contents of `offsets` in order, without the gaps left by transaction markers. */

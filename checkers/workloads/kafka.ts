@@ -133,7 +133,10 @@ type Position = Map<Log, Place>;
 interface Client {
   readonly polled: Position;
   readonly sent: Position;
-  /** True after `subscribe`. A rebalance may then take the client's logs away and return them at another offset. */
+  /**
+   * True once the client has called `subscribe`. From then on, a rebalance may unassign the client's logs and later
+   * reassign them at a different offset.
+   */
   subscribed: boolean;
 }
 

@@ -111,8 +111,9 @@ function writtenIn({ id, call, operations }: Transaction, values: ReadonlyMap<st
 }
 
 /**
- * Finds long forks among the reads of one group of keys. If there are none, each read sees a superset of the writes
- * seen by any smaller read. It is therefore enough to sort the reads by size and compare neighbours.
+ * Finds long forks among the reads of one group of keys. If there is no fork, each read sees all the writes seen by any
+ * read that saw fewer. It is therefore enough to sort the reads by the number of writes they saw, and compare
+ * neighbours.
  */
 function findForks(views: readonly View[], findings: WorkloadFindings): void {
   const rising = [...views].sort((a, b) => a.written.size - b.written.size);

@@ -7,9 +7,9 @@ import { endOf, operationsNamed, WorkloadFindings, type Workload } from './workl
 const SUM_BYTES = 40;
 
 /**
- * Maelstrom's `g-counter` and `pn-counter` workloads: an eventually consistent counter. Only the last read of each
- * process counts, and only if it was invoked after all adds had ended. It must equal the sum of the acknowledged adds
- * plus any subset of the indeterminate ones.
+ * Maelstrom's `g-counter` and `pn-counter` workloads, which test an eventually consistent counter. Only the last read
+ * of each process is checked, and only if it was invoked after all adds had ended. That read must return the sum of the
+ * acknowledged adds, plus any subset of the adds whose outcome is unknown.
  */
 export const pnCounter: Workload = eachKey({
   name: 'pn-counter',

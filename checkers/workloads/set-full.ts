@@ -10,13 +10,15 @@ import { badOperation, itemsOf, operationsNamed, WorkloadFindings } from './work
 /** The options of the `setFull` workload. */
 export interface SetFullOptions {
   /**
-   * Whether an acknowledged element must appear in every read that begins afterwards. By default, it may appear late.
+   * If true, an acknowledged element must appear in every read that begins afterwards. By default, an element may take
+   * some time to become visible.
    */
   readonly linearizable?: boolean;
 }
 
 /**
- * The moment from which an element is known to exist: when its add returned, or when a read that contains it returned.
+ * The moment from which an element is known to exist. This is when its add returned or, if earlier, when a read
+ * containing the element returned.
  */
 interface Known {
   readonly at: number;
@@ -28,7 +30,10 @@ interface Known {
 interface Element {
   readonly add: Operation;
   known: Known | undefined;
-  /** The last-invoked read that contains the element. `absent` is the last-invoked read that does not. */
+  /**
+   * `present` is the most recently invoked read that contains the element, and `absent` is the most recently invoked
+   * read that does not.
+   */
   present: Operation | undefined;
   absent: Operation | undefined;
   /** True if a read lists this broadcast message more than once. */
@@ -77,7 +82,10 @@ export const setFull = eachKey<SetFullOptions>({
 
 /** Statistics about the elements that were not lost. */
 interface Tally {
-  /** For each stable element, the time from when it was known to exist until the last read that missed it. */
+  /**
+   * For each stable element, how long it took to become stable: the time from when it was known to exist until the last
+   * read that missed it.
+   */
   readonly latencies: Micros[];
   stale: number;
   neverRead: number;

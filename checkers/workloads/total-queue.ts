@@ -91,7 +91,10 @@ function checkLost(lost: readonly Operation[], operations: readonly Operation[],
   }
 }
 
-/** Finds a drain or an empty dequeue after the last enqueue. */
+/**
+ * Finds an operation that shows the queue to be empty after the last enqueue: either a drain, or a dequeue that
+ * returned nothing.
+ */
 function foundEmpty(operations: readonly Operation[]): Operation | undefined {
   const end = endOf(operations.filter(({ f }) => f === 'enqueue'));
   return operations.find(({ f, call, outcome, output, error }) => {

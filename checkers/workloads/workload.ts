@@ -61,7 +61,10 @@ export interface WorkloadResult extends Spent {
   readonly notes: readonly string[];
   /** The reason for an `undecided` verdict. */
   readonly open?: string;
-  /** Set if the verdict is `undecided` because the history has nothing that the workload could compare. */
+  /**
+   * Set if the verdict is `undecided` because the history contains nothing to check, for example because there were no
+   * reads.
+   */
   readonly comparedNothing?: true;
   /** The resource that ran out, if that is why the verdict is `undecided`. */
   readonly exhausted?: Exhausted;
@@ -95,7 +98,10 @@ export class WorkloadFindings {
     if (count <= SHOWN_OF_EACH) this.findings.push({ anomaly, says: says(), operations });
   }
 
-  /** Records that the history has nothing to compare, which makes the verdict undecided unless there is a violation. */
+  /**
+   * Records that the history contains nothing for this workload to check. The verdict is then `undecided`, unless a
+   * violation was found.
+   */
   comparedNothing(reason: string): void {
     this.open = reason;
     this.isVacuous = this.exhausted === undefined;
@@ -145,8 +151,8 @@ export function operationsNamed(all: readonly Operation[], names: readonly strin
 }
 
 /**
- * Returns the position at which the last of these operations ended. For an indeterminate operation, only its invocation
- * is known, so that is used.
+ * Returns the history position at which the last of these operations ended. An indeterminate operation has no known
+ * end, so the position of its invocation is used instead.
  */
 export function endOf(operations: readonly Operation[]): number {
   return operations.reduce((last, { call, return: at }) => Math.max(last, at === Infinity ? call : at), -1);

@@ -81,12 +81,12 @@ export class CollectionHistory extends ClientHistory {
   }
 
   /**
-   * Returns the sub-history with only the given operations. Elements added by other operations are removed from the
-   * read results.
+   * Returns a sub-history that contains only the given operations. If an element's add is not among them, the element
+   * is also removed from the read results.
    */
   part(keep: readonly number[]): CollectionHistory {
     const chosen = [...keep].sort((a, b) => a - b);
-    // In the sub-history, each element is identified by the first of its adds that was kept.
+    // An element's original first add may have been dropped, so identify the element by the first add that was kept.
     const now = new Map<number, number>();
     const element = chosen.map((i, at) => {
       const first = this.element[i] as number;
@@ -134,9 +134,9 @@ export class CollectionHistory extends ClientHistory {
   }
 
   /**
-   * Returns a copy that makes no assumption about which add a read saw when an element was added more than once. For a
-   * set, a read that lacks such an element still proves that it saw none of the adds. For a list, such elements are
-   * dropped.
+   * Returns a copy of the history that does not guess which add a read saw when an element was added more than once. In
+   * a set, such an element is kept, because a read that lacks it still proves that none of its adds were seen. In a
+   * list, the element is dropped.
    */
   strict(): CollectionHistory {
     const { repeated, model, operations, leftOut, shown, element, removals, ordered } = this;

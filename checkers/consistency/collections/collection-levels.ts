@@ -23,15 +23,16 @@ const LEVELS_AFFECTED_BY_REPEATS: ReadonlySet<WeakLevel> = new Set([
 ]);
 
 /**
- * Returns the part of a history that can be used to refute a level. It omits any reads-from relation that is ambiguous.
+ * Returns the part of a history that can prove a violation of the level. Where it is unclear which update a read saw,
+ * that reads-from relation is left out.
  */
 export function certainPart(history: CollectionHistory, level: WeakLevel): CollectionHistory {
   return history.ordered || LEVELS_AFFECTED_BY_REPEATS.has(level) ? history.strict() : history;
 }
 
 /**
- * True if the level may be violated even though `certainPart` does not refute it. For example, a read that lacks a
- * removed element may have seen both the add and the remove, or neither.
+ * True if the history might violate the level even when `certainPart` shows no violation. For example, if an element
+ * was added and then removed, a read that lacks it may have seen both updates or neither.
  */
 export function isOpen({ ordered, repeated, removed }: CollectionHistory, level: WeakLevel): boolean {
   return ordered ? repeated.size > 0 : removed.size > 0 && level !== 'eventual' && level !== 'bounded-staleness';

@@ -12,17 +12,19 @@ interface FinalState {
   readonly element: number;
   readonly place: number;
   readonly at: Micros;
-  /** True if the element was also removed. Either operation may win, but all reads must eventually agree. */
+  /** True if the element was both added and removed. Either operation may win, but all reads must eventually agree. */
   readonly isContested: boolean;
 }
 
 const NEVER: FinalState = { element: -1, place: -1, at: 0, isContested: false };
 
 /**
- * Checks eventual visibility (Burckhardt, 2014; Viotti and Vukolić, 2016) for each element. Every final read must
- * contain all acknowledged elements and all elements returned by earlier reads, and lists must agree on one order. If
- * an element was also removed, the final reads must agree on whether it is present. A read is final `settleUs` after
- * the element took effect. Without `settleUs`, only each client's last read after the last acknowledgement is final.
+ * Checks eventual visibility (Burckhardt, 2014; Viotti and Vukolić, 2016) for each element. The check applies to final
+ * reads. A read counts as final for an element if it starts at least `settleUs` after the element took effect. Without
+ * `settleUs`, only each client's last read is final, provided that it follows the last acknowledged update.
+ *
+ * Every final read must contain all acknowledged elements and all elements returned by earlier reads, and lists must
+ * agree on one order. If an element was also removed, the final reads must agree on whether it is present.
  *
  * @returns `nothing` if there is no final read.
  */
@@ -60,7 +62,8 @@ export function eventualElements(
       if (before === undefined) answers.set(element, { isThere, read });
       else if (before.isThere !== isThere) return diverged(history, one, read, before.read);
     }
-    // One read can be compared with the key's updates. If the key was never written, a comparison takes two reads.
+    // If the key was written, one read is enough to test convergence, because it can be compared with the updates.
+    // Otherwise two reads are needed, so that they can be compared with each other.
     if (isDue(ofKey[0] ?? NEVER, read))
       comparisons.set(key, (comparisons.get(key) ?? 0) + (ofKey.length === 0 ? 1 : 2));
   }

@@ -8,8 +8,8 @@ import { ShownUpdates } from './missing-updates.js';
 import type { Guarantees } from '../registers/session-guarantees.js';
 
 /**
- * Adds an edge between each two updates that are adjacent in a list returned by one of `reads`. Does nothing for sets,
- * which are unordered.
+ * Adds an edge between every pair of adjacent updates in the lists that `reads` returned. Does nothing for sets, which
+ * are unordered.
  */
 function addListEdges(
   history: CollectionHistory,
@@ -58,7 +58,10 @@ export function orderOfLists(
   return findCycle(history, edges, history.size, pattern, meter, says(history));
 }
 
-/** Checks that one order of all updates respects the causal order and agrees with every list that was read. */
+/**
+ * Checks that all updates can be put in a single order that respects the causal order and agrees with every list that
+ * was read.
+ */
 export function commonOrder(history: CollectionHistory, meter: BudgetMeter): Search {
   const exceeded = meter.take(history.weight);
   if (exceeded !== undefined) return exceeded;
@@ -104,8 +107,8 @@ export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder
 }
 
 /**
- * Checks that each client has an order of all updates that satisfies the session guarantees and agrees with the lists
- * that the client read.
+ * Checks that, for each client, the updates can be put in an order that satisfies the session guarantees and agrees
+ * with the lists that the client read.
  */
 export function ordersOfClients(history: CollectionHistory, which: Guarantees, meter: BudgetMeter): Search {
   const ordering = (clients: readonly (readonly number[])[], own: BudgetMeter): Search => {
@@ -163,8 +166,8 @@ function addGuaranteed(history: CollectionHistory, which: Guarantees, edges: Edg
 type View = readonly (readonly number[])[];
 
 /**
- * Checks PRAM: each client must have an order of its own operations and all updates that respects every session order
- * and explains its reads.
+ * Checks PRAM consistency. For each client, it must be possible to order the client's own operations together with all
+ * updates, so that every session order is respected and the client's reads return the correct results.
  */
 export function pramOfElements(history: CollectionHistory, meter: BudgetMeter): Search {
   return views(history, meter, (p) =>
@@ -173,9 +176,9 @@ export function pramOfElements(history: CollectionHistory, meter: BudgetMeter): 
 }
 
 /**
- * Checks causal memory: each client must have an order of the causal past of its last operation that respects the
- * causal order and explains its reads. Operations outside that past stay in the view, because they can always be
- * ordered last.
+ * Checks causal memory. For each client, take the causal past of its last operation. There must be an order of those
+ * operations that respects the causal order and explains the client's reads. Operations outside the causal past do not
+ * have to be filtered out, because they can always be placed last.
  */
 export function causalOfElements(history: CollectionHistory, meter: BudgetMeter): Search {
   return views(history, meter, () => history.sessions);

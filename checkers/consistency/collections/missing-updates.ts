@@ -34,8 +34,9 @@ export class ShownUpdates {
   }
 
   /**
-   * Returns an update that the read missed among the first `until(s)` operations of each client s, or -1. Each scan
-   * stops at the first missing update, so the cost is bounded by the length of the read.
+   * Looks through the first `until(s)` operations of each client s for an update that the read missed. Returns that
+   * update, or -1 if there is none. Each scan stops at the first missing update, so the cost is bounded by the size of
+   * the read's result.
    */
   firstMissing(until: (s: number) => number): number {
     const { history } = this;
@@ -69,8 +70,8 @@ export class SeenSoFar {
   }
 
   /**
-   * Finds an update that the current read missed, among the first `count` updates seen. Returns the update together
-   * with the earlier read that first saw it.
+   * Looks through the first `count` updates seen so far for one that the current read missed. Returns that update
+   * together with the earlier read that first saw it.
    */
   missedBy(shown: ShownUpdates, asks: number | undefined, count = this.size): SeenSoFar['order'][number] | undefined {
     if (asks === undefined) {

@@ -10,16 +10,16 @@ interface StaleRead {
   /** The number of updates that were acknowledged before the read was invoked but are missing from it. */
   readonly versions: number;
   /**
-   * The missing update that was acknowledged first. `us` is the time from its acknowledgement to the read, in
-   * microseconds.
+   * The earliest-acknowledged update that the read missed. `us` is the time between that acknowledgement and the start
+   * of the read, in microseconds.
    */
   readonly missed: number;
   readonly us: number;
 }
 
 /**
- * For each key, returns one add per element (the add acknowledged first), in acknowledgement order. Elements that were
- * removed are skipped.
+ * For each key, returns the first acknowledged add of every element, sorted by time of acknowledgement. Elements that
+ * were removed are skipped.
  */
 function firstAdds(history: CollectionHistory): readonly (readonly number[])[] {
   const returned = (i: number): number => history.operations[i]!.return;
@@ -73,8 +73,9 @@ function futureRead(history: CollectionHistory, read: number): Finding | undefin
 }
 
 /**
- * Checks bounded staleness. A read may miss at most `versions` acknowledged updates, none of them acknowledged more
- * than `us` microseconds earlier. It also may not see an update that was invoked after the read returned.
+ * Checks bounded staleness. A read may miss at most `versions` acknowledged updates, and each of those must have been
+ * acknowledged at most `us` microseconds before the read started. A read must also not see an update that was invoked
+ * after the read returned.
  */
 export function boundedElementStaleness(
   history: CollectionHistory,
@@ -100,8 +101,8 @@ export function measureElementStaleness(history: CollectionHistory): Staleness {
 }
 
 /**
- * Checks regularity: each read must fit an order of all updates that respects real time. For `safe`, `isAsked`
- * restricts the check to reads that overlap no update of their key.
+ * Checks regularity: each read must be consistent with some order of the updates that respects real time. For the
+ * `safe` level, `isAsked` restricts the check to reads that do not overlap an update of their key.
  */
 export function regularElements(history: CollectionHistory, isAsked: (read: number) => boolean = () => true): Search {
   for (let i = 0; i < history.size; i++) {
@@ -114,7 +115,8 @@ export function regularElements(history: CollectionHistory, isAsked: (read: numb
 }
 
 /**
- * Finds two list elements whose order contradicts real time: the second was acknowledged before the first was invoked.
+ * Finds two list elements whose order contradicts real time: the later element's append was acknowledged before the
+ * earlier element's append was invoked.
  */
 function outOfOrder(history: CollectionHistory, read: number): Finding | undefined {
   if (!history.ordered) return undefined;

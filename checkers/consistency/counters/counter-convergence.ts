@@ -11,8 +11,8 @@ const SUMS_MAX = 10_000;
  * Checks eventual consistency of counters. Each final read must include every acknowledged update, and any
  * indeterminate update that an earlier read definitely included.
  *
- * @returns `nothing` if no read is late enough to be final, or `hidden` if the amounts differ and it is unclear which
- *   updates a sum includes.
+ * @returns `nothing` if no read happened late enough to count as final, or `hidden` if the updates add different
+ *   amounts and it is unclear which of them a read included.
  */
 export function eventualCounters(
   history: CounterHistory,

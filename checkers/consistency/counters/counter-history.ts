@@ -6,8 +6,8 @@ import { ClientHistory } from '../client-history.js';
 export interface Counted {
   readonly initial: number;
   /**
-   * The amount that every update adds, or undefined if the amounts differ. With equal amounts, a sum reveals how many
-   * updates a read saw.
+   * The amount that every update adds, or undefined if the amounts differ. When they are all equal, the value that a
+   * read returns shows how many updates it saw.
    */
   readonly unit: number | undefined;
   readonly updates: readonly number[];

@@ -71,7 +71,10 @@ function checkBounds(
   }
 }
 
-/** True if the bounds are sufficient: with equal amounts, the level holds whenever all reads are within them. */
+/**
+ * True if checking the bounds is enough to prove the level. That is, provided that all updates add the same amount, the
+ * level holds whenever every read is within its bounds.
+ */
 function areBoundsSufficient(history: CounterHistory, level: WeakLevel): boolean {
   const isOne = history.counters.filter(({ updates }) => updates.length > 0).length <= 1;
   switch (level) {
@@ -144,9 +147,9 @@ function nonMonotonicRead(history: CounterHistory): Finding | undefined {
 }
 
 /**
- * Checks read-your-writes: a read sees at least as many updates as its client has made. With `isPrefix` (PRAM and
- * stronger levels), a read also cannot see its client's later updates, and cannot see fewer updates of other clients
- * than an earlier read did.
+ * Checks read-your-writes: a read must see at least as many updates as its client has made. If `isPrefix` is set, as it
+ * is for PRAM and stronger levels, two more rules apply. A read cannot see updates that its client makes later, and it
+ * must see at least as many updates from other clients as the client's earlier reads did.
  */
 function byClient(history: CounterHistory, isPrefix: boolean): Finding | undefined {
   for (const { updates, reads } of uniformCounters(history)) {
@@ -186,10 +189,10 @@ function lastOwn(history: CounterHistory, read: number): number[] {
 }
 
 /**
- * Checks writes-follow-reads. A read that saw n updates also saw their dependencies, so each of those updates depends
- * on fewer than n others. The level is violated if the history has fewer than n such updates. For example, two clients
- * cannot both read 1 and then make the only two increments. If all reads of a single counter pass this test, ordering
- * the updates by their number of dependencies explains the history.
+ * Checks writes-follow-reads. If a read saw n updates, it also saw everything that they depend on, so each of them can
+ * depend on at most n - 1 other updates. The level is violated if the history does not contain n updates with so few
+ * dependencies. For example, two clients cannot both read 1 and then make the only two increments. If all reads of a
+ * single counter pass this test, sorting the updates by their number of dependencies gives a valid order.
  */
 function tooFewIndependentUpdates(history: CounterHistory, withOwn: boolean): Finding | undefined {
   for (const { updates, reads } of uniformCounters(history)) {
@@ -216,8 +219,9 @@ function tooFewIndependentUpdates(history: CounterHistory, withOwn: boolean): Fi
 }
 
 /**
- * True if every read can be explained by its client's own updates plus updates that other clients made before their
- * first read. Those updates depend on no other client, so they may become visible at any time.
+ * True if every read can be explained by two kinds of update: those of its own client, and those that other clients
+ * made before reading anything. Updates of the second kind do not depend on any other client, so they may become
+ * visible at any time.
  */
 function seeIndependent(history: CounterHistory): boolean {
   const independent = history.sessions.map((ops) => {
@@ -235,8 +239,8 @@ function seeIndependent(history: CounterHistory): boolean {
 }
 
 /**
- * Checks each read against real time. A read may miss acknowledged updates only within the bound, and cannot see more
- * updates than were invoked before it returned.
+ * Checks each read against the real-time order. A read may miss acknowledged updates only as far as the staleness bound
+ * allows, and it cannot see more updates than had been invoked when it returned.
  */
 function inRealTime(
   history: CounterHistory,

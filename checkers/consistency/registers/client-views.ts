@@ -5,8 +5,8 @@ import type { RegisterHistory } from './register-history.js';
 import { Saturation } from './saturation.js';
 
 /**
- * Checks PRAM. For each client there must be an order of its own operations and all writes that respects every session
- * order, and in which each of the client's reads returns the latest write.
+ * Checks PRAM consistency. For each client, it must be possible to order the client's own operations together with all
+ * writes, so that every session order is respected and each of the client's reads returns the latest write.
  */
 export function pram(history: RegisterHistory, meter: BudgetMeter): Search {
   return eachClient(history, (p) => {
@@ -16,9 +16,9 @@ export function pram(history: RegisterHistory, meter: BudgetMeter): Search {
 }
 
 /**
- * Checks causal memory (CM). For each client there must be an order of the causal past of its last operation that
- * respects the causal order, and in which each of the client's reads returns the latest write. Checking the last
- * operation covers all earlier ones.
+ * Checks causal memory (CM). For each client, take the causal past of its last operation. There must be an order of
+ * those operations that respects the causal order, and in which each of the client's reads returns the latest write.
+ * This also covers the client's earlier operations, so they need no separate check.
  */
 export function causalMemory(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
   const k = history.sessions.length;

@@ -22,15 +22,16 @@ export interface Convergence {
   /** The total number of keys. */
   readonly keys: number;
   /**
-   * The longest time, in microseconds, from the end of a key's last write to the invocation of a read that did not
-   * return the final value.
+   * The longest time, in microseconds, for which a key still returned an outdated value. It is measured from the end of
+   * the key's last write to the start of a read that did not return the final value.
    */
   readonly us: Micros;
 }
 
 /**
- * Finds the quiescent period of each key. A write ends when it is acknowledged. An indeterminate write ends when it is
- * first read, because until then it could take effect at any time.
+ * Finds the quiescent period of each key, which begins when all its writes have ended. A write normally ends when it is
+ * acknowledged. An indeterminate write ends when its value is first read, because until then it could take effect at
+ * any time.
  */
 function quiescentPeriods(history: RegisterHistory): QuiescentPeriod[] {
   const quiet = history.keys.map(() => ({ from: -1, at: 0, reads: [] as number[], written: false }));

@@ -48,7 +48,8 @@ export class RegisterHistory extends ClientHistory {
       if (this.writes[i] === 0) continue;
       const ofKey = writers[this.key[i] as number] as ValueMap<number>;
       const written = model.rule(operation.f)?.writes?.(operation);
-      // Among several writes of one value, prefer an indeterminate one, because it may have taken effect last.
+      // If several writes have the same value, prefer an indeterminate write, because it may have been the last to take
+      // effect.
       const before = ofKey.get(written);
       repeats ||= before !== undefined || sameValue(written, model.init(operation.key));
       if (before === undefined || operations[before]?.outcome === 'ok') ofKey.set(written, i);
@@ -70,7 +71,10 @@ export class RegisterHistory extends ClientHistory {
     this.firstSource[n] = count;
   }
 
-  /** Returns the sub-history with the given operations, also dropping reads whose write is not among them. */
+  /**
+   * Returns a sub-history that contains only the given operations. A read is also dropped if the write that it saw is
+   * not among them.
+   */
   part(keep: readonly number[]): RegisterHistory {
     const kept = new Set(keep);
     const chosen = keep.filter((i) => {

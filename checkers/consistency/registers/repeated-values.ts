@@ -13,9 +13,9 @@ interface Writers {
 }
 
 /**
- * Handles histories in which a value is written more than once, or the initial value is written. A read of such a value
- * does not identify the write it saw. A level is violated if the unambiguous reads alone violate it, and it holds if
- * some assignment of writes to reads satisfies it.
+ * Handles histories in which a value is written more than once, or in which a client writes the initial value. A read
+ * of such a value is ambiguous, because it does not identify the write it saw. A level is violated if the unambiguous
+ * reads alone violate it. The level holds if the reads can be matched to writes in a way that satisfies it.
  */
 export class RepeatedValues {
   private readonly byKey: readonly ValueMap<Writers>[];
@@ -69,8 +69,8 @@ export class RepeatedValues {
   }
 
   /**
-   * Returns the unambiguous part of the history, by dropping every read and every indeterminate write whose value is
-   * repeated.
+   * Returns the unambiguous part of the history. It leaves out all reads of a repeated value, and all indeterminate
+   * writes of one.
    */
   certain(): RegisterHistory {
     const { writes } = this.whole;
@@ -78,9 +78,10 @@ export class RepeatedValues {
   }
 
   /**
-   * Returns one possible assignment of writes to reads. The candidates for a read are the writes of the same value that
-   * were invoked before the read returned. `latest` selects the candidate invoked last (`call`) or completed last
-   * (`return`). For levels that check each read separately against real time, `return` is optimal.
+   * Matches each ambiguous read to a write that it may have seen. The candidates are the writes of the same value that
+   * were invoked before the read returned. `latest` selects either the candidate that was invoked last (`call`) or the
+   * one that completed last (`return`). For levels that check each read separately against real time, `return` is
+   * always the most favourable choice.
    */
   chosen(latest: 'call' | 'return'): RegisterHistory {
     const { whole } = this;

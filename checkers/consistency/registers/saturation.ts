@@ -24,10 +24,11 @@ export interface View {
 }
 
 /**
- * Computes the fixed point of the ordering constraints that a view's reads imply (happened-before hb_o in Bouajjani et
- * al., POPL 2017; Zennou, Bouajjani, Enea and Erradi, *Gradual Consistency Checking*, CAV 2019). If write w of a key
- * precedes a read that returns w′, then w precedes w′. The view is refuted by a cycle, or by a read of the initial
- * value after a write.
+ * Derives the ordering constraints implied by a view's reads, repeating until no new ones appear. This is the
+ * happened-before relation hb_o of Bouajjani et al., POPL 2017; see also Zennou, Bouajjani, Enea and Erradi, *Gradual
+ * Consistency Checking*, CAV 2019. The rule is that if write w precedes a read of the same key that returns w′, then w
+ * precedes w′. The view is invalid if the constraints form a cycle, or if a read returns the initial value after a
+ * write.
  */
 export class Saturation {
   private readonly edges: EdgeList;
@@ -62,7 +63,7 @@ export class Saturation {
     }
   }
 
-  /** Returns undefined if the saturated order is acyclic. */
+  /** Derives constraints until no new ones appear. Returns undefined if they contain no violation. */
   run(): Search {
     const { history, meter } = this;
     const missing = meter.take(history.size, history.size * (4 * this.k + NODE_BYTES));
@@ -162,8 +163,8 @@ export class Saturation {
   }
 
   /**
-   * If write w precedes write w′ of the same key, every read of w must also precede w′. This adds those edges, for each
-   * client's last read of w.
+   * If write w precedes write w′ of the same key, every read that returned w must also precede w′. This method adds
+   * such an edge from each client's last read of w.
    */
   private deriveOverwrites(): void {
     const { history, k } = this;

@@ -75,12 +75,12 @@ class Views {
     private readonly order: CausalOrder | undefined,
   ) {
     this.k = history.sessions.length;
-    // Each operation has two auxiliary nodes that represent its client's reads or writes so far: one covers all
-    // keys, and the other covers only the operation's key.
+    // Each operation has two auxiliary nodes, which represent the reads or writes that its client has made so far. One
+    // node covers all keys, and the other covers only the operation's key.
     this.auxiliaryNodes = 2 * history.size;
   }
 
-  /** Charges the budget for the data shared by all clients, and builds it. */
+  /** Builds the data that the checks for all clients share, and charges its cost to the budget. */
   pay(): Exhausted | undefined {
     const { size } = this.history;
     if (this.which !== 'writes-follow-reads') return this.meter.take(size);

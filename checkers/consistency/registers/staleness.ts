@@ -6,13 +6,19 @@ import type { Finding, Search } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
 /**
- * A measurement of how stale the reads were. Each metric is a lower bound, because it only counts operations that are
- * ordered in real time.
+ * A measurement of how stale the reads were. Each metric is a lower bound, because overlapping operations have no known
+ * order and are not counted.
  */
 export interface Staleness {
-  /** The largest number of writes that definitely happened between a read and the write it returned. */
+  /**
+   * The largest number of writes that any read missed. A write counts as missed if it definitely happened after the
+   * write that the read returned, and before the read itself.
+   */
   readonly versions: number;
-  /** The longest time, in microseconds, from the completion of the first missed write to the invocation of the read. */
+  /**
+   * The longest time for which any read was out of date, in microseconds. It is measured from the completion of the
+   * first write that the read missed to the start of the read.
+   */
   readonly us: Micros;
   /** The number of stale reads. */
   readonly staleReads: number;
@@ -59,7 +65,7 @@ function staleReadsOfKey(
   history: RegisterHistory,
   writes: readonly number[],
   reads: readonly number[],
-  /** Scratch space for the index of each write in invocation order. */
+  /** Scratch space that records each write's index when the writes are sorted by invocation. */
   place: Int32Array,
 ): StaleRead[] {
   const operation = (i: number): RegisterHistory['operations'][number] => history.operations[i]!;

@@ -8,12 +8,12 @@ const STEPS_MAX = 200_000;
 const CHECKS_MAX = 200;
 
 /**
- * Finds a small sub-history that has no sequential order, for any model. Only whole keys and read-only operations are
- * removed. This cannot affect the results of the remaining operations, so a violation in the sub-history is also a
- * violation in the full history.
+ * Finds a small sub-history that is not sequentially consistent. This works for any model, because it removes only
+ * whole keys and read-only operations. Removing those cannot affect the results of the remaining operations, so a
+ * violation in the sub-history is also a violation in the full history.
  *
- * @param all operations that have no valid order. If a single key is enough to show this, they are the operations on
- *   that key.
+ * @param all operations that have no valid order. If a single key is enough to show the violation, this contains only
+ *   the operations on that key.
  */
 export function minimiseUnorderable(model: AnyModel, all: readonly Operation[], meter: BudgetMeter): LevelEvidence {
   let judged = 0;

@@ -8,7 +8,9 @@ import { canonical } from '../../values.js';
 export interface LongestOrder {
   readonly operations: number;
   readonly of: number;
-  /** The next operation of each client after this prefix, by the `index` of its invocation. */
+  /**
+   * The operation that each client would perform next after this prefix, identified by the `index` of its invocation.
+   */
   readonly waiting: readonly number[];
 }
 
@@ -33,9 +35,10 @@ const ENTRY_BYTES = 100;
 const OPERATION_BYTES = 200;
 
 /**
- * A depth-first search over configurations, which consist of each client's progress and each key's state. No
- * configuration is visited twice. Operations are tried in invocation order, so a linearizable history is usually
- * decided quickly. Examining a client costs one step, and each number in a configuration's cache key costs four.
+ * A depth-first search for a sequential order. A search configuration consists of each client's progress and each key's
+ * state, and no configuration is visited twice. Operations are tried in invocation order, so a linearizable history is
+ * usually decided quickly. Examining a client costs one step of the budget, and building a configuration's cache key
+ * costs four steps for each number in the key.
  */
 export class SequentialSearch {
   // The operations of each client in session order, and the interned states.
@@ -105,7 +108,7 @@ export class SequentialSearch {
         continue;
       }
       this.take(move);
-      // A forced move needs no cache lookup.
+      // If this was the only possible move, skip the cache lookup.
       const open = frame.moves.length === 1 || this.dead.size === 0 || !this.dead.has(this.configuration());
       if (open) frames.push(this.frame());
       else this.undo(frame);

@@ -15,8 +15,9 @@ export interface SequentialOptions {
  * NP-complete in general (Gibbons and Korach, 1997).
  *
  * Each key is first searched separately, starting with the key that has the fewest operations. This is much faster, and
- * one key without a valid order refutes the whole history. The converse is false, so if no key fails, the whole history
- * is searched. At least half of the step budget is reserved for that search.
+ * if any key has no valid order, neither does the whole history. However, the history can be invalid even when every
+ * key is valid, so the whole history is searched if no key fails. At least half of the step budget is reserved for that
+ * search.
  */
 export function sequentialOrder(model: AnyModel, all: readonly Operation[], options: SequentialOptions): Outcome {
   const { meter, after } = options;

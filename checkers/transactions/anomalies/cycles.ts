@@ -26,7 +26,7 @@ interface Variant {
   readonly extra: number;
 }
 
-// Session order implies real-time order.
+// Session order is a subset of real-time order, so the real-time variant also includes session edges.
 const VARIANTS: readonly Variant[] = [
   { suffix: '', extra: 0 },
   { suffix: '-process', extra: PROCESS },
@@ -69,7 +69,7 @@ export function findCycles(
   return { anyCycle: found.length > 0, ranOut };
 }
 
-/** Searches one component of the graph, using the edge kinds of one variant. */
+/** Searches one strongly connected component for cycles, using only the edge kinds that the given `Variant` allows. */
 class VariantSearch {
   ranOut: Exhausted | undefined;
   private readonly dependencies: number;
@@ -111,8 +111,8 @@ class VariantSearch {
   }
 
   /**
-   * Charges the budget, and returns false if it is insufficient. If too few steps remain, they are all consumed so that
-   * no later search runs. Otherwise, a larger budget could find fewer anomalies than a smaller one.
+   * Charges the budget, and returns false if there is not enough left. If too few steps remain, they are all used up so
+   * that no later search can run. Without this rule, a larger budget could find fewer anomalies than a smaller one.
    */
   private takes(steps: number, bytes = 0): boolean {
     const missing = this.meter.take(steps, bytes);
@@ -143,8 +143,8 @@ class VariantSearch {
   }
 
   /**
-   * True if a cycle of this class would refute a level that is not refuted yet. Always true for the variant without
-   * session and real-time edges.
+   * True if it is worth searching for a cycle of this class, because finding one would rule out a level that is still
+   * possible. Always true for the variant without session and real-time edges.
    */
   private open(name: CycleClass): boolean {
     if (this.variant.suffix === '') return true;

@@ -106,8 +106,8 @@ function findFractured(table: Table, orders: readonly ListOrder[], t: number, fi
         [writer, t],
         () =>
           `${table.nameOf(t)} read ${showValue(a)} = ${showRead(seen.value)} with ${table.nameOf(writer)}’s append, but ${showValue(b)} = ${showRead(missing.value)} without its append of ${showValue(missed.value)}`,
-        // Monotonic atomic view is violated only if the read that missed the write came after the read that saw the
-        // transaction. Read atomic is violated in either order.
+        // Monotonic atomic view is violated only if the transaction first saw one of the writes and then missed the
+        // other. Read atomic is violated whichever of the two reads came first.
         { key: b, refutes: later ? ['monotonic-atomic-view'] : ['read-atomic'] },
       );
     }

@@ -21,8 +21,8 @@ export class ListOrder {
   private readonly misfits = new Set<Read>();
   private readonly info: Key;
   /**
-   * Identifies the intermediate versions. Entry n is set if the first n elements include only some of one transaction's
-   * appends, and holds one of the included appends.
+   * Marks the prefixes of the list that are intermediate versions. If the first n elements include some but not all of
+   * a transaction's appends, entry n holds one of the included appends.
    */
   private partial: readonly (Write | undefined)[] = [];
   private looks = 0;
@@ -38,7 +38,9 @@ export class ListOrder {
     }
   }
 
-  /** Marks the observed appends, and reports reads that no order can explain. */
+  /**
+   * Marks each append that some read returned, and reports reads that cannot be explained by any order of the appends.
+   */
   observe(findings: Findings): void {
     if (this.longest === undefined) return;
     this.look(this.longest, findings);
@@ -197,8 +199,9 @@ export class ListOrder {
   }
 
   /**
-   * Returns the first append that the read missed. If the read is the longest, any of the unobserved appends could be
-   * first, so all of them are returned. The result is empty if the next append is the reader's own.
+   * Returns the first append that the read missed. If the read returned the longest list, any of the appends that were
+   * never read could have come next, so all of them are returned. The result is empty if the next append was made by
+   * the reading transaction itself.
    */
   firstMissed(read: Read): readonly Write[] {
     if (this.misfits.has(read)) return [];
@@ -206,8 +209,8 @@ export class ListOrder {
     const partOf = this.writerRead(read)?.by;
     for (let at = from; at < this.versions.length; at++) {
       const next = this.versions[at];
-      // If the read saw only some of a transaction's appends, skip the rest. Missing them is an intermediate read
-      // (G1b), not an anti-dependency.
+      // If the read saw only some of a transaction's appends, skip the remaining ones. That case is reported as an
+      // intermediate read (G1b), and does not create an anti-dependency.
       if (next === undefined || next.by === partOf) continue;
       return next.by === read.by ? [] : [next];
     }

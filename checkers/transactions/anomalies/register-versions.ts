@@ -15,8 +15,8 @@ type Version = Write | typeof INITIAL;
 type Why = (from: Version, to: Write) => string;
 
 /**
- * The fact that version `from` precedes version `to`. `shownBy` lists any transactions, other than the two writers,
- * that are needed to demonstrate it.
+ * Records that version `from` precedes version `to`. `shownBy` lists any transactions, other than the two writers, that
+ * are needed to prove this order.
  */
 type Succession = readonly [from: Version, to: Write, why: Why, shownBy?: readonly number[]];
 
@@ -161,8 +161,8 @@ export class RegisterVersions {
     const [before, after] = [saw(left, earlier), saw(right, later)];
     const [a, b] = [this.table.nameOf(earlier), this.table.nameOf(later)];
     const why: Why = () => `${a}${before}${before === '' ? '' : ','} completed before the start of ${b}${after}`;
-    // If the later transaction read the initial version, record a write that precedes itself. `complete` reports
-    // that as a cycle.
+    // If the later transaction read the initial version, it contradicts real time. Record this as a write that precedes
+    // itself, which `complete` then reports as a cycle.
     return [[left, right === INITIAL ? (left as Write) : right, why, [earlier, later]]];
   }
 
@@ -186,8 +186,8 @@ export class RegisterVersions {
     let found = inTime.length === 0 ? followed : [...followed, ...inTime];
     const cycle = this.cycle(followed) ?? (found === followed ? undefined : this.cycle(found));
     if (cycle !== undefined) {
-      // If the cycle depends on real-time edges, it shows only that the key is not linearizable. The weaker levels
-      // do not promise that.
+      // A cycle that depends on real-time edges shows only that the key is not linearizable. It does not violate the
+      // weaker isolation levels, because they do not guarantee linearizability.
       const timed = cycle.some((succession) => inTime.includes(succession));
       this.report(
         key,

@@ -41,8 +41,8 @@ export function analyseRegisters(
   return {
     ...readsFrom(table),
     addVersions: (known) => {
-      // Without linearizable keys, two versions are ordered only when a transaction reads one and writes the other.
-      // The wr edge already expresses that order.
+      // Unless keys are linearizable, the order of two versions is known only when a transaction reads one and writes
+      // the other. The wr edge already expresses that order, so there is nothing to add.
       if (!options.linearizableKeys) return;
       for (const key of table.keys.keys()) {
         for (const [from, to] of versions.successions(key)) if (from !== undefined) known.add(from.by, to.by, WW, key);

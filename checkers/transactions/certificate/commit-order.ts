@@ -62,13 +62,16 @@ function first<T>(all: readonly T[], faultOf: (one: T, at: number) => Fault): Fa
 
 /** Replays a commit order once. Transactions are identified by their position in the order. */
 class Replay {
-  /** For each transaction, its predecessor in the session, and the transactions it must see directly (`causes`). */
+  /**
+   * For each transaction, `previous` holds the preceding transaction in its session, and `causes` holds the
+   * transactions that it directly depends on.
+   */
   private readonly previous: number[] = [];
   private readonly causes: (readonly number[])[] = [];
   private readonly sessions = new ValueMap<number>();
   /**
-   * For each session or key, the most recently invoked of the transactions replayed so far. Transactions that only read
-   * the key are tracked separately, in `readersCalled`.
+   * The most recently invoked transaction replayed so far, for each session or key. Transactions that only read the key
+   * are tracked separately, in `readersCalled`.
    */
   private readonly called = new ValueMap<Transaction>();
   private readonly readersCalled = new ValueMap<Transaction>();
@@ -81,8 +84,8 @@ class Replay {
   ) {}
 
   /**
-   * Verifies that `t` is not ordered after a transaction that was invoked after `t` returned. Depending on the level,
-   * this rule applies globally, per session or per key.
+   * Verifies that the order respects real time: if `t` returned before another transaction was invoked, `t` must come
+   * first. Depending on the level, this rule applies globally, per session or per key.
    */
   timeFault(t: Transaction, at: number): Fault {
     const { keeps } = this.guarantee;
@@ -136,8 +139,9 @@ class Replay {
   }
 
   /**
-   * Returns a transaction that the snapshot must include but does not: an earlier writer of the same key or, depending
-   * on the level, a predecessor in the session or in real time.
+   * Looks for a transaction that is missing from the snapshot of `t` although it should be included. The snapshot must
+   * include earlier writers of the keys that `t` writes. Depending on the level, it must also include the transactions
+   * that precede `t` in its session or in real time.
    */
   private missingInSnapshot(
     t: Transaction,
@@ -154,8 +158,8 @@ class Replay {
   }
 
   /**
-   * Returns the transactions that must be visible to read `i` of the transaction at position `at`. The result may omit
-   * transactions that precede the version returned by that read.
+   * Returns the transactions that must be visible to read `i` of the transaction at position `at`. Transactions that
+   * committed before the version that was read may be left out, because they cannot have overwritten it.
    */
   private seenBy(at: number, reads: readonly ReadInOrder[], i: number): ReadonlySet<number> | 'all' {
     const { sees, keeps } = this.guarantee;

@@ -5,8 +5,8 @@ import type { Sees } from '../levels.js';
 import { listOf, textOf, type Transaction, type TransactionKind } from '../transaction.js';
 
 /**
- * Transactions are identified by their position in the commit order. These sentinels stand for the initial state and
- * for transactions not in the order.
+ * Transactions are identified by their position in the commit order. These two sentinel values stand for the initial
+ * state and for a transaction that is not in the order.
  */
 export const INITIAL = -1;
 const ABORTED = -2;
@@ -89,7 +89,7 @@ export class VersionsInOrder {
 
   /**
    * Returns the reads in which the transaction at position `at` saw another transaction's write or the initial value.
-   * Returns an error message instead if a read is invalid regardless of visibility.
+   * Returns an error message instead if a read is invalid no matter which transactions were visible to it.
    */
   readsOf(at: number): readonly ReadInOrder[] | string {
     const { id, operations } = this.order[at] as Transaction;

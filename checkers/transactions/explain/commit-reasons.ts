@@ -18,8 +18,8 @@ export interface FoundCycle {
 }
 
 /**
- * Explains the edges of a commit-order cycle. For an inferred edge, it names the read and the transaction that the
- * reader had to see.
+ * Explains the edges of a cycle in the commit order. For an inferred edge, the explanation names the read that implies
+ * the edge, and the transaction whose write should have been visible to that read.
  */
 export class CommitReasons {
   constructor(
@@ -100,7 +100,7 @@ export class CommitReasons {
     return { ...common, type: kind === WR ? 'wr' : 'ww', key: this.table.key(key).name, says };
   }
 
-  /** For each of the given inferred edges, finds the first reader that implies it. */
+  /** For each of the given inferred edges, finds the first transaction whose read implies that edge. */
   private readersOf(edges: readonly (readonly number[])[]): Map<string, number> {
     const wanted = new Set(edges.map((edge) => edge.join(' ')));
     const readers = new Map<string, number>();

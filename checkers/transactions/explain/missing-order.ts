@@ -17,12 +17,15 @@ import { partOf, minimisePart } from './minimise.js';
 const PART_STEPS_MAX = 200_000;
 const LEVEL_STEPS_MAX = 20_000_000;
 /**
- * The maximum number of transactions for which a case-by-case proof is attempted. A proof about more would be
- * unreadable.
+ * The maximum number of transactions for which a case-by-case proof is attempted. A proof that involved more
+ * transactions would be unreadable.
  */
 const PROVEN_MAX = 24;
 
-/** Adds evidence for the levels that have no commit order although no named anomaly refutes them. */
+/**
+ * Adds evidence for the levels that are violated because no valid commit order exists, but for which no named anomaly
+ * was found.
+ */
 export function explainMissingOrders(analysis: Analysis, options: RegisterOptions, meter: BudgetMeter): void {
   const { withoutOrder, findings } = analysis;
   const weakest = new Set(isolationLattice.weakestOf(withoutOrder.map(([level]) => level)));
@@ -57,8 +60,8 @@ class MissingOrder {
     part.checkLevels('all');
     const broken = LEVELS.filter((one) => part.verdicts.isBroken(one));
     const refutes = isolationLattice.weakestOf(broken.includes(level) ? broken : [level]);
-    // Prove the violation of the weakest refuted level, because that is the strongest claim. Skip the level with
-    // linearizable keys, whose constraints are a special case of real-time order.
+    // Write the proof for the weakest violated level, because it then applies to the stronger levels too. Skip the
+    // level with linearizable keys, because its constraints are just a subset of the real-time order.
     const implied = refutes.filter((one) => isolationLattice.isImplied(one, level));
     const easiest = implied.find((one) => guaranteeOf(one).keeps !== 'real time of keys') ?? level;
     const cases = kept.length > PROVEN_MAX ? undefined : this.prove(part, guaranteeOf(easiest));
@@ -72,9 +75,9 @@ class MissingOrder {
   }
 
   /**
-   * Returns a minimal subset of `shownBy` that still violates the level. If `shownBy` does not reproduce the violation,
-   * the writers that those transactions read from are added first. If the larger set does not reproduce it either, that
-   * set is returned without being minimized.
+   * Returns a minimal subset of `shownBy` that still violates the level. If `shownBy` alone does not reproduce the
+   * violation, it is first extended with the transactions whose writes its members read. If the extended set does not
+   * reproduce the violation either, it is returned without being minimized.
    */
   private small(level: IsolationLevel, shownBy: readonly number[]): readonly number[] {
     const isBroken = (kept: readonly number[]): boolean => {

@@ -19,7 +19,7 @@ export interface Link {
   readonly why: readonly Link[] | 'assumed';
 }
 
-/** One possible order of the writers, and the cycle that refutes it. */
+/** One case of a proof: an assumed order of the writers, and the cycle that shows this order to be impossible. */
 export interface Case {
   readonly assumed: readonly Link[];
   readonly cycle: readonly Link[];
@@ -30,7 +30,7 @@ const DEPENDS = WW | WR | PROCESS | REALTIME;
 const ALL = DEPENDS | RW;
 const CASES_MAX = 8;
 
-/** The cycles that each visibility rule forbids, by their number of rw edges. */
+/** The kinds of cycle that each visibility rule forbids. They differ in how many rw edges they may contain. */
 const FORBIDDEN: Readonly<Partial<Record<Sees, readonly Wanted[]>>> = {
   versions: [
     { start: DEPENDS, rest: DEPENDS, pattern: 'any' },
@@ -75,8 +75,8 @@ export class OrderProof {
   }
 
   /**
-   * Returns a proof with as few cases as possible, or undefined if it needs more than `CASES_MAX` or the budget runs
-   * out.
+   * Returns a proof with as few cases as possible. Returns undefined if the proof would need more than `CASES_MAX`
+   * cases, or if the budget runs out.
    */
   cases(): readonly Case[] | undefined {
     const links = [...this.given];
@@ -152,8 +152,9 @@ export class OrderProof {
   }
 
   /**
-   * Returns a ww link if `from` must have written the key before `to`. That is the case if `to` depends on `from`. With
-   * `mustSee`, it is also the case if a transaction that read `to`'s write depends on `from`.
+   * Returns a ww link if transaction `from` must have written the key before transaction `to`. This is the case if `to`
+   * depends on `from`. If `mustSee` is set, it is also the case when some transaction depends on `from` but read the
+   * value that `to` wrote.
    */
   private ordered(
     ways: readonly Map<number, readonly Link[]>[],

@@ -8,8 +8,8 @@ import { CausalReplay, SerialReplay, SnapshotReplay, type Dispute, type Pair, ty
 import type { Transaction } from '../transaction.js';
 
 /**
- * The result of the search: an order of points (see `KnownOrder`) that explains every read, a set of transactions for
- * which no such order exists, or the resource that ran out.
+ * The result of the search. This is an order of the snapshot and commit points (see `KnownOrder`) that explains every
+ * read, or a set of transactions for which no such order exists, or the resource that ran out.
  */
 export type Searched =
   { readonly order: Int32Array } | { readonly refutedBy: readonly number[] } | { readonly ranOut: Exhausted };
@@ -21,8 +21,8 @@ export interface Given {
   /** The number of keys. */
   readonly keys: number;
   /**
-   * The known dependencies. If their mask includes RW edges, every read must return the latest version. Otherwise a
-   * read only has to reflect its causal past.
+   * The known dependencies. If their edge mask includes RW edges, every read must return the latest version. Otherwise
+   * a read only has to reflect the writes in its causal past.
    */
   readonly known: KnownOrder;
   /** Additional real-time constraints between transactions on the same key. */
@@ -104,9 +104,9 @@ export class CommitSearch implements Theory {
   }
 
   /**
-   * Guesses the commit order of two writers. If the conflict involves no reader, the writer that returned first is
-   * assumed to have committed first. Otherwise, the current order is reversed if `late` returned before the reader
-   * began, unless `early` returned before `late` began.
+   * Guesses which of two writers committed first. If the conflict does not involve a reader, the guess is the writer
+   * that returned first. Otherwise, the guess is that `late` really committed first if it returned before the reader
+   * began, unless `early` had already returned before `late` began. In all other cases the current order is kept.
    */
   private likely([early, late]: Pair, reader: number | undefined): Pair {
     const at = (t: number): Transaction => this.given.transactions[t] as Transaction;

@@ -3,8 +3,8 @@ import { INITIAL } from '../dependencies.js';
 import type { Table } from '../table.js';
 
 /**
- * A constraint that `from` commits before `to`. It holds because `returned` completed before `called` began and both
- * accessed `key`.
+ * A constraint that transaction `from` commits before transaction `to`. It is derived from two transactions that both
+ * accessed `key`, where the first (`returned`) completed before the second (`called`) began.
  */
 export interface KeyTime {
   readonly from: number;
@@ -30,8 +30,8 @@ export function meetAtKey({ reads, written }: Accesses, a: number, b: number): b
 }
 
 /**
- * One transaction's access to a key. `found` identifies the version before the access and `left` the version after it,
- * each by its writer.
+ * One transaction's access to a key. `found` is the version before the access, and `left` is the version after it. Each
+ * version is identified by the transaction that wrote it.
  */
 interface Use {
   readonly t: number;
@@ -78,9 +78,9 @@ function pairsOf(table: Table, key: number, uses: readonly Use[]): KeyTime[] {
     before.set(use, latest);
     for (const one of latest) {
       const isSame = one.left === use.found;
-      // Two cases contradict real time: this transaction read the initial value although its predecessor saw a
-      // write, or the predecessor read a version that this transaction had yet to write. In both, add an edge that
-      // closes a cycle.
+      // Two cases contradict real time. Either this transaction read the initial value although its predecessor saw a
+      // write, or the predecessor read a version that this transaction had not written yet. In both cases, add an edge
+      // that closes a cycle.
       const isBack = use.found === INITIAL || (isSame && use.found === use.t);
       if (one.left === INITIAL || (isSame && !isBack)) continue;
       const [from, to] = isBack ? [one.t, use.t] : [one.left, use.found];

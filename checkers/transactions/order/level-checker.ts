@@ -17,8 +17,8 @@ import { uncommittedOrder } from './uncommitted-order.js';
 import { addVersionTimes } from './version-time.js';
 
 /**
- * The result for one level: a commit order that proves it, a violation (shown by a cycle or by an exhaustive search),
- * or the resource that ran out.
+ * The result for one level. This is a commit order that proves the level, or a violation (shown by a cycle or by an
+ * exhaustive search), or the resource that ran out.
  */
 export type LevelOutcome =
   | { readonly verdict: 'ok'; readonly certificate: CommitOrder }
@@ -43,7 +43,10 @@ const TRANSACTION_BYTES = 160;
 
 /** Checks isolation levels by searching for a commit order that proves them. */
 export class LevelChecker {
-  /** Caches results by guarantee, because some levels differ only in name. */
+  /**
+   * Results are cached by the guarantee that a level makes, because some levels with different names make the same
+   * guarantee.
+   */
   private readonly known = new Map<string, LevelOutcome>();
   private timed: Graph | undefined;
 
@@ -87,11 +90,12 @@ export class LevelChecker {
     const known: KnownOrder = { graph, mask, split: sees === 'snapshot' };
     const missing = meter.take(graph.to.length);
     if (missing !== undefined) return { verdict: 'undecided', unjudged: missing };
-    // Reading a list reveals exactly which appends the reader missed, so all dependencies are known and any
-    // topological order of them explains the reads.
+    // Reading a list reveals exactly which appends the reader missed. All dependencies are therefore known, and any
+    // topological order of the dependency graph explains the reads.
     const isKnown = kind === 'list-append' && sees === 'latest' && keeps !== 'real time of keys';
     const first = isKnown ? firstOrder(known, transactions) : this.likely(known, meter);
-    // The dependencies have a cycle, which the anomaly search would have reported had it not run out of steps.
+    // The dependencies contain a cycle. The anomaly search did not report it, so that search must have run out of
+    // steps.
     if (first === undefined) return { verdict: 'undecided', unjudged: 'steps' };
     const found: Searched = isKnown ? { order: first } : this.searchFrom(known, first, keeps, meter);
     if ('ranOut' in found) return { verdict: 'undecided', unjudged: found.ranOut };

@@ -148,7 +148,8 @@ export class LikelyOrder {
     const written = this.accesses.written[t] as readonly number[];
     if (!split || (point & 1) === 0) {
       for (const { key, from } of this.accesses.reads[t] as (typeof this.accesses.reads)[number]) {
-        // Wake the blocked writers while one read still remains, because that read may belong to one of them.
+        // Wake the blocked writers as soon as only one read of this version remains, because one of those writers may
+        // be the transaction that makes the last read.
         if (from === this.latest[key] && --this.unread[key]! <= 1) this.wake(key);
       }
       if (split) for (const key of written) this.holder[key] = t;

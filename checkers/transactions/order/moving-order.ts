@@ -14,7 +14,7 @@ export interface KnownOrder {
   readonly split: boolean;
 }
 
-/** The `reason` value for a permanent edge, which does not depend on any decision of the search. */
+/** The value of `reason` for a permanent edge, meaning one that does not depend on any decision made by the search. */
 export const CERTAIN = -1;
 
 /** The memory charged to the budget for each added edge. */
@@ -26,7 +26,7 @@ const NONE = -1;
 /** A cycle of points. */
 export interface PointCycle {
   readonly points: readonly number[];
-  /** The `reason` values of the cycle's retractable edges. */
+  /** The `reason` of each edge in the cycle that depends on a search decision and can therefore be retracted. */
   readonly reasons: readonly number[];
 }
 

@@ -6,8 +6,8 @@ import { INITIAL } from '../dependencies.js';
 export type Pair = readonly [early: number, late: number];
 
 /**
- * A conflict found during replay. To resolve it, one of `pairs` must be reversed, or the reader must move before the
- * writer `late`.
+ * A conflict found during replay. To resolve it, one of the pairs of writers in `pairs` must swap order, or the reader
+ * must move before the writer `late`.
  */
 export interface Dispute {
   readonly pairs: readonly Pair[];
@@ -80,7 +80,7 @@ export class SerialReplay extends Replay {
  * write its keys before it commits.
  */
 export class SnapshotReplay extends Replay {
-  /** For each transaction, the version of each key it writes, as of its snapshot. */
+  /** For each transaction, the version that its snapshot contained for each of the keys that it writes. */
   private readonly based = new Map<number, readonly number[]>();
 
   protected step(point: number): Dispute | undefined {
@@ -106,7 +106,10 @@ function staleRead({ reads }: Accesses, latest: Int32Array, reader: number): Dis
   return undefined;
 }
 
-/** A direct dependency: the writer of a version that the transaction read or, if `overwritten`, replaced. */
+/**
+ * A direct dependency on another transaction. That transaction wrote a version that this one either read or, if
+ * `overwritten` is true, replaced.
+ */
 interface Cause {
   readonly of: number;
   readonly overwritten: boolean;
@@ -148,8 +151,8 @@ export class CausalReplay extends Replay {
   }
 
   /**
-   * Finds a transaction that wrote the key after position `after` and on which the reader depends. Returns the shortest
-   * dependency path from that writer to the reader.
+   * Looks for a transaction that the reader depends on and that wrote the key after position `after`. Returns the
+   * shortest dependency path from that writer to the reader.
    */
   private wayFromWriter(reader: number, key: number, after: number): Step[] | undefined {
     const by = new Map<number, Step>();

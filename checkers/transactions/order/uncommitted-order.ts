@@ -12,15 +12,16 @@ import { atomOf, type Key, type Read, type Table, type Write } from '../table.js
 import { listOf, showRead, type TransactionKind } from '../transaction.js';
 
 /**
- * The appends in a list. Each transaction's appends are contiguous, and only the last transaction's may be incomplete.
+ * The appends in a list. Each transaction's appends are contiguous, and only the last transaction may have some of its
+ * appends missing.
  */
 type Appends = readonly Write[];
 
 /**
- * Checks read uncommitted, which only requires that the writes of different transactions do not interleave and follow
- * one order (Adya 1999, PL-1). Registers do not reveal the order of their writes, so they always pass. Lists do reveal
- * it, once aborted appends are ignored. Indeterminate transactions are ignored too, because they may have aborted even
- * if their writes were read.
+ * Checks read uncommitted, which only requires that the writes of different transactions do not interleave and that all
+ * keys agree on the order of the writers (Adya 1999, PL-1). Registers do not reveal the order of their writes, so they
+ * always pass. For lists, the order is taken from the reads, ignoring aborted appends. Indeterminate transactions are
+ * ignored too, because they may have aborted even if their writes were read.
  */
 export function uncommittedOrder(
   table: Table,

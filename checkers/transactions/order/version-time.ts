@@ -5,9 +5,9 @@ import { INITIAL } from '../dependencies.js';
 import type { Table } from '../table.js';
 
 /**
- * Adds likely version orders based on real time. For example, if the write x = 1 completed before a read of x = 2
- * began, then 1 probably precedes 2. Only the most recent of the completed writes get an edge, because the earlier
- * writes precede them.
+ * Adds edges for the version orders that real time makes likely. For example, if the write x = 1 completed before a
+ * read of x = 2 began, then 1 probably precedes 2. Edges are added only from the most recently completed writes,
+ * because the earlier writes precede those anyway.
  */
 export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeList): void {
   const writers: number[][] = table.keys.map(() => []);
@@ -29,7 +29,10 @@ export function addVersionTimes(table: Table, accesses: Accesses, edges: EdgeLis
   }
 }
 
-/** For each writer and key, the latest invocation of a transaction that read that version. */
+/**
+ * For each version, identified by its writer and key, returns the history position at which its last reader was
+ * invoked.
+ */
 function latestCalls(table: Table, { reads }: Accesses): Map<number, Map<number, number>> {
   const latest = new Map<number, Map<number, number>>();
   for (const [t, of] of reads.entries()) {

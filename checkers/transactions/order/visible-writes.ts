@@ -9,7 +9,9 @@ import type { Table } from '../table.js';
 /** Comparing this many vector clock entries costs one step of the budget. */
 const CLOCK_ENTRIES_PER_STEP = 16;
 
-/** A read of a key's initial value by a transaction that must see a write of that key. */
+/**
+ * A read that returned a key's initial value, although the reading transaction was required to see a write to that key.
+ */
 export interface Missed {
   readonly reader: number;
   readonly key: number;
@@ -17,8 +19,8 @@ export interface Missed {
 }
 
 /**
- * Receives an inferred edge: `before` and `after` both wrote `key`, and `reader` read from `after` while having to see
- * `before`.
+ * A callback that receives an inferred edge from `before` to `after`. Both transactions wrote `key`. The edge exists
+ * because `reader` read the value written by `after`, and was also required to see `before`.
  */
 export type Infer = (before: number, after: number, key: number, reader: number) => void;
 
@@ -78,8 +80,8 @@ export class VisibleWrites {
   }
 
   /**
-   * Records the consequence of t3 reading `key` from transaction `from` when it must also see `seen`, another writer of
-   * that key.
+   * Handles the case where transaction `t3` read `key` from transaction `from`, but must also see `seen`, another
+   * writer of that key. It follows that `seen` committed before `from`.
    */
   private must(t3: number, { key, from }: ReadFrom, seen: number, infer: Infer): void {
     if (seen === from || seen === t3) return;
@@ -137,7 +139,7 @@ export class VisibleWrites {
     return undefined;
   }
 
-  /** Applies `must` to each of `reads` whose key t2 wrote. */
+  /** Calls `must` for each of the given reads whose key was written by transaction `t2`. */
   private overlap(t3: number, reads: readonly ReadFrom[], t2: number, infer: Infer): void {
     const keys = this.written[t2] as number[];
     if (keys.length <= 4) {

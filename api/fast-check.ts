@@ -74,7 +74,8 @@ export function workloads(scenario: Scenario, { min = 0, max = 20 }: Bounds = {}
     });
   }
   const kinds = clients!.operations.filter(({ weight = 1 }) => weight > 0);
-  // Each group of nodes has its own keys, whose names are internal to the engine, so use only the first key.
+  // When the nodes are divided into groups, each group has its own keys. The names of those keys are internal to the
+  // engine, so in that case only the first key is used.
   const keys = scenario.groupSize === undefined ? Math.min(clients!.keys ?? 1, KEYS_MAX) : 1;
   const operation = fc
     .record({
@@ -107,8 +108,8 @@ function hasWorkload({ clients }: Scenario): boolean {
 }
 
 /**
- * Generates lists of 0 to 6 faults (by default) from the families that the scenario's `swarm` allows. Every fault has a
- * limited duration.
+ * Generates lists of 0 to 6 faults (by default), using the fault types that the scenario's `swarm` setting allows.
+ * Every fault has a limited duration.
  */
 export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}): fc.Arbitrary<Fault[]> {
   const { until, protocol, swarm } = scenario;

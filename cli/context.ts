@@ -2,7 +2,7 @@ import type { WorkerPool } from '../node/pool/pool.js';
 import type { TaskOptions } from '../node/task.js';
 import type { Terminal } from '../report/text/terminal.js';
 
-/** The environment that a command runs in. */
+/** The terminal, worker pool and abort signal that are available to every command. */
 export interface CommandContext {
   readonly terminal: Terminal;
   readonly pool: WorkerPool;

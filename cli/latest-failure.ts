@@ -11,7 +11,7 @@ import type { Repro } from '../search/index.js';
  */
 const POINTER = join('.splitbrain', 'latest');
 
-/** The repro of the last `run` that failed. Each failing run overwrites it. */
+/** The file that stores the repro from the most recent failed `splitbrain run`. Each failing run overwrites it. */
 const LAST_RUN = join('.splitbrain', 'last-run.json');
 
 /** Makes a repro file the default argument of `explain`, `replay` and `shrink`. */
@@ -29,7 +29,7 @@ export async function rememberRun(repro: Repro): Promise<void> {
 }
 
 /**
- * Returns the path of the latest failure in the working directory, and names it on stderr.
+ * Returns the path of the repro for the latest failure in the working directory, and prints that path on stderr.
  *
  * @throws UsageError if no failure has been saved here, or its file has been deleted
  */

@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from './exit.js';
 // Exported for tests that run the built command in-process.
 export { terminalOf, WorkerPool };
 
-/** A second Ctrl-C within this time exits immediately. */
+/** If the user presses Ctrl-C twice within this interval, the process exits immediately. */
 const SECOND_INTERRUPT_MS = 3_000;
 /** The signals sent by Ctrl-C, by `kill`, and by closing the terminal. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -45,8 +45,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     const again = interruptedAt > 0 && now - interruptedAt < SECOND_INTERRUPT_MS;
     interruptedAt = now;
     interrupt.abort();
-    // Searches and history checks shut down gracefully and report what they have found. Other commands, and a second
-    // Ctrl-C, exit immediately.
+    // On the first Ctrl-C, searches and history checks shut down gracefully and report what they have found so far. All
+    // other commands exit immediately, and so does any command on a second Ctrl-C.
     const isGraceful =
       argv[0] === 'check'
         ? pool.busy > 0

@@ -17,7 +17,7 @@ export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario
 export function seedOption(text: string): string {
   const problem = rules.seed(text);
   if (problem !== null) throw new InvalidArgumentError(problem);
-  // Normalise, so that different Unicode encodings of the same text give the same seed.
+  // Normalize the string, so that different Unicode encodings of the same text give the same seed.
   return text.normalize('NFC');
 }
 

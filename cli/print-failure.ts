@@ -6,8 +6,8 @@ import { taskOptions, type CommandContext } from './context.js';
 const LINKS_MAX = 16;
 
 /**
- * Replays a repro and prints its run. For a minimized run, the causes are omitted, because `briefExplanation` prints
- * them.
+ * Replays a repro and prints the run. If the repro has been minimized, the causes of the failure are left out here,
+ * because `briefExplanation` reports them.
  */
 export async function printRepro(
   file: string,

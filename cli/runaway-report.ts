@@ -2,7 +2,10 @@ import { RunawayHandler } from '../node/pool/executor.js';
 import type { RunawayReport } from '../report/json/reports.js';
 import type { Settings } from '../scenarios/index.js';
 
-/** Builds the report for a run with a runaway handler. Any other error is rethrown. */
+/**
+ * Builds the report for a run in which a handler hung or ran out of memory (a `RunawayHandler` error). Any other error
+ * is rethrown.
+ */
 export function runawayReport(
   error: unknown,
   run: { readonly scenario: string; readonly seed: string; readonly bug?: string; readonly settings: Settings },

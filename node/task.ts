@@ -24,7 +24,7 @@ export interface Progress {
   readonly done: number;
   /** The units of work planned for this stage; null if unknown. */
   readonly total: number | null;
-  /** The status line that the command would show. */
+  /** The status line that the CLI would show. */
   readonly text: string;
 }
 

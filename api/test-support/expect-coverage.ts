@@ -2,7 +2,10 @@ import { addedTotals, totalsOfRun, whyCampaignUndecided, type CheckTotal } from 
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { ScenarioFailure } from './scenario-failure.js';
 
-/** Half of fast-check's default number of runs. */
+/**
+ * The number of runs after which a check that has received no input is an error. This is half of fast-check's default
+ * number of runs.
+ */
 const RUNS_WITHOUT_INPUT_MAX = 50;
 
 const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: readonly CheckTotal[] }>();
@@ -16,7 +19,7 @@ const seen = new WeakMap<Scenario, { readonly runs: number; readonly totals: rea
  */
 export function expectCoverage(scenario: Scenario, run: ScenarioRun): void {
   const before = seen.get(scenario) ?? { runs: 0, totals: [] };
-  // Generated runs are too short to require progress.
+  // Leave out the `progress` check: generated runs are too short for progress to be required.
   const coverage = run.coverage.filter(({ check }) => check !== 'progress');
   const now = { runs: before.runs + 1, totals: addedTotals(before.totals, totalsOfRun(coverage)) };
   seen.set(scenario, now);

@@ -14,7 +14,7 @@ export interface Advice {
   readonly page?: string;
 }
 
-/** Runs a repro and formats the result as the command would, followed by the lines from `more`. */
+/** Runs a repro and formats the result as the CLI would print it, followed by the lines that `more` returns. */
 export function failureText(
   scenario: Scenario,
   repro: Repro,
@@ -32,7 +32,7 @@ export function failureText(
 /** The default output width. Test runners do not expose the width of their terminal. */
 const COLUMNS = 100;
 
-/** Renders lines as the command would print them, without colours. */
+/** Renders lines as the CLI would print them, but without colours. */
 function printed(lines: (terminal: Terminal) => readonly string[]): string {
   const columns = Number(process.env['COLUMNS']);
   const text = lines(silentTerminal(Number.isInteger(columns) && columns > 0 ? columns : COLUMNS)).join('\n');

@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/index.js';
 
-/** Thrown when a test finds a failure. The message is the report that the command would print for it. */
+/** Thrown when a test finds a failure. The message is the report that the CLI would print for the same failure. */
 export class ScenarioFailure extends Error {
   override readonly name = 'ScenarioFailure';
 }

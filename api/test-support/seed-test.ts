@@ -22,7 +22,10 @@ export interface SeedOptions {
   readonly first?: string;
   /** A planted bug to enable. */
   readonly bug?: string;
-  /** A file of seeds that failed before. They run first, and any newly failing seed is added. */
+  /**
+   * A file that lists seeds that have failed before. These seeds run first, and any newly failing seed is added to the
+   * file.
+   */
   readonly seedsFile?: string;
   /** Whether to add failing seeds to `seedsFile`. Default: true, unless the environment variable `CI` is set. */
   readonly keepSeeds?: boolean;

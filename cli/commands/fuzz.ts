@@ -91,7 +91,8 @@ async function runFuzz(target: string, flags: FuzzFlags, context: CommandContext
 async function print(report: FuzzReport, workers: number, context: CommandContext): Promise<void> {
   const { terminal, signal } = context;
   const [first] = report.failures;
-  // A failure cannot be replayed if its run never finished (it has no digest), or if its repro could not be written.
+  // Two kinds of failure cannot be replayed: one whose run never finished (so it has no digest), and one whose repro
+  // file could not be written.
   if (first?.digest === null || (first?.unwritten !== undefined && first.small === undefined)) {
     const { seed, property, message, reproduce, added } = first;
     const violations = [{ property: property!, message: message ?? '' }];

@@ -83,8 +83,8 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
 }
 
 /**
- * Returns the exit status. For a trace, it indicates whether the replay was identical; for a repro, whether the run
- * failed.
+ * Returns the exit status. When a trace is replayed, the status says whether the replay was identical to the recording.
+ * When a repro is replayed, it says whether the run failed.
  */
 function exitOf({ of, same, failure }: ReplayReport): ExitCode {
   if (of === 'trace') return same ? EXIT.ok : EXIT.violation;
@@ -115,7 +115,7 @@ function outcomeLines(report: ReplayReport, terminal: Terminal): string {
 
 function outcomeOf({ of, same, difference, failure, digest, recorded }: ReplayReport): keyof typeof OUTCOMES {
   if (of === 'trace') return same ? 'same' : 'different';
-  // The visualizer can also save a passing run as a repro.
+  // A repro does not always describe a failure: the visualizer can also save a passing run as a repro.
   if (failure === 'gone' && difference === null && digest === recorded) return 'saved';
   return failure ?? 'undecided';
 }

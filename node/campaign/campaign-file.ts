@@ -9,7 +9,7 @@ import { removeAbandoned, writeDurably } from '../files/files.js';
 import { namePart } from './repro-files.js';
 
 const EXTENSION = '.campaign';
-/** The checkpoint interval, and therefore the most work that a machine crash can lose. */
+/** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
 const SAVE_EVERY_MS = 2_000;
 
 /** The checkpoint file of a running campaign. */
@@ -62,8 +62,8 @@ export class CampaignFile {
   }
 
   /**
-   * Saves the state, unless that would overwrite the checkpoint of an earlier attempt at the same campaign that ran
-   * more seeds. A finished attempt may always overwrite another finished attempt.
+   * Saves the campaign's state. Nothing is written if the file holds an earlier attempt at the same campaign that ran
+   * more seeds, unless both attempts have finished.
    */
   save({ tally, seconds }: CampaignState, isOver: boolean): void {
     const existing = peek(this.path);

@@ -11,8 +11,8 @@ import { readReproFile } from './repro-files.js';
 import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
 
 /**
- * `fuzz`, `shrink` and `grade` explain failures automatically, which should take only a second or two. They skip the
- * search for a turning point in runs with more events than this.
+ * `fuzz`, `shrink` and `grade` explain failures automatically, which should take only a second or two. If a run has
+ * more events than this, they skip the slow search for its turning point (the event that made the failure likely).
  */
 export const QUICK_EVENTS = 300;
 
@@ -51,7 +51,7 @@ export function explainWithRepro(
 export function explainBriefly(file: string, options: TaskOptions): Promise<Explanation | null> {
   return runTask(options, {}, async (task) => {
     const repro = await readReproFile(file);
-    // If the execution modes disagree, no single event explains the failure.
+    // A determinism failure means that the execution modes gave different results, so no single event explains it.
     if (repro.property === DETERMINISM) return null;
     return explainRepro(file, repro, QUICK_EVENTS, task).catch(ignoreRunaway);
   });
@@ -88,7 +88,7 @@ async function sufficientFaults(found: Repro, task: Task): Promise<Explanation['
   reportStep(task, 3, 'finding sufficient faults');
   const host = reproHost(task);
   const { plan } = await host.writeOut(found);
-  // The explicit plan already includes everything that the swarm added.
+  // The explicit plan already includes the faults, operations and settings that the fuzzer added, so clear them here.
   const explicit: Repro = { ...found, plan, faults: [], script: [], network: {}, disk: {} };
   const [before, outcome] = await host.run([found, explicit]);
   const same = outcome !== undefined && outcome.cause !== null && outcome.cause === before?.cause;

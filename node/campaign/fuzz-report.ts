@@ -12,7 +12,7 @@ import type { SmallFailure } from './shrink-failures.js';
 /** With fewer runs than this, the rule of three (3/n) is a poor approximation. */
 const RULE_OF_THREE_RUNS_MIN = 30;
 
-/** Summarises a campaign. The report lists the failures or, if there were none, the coverage of the passing runs. */
+/** Summarizes a campaign. The report lists the failures or, if there were none, the coverage of the passing runs. */
 export function fuzzReport(
   { scenario, bug, settings }: CampaignKey,
   state: CampaignState,

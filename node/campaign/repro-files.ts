@@ -90,8 +90,8 @@ export function shrunkName(file: string, ending?: '.yaml'): string {
 }
 
 /**
- * The maximum length of one part of a file name. A name has two such parts, a counter and an extension, and must fit in
- * 255 bytes.
+ * The maximum length of one part of a file name. A file name consists of two such parts, a counter and an extension,
+ * and the whole name must fit in 255 bytes.
  */
 const PART_MAX = 100;
 

@@ -5,7 +5,10 @@ import { isWorkerLost, RunawayHandler, WorkerFailure, type OutOfMemory } from '.
 import type { Task } from '../task.js';
 import type { CampaignKey } from './campaign-key.js';
 
-/** If this many seeds crash their worker, the problem is not specific to a seed, and the campaign stops. */
+/**
+ * The campaign stops once this many seeds have crashed their worker, because the problem is then unlikely to be
+ * specific to one seed.
+ */
 const UNRUNNABLE_MAX = 5;
 
 /**

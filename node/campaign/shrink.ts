@@ -45,7 +45,7 @@ export function shrink(file: string, options: ShrinkOptions = {}): Promise<Shrin
     checkArgument('file', file, rules.string);
     const { test, runs: runsMax = SHRINK_RUNS } = options;
     const wanted = options.out ?? shrunkName(file, options.yaml === true ? '.yaml' : undefined);
-    // A repro that is already minimized only needs to be written as a test.
+    // If the repro is already minimized, skip shrinking and only write the test file.
     const isMinimized = test !== undefined && wanted === file;
     checkOutputs([isMinimized ? undefined : wanted, test], [file]);
     if (test !== undefined) checkTestName(test);
@@ -93,8 +93,8 @@ async function confirmedShrink(repro: Repro, runsMax: number, task: Task): Promi
 
 /** Returns the digest that a user will get from replaying the repro, or null if the failure would not recur. */
 function confirmed(repro: Repro, executor: Executor): Promise<string | null> {
-  // State that a protocol keeps outside its nodes persists in a worker, so a determinism failure must be confirmed in a
-  // fresh worker.
+  // If a protocol keeps state outside its nodes, that state carries over from one run to the next in the same worker. A
+  // determinism failure must therefore be confirmed in a fresh worker.
   return executor.submit({ kind: 'confirm', repro }, { isolated: repro.property === DETERMINISM });
 }
 

@@ -2,7 +2,7 @@ import type { CampaignState } from '../../search/index.js';
 import type { CampaignKey } from './campaign-key.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
-/** Each release reads every format version up to its own. */
+/** The version of the campaign file format. Each release of splitbrain can read this version and all earlier ones. */
 export const CAMPAIGN_VERSION = 1;
 
 /** The contents of a campaign file, as read by `--resume` and `merge`. */

@@ -73,8 +73,8 @@ function nameOf({ protocol, bug }: Specimen): string {
 
 function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding): ZooRow {
   const sorted = campaigns.toSorted((a, b) => (a.seeds ?? Infinity) - (b.seeds ?? Infinity) || a.seconds - b.seconds);
-  // The report shows an actual campaign, so for an even count, take the upper median instead of averaging two
-  // campaigns.
+  // The report shows the results of a real campaign. With an even number of campaigns, take the upper median instead of
+  // averaging the middle two.
   const median = sorted[campaigns.length >> 1]!;
   const { scenario, seed, property, says, sizeBefore, sizeAfter, withoutBug } = failure ?? {};
   return {

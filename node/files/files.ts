@@ -64,14 +64,17 @@ export function extensionOf(file: string): string {
 }
 
 /**
- * The environment-data key for this process's unique id, which keeps its temporary files distinct from those of other
- * processes. Worker threads inherit the id.
+ * The key under which this process's unique id is stored in the worker environment data, so that worker threads inherit
+ * the id. The id keeps this process's temporary files distinct from those of other processes.
  */
 const COMMAND = 'splitbrain command';
 if (getEnvironmentData(COMMAND) === undefined)
   setEnvironmentData(COMMAND, `${process.pid}-${randomUUID().slice(0, 8)}`);
 
-/** Returns the temporary name under which a file is written. For a symbolic link, it is next to the target. */
+/**
+ * Returns the temporary path to write to before renaming to `file`. If `file` is a symbolic link, the temporary file is
+ * placed next to the link's target.
+ */
 export function partialName(file: string): string {
   return `${resolvedName(file)}.${String(getEnvironmentData(COMMAND))}.partial`;
 }
@@ -80,7 +83,7 @@ function resolvedName(file: string): string {
   return existsSync(file) ? realpathSync(file) : file;
 }
 
-/** A temporary file that has not been modified for this long is no longer being written. */
+/** A temporary file that has not been modified for this long is assumed to be abandoned. */
 const ABANDONED_MS = 60_000;
 
 /**

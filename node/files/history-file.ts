@@ -9,7 +9,10 @@ import { extensionOf, writeAtomically } from './files.js';
 
 type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable<string>;
 
-/** Writers by file extension. Keep `HISTORY_FORMATS_HELP`, the help text, in sync. */
+/**
+ * The history writer for each file extension. When changing this table, also update the help text in
+ * `HISTORY_FORMATS_HELP`.
+ */
 const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
   ['.edn', (history) => jepsenLines(history)],
   // Porcupine assumes an empty initial state and takes read results literally, so rewrite the history to make the

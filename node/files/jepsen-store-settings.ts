@@ -39,8 +39,8 @@ const REGISTER = ['read', 'write', 'cas'];
 const ADDS = ['add', 'read'];
 
 /**
- * Maelstrom's workloads have fixed names. Jepsen's tests are recognised by the output of their checkers, or by a word
- * in their names.
+ * The tests that can be recognized. Maelstrom's workloads have fixed names. Jepsen's tests are recognized by the output
+ * of their checkers, or by a word in their names.
  */
 const TESTS: readonly KnownTest[] = [
   { model: 'cas-register', operations: REGISTER, name: /^lin-kv$/, results: /#knossos\.model\.CASRegister\b/ },

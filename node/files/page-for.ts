@@ -7,7 +7,7 @@ import type { Executor } from '../pool/executor.js';
 import { extensionOf, readText } from './files.js';
 import { pageHtml } from './page-html.js';
 
-/** Selects the run to show, if the target is a scenario. */
+/** The options that select which run to show when the target is a scenario. */
 export interface PageOptions {
   readonly seed: string;
   readonly set?: Settings;

@@ -25,7 +25,8 @@ export async function protocolOfScript(
 }
 
 /**
- * Returns the scenario defined by a script's header. The trace of a scripted run names the script file as its scenario.
+ * Returns the scenario that a script's header defines. This is needed because the trace of a scripted run gives the
+ * script file as its scenario.
  */
 export async function scenarioOfScript(file: string, load: LoadScenario): Promise<Scenario> {
   const text = readText(file);

@@ -6,7 +6,7 @@ import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
 import { extensionOf, isYaml, readText, writeAtomically } from './files.js';
 
-/** @throws UsageError if vitest would not recognise the file name as a test */
+/** @throws UsageError if vitest would not recognize the file name as a test */
 export function checkTestName(file: string): void {
   if (/\.(test|spec)\.m?ts$/.test(file)) return;
   throw new UsageError('test-file', `vitest will not recognise ${file} as a test`, 'use a name such as store.test.ts');

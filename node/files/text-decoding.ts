@@ -102,7 +102,10 @@ export function utf16In(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : null;
 }
 
-/** Returns the index of the first U+FFFD that replaces invalid bytes, skipping any that were in the input. */
+/**
+ * Returns the index of the first U+FFFD character that the decoder substituted for invalid bytes. Any U+FFFD that was
+ * already in the input is skipped.
+ */
 function firstReplaced(bytes: Buffer, text: string): number {
   let offset = 0;
   let from = 0;

@@ -35,7 +35,10 @@ export interface Miss {
 
 /** A message from the grading process. Each result is sent as soon as it is known. */
 export type Finding =
-  /** The file could not be graded completely. `why` is a phrase that follows the file name, such as "is empty". */
+  /**
+   * The file could not be graded completely. `why` gives the reason, worded to be printed after the file name, such as
+   * "is empty".
+   */
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'goal'; readonly result: GoalResult }
   /** One minimized failure with its explanation. */

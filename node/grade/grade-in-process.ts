@@ -17,7 +17,8 @@ export function gradeInProcess(assignment: Assignment, interrupted: () => boolea
     const end = (findings: Findings | null): void => {
       clearInterval(watch);
       child.removeAllListeners().kill('SIGKILL');
-      // If every goal has a result, the limit was exceeded while explaining a failure, so the grade is still valid.
+      // If every goal already has a result, any crash or exceeded limit came later, while a failure was being
+      // explained. The grade is then still valid.
       const isWhole = findings?.goals.length === assignment.goals.length;
       resolve(isWhole ? { ...findings!, refused: null } : findings);
     };

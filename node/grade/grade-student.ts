@@ -83,7 +83,8 @@ async function externalState(
 }
 
 function missOf({ seed, property, message, verdict, repro }: SeedOutcome): Miss {
-  // A run is undecided if it exhausts its budget, or if a check of the goal had no input.
+  // A run is undecided either because it exhausted its budget or because one of the goal's checks had no input. Only
+  // the first case suggests an endless run.
   const isEndless = verdict === 'undecided' && !message?.includes(' was not checked: ');
   const says = isEndless ? `${message}: check whether messages keep triggering further messages forever` : message;
   return { seed, property, message: says ?? '', repro };

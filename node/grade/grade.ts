@@ -23,7 +23,7 @@ import { studentsIn, type Student } from './students.js';
 export interface GradeOptions extends TaskOptions {
   /** The name of a built-in exercise, or a file that exports one. Default: the only built-in exercise. */
   readonly exercise?: string;
-  /** The number of seeds for each goal. The default is the same as the command's. */
+  /** The number of seeds for each goal. The default is the same as for `splitbrain grade`. */
   readonly seeds?: number;
   /** The first seed. Default: `1`. */
   readonly seed?: string;

@@ -6,7 +6,7 @@ export const HEAP_MAX_MB = 500;
 /** A handler that runs longer than this is considered hung. `SPLITBRAIN_HANG_MS` overrides the limit. */
 export const HANG_MS = 3_000;
 /**
- * If a grading process sends no message for this long, it is assumed to be unable to enforce its own limits, and is
- * killed.
+ * If a grading process sends no message for this long, the parent process assumes that it can no longer enforce its own
+ * CPU and memory limits, and kills it.
  */
 export const SILENCE_MS = 20 * CPU_MS_MAX;

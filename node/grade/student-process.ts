@@ -4,8 +4,8 @@ import { gradeSubmission } from './grade-student.js';
 import { CPU_MS_MAX, MEMORY_MAX } from './limits.js';
 
 /**
- * The entry point of the child process that grades one submission in isolation. It sends each result to the parent
- * immediately, and the parent kills it after the last result.
+ * The entry point of the child process that grades one submission in isolation. The child sends each result to the
+ * parent as soon as it is known, and the parent kills the child after the last result.
  */
 
 const POLL_MS = 250;

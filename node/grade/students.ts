@@ -35,7 +35,7 @@ export function studentsIn(folder: string, ours: string): StudentFiles {
   const found = names.filter((name) => isFolder(join(folder, name)) || isCode(name));
   const students = found.map((name): Student => {
     const path = join(folder, name);
-    // `anna.ts` and `anna.js` are separate submissions, so they keep their extensions.
+    // If both `anna.ts` and `anna.js` exist, they are separate submissions, so their names keep the file extensions.
     const isAlone = found.filter((other) => nameOf(other) === nameOf(name)).length === 1;
     const called = isAlone ? nameOf(name) : name.normalize();
     return { name: called, file: isFolder(path) ? fileIn(path) : path };

@@ -16,8 +16,8 @@ const BUILT_IN = [
 ];
 
 /**
- * Loads a submission and checks that it can be graded. Returns null if so, and otherwise the reason, as a phrase that
- * follows the file name.
+ * Loads a submission and checks that it can be graded. Returns null if it can. Otherwise, returns the reason, worded to
+ * be printed after the file name.
  */
 export async function examineSubmission(file: string): Promise<string | null> {
   const before = builtIns();
@@ -25,7 +25,7 @@ export async function examineSubmission(file: string): Promise<string | null> {
     if (error instanceof UsageError) return error;
     throw error;
   });
-  // Report a modified built-in first, because it may have caused any load error.
+  // Report a modified built-in before a load error, because the modification may be what caused the error.
   const changed = firstDifference(before, builtIns());
   if (changed !== undefined) return `modifies the built-in ${changed}, which other code relies on`;
   if (exported instanceof UsageError) throw exported;

@@ -20,7 +20,10 @@ const RUN_US = 60 * US_PER_SECOND;
 const GRACE_US = US_PER_SECOND;
 /** The spacing of events in a history that has no timestamps. */
 const SPACING_US = 10_000;
-/** A first timestamp later than this must be an absolute time, since no test waits an hour for its first event. */
+/**
+ * If the first timestamp is later than this, the timestamps must be absolute times, since no test waits an hour for its
+ * first event.
+ */
 const LATE_US = 3_600 * US_PER_SECOND;
 const SKIPPED_SHOWN_MAX = 5;
 
@@ -78,8 +81,9 @@ export async function importHistory(
 }
 
 /**
- * Normalises timestamps to start near zero. Jepsen measures time from the start of the test, other tools use the Unix
- * epoch, and histories without timestamps use the event index as the time.
+ * Normalizes timestamps so that they start near zero. Jepsen measures time from the start of the test, while other
+ * tools use the Unix epoch. A history without timestamps has event indices in place of times, so its events are spaced
+ * evenly.
  */
 function withTimes(history: History): History {
   const [first] = history as readonly [History[number]];

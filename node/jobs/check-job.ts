@@ -17,7 +17,7 @@ import { TextPieces } from '../files/text-pieces.js';
 
 const CERTIFIED = '  certified: confirmed by an independent checker';
 
-/** Formats the operation orders that certify an `ok` result. */
+/** Formats the valid orderings of the operations that were found for an `ok` result. */
 function orderText(checked: Judgement, bars: readonly EvidenceBar[], colour: boolean): string {
   const orders = checked.orders();
   if (orders.length === 0)
@@ -27,8 +27,8 @@ function orderText(checked: Judgement, bars: readonly EvidenceBar[], colour: boo
 }
 
 /**
- * Yields the input chunks, and throws if the check is cancelled, because there is no partial result until the history
- * has been read.
+ * Yields the chunks of the input. If the check is cancelled while they are being read, it throws, because there is no
+ * partial result to return until the whole history has been read.
  */
 function* untilStopped(pieces: Iterable<string>, stopped: () => boolean): Generator<string, void> {
   for (const piece of pieces) {

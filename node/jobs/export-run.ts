@@ -101,7 +101,7 @@ async function runAs(
   }
 }
 
-/** @param named the user's input file, for error messages */
+/** @param named the name of the file that the user passed, for use in error messages */
 function traceAs(
   form: RunExport,
   trace: string,
@@ -134,8 +134,8 @@ function traceAs(
 async function reproIn(file: string, executor: Executor): Promise<Repro> {
   if (isRepro(file)) return readRepro(readText(file), file);
   const trace = readTraceEvents(linesOf(new TextPieces(file)), () => {});
-  // A failing trace written by an older release can replay identically but have a different digest, so prefer the
-  // digest of the replay.
+  // If an older release wrote a trace of a failing run, the trace can replay identically and still have a different
+  // digest. Prefer the digest computed by the replay.
   const replayed = await executor.submit({ ...QUIET_REPLAY, file });
   const digest = (replayed.same ? replayed.digest : null) ?? trace.footer.digest;
   const drawn = { ...reproOfTrace(trace), digest };

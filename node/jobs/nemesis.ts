@@ -4,9 +4,10 @@ import { leads } from '../../report/embed/leading-role.js';
 
 /**
  * Converts faults and leadership changes into Jepsen nemesis events, such as `start-partition` and `stop-leader`.
- * Leaders are known only if the trace records states.
+ * Leadership changes are available only if the trace records node states.
  *
- * @param injected the injected faults in order; each is attached to its event, so that `import` can replay it
+ * @param injected the injected faults, in order. Each fault is attached to the nemesis event that starts it, so that
+ *   `splitbrain import` can replay the fault.
  */
 export function nemesisOf(events: Iterable<TraceEvent>, injected: readonly Fault[] = []): HistoryEvent[] {
   const lines: HistoryEvent[] = [];
@@ -19,7 +20,7 @@ export function nemesisOf(events: Iterable<TraceEvent>, injected: readonly Fault
     if (kind === 'fault' && (name === 'begin' || name === 'end')) {
       const { fault, family } = body as { readonly fault: number; readonly family: string };
       const details = { says: why ?? family, of: `fault ${fault}` };
-      // A fault that was triggered by an event is recorded one microsecond later.
+      // If an event triggered the fault, the time stored in `injected` is one microsecond after that event.
       const exact = name === 'begin' && (injected[next]?.at ?? Infinity) <= time + 1 ? injected[next++] : undefined;
       const value = exact === undefined ? details : { ...details, fault: exact as unknown as Value };
       note(time, `${name === 'begin' ? 'start' : 'stop'}-${family}`, value);

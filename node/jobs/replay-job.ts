@@ -34,8 +34,8 @@ import { linesOf, TextPieces } from '../files/text-pieces.js';
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
 /**
- * Replays a trace or a repro. A trace's choices must match the run exactly and in order, whereas a repro's choices are
- * looked up by key.
+ * Replays a trace or a repro. The random choices recorded in a trace must match the run exactly and in order, whereas
+ * the choices in a repro are looked up by key.
  */
 export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
   const text = job.source ?? new TextPieces(job.file);
@@ -138,7 +138,7 @@ async function replayRepro(
   const common = { ...optionsOf(repro), host };
   const page = await forPage(scenario, job.htmlFile);
   const outputs = withFileErrors(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
-  // A written trace must contain every choice, so that it can be replayed strictly.
+  // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
   const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
   const run = withFileErrors(nameOf(job.file), text, () => runRepro(known, repro, options));
   const failure = failureIn(run, repro.property);
@@ -280,7 +280,8 @@ function sameEvent(a: TraceEvent, b: TraceEvent): boolean {
     a.node === b.node &&
     a.peer === b.peer &&
     a.name === b.name &&
-    // The text of a mark or a violation is not part of the digest and may have been reworded.
+    // The text of a mark (an annotation from the protocol) or of a violation may have been reworded since the trace was
+    // written. It is not part of the digest, so it is not compared.
     (a.kind === 'mark' || a.kind === 'violation' || a.why === b.why)
   );
 }

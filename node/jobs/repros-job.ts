@@ -15,7 +15,7 @@ import type { Scenario } from '../../scenarios/index.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 
-/** Runs a batch of the shrinker's candidates. */
+/** Runs a batch of candidate repros for the shrinker. */
 export async function runRepros(repros: readonly Repro[], load: LoadScenario, host: HostServices): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   for (const repro of repros) outcomes.push(tryRepro(await scenarioOf(repro, load), repro, { host }));

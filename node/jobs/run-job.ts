@@ -117,7 +117,7 @@ export async function forPage({ file }: Scenario, htmlFile: string | undefined):
   };
 }
 
-/** With `history: measured`, the HTML output has latency plots instead of events. */
+/** If the scenario sets `history: measured`, the HTML output shows latency plots instead of individual events. */
 async function forLatencyPage(htmlFile: string | undefined): Promise<Pick<Outputs, 'latencyPage'>> {
   return htmlFile === undefined ? {} : import('../../report/html/latency-page.js');
 }
@@ -230,10 +230,10 @@ export function reportOf(
   };
 }
 
-/** The number of causal steps shown next to the evidence. */
+/** The number of events leading up to a violation that are shown in the report. */
 const CAUSES_MAX = 6;
 
-/** Returns the last steps before a violation, if the protocol described them with marks. */
+/** Returns the last steps before a violation, provided that the protocol has annotated those steps with marks. */
 function causesOf(run: ScenarioRun): Pick<RunReport, 'causes'> {
   if (run.verdict !== 'violation' || run.result.trace === null) return {};
   const causes = lastCauses(run, CAUSES_MAX);

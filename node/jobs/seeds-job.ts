@@ -10,7 +10,10 @@ import { loadOnce } from '../loading/loaded-scenarios.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
-/** A fuzzing batch returns after this long, which bounds the work lost if the process is killed. */
+/**
+ * A batch of fuzzing seeds returns its results after this long, which limits how much work is lost if the process is
+ * killed.
+ */
 const BATCH_MS_MAX = 250;
 
 /**

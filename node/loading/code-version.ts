@@ -2,7 +2,10 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-/** The paths that an import can resolve to, as in the scenario loader. For example, `./vote.js` can mean `vote.ts`. */
+/**
+ * The files that an import path can resolve to, following the same rules as the scenario loader. For example,
+ * `./vote.js` can refer to `vote.ts`.
+ */
 const CANDIDATES = [
   (path: string) => path,
   (path: string) => path.replace(/\.([cm]?)js$/, '.$1ts'),

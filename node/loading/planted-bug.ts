@@ -9,9 +9,9 @@ interface BugFlags {
 }
 
 /**
- * Determines which planted bug to enable for a scenario. An explicit `bug` takes precedence. Otherwise, a scenario
- * named `…/bug-…` runs with the first planted bug whose `scenario` field names it. All other scenarios run unchanged,
- * even if they can expose a bug.
+ * Determines which planted bug to enable for a scenario. An explicit `bug` flag takes precedence. Otherwise, if the
+ * scenario's name has the form `…/bug-…`, it runs with the first planted bug that lists this scenario in its `scenario`
+ * field. All other scenarios run unchanged, even if they can expose a bug.
  */
 export async function withPlantedBug<Flags extends BugFlags>(target: string, flags: Flags): Promise<Flags> {
   const { bug: asked, ...others } = flags;
@@ -27,8 +27,8 @@ export async function withPlantedBug<Flags extends BugFlags>(target: string, fla
 }
 
 /**
- * True if the scenario enables a bug through its own `bug` field. `--bug none` then overrides that field as `--set`
- * would, so that traces and repros record the change.
+ * True if the scenario enables a bug through its own `bug` field. In that case, `--bug none` is turned into a `--set`
+ * override of the field, so that traces and repros record the change.
  */
 async function hasBugField(target: string): Promise<boolean> {
   if (isBugScenario(target)) return false;

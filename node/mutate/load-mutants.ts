@@ -93,7 +93,8 @@ async function instrumentingLoader(targets: readonly string[], mutants: Mutant[]
     virtualModules: await ourModules(shipped.length > 0),
   };
   const plain = createJiti(import.meta.url, options);
-  // Every scenario file reloads the protocol. Caching the transformed code keeps the mutants' numbers stable.
+  // Each scenario file loads the protocol again. Cache the transformed code, so that each mutant keeps the same number
+  // across these loads.
   const known = new Map<string, string>();
   const transform = (given: TransformOptions): { code: string } => {
     const { filename = '', source } = given;

@@ -44,16 +44,16 @@ export interface TestOptions {
 }
 
 /**
- * A mutant is treated as non-terminating if its run takes this many times as many events or steps as the original run,
- * plus a fixed margin.
+ * A mutant is treated as non-terminating if its run exceeds the original run's number of events or steps by this
+ * factor, plus a fixed margin.
  */
 const SLOWDOWN_MAX = 20;
 const EVENTS_SPARE = 10_000;
 const STEPS_SPARE = 1_000_000;
 
 /**
- * A run of the unmodified code. `seen` records which mutants would have computed a different value during this run;
- * only those mutants can change its outcome.
+ * A run of the unmodified code. `seen` records which mutants would have computed a different value during this run. No
+ * other mutant can change the outcome of the run.
  */
 interface Baseline extends Trial {
   readonly digest: string | null;
@@ -138,9 +138,9 @@ export async function testMutants(
 const UNLIMITED = { eventsMax: 10_000_000, stepsMax: Infinity, both: false };
 
 /**
- * True if a mutant is in handler code rather than in the invariants, roles or scenarios in the same files. If the
- * mutated code never ran, the result is taken from the innermost enclosing function that did run or, failing that, from
- * the file as a whole.
+ * True if a mutant is in the protocol's handlers, as opposed to the invariants, role functions or scenarios defined in
+ * the same files. If the mutated code never ran, it is classified like the innermost enclosing function that did run.
+ * If no enclosing function ran either, it counts as handler code if a handler ran any code in that file.
  */
 function isInHandlerCode(mutants: readonly Mutant[], index: number, seen: Uint8Array): boolean {
   const own = seen[index]!;

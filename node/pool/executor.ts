@@ -3,11 +3,11 @@ import type { Micros } from '../../engine/time.js';
 import type { Job, ResultOf } from './jobs.js';
 
 /**
- * Runs jobs, usually in parallel. Campaigns, shrinking, studies, mutation testing, grading and the zoo do all their
- * simulation through this interface. {@link WorkerPool} implements it with local threads.
+ * Runs jobs, usually in parallel. Campaigns, shrinking, studies, mutation testing, grading and `splitbrain zoo` run all
+ * their simulations through this interface. {@link WorkerPool} implements it with local threads.
  *
- * Jobs may start and finish in any order: results never depend on it. Jobs name files by path, so every worker needs
- * the same version of splitbrain and the same files, relative to its working directory.
+ * Jobs may start and finish in any order without affecting the results. Jobs refer to files by path, so every worker
+ * needs the same version of splitbrain and the same files, relative to its working directory.
  */
 export interface Executor {
   /** The number of jobs that can usefully run at the same time. It is the default for the `workers` option. */

@@ -68,9 +68,9 @@ export type Job =
       readonly settings: Settings;
       readonly bug?: string;
       readonly seeds: readonly string[];
-      /** Whether each seed adds random faults from the scenario's swarm. */
+      /** Whether each seed injects extra random faults, as allowed by the scenario's `swarm` setting. */
       readonly swarm: boolean;
-      /** Stop each run at the first violation. Always on with `swarm`. */
+      /** Stop each run at the first violation. Runs always stop there if `swarm` is true. */
       readonly online?: boolean;
     }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
@@ -165,7 +165,7 @@ export interface JobResults {
   check: CheckedHistory;
   cap: CapReport;
   zoo: ZooFinding;
-  /** The reason why the file cannot be graded, as a phrase that follows the file name; null if the file is valid. */
+  /** The reason why the file cannot be graded, worded to be printed after the file name. Null if the file is valid. */
   submission: string | null;
   /** Null if the job was cancelled. */
   grade: Findings | null;
@@ -193,7 +193,9 @@ export type ResultOf<J extends Job> = JobResults[J['kind']];
 export const SHARED = {
   /** The number of steps so far. */
   steps: 0,
-  /** The key of the running handler; 0 between steps; `LOADING` while a scenario file loads. */
+  /**
+   * The numeric key of the running handler. The value is 0 between steps, and `LOADING` while a scenario file loads.
+   */
   handler: 1,
   /** The index of the current seed, if the job has several seeds. */
   seed: 2,

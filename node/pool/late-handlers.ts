@@ -1,8 +1,8 @@
 import { asProtocolFault } from '../../engine/errors.js';
 
 /**
- * Errors from asynchronous code that a handler started but did not return, as in `void later()`. A run never yields to
- * the event loop, so such code resumes only after the run has ended.
+ * Errors from asynchronous code that a handler started without returning its promise, as in `void later()`. A run never
+ * yields to the event loop, so such code resumes only after the run has ended.
  */
 const late: unknown[] = [];
 

@@ -85,7 +85,8 @@ class WatchedWorker {
       let sampledAt = performance.now();
       const watch = setInterval(() => {
         const now = performance.now();
-        // If this process was suspended or the timer fired late, do not count the unobserved time.
+        // Count at most one polling interval, because a longer gap means that this process was suspended or the timer
+        // fired late.
         const observedMs = Math.min(now - sampledAt, POLL_MS);
         const use = threadUsage(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - sampledAt);
         sampledAt = now;
@@ -181,7 +182,10 @@ class WatchedWorker {
 class MemoryWatch {
   private readonly atFirst = process.memoryUsage.rss();
   private latest = 0;
-  /** The increase in the process's memory use, in bytes, as of the last sample before the current step was observed. */
+  /**
+   * How much the process's memory use had grown, in bytes, at the last sample taken before the current step was first
+   * seen.
+   */
   private grown = 0;
   private step = 0;
 
@@ -194,7 +198,8 @@ class MemoryWatch {
   ranOut(handler: string | null, step: number, seedIndex: number): Error {
     const limit = getHeapStatistics().heap_size_limit;
     const size = `${Math.round(limit / 1_000_000)} MB`;
-    // No normal run uses half of the heap in a single step, so blame the handler.
+    // If memory use had grown by less than half of the heap limit before this step, the handler is to blame: no normal
+    // run uses half of the heap in a single step.
     if (handler !== null && this.grown < limit / 2) {
       const message = `${handler} ran out of memory (${size}) in step ${step}: it allocates without limit`;
       return new RunawayHandler(message, 'handlers-return', seedIndex, true);
@@ -205,8 +210,8 @@ class MemoryWatch {
 }
 
 function startThread(entry: URL, workerData: object): Worker {
-  // Threads inherit Node's flags, and `--input-type` (as in `node --input-type=module -e …`) forbids a file as the
-  // entry point.
+  // Threads inherit Node's flags. With `--input-type` (as in `node --input-type=module -e …`), Node does not accept a
+  // file as the entry point, so import the file from evaluated code instead.
   return process.execArgv.some((flag) => flag.startsWith('--input-type'))
     ? new Worker(`import(${JSON.stringify(entry.href)})`, { eval: true, workerData })
     : new Worker(entry, { workerData });

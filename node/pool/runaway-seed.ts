@@ -7,8 +7,8 @@ import { loadScenario } from '../loading/load.js';
 import type { RunawayHandler } from './executor.js';
 
 /**
- * Builds the outcome of a seed with a runaway handler. This runs on the main thread, because the worker has been
- * terminated.
+ * Builds the outcome for a seed in which a handler hung or kept running after the run had ended. This function runs on
+ * the main thread, because the worker has been terminated.
  */
 export async function runawayOutcome(
   target: string,

@@ -39,8 +39,8 @@ export function threadUsage(thread: number): ThreadUsage | null {
 }
 
 /**
- * A fallback for `threadUsage` that estimates a thread's usage as a fraction of the whole process's. It errs on the low
- * side, to allow for garbage collection and compiler threads.
+ * A fallback for `threadUsage` that estimates a thread's CPU usage as a fraction of the usage of the whole process. The
+ * estimate is deliberately low, because garbage collection and compiler threads also use CPU time.
  */
 export class ShareOfProcess {
   private before = process.cpuUsage();

@@ -8,7 +8,10 @@ import { restrictProcess } from './protocol-process.js';
 import { serializeError } from './serialize-error.js';
 import { threadId } from './thread-time.js';
 
-/** History checks use `check-worker.ts`, which starts faster. Grading uses a separate process. */
+/**
+ * The jobs that this worker runs. History checks run in `check-worker.ts`, which starts faster, and grading runs in a
+ * separate process.
+ */
 type RunningJob = Exclude<Job, { kind: 'check' | 'grade' }>;
 
 /** The worker thread runs one job at a time. The main thread monitors it through this shared memory. */
@@ -91,7 +94,7 @@ async function execute(job: RunningJob): Promise<unknown> {
       return (await import('../jobs/repros-job.js')).confirmRepro(job.repro, load, host);
     case 'cap': {
       const { capStores, measureCap } = await import('../../scenarios/index.js');
-      // Hang detection is not needed here, because `cap` runs only built-in protocols, so no host is passed.
+      // No host services are passed here. `cap` runs only built-in protocols, so it does not need hang detection.
       return measureCap(capStores[job.store]!, job.seeds, (done) => post({ type: 'progress', done }));
     }
     case 'zoo':

@@ -34,8 +34,8 @@ export function sumUpFigures(study: Study, measured: readonly Measured[]): reado
 
 /**
  * Averages one metric over all seeds. The expected value and the tolerance can also vary with the seed, because they
- * may come from a random model or from the sample. They are averaged in the same way as the measurement, so a metric
- * that matches exactly with every seed also matches on average.
+ * may be computed from a random model or from the measured sample. They are averaged in the same way as the
+ * measurement, so that if the measurement equals the expected value for every seed, the two averages are equal too.
  */
 function rowOf(figures: ExperimentFigures['figures']): FigureRow {
   const { name, unit } = figures[0]!;

@@ -21,7 +21,8 @@ export function measure(report: RunReport): Readonly<Record<Metric, number | nul
     throughput,
     p50: latency === null ? null : latency.p50 / 1_000,
     p99: latency === null ? null : latency.p99 / 1_000,
-    // With `history: measured`, there are no availability phases.
+    // If the scenario sets `history: measured`, the report has no availability phases, so this metric cannot be
+    // computed.
     silence: availability.length === 0 ? null : Math.max(...availability.map((phase) => phase.longestSilence)) / 1_000,
   };
 }

@@ -168,8 +168,8 @@ function lineOf({ configurations }: Study, { configuration, ...rest }: Measured)
 const RESULTS = /^(runs\.jsonl|(runs|table|figures)\.csv|manifest\.json|index\.html)$/;
 
 /**
- * Moves results from a different build of splitbrain to a subfolder, so that their runs are repeated. Another build may
- * measure differently, so its results must not be mixed with new ones.
+ * If the folder holds results from a different build of splitbrain, moves them to a subfolder, so that all runs are
+ * repeated. Another build may measure differently, so its results must not be mixed with new ones.
  */
 function setAsideOtherBuild(folder: string, { build }: Inputs, log: Task['log']): void {
   const file = join(folder, RUNS);

@@ -146,13 +146,16 @@ function firstView(record: PageRecord, live: LiveRun | null, lesson: LessonPlaye
   return view;
 }
 
-/** Creates the view for another branch. A new branch opens at its intervention; otherwise the current time is kept. */
+/**
+ * Creates the view after a switch to another branch of the run. A newly created branch opens at the user's intervention
+ * that created it. Any other branch opens at the current time.
+ */
 function nextView({ record, fork }: Branch, before: ViewContext): ViewContext {
   const { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, player, axis, live } = before;
   const isChange = fork?.from.record === before.model.record;
   const shared = { pinnedNode, stateView, foldsHeartbeats, showsCones, openTool, differsAt: fork?.sameEvents ?? null };
-  // Event IDs are unchanged up to the intervention, so the selected message can stay selected, for example to delay it
-  // a second time.
+  // The new branch has the same event IDs as its parent up to the user's intervention. The selected message can
+  // therefore stay selected, for example so that the user can delay it a second time.
   const view = {
     ...viewOf(record, live, before.showsFuture, before.model),
     ...shared,

@@ -78,7 +78,10 @@ export function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
   }
 }
 
-/** Handles the shortcuts for interventions: `1` to `9` select a node, and letters trigger the action buttons. */
+/**
+ * Handles the keyboard shortcuts that let the user intervene in a run: `1` to `9` select a node, and letters trigger
+ * the action buttons.
+ */
 function handleInterventionKey(key: string, view: ViewContext): boolean {
   const { live, model, pinnedNode, pinnedMessage } = view;
   if (live === null) return false;
@@ -112,6 +115,7 @@ function isTyping(event: KeyboardEvent): boolean {
   if (!(target instanceof HTMLInputElement)) return false;
   // In a lesson's question, leave the space bar and the arrow keys to the radio buttons.
   if (target.type === 'radio') return event.key === ' ' || event.key.startsWith('Arrow');
-  // The only slider is the playback position. There, the arrow keys should step by one event, not by one microsecond.
+  // The only slider on the page sets the playback position. When it has focus, the arrow keys should still step by one
+  // event, not by one microsecond.
   return target.type !== 'range' && target.type !== 'checkbox';
 }

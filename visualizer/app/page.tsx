@@ -17,7 +17,10 @@ import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
 import { Problem } from './problem.js';
 import { CATALOGUE } from '../header/run-header.js';
 
-/** Runs with more events than this are read-only, because every intervention re-executes the whole run. */
+/**
+ * Runs with more events than this are read-only, because the whole run is re-executed each time the user intervenes,
+ * for example by crashing a node.
+ */
 const LIVE_EVENTS_MAX = 200_000;
 
 /** The top-level state: an embedded run, a run named by the URL, a dropped file, or the catalogue. */

@@ -45,7 +45,8 @@ export function placeAll(nodes: readonly string[], clients: readonly string[]): 
     for (const [index, client] of members.entries()) {
       const y = (CLUSTER_HEIGHT * (index + 0.5)) / members.length;
       const size = Math.max(5, Math.min(13, CLUSTER_HEIGHT / members.length / 2 - 1));
-      // If a side has only one client, keep it away from the vertical centre, where the ellipse is widest.
+      // If a side has only one client, keep that client away from the vertical centre, where the ellipse of nodes is
+      // widest.
       places.set(client, { x: side === 0 ? 22 : CLUSTER_WIDTH - 22, y: members.length === 1 ? 42 : y, radius: size });
     }
   }

@@ -152,7 +152,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
   const up = status === 'up' || status === 'paused';
   const small = place.radius <= SMALL_RADIUS_MAX;
   const words = status === 'down' ? 'down' : status === 'unstarted' ? 'not started' : (role?.name ?? 'up');
-  // Omit the term label if the term is a placeholder without digits, such as a ballot that is not yet assigned.
+  // Omit the term label if the term is a placeholder without digits, such as a ballot that has not been assigned yet.
   const term = role?.term === undefined || !up || !/\d/.test(String(role.term)) ? '' : `${model.termName} ${role.term}`;
   const choose = (): void => {
     pinnedNode.value = name;
@@ -167,7 +167,7 @@ function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
       tabindex={0}
       aria-label={`${name}: ${words}${term === '' ? '' : `, ${term}`}${status === 'paused' ? ', paused' : ''}. Show its state.`}
       onClick={choose}
-      // Remove focus after a click, as for buttons, so that the space bar starts playback.
+      // Remove focus after a click, as is done for buttons, so that the space bar starts playback.
       onMouseUp={(event) => event.currentTarget.blur()}
       {...dragHandlers}
       onKeyDown={(event) => {

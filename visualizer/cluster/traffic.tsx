@@ -76,7 +76,10 @@ export function Traffic(props: { readonly places: ReadonlyMap<string, Place> }):
   );
 }
 
-/** Returns labels for the dots, omitting any that would overlap another label or a node. */
+/**
+ * Returns labels for the dots that represent messages in flight, omitting any label that would overlap another label or
+ * a node.
+ */
 function dotNames(
   moving: readonly Moving[],
   places: ReadonlyMap<string, Place>,

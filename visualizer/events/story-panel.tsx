@@ -15,7 +15,10 @@ const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonl
   { kind: 'violation', says: 'violations', sign: '✗' },
 ];
 
-/** The maximum number of entries rendered. If the story has more, only the entries around the cursor are shown. */
+/**
+ * The maximum number of entries rendered in the story panel. If there are more, only the entries around the cursor are
+ * shown.
+ */
 const LINES_MAX = 120;
 
 /** The story panel: a chronological summary of faults, role changes, marks and violations. */

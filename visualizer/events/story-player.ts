@@ -3,13 +3,17 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { StoryItem } from '../../report/model/story.js';
 
 /**
- * Story mode timing: the time taken to skip an idle period, and the base and per-character times for showing an entry.
+ * The timing of story mode, in which playback pauses at each key event. `APPROACH_SECONDS` is the time taken to skip an
+ * idle period. Each entry is then shown for `ENTRY_SECONDS`, plus `CHARACTER_SECONDS` per character of its text.
  */
 const APPROACH_SECONDS = 0.5;
 const ENTRY_SECONDS = 1;
 const CHARACTER_SECONDS = 0.035;
 
-/** Drives playback in story mode: it fast-forwards through idle periods and pauses at each story entry. */
+/**
+ * Drives playback in story mode, which fast-forwards through idle periods and pauses at each key event (a "story
+ * entry"), such as a fault or a role change.
+ */
 export class StoryPlayer {
   private readonly line = signal<StoryItem | null>(null);
   private toRead = 0;
@@ -44,7 +48,7 @@ export class StoryPlayer {
     this.line.value = null;
     const { story, timeOf, endTime, flightUs } = this.model;
     const next = story.find(
-      // Pause only once for several faults at the same instant.
+      // If several faults happen at the same instant, pause only once.
       ({ at, kind }) => at > cursor && kind !== 'mark' && (kind !== 'fault' || timeOf(at) > now),
     );
     const gap = (next === undefined ? endTime : timeOf(next.at)) - now;

@@ -61,7 +61,7 @@ export function RunHeader(): JSX.Element {
   );
 }
 
-/** The scenario's summary and the point it illustrates. */
+/** Shows the scenario's summary and the point that the scenario illustrates. */
 export function About(): JSX.Element | null {
   const { model } = useRun();
   const { about } = model.record;

@@ -9,10 +9,10 @@ import { nameOfRun, saveFile } from '../app/save-file.js';
 import { useRun } from '../app/view-context.js';
 
 /**
- * The branch bar, with one button per branch. It appears once there are two branches.
+ * The branch bar, with one button for each branch of the run. It appears once there are two branches.
  *
- * @param props.areExpected if true, the bar is shown from the start, so that the first intervention does not shift the
- *   layout
+ * @param props.areExpected if true, the bar is shown from the start, so that the layout does not shift when the user
+ *   first changes the run
  */
 export function Branches(props: { readonly areExpected: boolean }): JSX.Element | null {
   const { live } = useRun();
@@ -67,7 +67,8 @@ function Comparison(props: { readonly live: LiveRun; readonly fork: Fork }): JSX
 function branchLabel({ record, fork }: Branch, index: number): string {
   if (fork === null) return 'original run';
   const done = record.events.slice(fork.sameEvents, fork.changedEvents);
-  // Use the last fault, because dragging a node to another group first heals the old partition.
+  // Label the branch with the last fault. Dragging a node to another group produces two fault events: one heals the old
+  // partition, and one starts the new partition.
   const event = done.findLast(({ kind }) => kind === 'fault') ?? done[0];
   return event === undefined
     ? queuedLabel(record.repro, index)
@@ -75,8 +76,8 @@ function branchLabel({ record, fork }: Branch, index: number): string {
 }
 
 /**
- * Returns the label for a branch whose intervention produced no immediate event. This happens when a client is still
- * waiting for a response, so that the new request is queued.
+ * Returns the label for a branch in which the user's action produced no immediate event. This happens when the user
+ * sends a request from a client that is still waiting for a response, because the new request is then queued.
  */
 function queuedLabel(repro: string, index: number): string {
   const { interventions = [] } = JSON.parse(repro) as Pick<Repro, 'interventions'>;

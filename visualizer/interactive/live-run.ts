@@ -7,8 +7,8 @@ import type { EngineInPage } from '../source/engine-in-page.js';
 import { updateSignal } from '../app/update-signal.js';
 
 /**
- * The point where a branch forks from its parent. The first `sameEvents` events are shared with the parent, and
- * `changedEvents` is the event count just after the intervention.
+ * The point where a branch forks from its parent. The first `sameEvents` events are shared with the parent.
+ * `changedEvents` is the number of events just after the user's intervention was applied.
  */
 export interface Fork {
   readonly from: Branch;
@@ -23,7 +23,10 @@ export interface Branch {
   readonly fork: Fork | null;
 }
 
-/** An interactive run. Every intervention creates a new branch, and earlier branches remain available. */
+/**
+ * An interactive run. Each time the user intervenes, for example by crashing a node, a new branch is created. Earlier
+ * branches remain available.
+ */
 export interface LiveRun {
   readonly branches: ReadonlySignal<readonly Branch[]>;
   readonly shown: Signal<Branch>;
@@ -33,7 +36,9 @@ export interface LiveRun {
   readonly isBusy: ReadonlySignal<boolean>;
   /** The error message from the last intervention, if it failed. */
   readonly problem: Signal<string | null>;
-  /** Applies the actions in order at one position, and shows the resulting branch. */
+  /**
+   * Applies the actions, in order, at the given position in the run. This creates a new branch, which is then shown.
+   */
   change(place: Place, actions: readonly PageAction[]): Promise<void>;
   pending(place: Place): Promise<readonly PendingLook[]>;
   /** Returns the verdict of the same run with a different seed. */
@@ -54,8 +59,8 @@ export function makeLiveRun(engine: EngineInPage, record: LiveRecord): LiveRun {
   const checkDigest = async (): Promise<void> => {
     if (isChecked) return;
     const { digest } = (await engine.call('open', record.repro)).footer;
-    // If the recorded run stopped early at a violation, skip the comparison: the engine runs it to completion, so the
-    // digests differ.
+    // Skip the comparison if the recorded run stopped early at a violation. The engine runs the scenario to completion,
+    // so the digests would differ.
     if (record.footer.ending !== 'stopped' && digest !== record.footer.digest)
       throw new Error(
         `re-executing this run gives a different digest (${digest}); it was recorded with another version of splitbrain`,

@@ -32,8 +32,8 @@ export function nodeActions(node: string, status: NodeStatus): readonly ManualAc
 }
 
 /**
- * Returns the event that sent a message. For a duplicated message this is the original send event, which is how the
- * engine identifies both copies.
+ * Returns the event that sent a message. For a duplicated message, it returns the original send event, because the
+ * engine uses that event to identify both copies.
  */
 export function senderOf({ messages, events }: RunModel, leg: MessageLeg): TraceEvent {
   return events[messages.sends.get(leg.msg) ?? leg.sentAt]!;

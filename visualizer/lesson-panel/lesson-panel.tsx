@@ -76,7 +76,7 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
   );
 }
 
-/** Shows an alert if a step refers to something that the original run does not contain. */
+/** Shows an alert if a lesson step refers to something that does not occur in the original run. */
 function Missing({ step, file }: { readonly step: Step; readonly file: string }): JSX.Element | null {
   const { live, model } = useRun();
   if (live?.branches.value[0]?.record !== model.record) return null;
@@ -131,7 +131,7 @@ function TaskBox({ task, until }: { readonly task: Task } & Pick<Step, 'until'>)
   const isMet = branches.map(doneIn).some((done) => done !== null && isDone(check, done));
   useEffect(() => {
     const done = live === null ? null : doneIn(live.shown.value);
-    // Pause playback at the event that shows the task's effect.
+    // Once the user has completed the task, pause playback at the event that shows the result.
     if (done !== null && isDone(check, done)) view.player.stopsAt.value = outcomeOf(check, done);
   }, [view]);
   /**

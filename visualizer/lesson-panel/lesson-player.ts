@@ -42,14 +42,18 @@ export function makeLessonPlayer(
     hasMoved: signal(false),
     goTo(wanted) {
       player.hasMoved.value = true;
-      // Moving to the next step keeps the user's interventions. Going back or resetting restores the original run.
+      // Moving to the next step keeps any changes that the user has made to the run. Going back or resetting restores
+      // the original run.
       show(player, inside(wanted), inside(wanted) !== index.value + 1);
     },
   };
   return player;
 }
 
-/** Returns the step that defines the run shown at `index`: that step itself, or the nearest earlier step with a run. */
+/**
+ * Returns the lesson step that defines the run shown at step `index`. This is the step itself if it specifies a run,
+ * and otherwise the nearest earlier step that does.
+ */
 export function stepOfRun({ steps }: Lesson, index: number): Step | undefined {
   return steps.slice(0, index + 1).findLast(({ run }) => run !== null);
 }

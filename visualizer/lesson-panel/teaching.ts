@@ -12,7 +12,7 @@ export type Attempt = (title: string, work: () => Promise<void>) => Promise<void
 
 /** Opens lessons and exercises. */
 export class Teaching {
-  /** Counts how often a step was opened, so that its view is remounted each time. */
+  /** Counts how many times a lesson step has been opened. The count is used to remount the view each time. */
   private visits = 0;
 
   constructor(

@@ -28,7 +28,9 @@ export interface HistoryChoices {
   readonly levels: readonly string[];
 }
 
-/** To test whether a model supports the history's operations, only this many events are checked. */
+/**
+ * The number of events, from the start of the history, that are used to test whether a model supports its operations.
+ */
 const SAMPLE_EVENTS = 1_000;
 /** The time limit for a check, after which the verdict is `undecided`. The CLI can check for longer. */
 const CHECK_MS_MAX = 20_000;

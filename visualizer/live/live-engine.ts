@@ -40,7 +40,7 @@ import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
 import type { TextNode } from '../../teaching/reader/rich-text.js';
 
-/** The run that results from an intervention. */
+/** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
   readonly record: LiveRecord;
   /** The number of events shared with the parent branch. */
@@ -64,7 +64,7 @@ export interface ListedLesson {
   readonly title: string;
 }
 
-/** An exercise in the form that the playground uses, with a repro for each goal. */
+/** An exercise in the form that the in-browser code editor (the playground) uses, with a repro for each goal. */
 export interface ShownExercise {
   readonly name: string;
   readonly title: string;
@@ -88,9 +88,9 @@ interface Branch {
 }
 
 /**
- * The engine behind the visualizer. It holds one run at a time and can apply interventions at any position. The page
- * identifies the run and each of its branches by the JSON text of its repro. This class runs in a worker and uses no
- * browser APIs.
+ * The engine behind the visualizer. It holds one run at a time, and can apply the user's interventions at any position
+ * in that run. The page identifies the run and each of its branches by passing the corresponding repro as JSON text.
+ * This class runs in a worker and uses no browser APIs.
  */
 export class LiveEngine {
   /** Branches, keyed by repro. */
@@ -210,7 +210,8 @@ export class LiveEngine {
   }
 
   /**
-   * Applies the actions in order at a position in one branch, and runs the new branch to completion.
+   * Forks a new branch from an existing one. It goes to `place` in the branch identified by `text`, applies the actions
+   * in order, and then runs the new branch to completion.
    *
    * @throws UsageError if an action is not possible at that position.
    */
@@ -309,8 +310,8 @@ function ofTrace(trace: TraceFile): PageRecord {
 }
 
 /**
- * Returns a repro's run options without `requireChecks: false`. As in `splitbrain run`, a check that had no input can
- * then make the verdict `undecided`.
+ * Returns the run options for a repro, leaving out the usual `requireChecks: false`. As a result, a check that had no
+ * input can make the verdict `undecided`, just as it does in `splitbrain run`.
  */
 function runOptionsOf(repro: Parameters<typeof optionsOf>[0]): ReturnType<typeof optionsOf> {
   const { requireChecks: _, ...options } = optionsOf(repro);

@@ -18,8 +18,8 @@ const OURS: Readonly<Record<string, unknown>> = {
 type Exported = Record<string, unknown>;
 
 /**
- * A user's file compiled to a CommonJS function, with the module index for each of its imports. Module 0 is the
- * scenario file.
+ * A user's file, compiled to a CommonJS function and paired with a map from each of its imports to a module index.
+ * Module 0 is the scenario file.
  */
 export type OwnModule = readonly [
   (exports: Exported, module: { readonly exports: Exported }, require: (asked: string) => unknown) => void,

@@ -10,7 +10,10 @@ import type { ViewContext } from '../app/view-context.js';
  */
 const BEFORE = 90;
 const AFTER = 160;
-/** The fraction of the window kept to the right of an intervention, to show its consequences. */
+/**
+ * The fraction of the visible window that is kept to the right of the user's intervention, so that its consequences can
+ * be seen.
+ */
 const AFTER_CHANGE = 0.4;
 /** For a violation, show more of the events that led up to it. */
 const BEFORE_VIOLATION = 260;
@@ -63,7 +66,9 @@ export function openStep(
   pinnedNode.value = focus.find((name) => model.nodes.includes(name)) ?? null;
 }
 
-/** Scrolls the window, if necessary, so that an intervention is visible with space after it. */
+/**
+ * Scrolls the window, if necessary, so that the user's intervention is visible and there is space to the right of it.
+ */
 export function leaveRoomAfter(axis: Axis, change: number): void {
   const [from, to] = [axis.from.peek(), axis.to.peek()];
   const end = change + AFTER_CHANGE * (to - from);

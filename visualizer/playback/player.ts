@@ -19,8 +19,8 @@ export const SPEEDS: readonly { readonly rate: number; readonly says: string }[]
 ];
 
 /**
- * A special value for `Player.speed`: fast-forward through idle periods, and pause at each story entry long enough to
- * read it.
+ * A special value for `Player.speed` that selects story mode. Playback then fast-forwards through idle periods, and
+ * pauses at each key event long enough for the viewer to read its description.
  */
 export const STORY = -1;
 
@@ -45,7 +45,7 @@ export interface Player {
   readonly speed: Signal<number>;
   /** The index of an event at which playback will pause. It is reset to null once playback has paused there. */
   readonly stopsAt: Signal<number | null>;
-  /** The story entry at which playback is currently waiting. */
+  /** The entry in the story panel at which playback is currently waiting. */
   readonly currentEntry: ReadonlySignal<StoryItem | null>;
   goTo(at: number): void;
   step(by: number): void;

@@ -48,8 +48,8 @@ const STRING_FIELDS: ReadonlySet<string> = new Set(['scenario', 'seed', 'bug', '
 const OMITTED_FIELDS: ReadonlySet<string> = new Set(['format', 'version', 'property', 'digest', 'online', 'settings']);
 
 /**
- * Merges the query string into the URL fragment; the fragment takes precedence. If neither names a lesson, exercise or
- * scenario, the result opens `own`, the lesson embedded in the page.
+ * Merges the query string into the URL fragment. If both contain a parameter, the fragment takes precedence. If neither
+ * names a lesson, exercise or scenario, the returned fragment points to `own`, the lesson embedded in the page.
  */
 export function resolveFragment(search: string, hash: string, own: string | null): string {
   const fields = new URLSearchParams(search);

@@ -69,7 +69,8 @@ export class PackedEvent implements TraceEvent {
   }
 
   /**
-   * Serializes the event when a run is saved as HTML. Without this method, each event would include its whole chunk.
+   * Serializes the event when a run is saved as HTML. Without this method, each serialized event would include the
+   * contents of all the events in its chunk.
    */
   toJSON(): object {
     const { contents: _, index: __, own: ___, ...outline } = this;

@@ -19,11 +19,11 @@ const TICKS_EVENTS_MAX = 6_000;
 /** A message line that is narrower than this, in pixels, has no label, because near-vertical labels would overlap. */
 const LABELLED_WIDTH_MIN = 24;
 /**
- * Flags are omitted if there are more than this, because they would hide the diagram. The story panel still lists every
- * mark.
+ * The maximum number of flags (the symbols for protocol marks) in view. If there are more, none are drawn, because they
+ * would hide the diagram. The story panel still lists every mark.
  */
 const FLAGS_MAX = 300;
-/** Flags closer than this, in pixels, are drawn as one. */
+/** Flags that are closer together than this, in pixels, are drawn as a single flag. */
 const FLAG_WIDTH = 10;
 /** An upper bound on the width of a diagram, in pixels. */
 const PIXELS_MAX = 1 << 16;
@@ -79,7 +79,7 @@ function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: 
   const says = 'first difference';
   context.font = `600 12px ${theme.sans}`;
   const width = widthOf(context, says) + 10;
-  // Offset the label so that the cursor, which is on this line just after an intervention, does not cover it.
+  // Just after the user intervenes, the cursor is on this line. Offset the label so that the cursor does not cover it.
   const left = Math.min(x + 7, geometry.width - width);
   context.fillRect(left, 3, width, 18);
   context.fillStyle = theme['--on-role'];
@@ -236,8 +236,8 @@ function drawLegNames(
 }
 
 /**
- * Draws timers as ticks, marks as flags, and violations as lines across all lanes. Ticks or flags that fall on the same
- * spot in a lane are drawn only once.
+ * Draws timers as ticks, protocol marks as flags, and violations as lines across all lanes. Ticks or flags that fall on
+ * the same spot in a lane are drawn only once.
  */
 function drawPoints(
   context: CanvasRenderingContext2D,

@@ -9,13 +9,16 @@ import { RoleGlyph } from '../cluster/shapes.js';
 import { useSize } from '../canvas/use-canvas.js';
 import { useRun } from '../app/view-context.js';
 
-/** The maximum number of cells rendered in an unnumbered row, counted from the end. The panel has space for fewer. */
+/**
+ * The maximum number of cells rendered in a row that has no index numbers. Only the last cells are kept. The panel is
+ * too narrow to show even this many.
+ */
 const CELLS_MAX = 16;
 const GROUP_COLOURS = 6;
 /** The horizontal padding of a node's section, in pixels. */
 const PADDING = 6;
 
-/** Returns the input for a protocol's figure, or null if the node has no state. */
+/** Returns the data that a protocol needs to draw a node's state as a figure, or null if the node has no state. */
 export function picturedNode(id: string, image: NodeImage | undefined): PicturedNode<never> | null {
   if (typeof image?.state !== 'object' || image.state === null) return null;
   const { durable, volatile } = image.state as { readonly durable?: unknown; readonly volatile?: unknown };
@@ -29,7 +32,8 @@ function figureOf(protocol: string, id: string, image: NodeImage | undefined): F
   try {
     return node && (figures.get(protocol)?.(node) ?? null);
   } catch {
-    // The figure may throw if a user's protocol has the same name as a built-in one. The fields view still works.
+    // If a user's protocol has the same name as a built-in one, the built-in figure may throw on its state. The view of
+    // the raw fields still works.
     return null;
   }
 }

@@ -55,7 +55,9 @@ export function cellsIn(
   return { cells, first: from, isBehind };
 }
 
-/** Returns, for each log, the first row with a visible entry. The indexes are drawn above that row. */
+/**
+ * Returns, for each replicated log, the first row that has a visible entry. The log indexes are drawn above this row.
+ */
 export function rowsWithNumbers(
   rows: readonly FigureRow[],
   columns: ReadonlyMap<string, LogColumns>,

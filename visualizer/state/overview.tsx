@@ -41,7 +41,7 @@ function overviewOf(name: string, { model, player }: ViewContext): Drawn | null 
   try {
     return overviews.get(model.record.header.protocol)?.[name]?.(system) ?? null;
   } catch {
-    // The diagram may throw if a user's protocol has the same name as a built-in one but different state.
+    // If a user's protocol has the same name as a built-in one but different state, the built-in diagram may throw.
     return null;
   }
 }

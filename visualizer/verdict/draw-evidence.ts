@@ -11,8 +11,8 @@ const TICK_WIDTH = 110;
 const OUTCOMES = { ok: 'ok', failed: 'fail', unknown: 'unknown' } as const;
 
 /**
- * Draws the time axis, leaders, faults and operations. Also draws the dependency arrows of the selected violation or,
- * if there is none, the linearization points of the valid order.
+ * Draws the time axis, leaders, faults and operations. If a violation is selected, it also draws the violation's
+ * dependency arrows. Otherwise, it draws the linearization points of the valid order that the checker found.
  */
 export function drawEvidence(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
   const { width, height, head } = view;
@@ -142,7 +142,7 @@ function drawLane(
   context.globalAlpha = 1;
 }
 
-/** Draws each operation's linearization point. The points are connected if there is only one order. */
+/** Draws each operation's linearization point. The points are joined by a line if only one order is shown. */
 function drawOrder(context: CanvasRenderingContext2D, view: EvidenceView, order: EvidenceOrder, theme: Theme): void {
   const { operations, moments } = order;
   if (moments === null) return;

@@ -41,8 +41,8 @@ export class EvidenceView {
   /** The operations involved in the selected violation. */
   readonly part = computed(() => new Set(this.finding?.operations));
   /**
-   * Each operation's position in the displayed order. The order is a valid prefix if a violation is selected, and
-   * otherwise the valid order that the checker found.
+   * Each operation's position in the displayed order. If a violation is selected, this order is a valid prefix of the
+   * history. Otherwise, it is the complete valid order that the checker found.
    */
   readonly numbers = computed(() =>
     numbered(this.finding?.orders[this.orderAt.value], this.finding ? [] : this.orders),

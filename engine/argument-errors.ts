@@ -1,8 +1,8 @@
 import { ProtocolFault, UsageError } from './errors.js';
 
 /**
- * Runs `action` and reports non-plain data as a `UsageError`. Replies are checked when a node sends them, so a
- * non-plain value found here must come from the workload or the script.
+ * Runs `action`, and throws a `UsageError` if it encounters a value that is not plain data. Replies are already checked
+ * when a node sends them, so such a value must have come from the workload or the script.
  */
 export function withArgumentErrors<T>(action: () => T): T {
   try {

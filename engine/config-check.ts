@@ -7,7 +7,7 @@ import type { LinkRule } from './network/links.js';
 import { checkBug } from './protocol/runtime.js';
 import { formatDuration } from './time.js';
 
-/** Selector keywords, which cannot be used as node names. */
+/** Words that have a special meaning in fault selectors, and so cannot be used as node names. */
 const RESERVED = new Set(['all', 'clients', 'subject', 'peer']);
 
 /**
@@ -77,7 +77,8 @@ function checkWindow({ latencyWindow, until }: SimulationConfig): void {
 }
 
 function checkName(name: string): void {
-  // Names are restricted because they appear in choice keys, and because c1, c2, … are reserved for clients.
+  // Names are restricted because they appear in the keys that identify random choices, and because c1, c2, … are
+  // reserved for clients.
   if (!/^[A-Za-z][\w.-]*$/.test(name) || /^c\d+$/.test(name) || RESERVED.has(name)) {
     throw new UsageError(
       'node-name',

@@ -21,7 +21,10 @@ export interface NetworkConfig extends LinkRule {
   readonly transport?: 'datagram' | 'connection';
   /** For connections: the delay before a lost segment is retransmitted. Default 200 ms. */
   readonly retransmit?: Micros;
-  /** For connections: the delay before an endpoint notices a reset, or that it can reconnect. Default 1 ms. */
+  /**
+   * For connections: how long an endpoint takes to notice that its connection was reset, and how long it takes to
+   * notice that reconnecting is possible again. Default 1 ms.
+   */
   readonly notice?: Micros;
 }
 
@@ -133,7 +136,10 @@ export interface ClientsConfig {
    * Default 1 s.
    */
   readonly timeout?: Micros;
-  /** Retries a request that has had no reply after `attemptTimeout`, using the same idempotency key. Default false. */
+  /**
+   * If true, a client retries a request that has had no reply after `attemptTimeout`, using the same idempotency key.
+   * Default false.
+   */
   readonly retry?: boolean;
   /** The time to wait for a reply before retrying, if `retry` is set. Default 200 ms. */
   readonly attemptTimeout?: Micros;
@@ -183,14 +189,14 @@ export interface HostServices {
   /** Called every few thousand events with the current virtual time. */
   reached?(time: Micros): void;
   /**
-   * Memory shared with a watchdog thread. Element 0 counts steps. Element 1 identifies the protocol code that is
-   * currently running (a handler, an invariant or `volatile()`) by its key from `keyOf`, and is 0 when no protocol code
-   * is running.
+   * Memory shared with a watchdog thread. Element 0 is the number of steps so far. Element 1 identifies the protocol
+   * code that is currently running (a handler, an invariant or `volatile()`): it holds the key that `keyOf` returned
+   * for that code, or 0 if no protocol code is running.
    */
   readonly progress?: Int32Array;
   /**
-   * Registers a handler or other protocol code, given its description. Called once per run, before the code is first
-   * executed.
+   * Assigns a key to a handler or other piece of protocol code, which is identified by a description. Called once per
+   * run for each piece of code, before it is first executed.
    * @returns the key (1 or greater) that identifies the code in `progress[1]`
    */
   keyOf?(handler: string): number;
@@ -259,8 +265,8 @@ export interface SimulationConfig {
   /** How much to record in `RunResult.trace`. Default `off`. */
   readonly trace?: TraceLevel;
   /**
-   * With `content`, the digest covers the content of every message. With `header`, it covers only the message events.
-   * Default `content`.
+   * How much of each message goes into the run's digest (hash). `content` includes the message bodies, while `header`
+   * includes only the message events themselves. Default `content`.
    */
   readonly digest?: 'content' | 'header';
   /**
@@ -289,9 +295,9 @@ export interface SimulationConfig {
   /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
   /**
-   * The violation messages stored in a trace from an early release, in order. Those releases included the messages in
-   * the digest. If this is set, the run computes the digest in the old way, so that `replay` can still verify the
-   * trace.
+   * The violation messages stored in a trace from an early release, in order. Early releases included these messages in
+   * the digest. If this field is set, the run computes the digest the same way, so that `replay` can still verify such
+   * a trace.
    *
    * @internal
    */

@@ -7,9 +7,9 @@ export type Value = null | boolean | number | bigint | string | readonly Value[]
 export type ProcessId = number | 'nemesis';
 
 /**
- * One entry of a Jepsen-style history. A process has at most one open operation, which `invoke` opens. It is completed
- * by `ok` (it took effect), `fail` (it definitely did not) or `info` (the outcome is unknown, and the process never
- * acts again).
+ * One entry of a Jepsen-style history. A process has at most one open operation at a time. An `invoke` entry opens the
+ * operation, and one of three entries completes it: `ok` (it took effect), `fail` (it definitely had no effect) or
+ * `info` (the outcome is unknown, and the process never acts again).
  */
 export interface HistoryEvent {
   /** The zero-based position in the history. */

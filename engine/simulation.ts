@@ -57,13 +57,16 @@ export interface RunResult {
   /** Outcome counts and latency percentiles over time. */
   readonly latencies: Latencies;
   /**
-   * A script that issues the same operations at the same times, with their generated arguments filled in. Empty if the
-   * history is empty.
+   * A script that would issue the same operations at the same times as this run, with their generated arguments filled
+   * in. Empty if the history is empty.
    */
   readonly operations: readonly ScriptedOperation[];
   /** The time at which the last fault began or ended. */
   readonly quietSince: Micros;
-  /** False if the faults active at the end left no majority of nodes running, connected and reachable by clients. */
+  /**
+   * True if, at the end of the run, the active faults still left a majority of nodes running, connected and reachable
+   * by clients.
+   */
   readonly hasMajority: boolean;
   /** The number of times that each mark was recorded, by name. */
   readonly marks: ReadonlyMap<string, number>;
@@ -144,11 +147,12 @@ export class Simulation {
   }
 
   /**
-   * Moves to a position in the run. Steps are atomic, so a position inside a step means the end of that step.
+   * Moves to a position in the run. Steps are atomic, so if the position is inside a step, the run moves to the end of
+   * that step.
    * @param future the number of the branch to switch to; by default the current branch
    * @returns false if the run ends before the position
-   * @throws UsageError if the branch is unknown, or if the move needs a rewind or a branch switch and the run is not
-   *   live
+   * @throws UsageError if the branch is unknown, or if the run is not live and the move would require rewinding or
+   *   switching branches
    */
   goTo(place: Place, future?: number): boolean {
     const aim = 'event' in place ? afterEvents(place.event) : afterTime(place.time);
@@ -345,7 +349,7 @@ export class Simulation {
 /** Returns a configuration's interventions, with `fork` converted to a `reseed` intervention. */
 function plannedBy({ fork, interventions = [] }: SimulationConfig): readonly Intervention[] {
   if (fork === undefined) return interventions;
-  // Nothing has been drawn before the first event, so fork after event 1 at the earliest.
+  // No random values are drawn before the first event, so the earliest point at which to fork is after event 1.
   const reseed = { do: 'reseed', seed: fork.seed, afterEvent: Math.max(1, fork.afterEvent) } as const;
   const later = interventions.findIndex(
     ({ afterEvent }) => afterEvent !== undefined && afterEvent >= reseed.afterEvent,

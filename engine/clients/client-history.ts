@@ -19,16 +19,16 @@ export class ClientHistory {
   private readonly noted = new GrowingList<HistoryEvent>();
   private count = 0;
   /**
-   * The latency statistics, if the history is not kept; otherwise null. Without a history, each operation is discarded
-   * once it has been added to these statistics and to the digest.
+   * Running latency statistics, used only when the history is not kept (null otherwise). In that mode, each operation
+   * is added to these statistics and to the digest, and is then discarded.
    */
   private readonly measured: LatencyRecord | null;
 
   constructor(private readonly kernel: Kernel) {
     const { until, history, latencyWindow, trace = 'off', choices } = kernel.config;
     this.window = latencyWindow ?? defaultWindow(until);
-    // Keep the history if there is a trace, which contains all operations anyway, or if choices are recorded, because
-    // the caller then needs the operations to build an explicit plan.
+    // Always keep the history if the run is traced, since the trace contains every operation anyway. Also keep it if
+    // random choices are recorded, because the caller then needs the operations to build an explicit plan.
     const isKept = history !== 'measured' || trace !== 'off' || choices?.record === true;
     this.measured = isKept ? null : new LatencyRecord(this.window);
   }
@@ -38,8 +38,8 @@ export class ClientHistory {
   }
 
   /**
-   * Returns a function that computes the latency statistics. They are computed lazily because most runs belong to
-   * campaigns, which never use them.
+   * Returns a function that computes the latency statistics on demand. Most runs are part of a search over many seeds,
+   * which never reads these statistics.
    * @param history the complete history of the run
    */
   latencies(history: readonly HistoryEvent[]): () => Latencies {

@@ -25,7 +25,7 @@ const ATTEMPT_TIMEOUT: Micros = 200_000;
 /** Bounds of the backoff between a redirect and the next attempt. */
 const PAUSE_MIN: Micros = 2_000;
 const PAUSE_MAX: Micros = 20_000;
-/** An empty target list, which means that the target policy chooses the node. */
+/** An empty list of target nodes, which leaves the choice of node to the workload's target policy. */
 const BY_POLICY: readonly number[] = [];
 
 /**
@@ -268,7 +268,8 @@ export class Clients {
     const event = this.seen.note(open, 'invoke', open.value, NONE, cause);
     this.laterFor(open, open.deadline, event, CALL.clientGivesUp, (late) => this.expire(open, late));
     this.ask(open, event);
-    // Clients that follow leader hints pick their first node arbitrarily, so that node is not worth recording.
+    // A client that follows redirects to the leader picks its first node arbitrarily, so there is no need to record
+    // which node it picked.
     this.seen.recordIssued(open, targets !== BY_POLICY || (this.config.target ?? 'leader') !== 'leader');
   }
 
@@ -305,7 +306,7 @@ export class Clients {
 
   /**
    * Returns the request's idempotency key (session and sequence number). Requests within a session must be sequential,
-   * so an operation that overlaps another one from the same client gets its own session.
+   * so if a client has two operations open at once, the later one gets a separate session.
    */
   private session(open: OpenOperation, client: Client): Session {
     return { client: open.beside ? `${client.name}/${open.process}` : client.name, sequence: open.sequence };
@@ -337,7 +338,8 @@ export class Clients {
       this.close(open, 'fail', asked, from, event, MISMATCH);
       return;
     }
-    // A list of steps is a transaction. Its result is the same list with the values of the reads filled in.
+    // If the arguments are a list, the operation is a transaction. Its result is the same list of steps, with the
+    // values that were read filled in.
     const value = asked === null || Array.isArray(open.args) ? (result as Value) : asked;
     if (key !== undefined && isRecord(result) && 'context' in result) {
       this.workload.setContext(this.clients[open.client]!.name, key as Plain, result['context']);

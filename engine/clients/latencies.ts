@@ -13,8 +13,8 @@ export interface AnswerFigures {
   /** Operations that may or may not have taken effect. */
   readonly unknown: number;
   /**
-   * The number of `ok` operations, plus the compare-and-set operations that were correctly rejected and so count as
-   * `failed`.
+   * The number of operations that were answered correctly: all `ok` operations, plus any compare-and-set that was
+   * rejected because the value did not match. Those rejections are also counted in `failed`.
    */
   readonly served: number;
   readonly p50: Micros | null;
@@ -35,7 +35,10 @@ export interface WindowFigures extends AnswerFigures {
 export interface Latencies {
   /** The length of a window. */
   readonly window: Micros;
-  /** Sorted by time, then by request. A request has a row in every window from its first use onwards. */
+  /**
+   * One row per time window and request type, sorted in that order. Once a request type has been used, it has a row in
+   * every later window.
+   */
   readonly windows: readonly WindowFigures[];
   /** Totals for the whole run, per request. Operations that were still open at the end count as unknown. */
   readonly requests: readonly (AnswerFigures & { readonly request: string })[];
@@ -51,7 +54,7 @@ const ROUND_TIMES = [
   ...[1, 2, 3, 6, 12].map((time) => time * US_PER_HOUR),
   ...[1, 2, 7, 14, 30].map((time) => time * US_PER_DAY),
 ];
-/** Enough windows to show a trend over the run. */
+/** The maximum number of time windows when the window length is not configured. It is enough to show a trend. */
 const DEFAULT_WINDOWS_MAX = 30;
 
 /** Returns the shortest round duration that divides the run into at most 30 windows. */
@@ -75,9 +78,9 @@ interface RequestTallies {
 }
 
 /**
- * Counts and times client operations during a run. Only summary statistics are kept for a finished window, so memory
- * does not grow with the number of operations. With the default window size, it does not grow with the length of the
- * run either.
+ * Counts and times client operations during a run. Once a time window has ended, only its summary statistics are kept,
+ * so memory use does not grow with the number of operations. With the default window size, memory use is also
+ * independent of the length of the run.
  */
 export class LatencyRecord {
   private readonly requests = new Map<string, RequestTallies>();

@@ -72,7 +72,10 @@ export class LatencyHistogram {
   }
 }
 
-/** For example, 256 and 257 µs map to bucket 256, 258 and 259 µs to bucket 257, and 512 to 515 µs to bucket 384. */
+/**
+ * Returns the bucket for a latency. For example, 256 and 257 µs map to bucket 256, 258 and 259 µs to bucket 257, and
+ * 512 to 515 µs to bucket 384.
+ */
 function bucketOf(latency: Micros): number {
   let octave = 0;
   let leading = latency;

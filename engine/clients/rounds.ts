@@ -44,7 +44,10 @@ export function compileOperation(
   return { requests, weight, times };
 }
 
-/** True if the operation is a single request that needs no state after it completes. */
+/**
+ * True if the operation is a single request with no repeat limit and no failure handling, so that there is no progress
+ * to track.
+ */
 export function isSingleRequest({ requests, times }: OperationTemplate): boolean {
   const { ifFailed, ifUnknown } = requests[0]!;
   return requests.length === 1 && times === Infinity && ifFailed === undefined && ifUnknown === undefined;
@@ -66,7 +69,7 @@ export class Rounds {
     return round;
   }
 
-  /** Returns the operations that the client has not yet completed `times` times. */
+  /** Returns the operations that the client may still perform, because it has not reached their `times` limit. */
   left(client: string, templates: readonly OperationTemplate[]): readonly OperationTemplate[] {
     if (this.done.size === 0) return templates;
     return templates.filter((template) => (this.done.get(template)?.get(client) ?? 0) < template.times);

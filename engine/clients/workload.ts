@@ -24,8 +24,8 @@ export interface Operation {
 const FIRST_KEYS = ['x', 'y', 'z'];
 
 /**
- * The variables that can appear in request arguments, and the type of each one's value. The type is null if it depends
- * on what the client has read.
+ * The variables that can appear in request arguments, each mapped to the type of its value. The type is null if it
+ * depends on what the client has read.
  */
 export const ARGUMENT_VARIABLES = {
   $key: 'string',
@@ -43,7 +43,7 @@ const DEFAULT_ARGS: Readonly<Record<string, Plain>> = {
   append: { key: '$key', value: '$unique' },
 };
 
-/** The default values of the arguments of all other requests, by argument name. */
+/** Default argument values, by argument name, for requests that are not listed in `DEFAULT_ARGS`. */
 const DEFAULT_ARGS_BY_NAME = { key: '$key', value: '$unique', context: '$context' };
 
 /**
@@ -98,7 +98,7 @@ export class Workload {
     this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
   }
 
-  /** Returns the client's next operation, or null if it has completed every operation `times` times. */
+  /** Returns the client's next operation, or null if the client has reached the `times` limit of every operation. */
   next(client: string): Operation | null {
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);

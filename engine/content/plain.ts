@@ -26,7 +26,7 @@ const TAG_OBJECT = 9;
 const TAG_MAP = 10;
 const TAG_SET = 11;
 
-/** Marks a key whose value is neither an integer nor a string. */
+/** The tag for an object field whose value is neither an integer nor a string. */
 const TAG_KEY = 12;
 
 /** Passed as the message type for values that are not messages. */
@@ -182,8 +182,8 @@ export class ContentWalker {
         bytes += item.length;
         if (tape !== null) tape.stringAt(known, item);
         if (depth === 0 && site >= 0 && key === 'type') continue;
-        // Invert the key's hash, so that a string field does not hash like an integer field whose value is
-        // `TAG_STRING`.
+        // Invert the key's hash. Otherwise a string field would hash the same as an integer field whose value happens
+        // to equal `TAG_STRING`.
         digest.pair(~known.hash, TAG_STRING);
         digest.text(item);
         continue;
@@ -283,7 +283,9 @@ export function locateProblem(problem: unknown, root: unknown, what: string): un
   );
 }
 
-/** True if the value is a draft whose step has ended. Reading any field of such a draft throws. */
+/**
+ * True if the value is a copy-on-write draft left over from an earlier step. Reading any field of such a draft throws.
+ */
 function isOutlivedDraft(value: object): boolean {
   try {
     void (value as { readonly size?: unknown }).size;

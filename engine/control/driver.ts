@@ -27,9 +27,9 @@ export class Driver {
   }
 
   /**
-   * Advances until the run has `aim.events` events, or until all events up to `aim.time` have happened. An intervention
-   * planned exactly at the target is applied if the target is a time, but is left for the next call if the target is an
-   * event count.
+   * Advances until `aim.events` events have happened in total, or until all events up to `aim.time` have happened. If
+   * an intervention is planned exactly at the target, the behaviour depends on the kind of target: for a time, the
+   * intervention is applied now; for an event count, it is left for the next call.
    * @returns false if the run has ended
    */
   advance(aim: Target, planned: readonly Intervention[]): boolean {
@@ -45,7 +45,10 @@ export class Driver {
     }
   }
 
-  /** @returns the reason why the intervention had no effect, or null if it had one */
+  /**
+   * Applies an intervention.
+   * @returns null on success, or the reason why the intervention had no effect
+   */
   intervene(intervention: Intervention): string | null {
     const { kernel } = this.system;
     const { afterTime } = intervention;
@@ -70,7 +73,10 @@ export class Driver {
     return afterTime <= targetTime && kernel.queue.peekTime() > afterTime;
   }
 
-  /** Records violations from protocol code that runs outside a handler, such as `role` or a state initializer. */
+  /**
+   * Runs `body` and records any violation from protocol code that runs outside a handler, such as `role` or a state
+   * initializer.
+   */
   private guarded(body: () => boolean): boolean {
     try {
       return body();

@@ -17,7 +17,7 @@ export interface PendingLook {
   readonly what: string;
   /** The time at which the event is due, or null if it is waiting for something other than time. */
   readonly time: Micros | null;
-  /** For a timer with manual clocks: the due time on its node's clock. */
+  /** The time at which a timer is due, according to its node's clock. Set only if clocks are advanced manually. */
   readonly onClock?: Micros;
   /** The node or client at which the event happens. */
   readonly at: string | null;
@@ -41,14 +41,16 @@ export interface LinkLook {
 }
 
 /**
- * A node's current clock readings. Null until the node first uses its clock, because the offset and drift are chosen at
- * that point.
+ * A node's current clock readings. The value is null until the node first uses its clock, because the clock's offset
+ * and drift are not chosen until then.
  */
 export type ClockLook = { readonly wall: Micros; readonly monotonic: Micros; readonly driftPpm: number } | null;
 
 /** The current state of a node's simulated disk. */
 export interface DiskLook {
-  /** The durable state that survives a crash, unless the disk lied about a sync. */
+  /**
+   * The durable state that has been synced. It survives a crash, unless the disk falsely reported a sync as successful.
+   */
   readonly synced: Plain;
   /** The number of writes that have not been synced yet. */
   readonly unsynced: number;

@@ -5,8 +5,8 @@ export interface Restorable {
 }
 
 /**
- * How much a snapshot saves. `whole` saves everything. `light` omits the state that invariants accumulate (their
- * `memory`), which grows with the length of the run.
+ * How much state a snapshot saves. `whole` saves everything. `light` omits the `memory` in which invariants accumulate
+ * state, because it grows with the length of the run.
  */
 export type Depth = 'whole' | 'light';
 
@@ -89,7 +89,7 @@ class Copies {
     };
   }
 
-  /** @param follows true to also copy the objects that `value` contains */
+  /** @param follows true to also copy the objects nested in `value` */
   private copy(value: object, follows: boolean): void {
     if (Object.isFrozen(value)) return;
     if (ArrayBuffer.isView(value)) {

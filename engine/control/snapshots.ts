@@ -28,8 +28,8 @@ export function afterTime(time: Micros): Target {
 }
 
 /**
- * Evenly spaced snapshots of a run. When there are too many, every second one is dropped and the spacing doubles, so
- * their number stays bounded however long the run is.
+ * Evenly spaced snapshots of a run. When there are too many, every other snapshot is dropped and the spacing doubles,
+ * so the number of snapshots stays bounded regardless of the length of the run.
  */
 export class Snapshots {
   private all: Snapshot[] = [];
@@ -69,8 +69,8 @@ export class Snapshots {
 }
 
 /**
- * True if the snapshot is on the branch defined by `planned`: its interventions are a prefix of `planned`, and the
- * remaining interventions all come after it.
+ * True if the snapshot is on the branch defined by `planned`. This requires that the interventions applied before the
+ * snapshot are a prefix of `planned`, and that the rest of `planned` comes after the snapshot.
  */
 function isOnBranch({ events, time, interventions: made }: Snapshot, planned: readonly Intervention[]): boolean {
   if (!made.every((one, i) => planned[i] === one)) return false;

@@ -16,7 +16,7 @@ export interface Future {
 }
 
 type Branch = { -readonly [K in keyof Future]: Future[K] } & {
-  /** The furthest point on this branch up to which the invariants are known to hold. */
+  /** The invariants are known to hold from the start of this branch up to this point. */
   sound: { readonly events: number; readonly time: Micros };
 };
 
@@ -28,9 +28,10 @@ const WHOLE = { spacing: 800, most: 16 } as const;
  * Rewinds a run by restoring the last snapshot before the target and running forward from there. Every branch is kept
  * and can be revisited.
  *
- * The state that invariants accumulate grows with the run, so only a few (`whole`) snapshots include it. Restoring a
- * `light` snapshot leaves that state out of date. The run can still be inspected, and can advance as far as the
- * invariants are already known to hold. To go further, `catchUp` must first rebuild the state from a `whole` snapshot.
+ * Invariants accumulate state as the run goes on, so only a few snapshots (the `whole` ones) include that state. After
+ * a `light` snapshot is restored, the invariants' state is out of date. The run can still be inspected, and it can
+ * advance through events that have already been checked. Before it goes any further, `catchUp` must rebuild the
+ * invariants' state from a `whole` snapshot.
  */
 export class TimeTravel {
   readonly futures: Branch[] = [];
@@ -56,7 +57,10 @@ export class TimeTravel {
     return this.future;
   }
 
-  /** The current virtual time. It can be later than the last event if the run was moved to a time without events. */
+  /**
+   * The current virtual time. It can be later than the last event, because the run can be moved to a time between
+   * events.
+   */
   get now(): Micros {
     return this.place.time === Infinity ? this.system.kernel.now : Math.max(this.place.time, this.system.kernel.now);
   }

@@ -2,8 +2,8 @@ import { isObject, Part, PART, PRINTED, printed } from './part.js';
 
 /**
  * An iterator over a Map or Set that the handler may modify during iteration. The first modification copies the
- * collection, and iteration continues in the copy. Like a native iterator, it therefore visits added entries and skips
- * deleted ones.
+ * collection, and iteration continues in the copy. As a result, it behaves like a native iterator: it visits newly
+ * added entries and skips deleted ones.
  */
 class DraftIterator implements IterableIterator<unknown> {
   declare [Symbol.iterator]: () => this;

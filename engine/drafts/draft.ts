@@ -48,8 +48,8 @@ function draftOf(value: object, parent: AnyPart | null, step: Step): object {
 }
 
 /**
- * The proxy targets, which supply only the prototype and the `console.log` output. The proxy handler supplies
- * everything else.
+ * The target objects for the proxies. A target supplies only the prototype and the `console.log` output; the proxy
+ * handler supplies everything else.
  */
 const RECORD: object = { [PRINTED]: printed };
 const BARE = Object.assign(Object.create(null) as object, RECORD);

@@ -2,7 +2,7 @@ import { isObject, Part, PART } from './part.js';
 
 type Fields = Record<PropertyKey, unknown>;
 
-/** The draft state of a plain object, and the handler of its proxy. */
+/** The draft state of a plain object. It also serves as the handler for the object's proxy. */
 export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandler<object> {
   protected copyOf(original: object): object {
     const isBare = Object.getPrototypeOf(original) === null;

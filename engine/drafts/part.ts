@@ -52,11 +52,11 @@ const LINEAR_SEARCH_MAX = 8;
 /** The draft state of one array, object, Map or Set: the original and, after the first write, a copy. */
 export abstract class Part<Container extends object, Key> implements AnyPart {
   private copy: Container | null = null;
-  /** The drafts of child objects. They are kept here until the first write creates a copy in which to store them. */
+  /** The drafts of child objects. They are kept here until the first write, and are then moved into the new copy. */
   private drafts: ChildDraft<Key> | null = null;
   /** An index of `drafts` by key, built once there are more than `LINEAR_SEARCH_MAX`. */
   private manyDrafts: Map<Key, object> | null = null;
-  /** The keys at which the copy may contain drafts, either directly or inside new objects. */
+  /** The keys of the copy whose values may be drafts, or may be new objects that contain drafts. */
   private places: Key[] | null = null;
 
   constructor(

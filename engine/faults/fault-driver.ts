@@ -24,8 +24,8 @@ interface ArmedTrigger {
   readonly fault: Fault;
   readonly number: number;
   /**
-   * The mark and message types that trigger the fault. They are copied here because they are read on every event, and
-   * trigger objects vary in shape, which makes access slow.
+   * The mark and message types that trigger the fault, copied from the trigger for speed. They are read on every event,
+   * and reading them from the trigger is slow because trigger objects vary in shape.
    */
   readonly mark: string | undefined;
   readonly sent: string | undefined;
@@ -74,8 +74,8 @@ export class FaultDriver {
   /** The plan indices of faults that matched at least one node or link. */
   private readonly struck = new Set<number>();
   /**
-   * The number of injections of each fault, by plan index. Injections skipped to keep the plan survivable are not
-   * counted.
+   * The number of times each fault was injected, by its index in the plan. Injections that were skipped to keep a
+   * majority of nodes available are not counted.
    */
   readonly injectionCounts: number[];
   /** Every injection so far, as a fault with a fixed time and named targets. */
@@ -193,8 +193,8 @@ export class FaultDriver {
     if (began !== 'nobody') this.struck.add(number);
     if (began === 'nobody' || began === 'spared') return;
     this.injectionCounts[number]!++;
-    // A triggered fault is injected after other events at the same instant. To keep that order when the fault is
-    // replayed at a fixed time, schedule it 1 µs later.
+    // A triggered fault is injected after its trigger and any earlier events at the same instant. Record its time as 1
+    // µs later, so that it still comes after those events when it is replayed at a fixed time.
     const at = this.kernel.now + (cause === 0 ? 0 : 1);
     this.struckFaults.push(struckFault(fault, at, began.meant));
     this.endLater(fault, injection, began);

@@ -37,9 +37,9 @@ export type PartitionShape =
   | { readonly ring: 'majorities' }
   /** Two halves that are connected only through the selected node. */
   | { readonly bridge: Whom }
-  /** `hub` can reach every node, and all other links are down (quorum loss). */
+  /** `hub` can reach every node, and all other links are down (the quorum-loss scenario). */
   | { readonly hub: Whom }
-  /** `hub` can reach every node, and `leader` can reach only `hub` (constrained election). */
+  /** `hub` can reach every node, and `leader` can reach only `hub` (the constrained-election scenario). */
   | { readonly constrained: { readonly leader: Whom; readonly hub: Whom } }
   /** Each node can reach only its neighbours in node order. */
   | { readonly chain: true };
@@ -105,7 +105,7 @@ export interface Trigger {
   readonly node?: Whom;
   /** Counts only messages sent to or received from these nodes. */
   readonly peer?: Whom;
-  /** Triggers from the n-th matching event onwards. Default 1. */
+  /** The first matching event that triggers the fault, counting from 1. Earlier matches are ignored. Default 1. */
   readonly nth?: number;
   /** Ignores events before this time. */
   readonly from?: Micros;
@@ -146,7 +146,7 @@ export type Fault = Action & {
   readonly every?: Micros;
 };
 
-/** Fault families. A swarm enables or disables each family as a whole. */
+/** The families of related faults. Swarm testing enables or disables each family as a whole. */
 export const FAULT_FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] as const;
 /** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];

@@ -1,18 +1,20 @@
 import type { Fault } from './fault.js';
 
-/** A fault in the plan that was never injected. A timed fault does not count if the run ended before its time. */
+/**
+ * A fault in the plan that was never injected. This excludes timed faults that were scheduled after the end of the run.
+ */
 export interface IdleFault {
   readonly fault: Fault;
   /** The fault's zero-based index in the plan. */
   readonly number: number;
-  /** The number of events, at any node, of the kind that triggers the fault. Null for a timed fault. */
+  /** How many events of the kind that triggers the fault occurred, at any node. Null for a timed fault. */
   readonly came: number | null;
   /**
    * The reason why the fault was not injected. `waiting`: the trigger never fired. `ahead`: the run ended during the
    * `after` delay. `nobody`: the selector matched no node.
    */
   readonly stage: 'waiting' | 'ahead' | 'nobody';
-  /** The roles that a fault selector asked for at a time when no node had them. */
+  /** The roles that a fault selector asked for but that no node had at the time. */
   readonly missing: readonly string[];
   /** The roles that nodes did have when a selector failed to match. */
   readonly roles: readonly string[];

@@ -3,12 +3,12 @@ import type { Endpoint } from '../kernel/numbers.js';
 import { STATUS } from '../nodes/nodes.js';
 
 /**
- * True if the active faults leave a majority that clients can reach. In a system with several groups, one group with
- * such a majority is enough.
+ * True if the active faults leave a majority that clients can reach. In a system with several groups, it is enough for
+ * one group to have such a majority.
  *
- * This uses the weakest condition under which a consensus protocol can work, so that as few liveness failures as
- * possible are attributed to the faults: some running node can exchange messages with a majority, itself included
- * ("quorum-connected"; Ng et al., Omni-Paxos, EuroSys 2023).
+ * The test is whether some running node can exchange messages with a majority, including itself ("quorum-connected"; Ng
+ * et al., Omni-Paxos, EuroSys 2023). This is the weakest condition under which a consensus protocol can work, so as few
+ * liveness failures as possible are blamed on the faults.
  */
 export function hasReachableMajority(kernel: Kernel): boolean {
   const { groups } = kernel.nodes;
@@ -36,8 +36,8 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
 }
 
 /**
- * True if no fault is keeping the node from running. This includes a node that halted itself on a healthy disk, because
- * the protocol, rather than a fault, made it unavailable.
+ * True if no fault is keeping the node from running. A node that halted itself despite having a healthy disk also
+ * counts, because it was the protocol, not a fault, that made the node unavailable.
  */
 function isSparedByFaults({ nodes }: Kernel, node: Endpoint): boolean {
   const disk = nodes.disks[node]?.disk;

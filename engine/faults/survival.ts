@@ -6,9 +6,9 @@ import type { World } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 
 /**
- * Keeps a fault plan survivable: a majority of nodes must always be up, connected and in possession of their synced
- * data. Data loss lasts until the protocol's `recovered` hook returns true, or forever if there is no such hook. In a
- * diskless protocol whose nodes recover from each other, every crash counts as data loss.
+ * Keeps a fault plan survivable: a majority of nodes must always be up, be connected and still have their synced data.
+ * A node that loses data counts as unhealthy until the protocol's `recovered` hook returns true, or forever if there is
+ * no such hook. In a diskless protocol whose nodes recover from each other, every crash counts as data loss.
  */
 export class Survival {
   private readonly lastingLosses = new Set<number>();
@@ -24,7 +24,8 @@ export class Survival {
   }
 
   /**
-   * Returns the subset of `nodes`, taken in order, to which the fault can be applied while a majority stays healthy.
+   * Returns as many of `nodes` as the fault can affect while a majority stays healthy. Earlier nodes in the list are
+   * chosen first.
    */
   allowed(action: Action, nodes: readonly number[]): readonly number[] {
     if (!nodes.some((node) => impairsNode(action) || (restarts(action) && this.isDiskless(node)))) return nodes;
@@ -97,7 +98,10 @@ export class Survival {
     return nodes.code.call(`${protocol.name}'s recovered`, says, ` of ${nodes.ids[node]}`);
   }
 
-  /** Returns the healthy nodes outside the largest fully connected set, which is found greedily around each node. */
+  /**
+   * Returns the healthy nodes that are outside the largest fully connected set of nodes. The set is found by a greedy
+   * search that starts from each node in turn.
+   */
   private outsiders(impaired: ReadonlySet<number>, extra: Cut | null): readonly number[] {
     const { nodes, network } = this.kernel;
     const healthy = Array.from({ length: nodes.count }, (_, i) => i).filter((i) => !impaired.has(i));

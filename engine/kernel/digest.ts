@@ -28,8 +28,8 @@ export class Digest {
 
   /** Mixes in a safe integer, such as a time. */
   integer(value: number): void {
-    // ToInt32 keeps the low 32 bits of any safe integer. The high part is exact too, because the divisor is a power of
-    // two.
+    // `value | 0` gives the low 32 bits of any safe integer. The high bits are also exact, because dividing by a power
+    // of two causes no rounding.
     this.pair(value | 0, (value * TWO_TO_MINUS_32) | 0);
   }
 
@@ -71,7 +71,8 @@ const TWO_TO_MINUS_32 = 1 / 4_294_967_296;
 const doubleView = new Float64Array(1);
 const wordView = new Int32Array(doubleView.buffer);
 doubleView[0] = 1;
-// Detect the byte order: this is the index of the word that holds a double's low half, which is all zeros for 1.0.
+// Detect the byte order by finding which word holds the low half of a double. For the value 1.0, the low half is all
+// zeros.
 const littleEndian = wordView[0] === 0 ? 0 : 1;
 
 function finish(word: number): number {

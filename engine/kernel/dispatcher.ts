@@ -51,7 +51,8 @@ export class Dispatcher {
     const { name, key, cause, payload } = timers.fired;
     const type = (this.timerTypes[name] ??= types.index(timerNames.text(name)));
     const event = kernel.recorder.recordTimer(node, cause, type, key);
-    // A timer can have the same name as a message type, so its name index is negated (`~type`) to tell the two apart.
+    // A timer can have the same name as a message type, so pass the bitwise complement of its index (`~type`) to tell
+    // the two apart.
     this.steps.run(node, event, nodes.runtimes[node]!.onTimer[name]!, payload, key, ~type);
   }
 }

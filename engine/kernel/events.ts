@@ -58,13 +58,13 @@ export class PendingEvents {
   private words = new Int32Array(FIRST_CAPACITY * WORDS);
   private cause: Int32Array | null;
   /**
-   * The epoch of each event, allocated when the first non-zero epoch is stored. Runs with perfect disks and datagram
-   * links never need it.
+   * The epoch of each event (see `epochOf`). The array is allocated when the first non-zero epoch is stored, which
+   * never happens in a run with perfect disks and datagram links.
    */
   private epoch: Int32Array | null = null;
   /**
-   * The ordinal of each message (the 1 in `Vote#1`). Allocated only in interactive runs, which refer to messages by
-   * name.
+   * The ordinal of each message (the 1 in `Vote#1`). The array is allocated only in interactive runs, where messages
+   * are referred to by name.
    */
   private ordinal: Int32Array | null = null;
   private capacity = FIRST_CAPACITY;
@@ -104,7 +104,10 @@ export class PendingEvents {
     return this.cause === null ? 0 : this.cause[at]!;
   }
 
-  /** Returns the connection epoch of a message, or the node incarnation for which an event was scheduled. */
+  /**
+   * For a message, returns the epoch of its connection. For other events, returns the incarnation of the node at the
+   * time the event was scheduled.
+   */
   epochOf(at: PendingIndex): number {
     return this.epoch === null ? 0 : this.epoch[at]!;
   }

@@ -56,8 +56,8 @@ export class Kernel {
   /** True if messages are numbered per link and type, so that interventions can name them. */
   readonly countsMessages: boolean;
   /**
-   * Cached from the configuration. Reading the configuration on every step would be slow, because its V8 hidden class
-   * differs between runs.
+   * Copied from the configuration for speed. Reading the configuration object on every step would be slow, because its
+   * V8 hidden class differs between runs.
    */
   readonly bug: string | undefined;
   readonly syncsBeforeSend: boolean;
@@ -91,8 +91,8 @@ export class Kernel {
         : new ContentWalker(this.digest, this.drafts, this.trace?.tape ?? null, this.recorded);
     this.network = new Network(network, this.choices, nameOf, (type) => types.text(type));
     this.clocks = new Clocks(nodes.count, config.clocks ?? {}, this.choices, nameOf);
-    // The digest of an event includes only the index of its name, so hash each name's text once, when it is first
-    // interned.
+    // When an event is hashed, only the index of its name goes into the digest. The text of each name is therefore
+    // hashed separately, once, when the name is first interned.
     for (let i = 0; i < types.size; i++) this.digest.text(types.text(i));
     types.onNew = (text) => this.digest.text(text);
     this.pending = new PendingEvents(isTraced || config.live === true);

@@ -1,8 +1,8 @@
 declare const brand: unique symbol;
 
 /**
- * A weakly branded number. Passing one kind where another is expected, such as an event id instead of a node index, is
- * a compile error. Plain numbers are accepted, so typed arrays and loops need no casts.
+ * A weakly branded number. Passing one kind of number where another is expected, such as an event id instead of a node
+ * index, is a compile error. Plain numbers are accepted, so typed arrays and loops need no casts.
  */
 type NumberOf<Kind extends string> = number & { readonly [brand]?: Kind };
 
@@ -10,7 +10,10 @@ type NumberOf<Kind extends string> = number & { readonly [brand]?: Kind };
 export type Endpoint = NumberOf<'endpoint'>;
 /** A zero-based index among the clients. */
 export type ClientIndex = NumberOf<'client'>;
-/** The one-based id of a recorded event. A cause of 0 means that the event was scheduled by the configuration. */
+/**
+ * The one-based id of a recorded event. When used as a cause, 0 means that the configuration, rather than an earlier
+ * event, scheduled the event.
+ */
 export type EventId = NumberOf<'event'>;
 /** An index into `PendingEvents`. */
 export type PendingIndex = NumberOf<'pending'>;

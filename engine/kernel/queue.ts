@@ -47,7 +47,10 @@ const SLOT_0 = 1 << 31;
 
 /** When the sorted array reaches this many items, they are all moved to the buckets of the far tier. */
 const NEAR_MAX = 64;
-/** The sorted array has spare capacity, so its items rarely need to be shifted to the front. */
+/**
+ * The capacity of the sorted array. It is well above `NEAR_MAX`, so that items rarely need to be shifted back to the
+ * front.
+ */
 const NEAR_CAPACITY = 256;
 /** A slot with at most this many items is loaded into the sorted array without being redistributed. */
 const LOAD_MAX = 24;
@@ -83,7 +86,7 @@ function powers(factor: number): Float64Array {
  * the memory.
  */
 export class EventQueue {
-  /** `now` is the last popped time. Items due at or after `nearLimit` are stored in the far tier. */
+  /** `now` is the time of the last popped item. Items due at or after `nearLimit` are stored in the far tier. */
   private readonly now = new Float64Array(1);
   private readonly nearLimit = new Float64Array(1).fill(Infinity);
   private readonly nearTimes = new Float64Array(NEAR_CAPACITY);
@@ -317,7 +320,7 @@ export class EventQueue {
     const earliest = this.earliest[slot]!;
     const count = this.counts[slot]!;
     let record = this.heads[slot]!;
-    this.setBase(earliest); // nearLimit is updated later in this pop, when a slot is loaded
+    this.setBase(earliest); // A later step of this `pop` updates `nearLimit`.
     for (let n = 0; n < count; n++) {
       const next = this.words[4 * record + 3]!;
       const time = this.times[2 * record]!;

@@ -10,10 +10,13 @@ import type { Micros } from '../time.js';
 import { KIND, KINDS, NONE, taped as tapedAt, type TraceLog, why as whyOf } from '../trace/log.js';
 import { OBSERVED_KINDS, type Violation } from '../trace/record.js';
 
-/** Called for every event if the fault plan has triggers. The arguments are encoded as in the trace's columns. */
+/**
+ * A callback that receives every event if the fault plan has triggers. Its arguments are numbers, encoded in the same
+ * way as the columns of the trace.
+ */
 export type EventWatcher = (kind: number, node: Endpoint, peer: Endpoint, name: InternedString, event: EventId) => void;
 
-/** Indexed by event kind. */
+/** For each event kind, true if events of that kind are passed to the observer. */
 const IS_OBSERVED = KINDS.map((kind) => (OBSERVED_KINDS as readonly string[]).includes(kind));
 
 /** The fields of an event other than its kind, node and cause. Omitted numbers default to `NONE`. */
@@ -171,7 +174,8 @@ export class Recorder {
    * @param how `wiped`, `corrupt`, `full`, …
    */
   recordDisk(node: Endpoint, cause: EventId, how: string, reason?: string): EventId {
-    // Intern the reason first. Strings are numbered in order of first use, and digests depend on those numbers.
+    // Intern `reason` before `how`. Strings are numbered in order of first use, so changing this order would change the
+    // digest.
     const why = reason === undefined ? NONE : this.types.index(reason);
     return this.add(KIND.disk, node, cause, { name: this.types.index(how), why });
   }
@@ -241,7 +245,10 @@ export class Recorder {
     return id;
   }
 
-  /** A version of `add` for the two most common events, which avoids allocating a `Columns` object. */
+  /**
+   * A faster version of `add` for the two most common events, sends and deliveries. It avoids allocating a `Columns`
+   * object.
+   */
   private addMessage(
     kind: number,
     node: Endpoint,

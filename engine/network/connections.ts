@@ -17,7 +17,7 @@ export interface Connection {
   knownToB: number;
 }
 
-/** Reports which endpoints are running, and is notified of connection failures. */
+/** Tells `Connections` which endpoints are running, and receives its reports of connection failures. */
 export interface ConnectionSupervisor {
   up(index: number): boolean;
   /** Called when a new connection cannot be established. */

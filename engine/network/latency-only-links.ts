@@ -18,7 +18,10 @@ export class LatencyOnlyLinks {
    */
   private readonly generators: (Int32Array | undefined)[] = [];
   private version = 0;
-  /** The latency distribution shared by all cached links: the first one seen since the cache was cleared. */
+  /**
+   * The latency distribution shared by all cached links. It is taken from the first link that is added to the empty
+   * cache.
+   */
   private sampler: Sampler | null = null;
   private readonly side: number;
 
@@ -40,8 +43,8 @@ export class LatencyOnlyLinks {
   }
 
   /**
-   * Adds a latency-only link to the cache. At least one choice must have been drawn from `latencies`, so that the
-   * stream has a generator.
+   * Adds a latency-only link to the cache. The `latencies` stream gets its generator on first use, so at least one
+   * value must already have been drawn from it.
    */
   learn(from: Endpoint, to: Endpoint, type: InternedString, sampler: Sampler, latencies: Stream): void {
     const { side } = this;

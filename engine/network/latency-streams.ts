@@ -14,13 +14,15 @@ export class LatencyStreams {
 
   constructor(
     private readonly choices: Choices,
-    /** Returns the scope of a message type on a link, such as `n1>n2 AppendEntries`. */
+    /**
+     * Returns the name that identifies the random stream for a link and message type, such as `n1>n2 AppendEntries`.
+     */
     private readonly scopeOf: (from: Endpoint, to: Endpoint, type: InternedString) => string,
   ) {}
 
   /**
-   * Draws the next latency choice for a link that is stored only as a generator index. Requires `choices.plain`, that
-   * is, a run that does not record, replay or override choices.
+   * Draws the next random number for the latency of a link that is stored only as a generator index. This requires
+   * `choices.plain`, meaning that the run does not record, replay or override random choices.
    */
   next(from: Endpoint, to: Endpoint, type: InternedString): number {
     const { choices } = this;

@@ -40,12 +40,12 @@ export interface Cut {
   blocks(from: Endpoint, to: Endpoint): boolean;
 }
 
-/** The effective rule and the choice streams for one message type on one link. */
+/** The effective rule and the random streams for one message type on one link. */
 export interface Route {
   version: number;
   /**
-   * The value of `Links.version` at the last rule change. It is tracked separately because partitions change more often
-   * and do not require the rules to be merged again.
+   * The value of `Links.version` at the last rule change. It is tracked separately from `version` because partitions
+   * change more often than rules, and a partition change does not require the rules to be merged again.
    */
   rulesVersion: number;
   sampler: Sampler;
@@ -80,8 +80,8 @@ export interface Link {
   /** The number of messages held on the link. */
   held: number;
   /**
-   * The last pass of `releaseHeld` in which a message on this link remained held. On a connection, all later messages
-   * must remain held in that pass too.
+   * The number of the most recent `releaseHeld` pass in which a message on this link could not be released. On a
+   * connection, that pass must also keep holding all later messages, to preserve their order.
    */
   stuckIn: number;
   readonly connection: Connection | null;
@@ -98,7 +98,7 @@ export interface NetworkOptions {
   readonly endpoints: number;
 }
 
-/** Returns the name of an endpoint or a message type, for choice labels. */
+/** Returns the name of an endpoint or a message type, for use in the names of random streams. */
 export type Names = (index: number) => string;
 
 export const DEFAULT_LATENCY: Distribution = { uniform: [1_000, 10_000] };
@@ -152,8 +152,9 @@ export class Links {
   }
 
   /**
-   * Fast path for links outside the flat array. If this message and all earlier ones on the link were subject only to
-   * latency, returns the latency without allocating a `Link`. Otherwise returns -1.
+   * A fast path for links that are not in the flat `near` array. If no message on the link, including this one, has
+   * been affected by anything other than latency, returns the latency without allocating a `Link`. Otherwise returns
+   * -1.
    */
   latencyOfFar(from: Endpoint, to: Endpoint, type: InternedString): Micros {
     const { side } = this;
@@ -221,7 +222,7 @@ export class Links {
     if (at >= 0) this.addedRules.splice(at, 1);
   }
 
-  /** Creates a choice stream for one message type on one link. */
+  /** Creates a random stream for one message type on one link. */
   stream(label: string, link: Link, type: InternedString, dull: number): Stream {
     return this.choices.stream(label, this.scopeOf(link.from, link.to, type), dull);
   }

@@ -127,7 +127,7 @@ export class MessageSender {
     return this.held;
   }
 
-  /** Schedules the delivery of held messages to which a `hold` rule no longer applies. */
+  /** Schedules the delivery of each held message whose `hold` rule no longer applies. */
   releaseHeld(): void {
     const { network, now } = this.kernel;
     const held = this.held;

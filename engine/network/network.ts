@@ -153,8 +153,8 @@ export class Network {
     const link = this.links.link(from, to);
     const route = this.links.route(link, type);
     const { connection } = link;
-    // The connection has broken since the message was sent. Schedule the message now, and the receiver will drop it
-    // because of its old epoch.
+    // The connection has broken since the message was sent. Schedule the message for now; the receiver will drop it
+    // because its epoch is out of date.
     if (connection !== null && connection.epoch !== epoch) return now;
     if (route.hold || (connection !== null && link.stuckIn === this.releases)) {
       link.stuckIn = this.releases;

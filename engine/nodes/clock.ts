@@ -28,11 +28,11 @@ const DRIFT_PPM_MAX = 50;
 const BOOT_MAX = 3_600_000_000;
 /** The maximum drift. A clock that stops or runs backwards must be modelled as a jump. */
 export const DRIFT_PPM_LIMIT = 900_000;
-/** The drift that represents a stopped clock. */
+/** The drift value that represents a stopped clock. */
 const STOPPED_PPM = -1_000_000;
 /**
- * With manual clocks, a timer is queued at this time plus its due time on the node's clock. The value is 142 years, so
- * no run ever reaches it.
+ * With manual clocks, a timer is queued at this base time plus the timer's due time on its node's clock. The base is
+ * 142 years, so no run ever reaches these timers on its own.
  */
 export const MANUAL_TIMER_BASE: Micros = 4_503_599_627_370_496;
 
@@ -77,8 +77,9 @@ export class Clocks {
   }
 
   /**
-   * Returns the true time at which a delay on the node's own clock ends. The result is rounded up, so the delay is
-   * never too short on that clock: floor(a + b) ≥ floor(a) + floor(b).
+   * Returns the true time at which a delay ends, where the delay is measured on the node's own clock. The result is
+   * rounded up, so the node never sees the delay end early. This holds even though clock readings are rounded down,
+   * because floor(a + b) ≥ floor(a) + floor(b).
    */
   after(node: Endpoint, delay: Micros, now: Micros): Micros {
     if (this.perfect && this.made[node] === 0) return now + delay;
@@ -145,7 +146,7 @@ export class Clocks {
     if (this.perfect || this.areManual) return;
     const offsetMax = this.config.offsetMax ?? OFFSET_MAX;
     const driftMax = this.config.driftPpmMax ?? DRIFT_PPM_MAX;
-    // A clock draws only these three choices, so the stream can be released afterwards.
+    // A clock needs only these three random values, so the stream can be released afterwards.
     const stream = this.choices.stream('clock', this.nameOf(node), DEFAULT_CHOICE.middle);
     this.anchorLocal[node] = toInteger(this.choices.draw(stream), 0, BOOT_MAX);
     this.wallOffset[node] = toInteger(this.choices.draw(stream), -offsetMax, offsetMax);

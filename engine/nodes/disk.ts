@@ -33,7 +33,7 @@ export interface DiskConfig {
 /** The durable part of a node's state, by field. */
 export type Durable = Readonly<Record<string, Plain>>;
 
-/** Draws a labelled choice in [0, 1) for one node's disk. */
+/** Draws a random number in [0, 1) for one node's disk. `label` names the decision being made. */
 export type Draw = (label: string, dull: number) => number;
 
 /**
@@ -45,7 +45,10 @@ export class Disk {
   /** True if a crash lost writes that the disk had reported as synced. */
   lostSynced = false;
   private writes: Durable[] = [];
-  /** True while a sync is running. A sync that the protocol requested may cover no writes. */
+  /**
+   * True while a sync is running. This is separate from `covered`, because the protocol can request a sync when there
+   * are no pending writes.
+   */
   private active = false;
   /** The number of `writes` covered by the running sync. */
   private covered = 0;
@@ -133,8 +136,8 @@ export class Disk {
   }
 
   /**
-   * Returns the content and the damage that a restart finds. Damage is reported on every start until the location is
-   * overwritten and synced, because a repair can itself be lost in a crash.
+   * Returns the disk content and the damage that a node finds when it restarts. Damage is reported on every start until
+   * the location has been overwritten and synced, because a repair can itself be lost in a crash.
    */
   recover(): { readonly durable: Durable; readonly damage: readonly Damage[] } {
     const found = this.spoiled.filter((one) => isThere(one, this.image));

@@ -17,7 +17,7 @@ export const EFFECT = {
 
 /**
  * The effects requested by a handler, stored in parallel arrays. They are executed in order when the step ends. The
- * arrays are not cleared, so an entry that an effect does not use may hold a value from an earlier step.
+ * arrays are not cleared between steps, so fields that do not apply to an effect may hold stale values.
  */
 export class Effects {
   count = 0;

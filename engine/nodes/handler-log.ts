@@ -9,8 +9,8 @@ import { REQUEST_PREFIX } from '../protocol/runtime.js';
 const RECENT = 64;
 
 /**
- * Tracks the most recent handlers, so that a livelock can be described, and the running handler, so that it can be
- * identified if it hangs.
+ * Tracks which handlers ran most recently, for describing a livelock. It also tracks the handler that is running now,
+ * so that the watchdog can name it if it hangs.
  */
 export class HandlerLog {
   private steps = 0;

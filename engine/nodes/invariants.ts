@@ -12,13 +12,16 @@ import { TableWorld } from './nodes.js';
 interface CheckedInvariant {
   readonly invariant: Invariant<object>;
   readonly afterStep: Invariant<object>['afterStep'];
-  /** True for the first of the invariants that share a `note` function. Only that invariant calls the function. */
+  /**
+   * True if this invariant is responsible for calling its `note` function. When several invariants share the function,
+   * only the first one calls it.
+   */
   readonly notes: boolean;
   /** The invariant's name in messages, and its key for the watchdog thread. */
   readonly title: string;
   readonly key: number;
   broken: boolean;
-  /** The reason why the options disable the invariant, or null. */
+  /** If the protocol's options disable this invariant, the reason why. Otherwise null. */
   disabled: string | null;
 }
 

@@ -223,7 +223,10 @@ export class Lifecycle {
     this.needSync(node, this.kernel.events);
   }
 
-  /** Reports the result of an instantaneous sync in a separate step, because the requesting step is still running. */
+  /**
+   * Reports the result of a sync that takes no time. The result is delivered in a separate step, because the step that
+   * requested the sync is still running.
+   */
   private answerSync(
     node: Endpoint,
     how: 'synced' | 'failed',
@@ -355,8 +358,8 @@ export class Lifecycle {
   }
 
   /**
-   * Notifies both ends of a reset after the `notice` delay. An end that has crashed by then is skipped, because its new
-   * incarnation never had the connection.
+   * Notifies both ends of a connection reset after the `notice` delay. A node that has crashed in the meantime is
+   * skipped, because after a restart it knows nothing about the old connection.
    */
   private notifyReset(connection: Connection, cause: EventId): void {
     const { kernel, nodes } = this;
@@ -394,8 +397,8 @@ export class Lifecycle {
   }
 
   /**
-   * Handles a full disk. A protocol with `onDisk` is notified. Any other protocol halts, because it can no longer
-   * guarantee durability.
+   * Handles a sync on a full disk. If the protocol has `onDisk` handlers, it is told that the sync failed. Otherwise
+   * the node halts, because it can no longer guarantee durability.
    */
   private refuseSync(node: Endpoint, state: DiskState, cause: EventId): void {
     const tokens = state.tokens;

@@ -48,7 +48,7 @@ export class NodeTimers {
   cancel(node: Endpoint, name: string, key: string | undefined): void {
     const slot = this.slot(node, name, key);
     this.timers.cancel(slot);
-    // The key may never be used again, so free its slot.
+    // A keyed timer may never be set again with the same key, so free its slot.
     if (key !== undefined) this.timers.forget(slot);
   }
 
@@ -62,7 +62,7 @@ export class NodeTimers {
     const { now, clocks } = this.kernel;
     const ratio = (1e6 + oldPpm) / (1e6 + clocks.driftOf(node));
     for (const { slot, due } of [...this.timers.running(node)]) {
-      // The timer is already due and is waiting for its paused or busy node.
+      // Skip a timer that is already due and is only waiting because its node is paused or busy.
       if (due <= now) continue;
       const moved = now + Math.ceil((due - now) * ratio);
       if (this.timers.move(slot, moved)) this.push(slot, node, moved);
@@ -70,8 +70,8 @@ export class NodeTimers {
   }
 
   /**
-   * With manual clocks: advances a node's clock to its next timer, if that timer is due by `until` on that clock. If
-   * several timers are due at the same time, the one that was set first is chosen.
+   * With manual clocks, advances a node's clock to the due time of its next timer, provided that time is no later than
+   * `until` on the same clock. If several timers are due at once, the one that was set first is chosen.
    * @returns the timer as a pending event that is due now, or `NONE`
    */
   takeNext(node: Endpoint, until: Micros): PendingIndex {

@@ -9,7 +9,7 @@ import type { StepHooks } from './step-hooks.js';
 
 import { NONE } from '../trace/log.js';
 
-/** The noun that a `plain-data` violation uses for the content of each kind of effect. */
+/** For each kind of effect, the word that describes its content in a `plain-data` violation message. */
 const CONTENT_NAMES = [
   'message',
   'message',
@@ -61,7 +61,10 @@ export class StepEffects {
     if (halted !== null) this.hooks.halted(node, halted, event);
   }
 
-  /** @returns the reason if the node halts, in which case the remaining effects are dropped */
+  /**
+   * Executes the effects in order. If one of them halts the node, the remaining effects are dropped.
+   * @returns the reason for the halt, or null if the node did not halt
+   */
   private all(node: Endpoint, event: EventId, count: number, waits: boolean): string | null {
     const { effects, sender } = this;
     for (let i = 0; i < count; i++) {

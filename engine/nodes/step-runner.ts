@@ -38,7 +38,10 @@ export class StepRunner {
   private readonly statesLevel: boolean;
   private readonly roles: (Role | undefined)[] = [];
   private readonly changes = new StateChanges();
-  /** Nodes that are about to take their first step after a start. The trace records their whole state for that step. */
+  /**
+   * Nodes that have just started and have not taken a step yet. For a node's first step, the trace records its whole
+   * state.
+   */
   private readonly fresh = new Set<number>();
 
   constructor(

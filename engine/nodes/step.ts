@@ -28,7 +28,7 @@ export interface StepHost {
  * a time, so a single instance is shared by all nodes.
  */
 export class StepNode implements Node<object> {
-  /** Between steps these fields hold stale values, so snapshots skip them. */
+  /** Snapshots do not copy the contents of these fields, because between steps they hold only stale values. */
   static readonly immutable: Immutable = { options: 'itself', durable: 'itself', volatile: 'itself' };
   /**
    * The index of the node whose handler is running, or -1 between steps. A method call while this is -1 means that a
@@ -174,7 +174,8 @@ class NodeRandom implements Random {
   }
 
   chance(label: string, probability: number): boolean {
-    // The default choice, 0, gives false, so shrinking prefers runs in which the event does not happen.
+    // Shrinking replaces random values with the default of 0, which gives false here. It therefore prefers runs in
+    // which the event does not happen.
     return this.draw(label, DEFAULT_CHOICE.first) >= 1 - probability;
   }
 

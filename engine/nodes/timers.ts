@@ -9,9 +9,10 @@ const DOUBLING_MAX = 1 << 16;
 const STOPPED = -1;
 
 /**
- * The timers of all nodes, stored in parallel arrays. Some timers are reset often: an election timeout is reset on
- * every heartbeat. A reset timer keeps its queue entry, and the entry is pushed again if it pops before the new due
- * time. This is twice as fast as cancelling the entry and pushing a new one on every reset.
+ * The timers of all nodes, stored in parallel arrays. Some timers are reset often; for example, an election timeout is
+ * reset on every heartbeat. A timer keeps its existing queue entry when it is reset. If that entry pops before the new
+ * due time, it is simply pushed again. This is twice as fast as cancelling the entry and pushing a new one on every
+ * reset.
  */
 export class Timers {
   static readonly immutable: Immutable = { payloads: 'items' };
@@ -65,7 +66,7 @@ export class Timers {
     return this.entry[slot] === NONE || this.queuedAt[slot]! > due;
   }
 
-  /** Changes the due time of a running timer. The return value is as for `set`. */
+  /** Changes the due time of a running timer. The return value has the same meaning as in `set`. */
   move(slot: number, due: Micros): boolean {
     this.due[slot] = due;
     return this.entry[slot] === NONE || this.queuedAt[slot]! > due;

@@ -169,8 +169,8 @@ export interface Node<P = Shape> {
    */
   rarely(label: string): boolean;
   /**
-   * Records that something notable happened, such as `became-leader`. Marks appear in traces, are counted per run and
-   * per campaign, and can trigger faults.
+   * Records a mark: a named event that shows something notable happened, such as `became-leader`. Marks appear in
+   * traces, are counted per run and across a campaign of runs, and can trigger faults.
    * @param detail plain data that is stored in the trace and included in the digest
    * @param why a human-readable explanation, such as the protocol rule that made the node reject a message. It is shown
    *   in explanations and in the visualizer, and is not part of the digest.

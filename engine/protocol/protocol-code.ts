@@ -37,8 +37,9 @@ export class ProtocolCode {
   }
 
   /**
+   * Runs `code`, and tells the watchdog while it is running.
    * @param name describes the code, such as `raft's volatile()`
-   * @param about appended to the name in the violation message
+   * @param about extra text to append to the name in the violation message
    * @throws ProtocolFault if the code throws
    */
   call<T>(name: string, code: () => T, about = ''): T {

@@ -25,9 +25,9 @@ import type { ValidOptions } from './valid-options.js';
 export type Nothing = void | undefined;
 
 /**
- * A safety property that must hold after every step of every run. An invariant keeps its own state between steps (ghost
- * state, called its memory) and is called with the node that just took a step. The cost of a check therefore depends on
- * what changed, not on the size of the system.
+ * A safety property that must hold after every step of every run. An invariant keeps its own ghost state between steps,
+ * which is called its memory. Each check receives the node that just took a step, so its cost depends on what changed
+ * rather than on the size of the system.
  */
 export interface Invariant<P, Memory = unknown> {
   /** The property name under which violations are reported. */
@@ -49,11 +49,13 @@ export interface Invariant<P, Memory = unknown> {
    *   part of the digest.
    */
   afterStep(memory: Memory, node: NodeView<P>, world: World<P>): string | null | undefined;
-  /** Checks the invariant once, when the run finishes normally. The return value is as for `afterStep`. */
+  /**
+   * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
+   */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
   /**
-   * Disables the invariant for options under which the protocol does not guarantee it. If any node's options disable
-   * it, `afterStep` and `atEnd` are no longer called, and reports list it as not checked.
+   * Disables the invariant when the protocol is configured in a way that does not guarantee it. If any node's options
+   * disable the invariant, `afterStep` and `atEnd` are no longer called, and reports list it as not checked.
    * @returns the reason, such as `options.acks is "leader"`, or nothing if the invariant applies
    */
   disabled?(options: DeepReadonly<OptionsOf<P>>): string | null | undefined;
@@ -126,9 +128,9 @@ export interface Role {
 }
 
 /**
- * Candidate values for a set of options. For each seed, the swarm picks one value per option. Put options that depend
- * on each other in the same set, and make sure that every combination is valid. If a scenario sets any option in a set,
- * the whole set is left unchanged.
+ * Candidate values for a set of options. For each seed, swarm testing picks one value per option. Put options that
+ * depend on each other in the same set, and make sure that every combination of their values is valid. If a scenario
+ * specifies any option in a set, none of the options in that set are varied.
  */
 export type OptionsToTry<Options> = { readonly [K in keyof Options]?: readonly Options[K][] };
 
@@ -174,8 +176,9 @@ export interface DiskHandlers<P> {
 interface ProtocolCore<P> {
   readonly name: string;
   /**
-   * `datagram` (the default) may lose, duplicate and reorder messages. `connection` delivers a prefix of the messages
-   * in order, and reports resets to `onConnection`.
+   * The kind of transport between nodes. `datagram` (the default) may lose, duplicate and reorder messages.
+   * `connection` delivers messages in order and without gaps until the connection is reset, and reports each reset to
+   * `onConnection`.
    */
   readonly transport?: 'datagram' | 'connection';
   /** Called each time the node starts, including after a crash. */
@@ -195,14 +198,17 @@ interface ProtocolCore<P> {
   readonly termName?: string;
   /** All names that `role` can return. If given, a scenario that selects any other role is rejected. */
   readonly roles?: readonly string[];
-  /** All names passed to `node.mark`. If given, a campaign reports the marks that no run reached. */
+  /**
+   * All names that the protocol passes to `node.mark`. If this list is given, a campaign (many runs with different
+   * seeds) reports the marks that no run reached.
+   */
   readonly marks?: readonly string[];
   /** The arguments of each request. If given, a scenario that passes other arguments is rejected. */
   readonly requests?: RequestKinds<P>;
   /**
    * Returns true if a node that lost synced data (through a wiped or damaged disk) has recovered all of it from its
-   * peers. Without this hook, a survivable fault plan treats such a loss as permanent. If the protocol has no durable
-   * state, return true once a restarted node has rebuilt its state.
+   * peers. Without this hook, a run with `survivable: true` treats such a loss as permanent. If the protocol has no
+   * durable state, the hook should return true once a restarted node has rebuilt its state.
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
   /** The invariants to check after every step. */

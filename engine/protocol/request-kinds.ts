@@ -1,8 +1,8 @@
 import type { ArgsOf, RequestName } from './shape.js';
 
 /**
- * The type of a request argument. A list of strings enumerates the allowed values. A nested list, such as `[['r',
- * 'w']]`, describes an array of tuples and enumerates the allowed first elements of those tuples.
+ * The type of a request argument. A list of strings gives the allowed values. A nested list, such as `[['r', 'w']]`,
+ * means that the argument is an array of tuples, each of which must start with one of the listed strings.
  */
 export type ArgumentKind =
   'string' | 'number' | 'boolean' | 'array' | 'any' | readonly string[] | readonly [readonly string[]];
@@ -35,10 +35,13 @@ type KindsOf<A> = [A] extends [never]
  * `{ read: { key: 'string', 'level?': ['one', 'all'] }, write: { key: 'string', value: 'any' } }`.
  */
 export type RequestKinds<P> = { readonly [K in RequestName<P>]: KindsOf<ArgsOf<P, K>> };
-/** The argument kinds of one request, independent of the protocol's type. */
+/**
+ * The declared argument types of one request. This is a type-erased form of an entry in `RequestKinds`, so it fits any
+ * protocol.
+ */
 export type ArgumentKinds = ArgumentKind | { readonly [name: string]: ArgumentKind };
 
-/** Returns the argument kinds of a request, if the protocol declares them. */
+/** Returns the argument types of a request, if the protocol declares them. */
 export function kindsOf({ requests }: { readonly requests?: unknown }, request: string): ArgumentKinds | undefined {
   return (requests as Readonly<Record<string, ArgumentKinds>> | undefined)?.[request];
 }

@@ -18,7 +18,8 @@ export class Runtime {
    */
   readonly drivesDisk: boolean;
   /**
-   * The name by which error messages refer to the `role` function. It is precomputed because every step may need it.
+   * The name that error messages use for the `role` function. It is precomputed because `role` may be called on every
+   * step.
    */
   readonly roleTitle: string;
 

@@ -41,7 +41,8 @@ export type DeepReadonly<T> = T extends string | number | boolean | null | undef
           : T;
 
 /**
- * The one interface that a protocol author writes. All other types are inferred from it, and every part is optional.
+ * Describes the types that a protocol uses. This is the only interface that a protocol author has to write: all other
+ * types are inferred from it. Every part is optional.
  * @example
  * ```ts
  * import type { Message } from 'splitbrain';

@@ -3,9 +3,9 @@ import { ReplayMismatch } from '../errors.js';
 import type { Micros } from '../time.js';
 
 /**
- * Common values for a stream's default choice, which is the value that causes the least disruption. The right value
- * depends on how the choice is used. For example, a message is lost if its choice is below the loss probability, so the
- * default for losses is `last`.
+ * Common values for a stream's default choice. The default choice replaces a random number during shrinking, and should
+ * be the value that disrupts the run least. Which value that is depends on how the number is used. For example, a
+ * message is lost if its number is below the loss probability, so the default for losses is `last`.
  */
 export const DEFAULT_CHOICE = { first: 0, middle: 0.5, last: 0.999_999 } as const;
 
@@ -28,7 +28,8 @@ export interface Stream {
   /** The index of the stream's generator, or -1 before the first draw. */
   generator: number;
   /**
-   * The number of forks that had happened when the generator was seeded. The generator is reseeded after another fork.
+   * The number of times the run had been forked (reseeded) when this stream's generator was seeded. If the run has been
+   * forked since then, the generator is reseeded on the next draw.
    */
   generation: number;
   /** The index in `ChoiceLog.streams`, or -1 until a choice is recorded. */
@@ -63,8 +64,8 @@ export interface ChoicesOptions {
    */
   readonly missing?: 'usual' | 'dull';
   /**
-   * A callback that can replace choices. It is called for each choice that is not replayed, until the run forks, and
-   * returns the value to use.
+   * A callback that can replace random choices. It receives each choice and returns the value to use instead. It is not
+   * called for replayed choices, or after the run has been forked (reseeded).
    * @param stream the stream's name, as `label scope`
    */
   readonly revise?: (value: number, stream: string, dull: number, now: Micros) => number;
@@ -113,7 +114,7 @@ export class Choices {
   private readonly shared = new Map<string, Map<string, Stream>>();
   private readonly generators = new AleaGenerators();
   private position = 0;
-  /** The number of forks so far. */
+  /** The number of times the run has been forked (reseeded) so far. */
   generation = 0;
 
   constructor(
@@ -136,7 +137,10 @@ export class Choices {
     return { label, scope, dull, name: undefined, count: 0, generator: -1, generation: this.generation, recorded: -1 };
   }
 
-  /** Returns the stream for a label and scope from a cache, for callers that do not store their streams themselves. */
+  /**
+   * Returns the cached stream for a label and scope, creating it on first use. This is for callers that do not keep
+   * their own streams.
+   */
   sharedStream(label: string, scope: string, dull: number): Stream {
     let streams = this.shared.get(label);
     if (streams === undefined) this.shared.set(label, (streams = new Map<string, Stream>()));
@@ -201,7 +205,8 @@ export class Choices {
       value = this.replayed(this.replaying, name);
     } else {
       const override = this.overrideOf(name, stream.count);
-      // Advance the stream even for an overridden choice, so that later choices stay the same.
+      // Advance the stream even if this choice is overridden, so that the override does not shift the stream's later
+      // choices.
       const drawn = this.missingIsDull && !this.isForked ? stream.dull : this.generate(stream);
       value = override === 'dull' ? stream.dull : (override ?? drawn);
       if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.dull, this.now());

@@ -19,8 +19,9 @@ export type Distribution = { readonly max?: Micros } & (
   /** P(X > x) = (min / x)^alpha for x ≥ min. */
   | { readonly pareto: { readonly min: number; readonly alpha: number } }
   /**
-   * Pairs of a quantile, from 0 to 1, and its value. Both must be ascending, and values are interpolated linearly.
-   * Repeat a quantile to make a gap.
+   * A table of pairs, each with a quantile (from 0 to 1) and the value at that quantile. Quantiles and values must both
+   * be ascending, and values between pairs are interpolated linearly. To leave out a range of values, list the same
+   * quantile twice with different values.
    */
   | { readonly empirical: readonly (readonly [quantile: number, value: number])[] }
   /** Samples one of the parts, chosen in proportion to its weight. */
@@ -41,7 +42,7 @@ export class DistributionError extends UsageError {
     /** The path of the field, such as `mixture[1].of.exponential.mean`, or `''` for the distribution itself. */
     readonly path: string,
     readonly value: unknown,
-    /** A phrase that completes "expected …". */
+    /** A description of the valid values, which follows the word "expected" in the error message. */
     readonly expected: string,
   ) {
     super(

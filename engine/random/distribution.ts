@@ -22,8 +22,8 @@ export class Sampler {
   constructor(
     quantiles: Quantiles | UniformRange,
     /**
-     * The default choice: the value of u that gives the median. For a mixture, it selects the default sample of the
-     * part with the highest weight (the first such part if there is a tie).
+     * The default choice, which is the value of u that gives the median. For a mixture, it is the value of u that gives
+     * the default sample of the part with the highest weight (the first such part if there is a tie).
      */
     readonly dull: number,
     /** The mean after clamping and before rounding, or null if the mean is infinite and no `max` is set. */
@@ -136,8 +136,8 @@ function tableLookup(table: readonly (readonly [number, number])[], max: Micros)
       if (quantiles[middle]! <= u) low = middle;
       else high = middle;
     }
-    // This is never 0 / 0, because the search finds the last of several equal quantiles and u is less than the final
-    // quantile, 1. Slopes are not precomputed because they could be infinite.
+    // This division is never 0 / 0: if several quantiles are equal, the search finds the last of them, and u is always
+    // less than the final quantile of 1. Slopes are not precomputed because they could be infinite.
     const fraction = (u - quantiles[low]!) / (quantiles[low + 1]! - quantiles[low]!);
     const value = values[low]! + fraction * (values[low + 1]! - values[low]!);
     return roundAndClamp(Math.min(value, values[low + 1]!), max);

@@ -20,7 +20,10 @@ const ROOT_2_FRACTION_HIGH = 0x6a09e;
 const NORMAL_MIN = 2.2250738585072014e-308;
 const TWO_54 = 18014398509481984;
 
-/** Every power of two that is a double, with 2^(i − 1074) at index i. A lookup is faster than assembling the bits. */
+/**
+ * A table of every power of two that a double can represent, with 2^(i − 1074) at index i. A lookup is faster than
+ * assembling the bits.
+ */
 const POWERS = powersOfTwo();
 const POWER_0 = 1074;
 

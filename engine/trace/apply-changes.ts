@@ -45,8 +45,8 @@ function applyAt(draft: Container, key: Key, change: Change, depth: number): voi
   const child: unknown = draft instanceof Map ? draft.get(key) : draft[key];
   const descend = (inner: unknown): void => applyAt(inner as Container, next, change, depth + 1);
   if (isDraft(child)) return descend(child);
-  // The child is not a draft if an earlier change assigned it. That value still belongs to the trace and must not be
-  // mutated, so use a nested `produce`. The child may also be missing, if another tool wrote the trace.
+  // The child is not a draft if an earlier change assigned it. In that case the child still belongs to the trace and
+  // must not be mutated, so use a nested `produce`. The child may also be missing if another tool wrote the trace.
   const base = isDraftable(child) ? child : typeof child === 'object' ? { ...child } : {};
   set(draft, key, produce(base, descend) as Plain);
 }

@@ -36,8 +36,8 @@ export class StateChanges {
 }
 
 /**
- * The maximum nesting depth of a state. A deeper or cyclic state is reported as a violation at the end of the run, so
- * tracing must tolerate it until then.
+ * The maximum nesting depth of a state. A deeper or cyclic state is not reported as a violation until the end of the
+ * run, so tracing has to cope with such states in the meantime.
  */
 const DEPTH_MAX = 100;
 class StateTooDeep extends Error {}
@@ -66,7 +66,8 @@ function isTooDeep(value: Plain, depth: number): boolean {
 /** Returns the placeholder for a value that is too deep. */
 function withPlaceholders(value: Plain, depth: number): Plain {
   const member = (item: Plain): Plain => (isTooDeep(item, depth + 1) ? TOO_DEEP : item);
-  // A top-level state must stay an object, because readers expect its fields. Only its deep members are replaced.
+  // The `durable` or `volatile` state itself must remain an object, because trace readers expect its fields. Replace
+  // only the fields that are too deep.
   if (depth > 1 || value === null || typeof value !== 'object' || value instanceof Map) return TOO_DEEP;
   return Object.fromEntries(Object.entries(value as PlainRecord).map(([key, item]) => [key, member(item)]));
 }
@@ -95,8 +96,8 @@ interface Location {
 }
 
 /**
- * The maximum number of cached keys per object. An object with more keys is probably a dictionary whose keys keep
- * changing.
+ * The maximum number of keys per object whose paths are cached. An object with more keys than this is probably a
+ * dictionary whose keys keep changing.
  */
 const FIELDS_MAX = 64;
 

@@ -25,8 +25,9 @@ const OBJECT = 9;
 const MAP = 10;
 const SET = 11;
 
-// An object key is written as one word: its `KnownKey.number`, and a low bit that says whether the value is a raw
-// integer or a tagged word. A key that has no number is written as `KEY_BY_TEXT`, followed by its string index.
+// An object key is written as one word, which holds the key's `KnownKey.number` and a flag in the low bit. The flag
+// says whether the value that follows is a raw integer or a tagged word. A key that has no number is written as
+// `KEY_BY_TEXT`, followed by its string index.
 const INTEGER_FOLLOWS = 1;
 const KEY_BY_TEXT = -1;
 

@@ -158,7 +158,10 @@ export function historyOf(events: Iterable<TraceEvent>): HistoryEvent[] {
   return history;
 }
 
-/** Longer lines are rejected before parsing, which would need several times their size in memory. */
+/**
+ * The maximum length of a line. Longer lines are rejected without being parsed, because parsing a line takes several
+ * times its size in memory.
+ */
 const LINE_CHARS_MAX = 16 * 1024 * 1024;
 
 function readLine(text: string, number: number, checksum: number, first: boolean): [Record<string, unknown>, number] {

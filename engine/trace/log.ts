@@ -60,8 +60,9 @@ const TWO_TO_32 = 4_294_967_296;
 const TWO_TO_MINUS_32 = 1 / TWO_TO_32;
 
 /**
- * The low bit of an event's detail word. If it is set, the word holds an interned reason; otherwise it holds the offset
- * of the event's body in the content buffer. No event has both.
+ * A flag in the low bit of an event's detail word. If the flag is set, the word holds the index of an interned reason
+ * string. Otherwise it holds the offset of the event's body in the content buffer. No event has both a reason and a
+ * buffered body.
  */
 const IS_WHY = 1;
 
@@ -112,8 +113,8 @@ export class TraceLog implements Restorable {
   private chunks: Chunk[] = [];
   private latest = emptyChunk();
   /**
-   * The current time, split into two 32-bit halves. Events store only the low half; `highs` records the event at which
-   * each value of the high half takes effect.
+   * The current time, split into two 32-bit halves. Each event stores only the low half. Whenever the high half
+   * changes, `highs` records its new value and the first event to which it applies.
    */
   private timeLow = 0;
   private timeHigh = 0;

@@ -9,14 +9,14 @@ export const TRACE_FORMAT = 'splitbrain-trace';
 export const TRACE_VERSION = 1;
 
 /**
- * How much a run records: `off` computes only the digest, `events` records every event, and `states` also records the
- * changes made by each step, which implies recorded mode.
+ * How much a run records. `off` computes only the digest. `events` records every event. `states` also records the state
+ * changes made by each step, and implies `speed: 'recorded'`.
  */
 export type TraceLevel = 'off' | 'events' | 'states';
 
 /** The kind of a trace event, which determines the meaning of its other fields. */
 export type TraceKind =
-  /** `node` starts. `why` is first, restart or upgrade, and `body` lists any damage found on its disk. */
+  /** `node` starts. `why` is `first`, `restart` or `upgrade`, and `body` lists any damage found on the node's disk. */
   | 'start'
   /** A fault crashes `node`. `body` is the number of unsynced writes lost. */
   | 'crash'
@@ -64,7 +64,10 @@ export type TraceKind =
 
 /** The body of a `fault` event. The visualizer uses it to draw the fault's extent. */
 export interface FaultNote {
-  /** The number of the injection, shared by its begin and end events. */
+  /**
+   * The sequence number of this fault injection. The events for the beginning and the end of the fault have the same
+   * number.
+   */
   readonly fault: number;
   readonly family: string;
   readonly nodes: readonly string[];
@@ -138,10 +141,13 @@ export interface TraceHeader {
   readonly bug?: string;
   /** The settings given with `--set`. */
   readonly settings: { readonly [key: string]: string };
-  /** The explicit plan of a repro, which replaces the scenario's nodes, clients, operations and faults. */
+  /**
+   * If the run replays a repro (a saved failing run), the repro's explicit plan. It replaces the scenario's nodes,
+   * clients, operations and faults.
+   */
   readonly plan?: object;
   /**
-   * The faults, operations and overrides that were applied on top of the scenario (by a swarm, for example), in
+   * The faults, operations and overrides that were added to the scenario (by swarm testing, for example), written in
    * scenario syntax.
    */
   readonly added?: {

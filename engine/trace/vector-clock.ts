@@ -1,8 +1,8 @@
 import type { TraceEvent } from './record.js';
 
 /**
- * A vector clock. It maps each node or client to the number of its events that are in the causal past of a given event,
- * including that event itself. Entries with a count of zero are omitted.
+ * A vector clock for one event. For each node or client, it counts how many of that endpoint's events are in the
+ * event's causal past, including the event itself. Entries with a count of zero are omitted.
  */
 export type VectorClock = Readonly<Record<string, number>>;
 

@@ -4,9 +4,10 @@ interface Result {
 }
 
 /**
- * Picks the most informative failed goal: the first goal whose failure rate is at least half of the highest failure
- * rate. For example, a protocol that never elects a second leader may fail the first goal with one seed in a hundred
- * because of a split vote, and the second goal with every seed. The second goal is the one to report.
+ * Picks the failed goal that is most useful to report, which is the first goal whose failure rate is at least half of
+ * the highest failure rate. For example, suppose that a protocol never elects a second leader. It may fail the first
+ * goal with one seed in a hundred because of a split vote, but it fails the second goal with every seed, so the second
+ * goal is the one to report.
  */
 export function decisiveGoal<T extends Result>(goals: readonly T[]): T | undefined {
   const share = ({ runs, missed }: Result): number => missed / runs;

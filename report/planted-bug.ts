@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../engine/index.js';
 
-/** The `--bug` value that runs a bug scenario with its planted bug disabled. */
+/** The value of `--bug` that disables the planted bug in a scenario that would normally enable it. */
 export const NO_BUG = 'none';
 
 /**
@@ -24,8 +24,8 @@ export function showingLine(bugs: AnyProtocol['bugs'], bug: string, scenario: st
 }
 
 /**
- * Returns the `--bug` value that reproduces a run: the bug's name, or `none` for a bug scenario that ran without its
- * bug.
+ * Returns the value of `--bug` that reproduces a run. This is the name of the planted bug, or `none` if the scenario
+ * normally enables a bug but was run without it.
  */
 export function bugFlagValue(target: string, bug: string | undefined): string | undefined {
   return bug ?? (isBugScenario(target) ? NO_BUG : undefined);

@@ -12,8 +12,8 @@ export function shellWord(text: string): string {
 }
 
 /**
- * Builds the command that repeats a run. With `open`, the command shows the run in the visualizer; with `fuzz`, it also
- * applies the seed's swarm configuration.
+ * Builds the command line that repeats a run. The `open` command shows the run in the visualizer. The `fuzz` command
+ * also applies the random faults and settings that swarm testing generates from the seed.
  */
 export function commandLine(
   verb: 'run' | 'open' | 'fuzz',

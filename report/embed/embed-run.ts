@@ -18,13 +18,13 @@ export interface PageRecord extends RunRecord {
   readonly notes?: readonly string[];
 }
 
-/** The description of a run's scenario and protocol, and whether the run had the expected outcome. */
+/** Describes a run's scenario and protocol, and says whether the run had the expected outcome. */
 export interface AboutRun {
   readonly summary: string;
   readonly teaches?: string;
   readonly published?: Published | undefined;
   readonly expected: boolean;
-  /** The protocol's name for a leadership period, if it is not "term". */
+  /** The protocol's word for a period of leadership, such as "epoch" or "view". Omitted if the protocol uses "term". */
   readonly termName?: string;
 }
 
@@ -47,7 +47,7 @@ export interface LongRecord extends Omit<PageRecord, 'events' | 'history'> {
 /** The `id` of the HTML element that contains the run. */
 export const RUN_ELEMENT_ID = 'run';
 
-// Attributes are matched in any order, so that an HTML minifier may sort them.
+// The pattern accepts the attributes in any order, because an HTML minifier may reorder them.
 const RUN_ELEMENT =
   /(<script\b(?=[^>]*\btype="?application\/json"?)(?=[^>]*\bid="?run"?[\s>])[^>]*>)([\s\S]*?)(<\/script>)/;
 

@@ -14,8 +14,9 @@ export interface EventContent {
 }
 
 /**
- * Compresses events in chunks. Each chunk has two lines of JSON. The first holds the events without their content,
- * which is enough to draw the diagrams; the second holds the content, which is much larger.
+ * Compresses events in chunks. Each chunk consists of two lines of JSON. The first line holds the events without their
+ * message bodies and state changes, which is enough to draw the diagrams. The second line holds those bodies and
+ * changes, which take up much more space.
  */
 export function* packedEvents(events: Iterable<TraceEvent>, pack: Pack): Generator<string> {
   let outlines: object[] = [];

@@ -20,12 +20,15 @@ interface TracedState {
 interface Server {
   shown: TracedState;
   /**
-   * Self-addressed messages. In etcd, a candidate sends itself its vote and a leader acknowledges its own new entries.
-   * Both are delivered once the state is on disk.
+   * The messages that the server has sent to itself. In etcd, a candidate sends its vote to itself, and a leader sends
+   * itself an acknowledgement of its new entries. These messages are delivered once the server's state is on disk.
    */
   toItself: EtcdMessage[];
   isReady: boolean;
-  /** The commit index at the latest `Ready`. etcd persists the commit index, unlike the Raft paper. */
+  /**
+   * The commit index at the time of the latest `Ready` event. Unlike the algorithm in the Raft paper, etcd persists the
+   * commit index.
+   */
   commitOnDisk: number;
   /** The commit index in the latest message received from a leader. */
   heardCommit: number;
@@ -91,8 +94,9 @@ export class EtcdLines {
     const server = this.#servers.get(id)!;
     const { commit } = server.shown.state;
     const { type, index, entries, reject } = message;
-    // An etcd leader never advertises a commit index beyond the entries it sends. After a crash, its commit index can
-    // be higher than our leader's, because etcd persists the commit index.
+    // An etcd leader never advertises a commit index beyond the last entry that it sends. After a crash, the commit
+    // index of an etcd leader can be higher than that of our leader, because etcd persists the commit index and our
+    // implementation does not.
     const msg = type === 'MsgApp' ? { ...message, commit: Math.min(commit, index + entries) } : message;
     if (type === 'MsgAppResp' && !reject && server.heardCommit > commit)
       server.shown = { ...server.shown, state: { ...server.shown.state, commit: server.heardCommit } };
@@ -199,7 +203,8 @@ function tracedStateOf({ durable, volatile }: RaftState, known: number): TracedS
   const applied = volatile.configurations.findLast(({ index }) => index <= commit);
   return {
     state: { term: currentTerm, vote: votedFor?.term === currentTerm ? votedFor.candidate : '0', commit },
-    // The model has no pre-vote. A pre-candidate has not changed its term or vote, so it maps to a follower.
+    // etcd's model has no pre-vote phase. A pre-candidate has not yet changed its term or its vote, so it is exported
+    // as a follower.
     role: ROLES[volatile.role],
     log,
     conf: applied === undefined ? [[], []] : confOf(applied.configuration),

@@ -19,12 +19,12 @@ export interface EtcdMessage {
 const NOTHING = { entries: 0, logTerm: 0, index: 0, commit: 0, vote: '0', reject: false, rejectHint: 0 } as const;
 
 /**
- * Converts a sent message to etcd's format. Returns undefined for messages that etcd's model does not have: pre-votes,
- * leadership transfers and client traffic.
+ * Converts a sent message to etcd's format. Returns undefined for messages that do not exist in etcd's model, namely
+ * pre-votes, leadership transfers and client traffic.
  *
- * @param known the receiver's commit index at delivery. When entries are resent, our follower appends any that it
- *   lacks, but an etcd follower appends nothing if the first entry is already committed. The result therefore includes
- *   only the entries after this index.
+ * @param known the receiver's commit index when the message is delivered. When entries are resent, our follower appends
+ *   the ones that it is missing, whereas an etcd follower appends nothing if the first entry is already committed. To
+ *   make the two agree, the converted message includes only the entries after this index.
  */
 export function etcdMessage({ node, peer, body }: TraceEvent, known = 0): EtcdMessage | undefined {
   const message = body as unknown as Message<Raft>;

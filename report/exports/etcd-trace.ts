@@ -14,8 +14,8 @@ export function etcdTraceText(model: RunModel, { until }: Stretch): string {
   const known = commitIndexAtDelivery(model);
   const sends = sendsByStep(model);
   /**
-   * Sent messages in etcd's format, by id. Excludes replies to stale messages (see `isOldNews`) and replies that were
-   * already delivered.
+   * The messages sent so far, converted to etcd's format and keyed by message id. The map excludes replies to stale
+   * messages (see `isOldNews`) and replies that have already been delivered.
    */
   const shown = new Map<number, EtcdMessage>();
   const hasDisks = events.some(({ kind }) => kind === 'sync');

@@ -19,7 +19,10 @@ export interface RunExport {
   readonly needsEvents?: true;
   /** If set, the format supports only this protocol. */
   readonly protocol?: string;
-  /** Returns the file's contents, in chunks if they may exceed the maximum string length. */
+  /**
+   * Returns the contents of the file. A format whose output could exceed the maximum string length returns an array of
+   * chunks.
+   */
   text(model: RunModel, stretch: Stretch): string | readonly string[];
 }
 

@@ -8,8 +8,8 @@ import type { Stretch } from './stretch.js';
 const FORMAT = { format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html' };
 
 /**
- * Exports a run in the Informal Trace Format (ITF) used by Apalache and Quint: the whole system's state after each
- * step. Returns chunks, because a long run does not fit in one string.
+ * Exports a run in the Informal Trace Format (ITF) used by Apalache and Quint, which lists the state of the whole
+ * system after each step. The output is returned in chunks, because a long run does not fit in one string.
  */
 export function itfText(model: RunModel, { from, until }: Stretch): readonly string[] {
   const { events, nodes, states, record } = model;

@@ -5,8 +5,8 @@ import { describeEvent } from '../model/sentences.js';
 import type { Stretch } from './stretch.js';
 
 /**
- * The duration, in microseconds, given to the slice of an instantaneous event. The slice is shorter if another slice
- * starts or ends within this time.
+ * The duration, in microseconds, of the slice that is drawn for an instantaneous event. The slice is cut short if
+ * another slice starts or ends within this time.
  */
 const INSTANT_US = 20;
 /**
@@ -51,7 +51,10 @@ export function perfettoText(model: RunModel, stretch: Stretch): string {
   return JSON.stringify({ traceEvents: written, displayTimeUnit: 'ms' });
 }
 
-/** Returns the slices of each thread, clipped to the time range. Event slices have no duration at this stage. */
+/**
+ * Returns the slices of each thread, clipped to the time range. Slices for individual events still have zero length
+ * here; `nested` gives them a duration later.
+ */
 function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<string, readonly Slice[]> {
   const { nodes, clients, events, lanes, timeOf } = model;
   const slices = new Map([...nodes, ...clients].map((lane): [string, Slice[]] => [lane, []]));
@@ -73,8 +76,9 @@ function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<st
 }
 
 /**
- * Returns each operation with its lane and the positions of its first and last events. An open-loop client has
- * overlapping operations, which cannot nest, so they go in extra lanes named `c1 (2)` and so on.
+ * Returns each operation together with its lane and the positions of its first and last events. The operations of an
+ * open-loop client can overlap, and Perfetto cannot draw partly overlapping slices in one lane, so these operations go
+ * in extra lanes named `c1 (2)` and so on.
  */
 function operationSpans({
   events,
@@ -97,8 +101,9 @@ function operationSpans({
 }
 
 /**
- * Orders the slices of one thread so that each comes before the slices it contains. Slices in a thread must be disjoint
- * or nested, so an event's slice ends at the next boundary: events at 100 and 107 µs become [100, 107) and [107, 127).
+ * Sorts the slices of one thread so that each slice comes before the slices that it contains. Slices in a thread must
+ * be either disjoint or nested, so the slice for an event is cut short when another slice starts or ends. For example,
+ * events at 100 µs and 107 µs become the slices [100, 107) and [107, 127).
  */
 function nested(slices: readonly Slice[]): Slice[] {
   const boundaries = [...new Set(slices.flatMap(({ begin, end }) => [begin, end]))].sort((a, b) => a - b);

@@ -4,8 +4,8 @@ import { describeEvent } from '../model/sentences.js';
 import type { Stretch } from './stretch.js';
 
 /**
- * ShiViz takes the first line of an uploaded file as the parser expression, and the second as the delimiter between
- * executions (here: none).
+ * ShiViz reads the first line of an uploaded file as the regular expression for parsing the log, and the second line as
+ * the delimiter between executions. The second line is empty because we export only one execution.
  */
 const HEADER = [String.raw`(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`, ''];
 

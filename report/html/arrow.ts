@@ -28,7 +28,8 @@ export function arrowBetween(from: BarPlace, to: BarPlace): Arrow {
   const ay = from.top <= to.top ? from.bottom : from.top;
   const by = to.top <= from.top ? to.bottom : to.top;
   const [mx, my] = [(ax + bx) / 2, (ay + by) / 2 + (from.top === to.top ? BELOW : 0)];
-  // Put the label a fifth of the way along the curve, because arrows tend to cross in the middle.
+  // Put the label a fifth of the way along the curve. Arrows tend to cross near their midpoints, where labels would
+  // overlap.
   const on = (a: number, m: number, b: number): number => 0.64 * a + 0.32 * m + 0.04 * b;
   return { start: [ax, ay], bend: [mx, my], end: [bx, by], name: [on(ax, mx, bx), on(ay, my, by)] };
 }

@@ -27,7 +27,10 @@ const ELSE: Readonly<Record<Pacelc['class'], string>> = {
 
 const MARKS: Readonly<Record<CutReport['verdict'], string>> = { refuted: '✗', 'not refuted': '✓', undecided: '?' };
 
-/** Renders the results of `cap`, with one row per store and one chart per partition. */
+/**
+ * Renders the results of the `cap` command as a table, with one row for each store and one chart for each network
+ * partition.
+ */
 export function capPage(reports: readonly CapReport[]): string {
   const cuts = (reports[0]?.cuts ?? []).map(({ cut }) => cut);
   const body = (
@@ -105,7 +108,9 @@ function Store({ report }: { readonly report: CapReport }): JSX.Element {
 
 const PLACES = ['r', 'w', 'r', 'w'].map((says, i) => ({ from: i * 10 + (i > 1 ? 4 : 0), says }));
 
-/** Charts the availability on each side of a partition, next to the consistency result. */
+/**
+ * Draws a chart of the availability on each side of a partition, with the result of the consistency check next to it.
+ */
 function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutReport }): JSX.Element {
   const answered = bySide.map(
     ({ reads, writes }, side) =>
@@ -240,8 +245,8 @@ function both({ reads, writes }: Availability): string {
 }
 
 /**
- * Formats how many of the requests that did not succeed within the longest time bound were errors, and how many timed
- * out.
+ * Describes the requests that did not succeed within the longest time limit, by saying how many returned an error and
+ * how many timed out.
  */
 function unanswered({ ok, failed, asked }: Answered): string {
   return `${Math.round(failed * asked)} errors and ${Math.round((1 - ok - failed) * asked)} timeouts out of ${asked}`;

@@ -65,7 +65,7 @@ function Texts({ texts }: { readonly texts: readonly string[] }): JSX.Element | 
 
 const SHARES = [0, 0.5, 1].map((at) => ({ at, says: `${at * 100} %` }));
 
-/** Plots the failure rate against the event from which the run continues with new random choices. */
+/** Plots how often the run fails when it is replayed up to a given event and then continued with new random choices. */
 function Turning({ turning, says }: { readonly turning: TurningPoint; readonly says: string }): JSX.Element {
   const { before, after, curve } = turning;
   const percent = ({ failed, runs }: FailingShare): string => `${Math.round((failed / runs) * 100)} %`;

@@ -23,8 +23,8 @@ const PERCENTILES = [
   { name: 'p99.9', of: 'p999' },
 ] as const;
 /**
- * The maximum number of fault markers. If there are more faults, no markers are drawn, because they would obscure the
- * plot.
+ * The maximum number of fault markers to draw. If a run has more faults than this, none of them are marked, because the
+ * markers would obscure the plot.
  */
 const MARKS_MAX = 40;
 const SIZE = { width: 720, height: 220 };
@@ -150,7 +150,7 @@ const UNITS = [
   { name: 'seconds', us: 1_000_000 },
 ] as const;
 
-/** Returns the largest time unit such that the run lasts at least three units. */
+/** Returns the largest time unit that fits into the duration of the run at least three times. */
 function unitOf(until: Micros): (typeof UNITS)[number] {
   return UNITS.find(({ us }) => until >= 3 * us) ?? UNITS.at(-1)!;
 }

@@ -18,7 +18,7 @@ export interface PlotAxis {
   readonly to: number;
   /** The axis label, including the unit. */
   readonly says?: string;
-  /** Defaults to round numbers. */
+  /** The tick marks on the axis. By default, ticks are placed at round numbers. */
   readonly ticks?: readonly { readonly at: number; readonly says: string }[];
 }
 

@@ -1,4 +1,4 @@
-/** Maps a value to a coordinate, rounded to one decimal. Values outside the range are clamped. */
+/** Maps a value to a coordinate, rounded to one decimal place. Values outside the range of the scale are clamped. */
 export type Scale = (value: number) => number;
 
 export function scaleOf(from: number, to: number, begin: number, end: number): Scale {

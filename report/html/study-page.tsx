@@ -33,7 +33,10 @@ export interface StudyResults {
 /** The maximum number of series that can be told apart in one plot. */
 const SERIES_MAX = 4;
 
-/** Renders a study: a plot for each metric, a table of all metrics, and the results of each experiment. */
+/**
+ * Renders the results of a study as a page with a plot for each metric, a table of all metrics, and the results of each
+ * experiment.
+ */
 export function studyPage({ name, seeds, metrics, rows, figures, ...made }: StudyResults): string {
   const over = xAxisSetting(rows);
   const body = (

@@ -57,8 +57,8 @@ interface Drawn {
 }
 
 /**
- * Draws one violation. From top to bottom: its description, the leader and fault bands, the operations and arrows, the
- * time axis, and the longest valid order.
+ * Draws one violation. From top to bottom, the drawing shows the description, the bands for leaders and faults, the
+ * operations and arrows, the time axis, and the longest valid ordering of the operations.
  */
 function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): Drawn {
   const wanted = new Set(finding.operations);
@@ -125,7 +125,7 @@ function longestOrder({ bars }: EvidenceData, { orders: [order] }: EvidenceFindi
   );
 }
 
-/** Draws a labelled band. A fault also shades the operations below it. */
+/** Draws a labelled band. If the band represents a fault, the operations below it are shaded as well. */
 function bandOf(band: EvidenceBand, x: Scale, until: number, top: number, bottom: number): JSX.Element {
   const [a, b] = [x(band.from), x(band.to ?? until)];
   const width = tenths(Math.max(1, b - a));

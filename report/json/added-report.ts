@@ -3,7 +3,10 @@ import { isLateMessages } from '../../scenarios/run/late-messages.js';
 import type { Added } from '../../scenarios/index.js';
 import type { AddedReport } from './reports.js';
 
-/** Summarizes what a swarm or repro added to a scenario. Returns undefined if it added nothing. */
+/**
+ * Summarizes the faults, requests and settings that swarm testing or a repro added to a scenario. Returns undefined if
+ * nothing was added.
+ */
 export function addedReport({
   nodes,
   options,

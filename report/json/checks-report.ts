@@ -2,14 +2,17 @@ import { levelCoverage, notCheckedIn } from '../../scenarios/check/coverage.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import type { RunReport } from './reports.js';
 
-/** Builds the coverage part of a run's report: what was checked, what was not, and the results of online checking. */
+/**
+ * Builds the part of a run's report that lists which checks were performed, which were not, and what the online checks
+ * found.
+ */
 export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'online'> {
   return { checked: checkedBy(run), notChecked: notCheckedIn(run.coverage), online: onlineReport(run) };
 }
 
 /**
- * Lists the checks that had data to examine. The entry for a consistency level includes the model and the history size,
- * and the entry for a violated property is marked `(violation)`.
+ * Lists the checks that had data to examine. The entry for a consistency level includes the name of the model and the
+ * size of the history. The entry for a violated property ends with `(violation)`.
  */
 function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): string[] {
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));

@@ -104,8 +104,8 @@ export const runShape = z.object({
     .nullable()
     .describe('Results of online checking, if --online or the scenario enables it'),
   /**
-   * Results for the properties that the scenario defines in addition to invariants and history checks. Each result has
-   * a message unless its verdict is `ok`.
+   * The results for any properties that the scenario defines, apart from invariants and history checks. Each result
+   * includes a message unless its verdict is `ok`.
    */
   properties: z
     .array(
@@ -223,7 +223,10 @@ export const experimentShape = z.object({
   reproduce: z.string(),
 });
 
-/** The report for a handler that hung or kept running after the run ended. In that case the run produces no result. */
+/**
+ * The report that is produced when a handler hangs, or keeps running after the run has ended. Such a run has no normal
+ * result.
+ */
 export const runawayShape = z.object({
   kind: z.literal('stray'),
   scenario: z.string(),

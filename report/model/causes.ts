@@ -6,9 +6,9 @@ import type { TraceEvent } from '../../engine/index.js';
 const CHAIN_MAX = 200;
 
 /**
- * Returns the position of an event, followed by the positions of its causes, newest first. A message's send event is
- * always included between the delivery and the step that sent the message, even if the trace links the delivery
- * directly to that step.
+ * Returns the position of an event, followed by the positions of its causes, newest first. For a delivered message, the
+ * chain always includes the send event, even if the trace links the delivery directly to the step that sent the
+ * message.
  */
 export function causalChain(
   events: readonly TraceEvent[],

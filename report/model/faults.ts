@@ -23,8 +23,9 @@ export interface FaultBand {
 type Band = { -readonly [K in keyof FaultBand]: FaultBand[K] };
 
 /**
- * Pairs the start and end of each fault. A fault that has no end event either lasts until a heal, restart or resume
- * undoes it, lasts for the rest of the run (link faults and clock drift), or is instantaneous.
+ * Pairs the start of each fault with its end. Some faults have no end event. Such a fault may last until a heal,
+ * restart or resume undoes it, it may last for the rest of the run (as link faults and clock drift do), or it may be
+ * instantaneous.
  */
 export function findFaults(events: readonly TraceEvent[]): readonly FaultBand[] {
   const ended = new Set(events.flatMap((event) => (isFault(event, 'end') ? [faultNumber(event)] : [])));
@@ -84,8 +85,8 @@ function isHeal(band: FaultBand): boolean {
 }
 
 /**
- * True if the fault `heal` ends the partition `band`. A heal's description is either `all partitions heal` or
- * `partition NAME heals`.
+ * True if `heal` ends the partition that `band` represents. The description of a heal is either `all partitions heal`
+ * or `partition NAME heals`.
  */
 function healedBy(band: FaultBand, heal: FaultBand): boolean {
   if (band.family !== 'partition') return false;

@@ -2,9 +2,10 @@ import type { TraceEvent } from '../../engine/index.js';
 import type { MessageLeg, Messages } from './messages.js';
 
 /**
- * Identifies heartbeat messages, since a run has thousands of them and they would hide the few messages that matter. A
- * message is a heartbeat if it was sent by a timer step with no role change or mark, and it changed neither the role
- * nor the durable state of its receiver. A reply to a heartbeat is also a heartbeat, under the same conditions.
+ * Identifies heartbeat messages. A run contains thousands of heartbeats, which would otherwise hide the few messages
+ * that matter. A message counts as a heartbeat if it meets two conditions. First, it was sent by a timer handler that
+ * neither changed the sender's role nor recorded a mark. Second, it changed neither the role nor the durable state of
+ * its receiver. A reply to a heartbeat also counts as a heartbeat if it is equally uneventful.
  */
 export class Heartbeats {
   private readonly known = new Map<MessageLeg, boolean>();
@@ -19,7 +20,7 @@ export class Heartbeats {
   has(leg: MessageLeg): boolean {
     const known = this.known.get(leg);
     if (known !== undefined) return known;
-    // Prevents infinite recursion if a corrupt trace has a cycle of replies.
+    // Store a provisional answer first, to prevent infinite recursion if a corrupt trace contains a cycle of replies.
     this.known.set(leg, false);
     const answer = this.isNode(leg.from) && this.isNode(leg.to) && this.wasRoutine(leg) && this.changedNothing(leg);
     this.known.set(leg, answer);

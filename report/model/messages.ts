@@ -1,14 +1,20 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { IntervalIndex } from './interval-index.js';
 
-/** One copy of a message, from its send to its delivery or loss. Positions are indices into the run's events. */
+/**
+ * One copy of a message, from the time it is sent until it is delivered or lost. All positions are indices into the
+ * run's events.
+ */
 export interface MessageLeg {
   readonly msg: number;
   readonly type: string;
   readonly from: string;
   readonly to: string;
   readonly sentAt: number;
-  /** The position of the delivery or drop, or the number of events if the message is still in flight at the end. */
+  /**
+   * The position of the event that delivered or dropped the message. If the message is still in flight at the end of
+   * the run, this is the total number of events.
+   */
   readonly endedAt: number;
   readonly outcome: 'delivered' | 'lost' | 'open';
   readonly lostAt: 'sending' | 'delivery' | null;
@@ -21,22 +27,27 @@ export interface Messages {
   readonly legs: readonly MessageLeg[];
   /** Maps each message id to the position of its send event. */
   readonly sends: ReadonlyMap<number, number>;
-  /** `endedBy` maps an event's position to the leg that the event ended, and `begunBy` to the leg that it began. */
+  /**
+   * `endedBy` maps the position of an event to the message copy that the event delivered or dropped. `begunBy` maps it
+   * to the copy that the event sent or created by duplication.
+   */
   readonly endedBy: ReadonlyMap<number, MessageLeg>;
   readonly begunBy: ReadonlyMap<number, MessageLeg>;
   /** Message types, most frequent first, with node-to-node types before client types. */
   readonly types: readonly string[];
-  /** Visits the legs that are in flight at any point in a range of event positions. */
+  /**
+   * Calls `visit` for each message copy that is in flight at some point between the event positions `from` and `to`.
+   */
   overlapping(from: number, to: number, visit: (leg: MessageLeg, position: number) => void): void;
 }
 
 type OpenLeg = { -readonly [K in keyof MessageLeg]: MessageLeg[K] };
 
 /**
- * Pairs each send, and each duplicate made by the network, with its delivery or drop.
+ * Pairs each sent message, and each duplicate made by the network, with the event that delivered or dropped it.
  *
- * @param known message types to list first, in this order, so that each type has the same colour in every branch of a
- *   run
+ * @param known the message types to list first, in this order. This keeps the colour of each type the same when a run
+ *   is forked into several branches.
  */
 export function pairMessages(events: readonly TraceEvent[], known: readonly string[] = []): Messages {
   const legs: OpenLeg[] = [];
@@ -122,7 +133,10 @@ function typesByWeight(counts: ReadonlyMap<string, number>): readonly string[] {
   return [...counts].sort(([a, m], [b, n]) => isClients(a) - isClients(b) || n - m).map(([type]) => type);
 }
 
-/** Finds a leg by the position of its send event, using binary search: `legs` is sorted by `sentAt`. */
+/**
+ * Finds the message copy whose send event is at the given position. This can use binary search because `legs` is sorted
+ * by `sentAt`.
+ */
 function legIndexOf(legs: readonly MessageLeg[], sentAt: number | undefined): number {
   if (sentAt === undefined) return -1;
   let low = 0;

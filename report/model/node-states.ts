@@ -50,7 +50,7 @@ export class NodeStates {
   #replay(from: number, start: ClusterImage, to: number): ClusterImage {
     if (from === to) return start;
     const image = new Map(start);
-    // Intermediate states are never exposed, so each node's changes are applied in one batch.
+    // Callers never see the intermediate states, so all changes to a node can be applied in one batch.
     const pending = new Map<string, Change[]>();
     for (let done = from; done < to; done += 1) {
       const event = this.events[done];

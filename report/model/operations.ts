@@ -19,11 +19,14 @@ export interface Operation {
   readonly error: string | null;
   readonly node: string | null;
   readonly beginsAt: number;
-  /** The position of the response event, or the number of events if the outcome is unknown. */
+  /** The position of the response event. If the outcome is unknown, this is the total number of events. */
   readonly endsAt: number;
 }
 
-/** Returns the operation as it was known at event `at`, hiding a response that arrives later. */
+/**
+ * Returns the operation as it appeared at the time of event `at`. If the response arrives after that event, the outcome
+ * is reported as unknown.
+ */
 export function knownAt(operation: Operation, at: number): Operation {
   return operation.endsAt <= at ? operation : { ...operation, answered: undefined, outcome: 'unknown', error: null };
 }

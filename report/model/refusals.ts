@@ -1,7 +1,10 @@
 import type { TraceEvent } from '../../engine/index.js';
 import { describeEvent } from './sentences.js';
 
-/** The number of causal links from the delivery of a reply, through its send event, to the step that produced it. */
+/**
+ * The number of causal links to follow to get from the delivery of a reply back to the step that produced the reply.
+ * The send event lies between the two.
+ */
 const LINKS = 2;
 
 /**
@@ -13,13 +16,13 @@ export function refusalBehind(
   event: TraceEvent,
   positionOf: (id: number) => number | undefined,
 ): string | null {
-  if (event.kind === 'mark') return null; // A mark's description already includes its reason.
+  if (event.kind === 'mark') return null; // The description of a mark already includes the reason.
   let at = positionOf(event.id);
   for (let link = 0; link <= LINKS && at !== undefined; link++) {
     const step: TraceEvent | undefined = events[at];
     if (step === undefined) return null;
-    // Use the step's last reason. For example, if a transaction first waited for a lock and then became a deadlock
-    // victim, the abort is what matters.
+    // If the step gave several reasons, use the last one. For example, if a transaction first waited for a lock and was
+    // then aborted to resolve a deadlock, the abort is what matters.
     const mark = marksOf(events, at).findLast(({ why }) => why !== undefined);
     if (mark !== undefined) return describeEvent(mark);
     if (!['deliver', 'send', 'ok', 'fail'].includes(step.kind) || (step.kind === 'deliver' && link > 0)) return null;

@@ -12,7 +12,10 @@ export interface RoleStyle {
 const FOLLOWS = /^non-|follower|following|backup|replica|participant|acceptor|secondary|slave|member|idle/i;
 
 type Shape = RoleStyle['shape'];
-/** Shapes for roles that are not leaders, candidates or followers, and for roles whose usual shape is taken. */
+/**
+ * The shapes used for roles other than leader, candidate and follower, and for any role whose usual shape is already in
+ * use.
+ */
 const OTHER_SHAPES: readonly Shape[] = ['square', 'triangle', 'pentagon', 'star', 'diamond', 'circle', 'hexagon'];
 const OTHER_COLOURS = ['--role-a', '--role-b', '--role-c'] as const;
 

@@ -75,7 +75,8 @@ export function buildRunModel(record: PageRecord, knownTypes?: readonly string[]
   const placeOf = (violation: Violation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);
     if (noticed !== undefined) return noticed;
-    // An incorrect operation is detected at its response, not at its invocation.
+    // An incorrect operation is detected when its response arrives, so use the position of the response where there is
+    // one.
     const [first] = readEvidence(violation.evidence).operations ?? [];
     const operation = operations.find(({ invoke }) => invoke === first);
     if (operation !== undefined) return operation.endsAt < events.length ? operation.endsAt : operation.beginsAt;

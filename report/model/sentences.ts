@@ -12,7 +12,7 @@ export function describeEvent(event: TraceEvent): string {
   const node = event.node ?? 'the system';
   const peer = event.peer ?? '?';
   const name = event.name ?? 'message';
-  // Omit the reason `lost`, which adds nothing to a sentence that already says the message was dropped.
+  // Omit the reason if it is just `lost`, because the sentence already says that the message was dropped.
   const because = event.why === undefined || event.why === '' || event.why === 'lost' ? '' : `: ${event.why}`;
   switch (event.kind) {
     case 'start':
@@ -68,7 +68,8 @@ export function describeEvent(event: TraceEvent): string {
 }
 
 /**
- * Describes a fault event. The start and end of a fault have the same description, so the phase is added as a prefix.
+ * Describes a fault event. The trace uses the same description for the start and the end of a fault, so a prefix such
+ * as `ended:` is added to tell them apart.
  */
 export function describeFault(phase: string | undefined, sentence: string): string {
   return phase === 'end' ? `ended: ${sentence}` : phase === 'skipped' ? `skipped: ${sentence}` : sentence;

@@ -19,7 +19,7 @@ export interface StoryItem {
   readonly at: number;
   readonly text: string;
   readonly node: string | null;
-  /** The number of identical consecutive items that this one represents. */
+  /** The number of identical consecutive items that were merged into this item. */
   readonly times: number;
 }
 
@@ -48,14 +48,14 @@ function* storyEntries(
 /** The event kinds that `storyOf` needs. */
 export const STORY_KINDS = ['fault', 'crash', 'halt', 'violation', 'mark'] as const satisfies readonly TraceKind[];
 
-/** Returns the brief story of a run: faults, leader changes, decisions, halts and violations. */
+/** Returns a brief timeline of a run, which lists faults, leader changes, decisions, halts and violations. */
 export function storyOf(events: Iterable<TraceEvent>): StoryLine[] {
   const leaders: Leaders = new Map();
   const entries = storyEntries(events, (event) => describeBriefly(event, leaders));
   return Array.from(entries, ([{ text }, event]) => ({ timeUs: event.time, kind: lineKind(event), text }));
 }
 
-/** Returns the brief story of a run that has no trace. It lists only faults and violations. */
+/** Returns a brief timeline for a run that has no trace. This timeline lists only faults and violations. */
 export function storyOfFaults({ struckFaults, violations }: RunResult): StoryLine[] {
   return [
     ...struckFaults.map((fault): StoryLine => ({ timeUs: fault.at ?? 0, kind: 'fault', text: actionInWords(fault) })),
@@ -72,11 +72,17 @@ function lineKind({ kind, name }: TraceEvent): StoryLine['kind'] {
   return kind === 'mark' || kind === 'violation' ? kind : 'node';
 }
 
-/** The marks that appear in a brief story: those that change the leader or decide something. */
+/**
+ * Matches the marks that appear in the brief timeline, which are mainly those that record a change of leader or a
+ * decision.
+ */
 const MAJOR_MARKS =
   /^(became-leader|became-coordinator|elected|decided|blocked|view-change|stepped-down|took-over|gave-way)/;
 
-/** For each log partition, maps each node that considers itself the leader to its term. Used to report split brain. */
+/**
+ * For each log partition, the nodes that consider themselves the leader, each with its term. This is used to report
+ * split brain.
+ */
 type Leaders = Map<unknown, Map<string, string>>;
 
 function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
@@ -105,7 +111,7 @@ function describeBriefly(event: TraceEvent, leaders: Leaders): string | null {
   return inWords(`${node} ${name.replaceAll('-', ' ')}`, body ?? undefined);
 }
 
-/** The parts of a `RunModel` that the detailed story needs. */
+/** The parts of a `RunModel` that `detailedStory` needs. */
 interface StorySource {
   readonly record: PageRecord;
   readonly roles: ReadonlyMap<string, RoleStyle>;
@@ -116,8 +122,8 @@ interface StorySource {
 }
 
 /**
- * Returns the detailed story of a run: all faults, role changes, marks and violations, in order. If the scenario
- * reproduces a real outage, the events from its published account are interleaved.
+ * Returns a detailed timeline of a run, which lists all faults, role changes, marks and violations in order. If the
+ * scenario reproduces a real outage, the events from the published outage report are included as well.
  */
 export function detailedStory(source: StorySource): readonly StoryItem[] {
   const { record, positionOf, placeOf, lastAt } = source;
@@ -125,8 +131,8 @@ export function detailedStory(source: StorySource): readonly StoryItem[] {
   const last = events.length - 1;
   const published = (about?.published?.events ?? []).map(({ at, says }): StoryItem => ({
     kind: 'published',
-    // Place the published event at the first trace event with that timestamp, so that it precedes the fault it
-    // describes.
+    // Place the event from the outage report at the first trace event with the same timestamp, so that it is listed
+    // before the fault that it describes.
     at: at === undefined ? last : Math.min(last, lastAt(at - 1) + 1),
     text: at === undefined ? `Later: ${says}` : says,
     node: null,

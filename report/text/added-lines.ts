@@ -3,7 +3,10 @@ import type { AddedReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { wrapped } from './layout.js';
 
-/** Lists what the swarm or repro added to the scenario, since a failure may depend on it. */
+/**
+ * Lists the faults, requests and settings that swarm testing or a repro added to the scenario, since the failure may
+ * depend on them.
+ */
 export function addedLines(added: AddedReport | undefined, terminal: Terminal): string[] {
   if (added === undefined) return [];
   const { nodes, options = {}, faults, lateMessages, network, disk, requests } = added;

@@ -2,7 +2,10 @@ import type { NotChecked } from '../../engine/index.js';
 import type { Terminal } from './terminal.js';
 import { label, wrapped } from './layout.js';
 
-/** The "checked" and "not checked" lines of a run or a campaign. Checks with the same reason share a line. */
+/**
+ * Formats the "checked" and "not checked" lines for a run or a fuzzing campaign. Checks that were skipped for the same
+ * reason share a line.
+ */
 export function coverageLines(
   checked: readonly string[],
   notChecked: readonly NotChecked[],

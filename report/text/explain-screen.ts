@@ -10,7 +10,10 @@ const PARTS_MAX = 8;
 const LINKS_MAX = 40;
 const BARS = '▁▂▃▄▅▆▇█';
 
-/** Formats the output of `explain`: the faults that a failure needs, its turning point and its causal chain. */
+/**
+ * Formats the output of `explain`, which shows the faults needed to reproduce a failure, the event after which the
+ * failure became likely, and the chain of events that led to it.
+ */
 export function explainScreen(explanation: Explanation, terminal: Terminal): string {
   const { file, property, message } = explanation;
   const { paint } = terminal;
@@ -23,7 +26,7 @@ export function explainScreen(explanation: Explanation, terminal: Terminal): str
 /**
  * Formats the sections of an explanation, without its title.
  *
- * @param linksMax the number of events to show from the end of a longer causal chain
+ * @param linksMax the number of events to show if the causal chain has to be shortened; the most recent events are kept
  */
 export function explanationLines(
   { file, needed, sufficient, turning, turned, chain, mistake }: Explanation,
@@ -54,8 +57,8 @@ export function explanationLines(
 }
 
 /**
- * True if an event should be kept when a causal chain is shortened. A message that changed nothing at its receiver is
- * omitted, unless it was lost, delayed or decisive, or is a client request or response.
+ * True if an event should be kept when a causal chain is shortened. A message that had no effect on its receiver is
+ * omitted, unless it was lost or delayed, was necessary for the failure, or is a client request or response.
  */
 export function isNotable({ message, did }: ChainLink): boolean {
   if (message === undefined || did !== '' || message.isLost === true) return true;

@@ -89,7 +89,7 @@ function causeLines({ causes }: Pick<FuzzReport, 'causes'>, terminal: Terminal):
   return more <= 0 ? lines : [...lines, label('', `and ${more} more, in the same folder`, terminal)];
 }
 
-/** Lists the marks and handlers that no run reached. The campaign did not test this code. */
+/** Lists the marks and handlers that no run reached, to show which code the campaign did not test. */
 function missedLines({ missed }: Pick<FuzzReport, 'missed'>, terminal: Terminal): string[] {
   return [
     ...wrapped('not reached', missed?.marks ?? [], terminal),

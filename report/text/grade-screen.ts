@@ -6,8 +6,8 @@ import { counted, paragraph, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
 /**
- * The number of causal chain events shown per student in the class summary. `LINKS_MAX` is the number shown in a
- * student's own feedback.
+ * The number of events from the causal chain that the class summary shows for each student. A student's individual
+ * feedback shows up to `LINKS_MAX` events.
  */
 const LINKS_BRIEF = 4;
 const LINKS_MAX = 16;

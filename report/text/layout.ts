@@ -12,7 +12,8 @@ export function widthOf({ columns }: Pick<Terminal, 'columns'>, indent = 0): num
 }
 
 /**
- * Formats a number with thousands separators. Avoids `toLocaleString`, which takes 20 ms to load Node's locale data.
+ * Formats a number with thousands separators. This avoids `toLocaleString`, because Node takes 20 ms to load the locale
+ * data for it.
  */
 export function grouped(count: number): string {
   return String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',');

@@ -1,8 +1,8 @@
 import { legible } from '../../checkers/report/legible.js';
 
 /**
- * The one report field that is not escaped here. The checkers escape it themselves, and its line breaks and colour
- * codes must be preserved.
+ * The name of the only report field that is not escaped here. The checkers escape this field themselves, and its line
+ * breaks and colour codes must be preserved.
  */
 const DRAWN = 'drawing';
 

@@ -6,7 +6,8 @@ import { linesOf, widthOf } from './layout.js';
 const NAME_WIDTH_MAX = 44;
 
 /**
- * Formats the output of `list`: an overview of all names or, if a search term was given, the details of each match.
+ * Formats the output of `list`. Without a search term, the output is an overview of all names. With a search term, it
+ * gives the details of each match.
  *
  * @param judges the models and consistency levels that match the search term
  */
@@ -80,7 +81,8 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
     ({ name, bugs }) => bugs.length === 0 && !scenarios.some(([protocol]) => protocol === name),
   );
   for (const { name } of others) lines.push(...headline(name, listing, terminal), `  splitbrain list ${name}`, '');
-  // `list bug` already names each bug's scenario, so list bug scenarios only for other searches.
+  // The output of `list bug` already names the scenario for each bug, so these scenarios are listed separately only for
+  // other search terms.
   const bugScenarios = text === 'bug' ? [] : listing.scenarios.filter(({ name }) => isBugScenario(name));
   if (bugScenarios.length > 0) {
     lines.push(

@@ -21,7 +21,7 @@ import { storyLines } from './story-lines.js';
 import { timeSpentLines } from './time-spent-lines.js';
 
 const PHASES_MAX = 12;
-/** A gap in responses is highlighted if it lasts longer than this fraction of its phase. */
+/** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
 const LONG_SILENCE = 0.15;
 
 /** Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics. */
@@ -72,8 +72,8 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
   const story = storyLines(described, report.published, terminal);
   if (story.length > 0) lines.push('', ...story);
   lines.push(...publishedLines(report, terminal));
-  // When the scenario reproduces a real outage and clients had long waits, the client statistics help to describe the
-  // failure.
+  // If the scenario reproduces a real outage and clients had to wait a long time, include the client statistics, since
+  // they help to describe the failure.
   const waited = report.availability.some(({ from, to, longestSilence }) => longestSilence > (to - from) / 2);
   if (report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
   if (report.causes !== undefined)
@@ -82,7 +82,7 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
   return lines;
 }
 
-/** Removes the short causal chain from a report, for output that is followed by a full explanation. */
+/** Removes the short causal chain from a report. Use this when a full explanation will be printed after the report. */
 export function withoutCauses({ causes: _, ...report }: RunReport): RunReport {
   return report;
 }
@@ -201,7 +201,7 @@ function clientLines(report: RunReport, terminal: Terminal): string[] {
   return lines;
 }
 
-/** Returns the phases with the longest response gaps, in time order. */
+/** Returns the phases that had the longest gaps between responses, in time order. */
 function longestSilences(phases: readonly Phase[]): readonly Phase[] {
   if (phases.length <= PHASES_MAX) return phases;
   const worst = phases.toSorted((a, b) => b.longestSilence - a.longestSilence || a.from - b.from).slice(0, PHASES_MAX);

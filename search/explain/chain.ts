@@ -40,8 +40,8 @@ export async function chainOf(
   options: Pick<RunOptions, 'host'> = {},
 ): Promise<CausalChain> {
   const planned = scenarioOf(scenario, repro);
-  // The repro's plan is now part of the scenario. Remove it from the repro, so that it is not applied again in every
-  // run.
+  // The repro's plan has now been applied to the scenario. Remove the plan from the repro, so that it is not applied
+  // again on every run.
   const { plan: _, ...rest } = repro;
   const run = runRepro(planned, rest, { ...options, ...WITH_STATES });
   const trace = run.result.trace!;
@@ -121,7 +121,10 @@ function allEvents(trace: TraceLog, last: number): number[] {
   return selected.filter((id) => id <= last).sort((a, b) => a - b);
 }
 
-/** Selects the steps of the first node that the violation names, plus client responses and faults. */
+/**
+ * Selects the steps taken by the first node that is mentioned in the violation message, along with client responses and
+ * faults.
+ */
 function eventsOfSubject(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
   const nodes = nodesOf(run.scenario);
@@ -150,8 +153,8 @@ function relevantEvents(trace: TraceLog, last: number, needed: ReadonlySet<numbe
 }
 
 /**
- * Returns the messages that the network dropped at random. In a minimized run there are few losses and each one
- * matters. If there are many, they are background noise, so the result is empty.
+ * Returns the messages that the network dropped at random. A minimized run loses only a few messages, and each loss
+ * matters. If many messages were lost, the losses are treated as background noise and an empty list is returned.
  */
 function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
   const lost = [...trace.events(['drop'])].filter(({ why, time }) => why === 'lost' && time <= until);
@@ -159,8 +162,9 @@ function fewLosses(trace: TraceLog, until: Micros = Infinity): number[] {
 }
 
 /**
- * Selects the events to show for a liveness violation: steps that recorded a mark, faults and the last successful
- * response. Client operations and message deliveries are included if there are only a few.
+ * Selects the events to show for a liveness violation. These are the faults, the last successful response, and the
+ * steps that recorded a mark. Client operations and message deliveries are also included if there are only a few of
+ * them.
  */
 function markedEvents(run: ScenarioRun): number[] {
   const trace = run.result.trace!;
@@ -174,7 +178,10 @@ function markedEvents(run: ScenarioRun): number[] {
 
 /** The maximum number of events of one kind that a reader can easily follow. */
 const FEW = 16;
-/** If fewer messages than this are necessary for the failure, its cause is probably a message that was never sent. */
+/**
+ * If fewer than this many messages are necessary for the failure, the failure was probably caused by a message that was
+ * never sent.
+ */
 const NEEDED_MIN = 3;
 const DETAILED_MAX = 19;
 const LOSSES_MAX = 8;

@@ -40,8 +40,8 @@ export function changesInWords({ changes, before, after, marked }: StepChanges):
   );
   const [stored, variables]: [string[], string[]] = [[], []];
   /**
-   * For each durable list, whether items were removed from its front. Such a change is reported once, instead of once
-   * per index.
+   * Records, for each list in durable state, whether items were removed from the front of the list. Such a change is
+   * reported once for the whole list, instead of once for every index.
    */
   const isShifted = new Map<string, boolean>();
   for (const place of places.values()) {
@@ -113,8 +113,8 @@ function shiftInWords(was: Plain, is: Plain): string | null {
 }
 
 /**
- * Describes every state change of a step, for a run that is shown in full: `maxUid = 9; running[1].done += [r, x,
- * null]`. Deletions and simple increments are reported only if nothing else changed.
+ * Describes every state change made by a step, for example `maxUid = 9; running[1].done += [r, x, null]`. This is used
+ * when a run is shown in full. Deletions and simple increments are reported only if nothing else changed.
  */
 export function allChangesInWords({
   changes,
@@ -164,16 +164,16 @@ function added(was: Plain, is: Plain): Plain {
 }
 
 /**
- * True if the path leads into a map. Incrementing a value in a map, such as a per-transaction counter, is more
- * informative than incrementing a node-wide round counter.
+ * True if the path points to a value inside a map. An increment to such a value, for example a per-transaction counter,
+ * tells the reader more than an increment to a node-wide round counter.
  */
 function isInMap(place: Change['path'], state: Plain): boolean {
   return place.some((_, depth) => valueAt(state, place.slice(0, depth)) instanceof Map);
 }
 
 /**
- * Returns the path of the enclosing list, so that the list is reported as a whole. If the list kept its length and is
- * too long to print, returns the path of the changed item instead.
+ * Returns the path of the list that contains the changed value, so that the list is reported as a whole. If the length
+ * of the list is unchanged and the list is too long to print, returns the path of the changed item instead.
  */
 function listOrItemPath(path: Change['path'], before: Plain, after: Plain): Change['path'] {
   const isList = (part: Change['path']): boolean => {

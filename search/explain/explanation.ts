@@ -11,13 +11,13 @@ export interface Explanation {
   /** The violation message. */
   readonly message: string;
   readonly needed: Needed;
-  /** For a repro with many faults: subsets that are each sufficient to cause the failure. */
+  /** Subsets of the faults, each of which is enough to cause the failure. Present only for a repro with many faults. */
   readonly sufficient?: readonly SufficientSet[];
   readonly turning: TurningPoint | null;
-  /** The event at the turning point. */
+  /** The event after which the failure became likely. */
   readonly turned: PlacedEvent | null;
   readonly chain: readonly ChainLink[];
-  /** For a run with a planted bug: the step in which the bug caused the failure. */
+  /** The step in which a planted bug caused the failure, or null if no planted bug was involved. */
   readonly mistake: Mistake | null;
 }
 

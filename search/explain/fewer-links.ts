@@ -44,8 +44,8 @@ export function collapseRepeats(links: readonly ChainLink[]): ChainLink[] {
 const REPEATS_MAX = 3;
 
 /**
- * Shortens the causal chain of a liveness violation, in which the run repeats the same steps many times. The result has
- * the first event of each kind, followed by the events that repeat most often.
+ * Shortens the causal chain of a liveness violation, where the run typically repeats the same steps many times. The
+ * result contains the first event of each kind, followed by the events that repeat most often.
  *
  * @param decisive the ids of events that must be kept
  */
@@ -75,7 +75,7 @@ export function withoutRepeats(links: readonly ChainLink[], decisive: ReadonlySe
 /** The number of steps to show leading up to a node's halt. */
 const STEPS_MAX = 3;
 
-/** Returns the last steps of each node that halted, including any crash. */
+/** Returns the last few steps that each halted node took before it halted, including any crash of that node. */
 function stepsBeforeHalts(links: readonly ChainLink[]): ReadonlySet<ChainLink> {
   const stops = links.flatMap((link, i) => (link.did.startsWith('halts: ') ? [{ node: link.at[0]!, i }] : []));
   return new Set(

@@ -2,7 +2,10 @@ import type { TraceKind } from '../../engine/index.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import { Narrator, type ChainLink } from './narrator.js';
 
-/** Event kinds to skip. Faults already appear in the run's timeline. */
+/**
+ * The kinds of event that are left out of the list of causes. Faults are left out because they already appear in the
+ * run's timeline.
+ */
 const SKIPPED_KINDS: ReadonlySet<TraceKind> = new Set(['send', 'fault', 'start']);
 
 type FailedRun = Pick<ScenarioRun, 'violations' | 'result'>;

@@ -22,12 +22,13 @@ const DIFFERENCES_MAX = 3;
 const SHORT = 30;
 
 /**
- * Uses binary search to find the last step at which the planted bug is necessary: the run still fails if the bug is
- * disabled after this step, but not if it is disabled just before. A bug affects many steps, most of them harmlessly,
- * so the first step that behaves differently is rarely the cause of the failure.
+ * Uses binary search to find the last step at which the planted bug is needed for the failure. The run still fails if
+ * the bug is disabled right after this step, but not if the bug is disabled right before it. Looking for the first step
+ * that behaves differently would rarely find the cause, because a bug affects many steps and is harmless in most of
+ * them.
  *
  * @param scenario the scenario with the repro's plan applied
- * @returns null if the run has no planted bug, or also fails without the bug
+ * @returns null if the run has no planted bug, or if it also fails without the bug
  */
 export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'> = {}): Mistake | null {
   const { bug } = repro;

@@ -43,7 +43,7 @@ const DELAY_FACTOR = 4;
 export interface NarratorOptions {
   /** Steps to describe in full. The description lists every state change, or says that nothing changed. */
   readonly detailed?: ReadonlySet<number>;
-  /** Message deliveries that are each necessary for the failure. */
+  /** The message deliveries without which the failure would not occur. */
   readonly decisive?: ReadonlySet<number>;
   /** Timer events whose handler did not set the timer again. */
   readonly silent?: ReadonlySet<number>;
@@ -110,7 +110,8 @@ export class Narrator {
       const after = applyChanges(before, changes);
       states.set(node, after);
       if (!ids.has(id) || before === undefined) continue;
-      // A restart event records the node's whole state. Report only the durable state that was lost in the crash.
+      // A restart event records the node's whole state, but only the changes to durable state that the crash caused are
+      // worth reporting.
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
@@ -151,7 +152,10 @@ export class Narrator {
     });
   }
 
-  /** Reports that a step had no effect, in cases where an effect was expected. */
+  /**
+   * Returns a phrase saying that a step had no effect, if the reader would have expected one. Otherwise returns an
+   * empty string.
+   */
   private noEffectText({ id, kind, changes, name = '' }: TraceEvent): string {
     if (this.options.silent?.has(id) === true) return 'nothing changes, and the timer is not set again';
     const isIdle = kind === 'deliver' && changes === undefined && !this.effective.has(id);
@@ -179,8 +183,9 @@ export class Narrator {
   }
 
   /**
-   * Returns a suffix with the actual result of an operation, if the description lacks it. Some histories record only
-   * the request's value, so they show `propose = a` even if the node replied with b.
+   * Returns a suffix that states the actual result of an operation, unless the description already includes that
+   * result. Some histories record only the value in the request, so they show `propose = a` even if the node replied
+   * with `b`.
    */
   private missingResult({ kind, cause }: TraceEvent, text: string): string {
     const { result } = (kind === 'deliver' ? this.trace.event(cause).body : {}) as { readonly result?: Plain };

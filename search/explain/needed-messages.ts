@@ -7,14 +7,15 @@ import { ddmin } from '../shrink/ddmin.js';
 import { inWords } from './words.js';
 
 /**
- * The maximum number of runs for the search. If a long failure exhausts this budget, the result includes some
- * unnecessary messages.
+ * The maximum number of runs that the search may use. If the failing run is so long that the search uses up this
+ * budget, the result includes some unnecessary messages.
  */
 const RUNS_MAX = 300;
 
 /**
- * Finds a minimal set of node-to-node messages that causes the failure. If nodes ignore every message outside the set,
- * the run produces the same violation at the same time. If they also ignore any message in the set, it does not.
+ * Finds a minimal set of node-to-node messages that causes the failure. If the nodes ignore every message outside the
+ * set, the run still produces the same violation at the same time. If they also ignore any one message in the set, that
+ * violation no longer occurs.
  *
  * @param scenario the scenario with the repro's plan applied
  * @param failed the failing run, with its trace
@@ -47,8 +48,8 @@ export async function neededMessages(
 }
 
 /**
- * The maximum number of decisive messages to report. If more are found, ignoring them probably just perturbed the run,
- * so no messages are reported.
+ * The maximum number of messages to report as necessary for a failure. If more than this appear to be necessary,
+ * ignoring each of them probably just changed the course of the run by accident, so none are reported.
  */
 const DECISIVE_MAX = 8;
 const SINGLE_MAX = 100;
@@ -99,8 +100,9 @@ function hasSameViolation({ violations: [before] }: ScenarioRun, { violations: [
 }
 
 /**
- * Runs a repro in which nodes ignore some messages. A message is identified by its link, its content and its occurrence
- * number, so the identifier stays valid when other messages are ignored.
+ * Runs a repro in which the nodes ignore some messages. Each message is identified by its sender, its receiver, its
+ * content and the number of identical messages before it, so its identifier stays the same when other messages are
+ * ignored.
  *
  * @param accepts returns true if the message with this identifier should be handled
  */

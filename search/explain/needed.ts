@@ -6,8 +6,8 @@ import type { ShrinkHost } from '../shrink/workers.js';
 import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
 
 /**
- * The faults, operations and settings in a repro's plan that are necessary for its failure, determined by removing each
- * in turn.
+ * Lists which faults, operations and settings in a repro's plan are necessary for the failure. This is determined by
+ * removing each of them in turn and running the repro again.
  */
 export interface Needed {
   /** Each fault with its description. `needed` is true if the failure disappears without it. */
@@ -23,7 +23,8 @@ export interface Needed {
 }
 
 /**
- * Determines which parts of a repro's plan its failure needs, with one run per fault, operation and setting.
+ * Determines which parts of a repro's plan are necessary for the failure. This takes one run for each fault, operation
+ * and setting.
  *
  * @param cause the `cause` in the repro's outcome, as returned by `tryRepro`
  */

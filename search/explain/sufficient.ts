@@ -4,7 +4,7 @@ import { ddmin } from '../shrink/ddmin.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import { faultInWords } from './plan-in-words.js';
 
-/** A set of faults that is enough on its own to make the run fail with the same cause. */
+/** A set of faults that is enough on its own to reproduce the original failure. */
 export type SufficientSet = readonly { readonly fault: Fault; readonly says: string }[];
 
 const SETS_MAX = 4;

@@ -5,9 +5,9 @@ import { recoveryStartOf, withRecoveryStart } from '../shrink/recovery-period.js
 import type { ShrinkHost } from '../shrink/workers.js';
 
 /**
- * The failure rate of runs that are identical up to `event` and then continue with new random choices. A run counts as
- * failed only if it fails with the same cause as the original and not much later, because many systems fail eventually
- * if they run for long enough.
+ * The failure rate of runs that match the original run up to `event` and then continue with new random choices. A run
+ * counts as failed only if it fails for the same reason as the original run and at most slightly later, because many
+ * systems fail eventually if they run for long enough.
  */
 export interface FailingShare {
   readonly event: number;
@@ -31,8 +31,8 @@ const POINTS = 12;
 const LATER_MAX = 1.2;
 
 /**
- * Finds the turning point. Measures the failure rate at evenly spaced events, then bisects the interval in which it
- * rises most.
+ * Finds the event at which the failure goes from unlikely to likely. The search measures the failure rate at evenly
+ * spaced events, and then bisects the interval in which the rate rises the most.
  *
  * @param events the number of events up to the failure
  * @returns null if no single event raises the rate much, for example if the plan alone determines the outcome
@@ -43,8 +43,8 @@ export async function turningPoint(
   events: number,
   host: ShrinkHost,
 ): Promise<TurningPoint | null> {
-  // The repro switches to random choices at the start of its recovery period. A run that is reseeded before then is
-  // already random, so it does not need that switch.
+  // The repro switches from default choices to random choices when its recovery period starts. A run that is reseeded
+  // before that point is already making random choices, so it does not need the switch.
   const recoveryStart = await eventsBeforeRecovery(repro, host);
   const shares = new Map<number, FailingShare>();
   const shareAt = async (event: number): Promise<FailingShare> => {

@@ -97,8 +97,8 @@ export function isEmpty(value: Plain): boolean {
 }
 
 /**
- * True if every word of the value already occurs in `text`. For example, `vote granted (term 3, to n1)` covers the
- * value `3 n1`.
+ * True if every word of the formatted value already occurs in `text`. For example, the text `vote granted (term 3, to
+ * n1)` contains every word of the value `3 n1`.
  */
 export function repeats(text: string, value: Plain): boolean {
   const words = new Set(text.split(/[^\w.-]+/));

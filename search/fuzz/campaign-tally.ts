@@ -13,9 +13,12 @@ export interface CampaignTally {
   /** The total number of simulated events. */
   readonly events: number;
   readonly undecided: readonly UndecidedRuns[];
-  /** The first 100 failures, followed by the first failure for each cause not among them. */
+  /** The first 100 failures. After those, a failure is stored only if it has a cause that has not been seen before. */
   readonly failures: readonly SeedOutcome[];
-  /** Counts of the failures that were not kept, keyed by the seed of the first failure with the same cause. */
+  /**
+   * The number of failures that were counted but not stored. Each count is keyed by the seed of the first failure with
+   * the same cause.
+   */
   readonly alike?: Readonly<Record<string, number>>;
   /** How often each mark was reached, over all runs. */
   readonly marks: Readonly<Record<string, number>>;
@@ -45,8 +48,8 @@ export const NO_RUNS: CampaignTally = {
 
 const FAILURES_KEPT = 100;
 /**
- * The maximum number of failures to keep, for protocols whose violation messages vary so much that every failure looks
- * like a new cause.
+ * The maximum number of failures to store. This limit matters for protocols whose violation messages vary so much that
+ * every failure appears to have a new cause.
  */
 const CAUSES_KEPT = 1_000;
 /** The key in `alike` that counts failures whose cause first appeared after the `CAUSES_KEPT` limit was reached. */

@@ -24,8 +24,8 @@ export interface CampaignOptions {
   /** The number of the first seed. */
   readonly first: number;
   /**
-   * The zero-based index of this shard. If `of` is 4, each shard runs every fourth seed, so four machines can share a
-   * campaign.
+   * The zero-based index of this shard. For example, if there are four shards, each one runs every fourth seed, so that
+   * four machines can share a campaign.
    */
   readonly shard: number;
   /** The total number of shards; 1 for a campaign on one machine. */
@@ -39,8 +39,8 @@ export interface CampaignOptions {
   /** The state of an earlier campaign with the same seeds, to resume from. */
   readonly from?: Pick<CampaignState, 'tally' | 'seconds'>;
   /**
-   * Called as soon as a failure is found. The failure may be omitted from the final result if an earlier seed then
-   * turns out to fail too.
+   * Called as soon as a failure is found. The failure may still be left out of the final result, if an earlier seed
+   * turns out to fail as well and the campaign stops there.
    */
   found?(failure: SeedOutcome): void;
   /** Called with the current state after each batch of seeds. */
@@ -54,7 +54,10 @@ export interface CampaignState {
   readonly events: number;
   /** The number of failed runs. */
   readonly failed: number;
-  /** The failures that were stored: the first 100, followed by the first failure for each cause not among them. */
+  /**
+   * The stored failures. The first 100 are always stored; after those, a failure is stored only if it has a cause that
+   * has not been seen before.
+   */
   readonly failures: readonly SeedOutcome[];
   /** The number of undecided runs. */
   readonly undecided: number;
@@ -82,9 +85,10 @@ export function campaignState(tally: CampaignTally, seconds: number): CampaignSt
 }
 
 /**
- * Runs seeds until the limit on failures, runs or time is reached. The result is the same as if one worker had run the
- * seeds in order: it includes every seed up to the last counted failure, and no later seeds, even if other workers had
- * already run them. The number and speed of workers therefore matter only when a time limit stops the campaign.
+ * Runs seeds until the limit on failures, runs or time is reached. The result is the same as if a single worker had run
+ * the seeds in order. When the limit on failures is reached, any later seeds that other workers have already run are
+ * discarded. The number and speed of the workers therefore affect the result only when the time limit stops the
+ * campaign.
  */
 export async function runCampaign(host: Host, options: CampaignOptions): Promise<CampaignState> {
   const { from: before = { tally: NO_RUNS, seconds: 0 }, runs, timeMs } = options;

@@ -17,9 +17,10 @@ export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'
 }
 
 /**
- * Brings the failure messages of a stored campaign up to date by running the failed seeds again. Failures are grouped
- * by message, so if a message was reworded after the campaign was saved, a resumed campaign would list one cause twice.
- * The first seed of each cause is always re-run; the remaining seeds are re-run only if its message has changed.
+ * Updates the failure messages in a saved campaign by running the failed seeds again. Failures are grouped by message,
+ * so if a message was reworded after the campaign was saved, the resumed campaign would otherwise list the same cause
+ * twice. For each cause, the first seed is always run again, and the other seeds are run again only if the message for
+ * the first seed has changed.
  *
  * @param run runs one seed of the campaign; returns undefined if it was interrupted
  */
@@ -28,8 +29,8 @@ export async function withCurrentMessages(
   run: (seed: string) => Promise<SeedOutcome | undefined>,
 ): Promise<CampaignTally> {
   const updated = new Map<SeedOutcome, SeedOutcome>();
-  // Skip failures without a digest. They are hung handlers, and re-running one would mean waiting for the timeout
-  // again.
+  // Skip failures that have no digest. These come from hung handlers, and running one again would mean waiting for the
+  // timeout again.
   for (const group of byCause(tally.failures.filter(({ digest }) => digest !== null))) {
     for (const stored of group) {
       const current = await run(stored.seed);

@@ -1,14 +1,17 @@
 import type { ScenarioRun } from '../../scenarios/index.js';
 
-/** The property violated by a protocol whose runs differ between the two execution modes. */
+/**
+ * The name of the property that is violated when a protocol behaves differently in the two execution modes, direct and
+ * recorded.
+ */
 export const DETERMINISM = 'determinism';
 
 const MESSAGE =
   'the run differs between direct and recorded mode: the protocol keeps data outside its node state, or its nodes share memory';
 
 /**
- * Compares two runs of the same choices, one in each execution mode, and returns the first run. If their digests
- * differ, a determinism violation is added at the front of its violations.
+ * Compares two runs that made the same random choices but used different execution modes, and returns the first run. If
+ * the digests differ, a determinism violation is added to the front of that run's list of violations.
  */
 export function comparedSpeeds(run: ScenarioRun, again: ScenarioRun): ScenarioRun {
   const { result } = run;

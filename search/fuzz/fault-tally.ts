@@ -7,13 +7,13 @@ import { whyNeverStruck } from '../../scenarios/run/notes.js';
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {
   /**
-   * For each fault that the scenario declares, in order: the number of times it was injected, and the reason if it
-   * never was.
+   * One entry for each fault that the scenario declares, in order. The entry says how many times the fault was injected
+   * and, if it was never injected, why not.
    */
   readonly own: readonly { readonly family: FaultFamily; readonly struck: number; readonly why?: string }[];
   /**
-   * For each fault family that the swarm may enable: the number of faults generated for this seed, and the number of
-   * times they were injected.
+   * One entry for each family of faults that swarm testing may enable. The entry says how many such faults were
+   * generated for this seed, and how many times they were injected.
    */
   readonly swarm: Readonly<Partial<Record<FaultFamily, FamilyCount>>>;
 }
@@ -84,7 +84,8 @@ export class FaultTally {
     const undrawn: string[] = [];
     for (const [family, { planned, struck: times }] of this.swarm) {
       count(family, times);
-      // The family is covered if either the scenario or the swarm injected it.
+      // A family of faults counts as tested if one was injected, whether it came from the scenario or from swarm
+      // testing.
       if (struck[family] !== undefined) continue;
       if (planned === 0) undrawn.push(family);
       else neverStruck.push(`${family}: drawn ${planned}×, but no node was eligible`);

@@ -48,12 +48,12 @@ export interface FuzzOptions {
 }
 
 /**
- * Runs one seed, with the swarm configuration that the seed generates.
+ * Runs one seed, with the random faults and settings that swarm testing generates from that seed.
  *
- * Nearly all runs pass, and checking a history once at the end is faster than checking it online, so the first run
- * checks only at the end. If its verdict is not `ok`, the run is repeated with online checking, which stops it at the
- * violation. A failing run is then repeated in recorded mode. If the two digests differ, the protocol is
- * nondeterministic, and the nondeterminism is reported instead of the original failure.
+ * Nearly all runs pass, and checking a history once at the end is faster than checking it online, so the first run is
+ * checked only at the end. If the verdict is not `ok`, the run is repeated with online checking, which stops the run at
+ * the violation. A failing run is then repeated in recorded mode. If the digests from the two modes differ, the
+ * protocol is nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
@@ -67,7 +67,7 @@ export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): 
 }
 
 /**
- * Runs a scenario with the faults and settings that a swarm adds to it.
+ * Runs a scenario with the extra faults and settings that swarm testing chose for it.
  *
  * @param online whether to stop the run as soon as a history check or a property fails
  */

@@ -19,7 +19,9 @@ export interface Difference {
   readonly event: number | null;
   readonly left: TraceEvent | null;
   readonly right: TraceEvent | null;
-  /** If only the final states differ: the first differing location and its value in each run. */
+  /**
+   * If only the final states differ, the first location at which they differ and its value in each run. Otherwise null.
+   */
   readonly state: StateDifference | null;
   readonly digests: readonly [string, string];
 }
@@ -27,7 +29,7 @@ export interface Difference {
 /** The first location at which the final states of two runs differ. */
 export interface StateDifference {
   readonly node: string;
-  /** Starts with `durable` or `volatile`. */
+  /** The path of the value within the node's state. It starts with `durable` or `volatile`. */
   readonly path: Change['path'];
   readonly left: Plain;
   readonly right: Plain;

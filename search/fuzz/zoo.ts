@@ -25,15 +25,18 @@ export interface ZooOptions {
   readonly host?: HostServices;
 }
 
-/** The result of fuzzing a planted bug, or a protocol without any. */
+/** The result of fuzzing a protocol, either with one planted bug enabled or with none. */
 export interface ZooFinding {
-  /** For each campaign that ran: the number of seeds up to the first failure, or null if none failed. */
+  /**
+   * One entry for each campaign that ran. `seeds` is the number of seeds tried up to the first failure, or null if no
+   * seed failed.
+   */
   readonly campaigns: readonly { readonly seeds: number | null; readonly seconds: number }[];
   /** The number of undecided runs. */
   readonly undecided: number;
   /**
-   * The first failure found. If no storm scenario fails, the failure comes from the scenario written to demonstrate the
-   * bug.
+   * The first failure found. If none of the protocol's random-fault scenarios fails, the failure comes from the
+   * scenario that was written to demonstrate the bug.
    */
   readonly failure: ZooFailure | null;
 }

@@ -5,7 +5,10 @@ import { deadParts, isFunction, isMember, isNode, isType, endsWithJump, methodOf
 type Method = {
   [K in keyof Switches]: Switches[K] extends (id: number, ...rest: never[]) => unknown ? K : never;
 }[keyof Switches];
-/** Wraps a syntax node in the switch that enables a mutant. Called after the node's children have been instrumented. */
+/**
+ * Wraps a syntax node in the run-time switch that enables a mutant. This function is called after the node's children
+ * have been instrumented.
+ */
 type Wrap = (node: SyntaxNode) => SyntaxNode;
 
 const COMPARISONS: Readonly<Record<string, readonly [altered: string, method: Method]>> = {
@@ -102,7 +105,7 @@ class Alterations {
     const around = (method: Method, id: number): void => {
       wraps.push((one) => ({ ...one, test: call(method, id, one.test!) }));
     };
-    // An equality test already has a `compare` mutant that negates it.
+    // Do not negate an equality test here, because its `compare` mutant already has the same effect.
     if (!/^[!=]==$/.test(test.operator ?? '')) around('not', this.mutant('negate', test, this.oppositeOf(test)));
     if (node.type === 'IfStatement' && !node.alternate && endsWithJump(node.consequent))
       around('skip', this.mutant('skip', test, 'false'));
@@ -144,7 +147,8 @@ class Alterations {
   }
 
   /**
-   * Removes an expression that is evaluated only for its side effect: a statement, or a handler's unused return value.
+   * Creates a mutant that removes an expression that is evaluated only for its side effect. The expression is either a
+   * statement or the unused return value of a handler.
    */
   private effect(node: SyntaxNode, field: 'expression' | 'argument' | 'body'): readonly Wrap[] {
     const expression = node[field] as SyntaxNode | null;
@@ -166,7 +170,10 @@ class Alterations {
     return isNegation ? this.text(test.argument!) : `!(${this.text(test)})`;
   }
 
-  /** Returns the source text with another operator. Slicing the source keeps the parentheses, which the tree omits. */
+  /**
+   * Returns the source text of an expression with its operator replaced. The text is taken from the source file in
+   * order to keep the parentheses, which the syntax tree omits.
+   */
   private withOperator(node: SyntaxNode, altered: string): string {
     const [from, to] = [node.left!.end!, node.right!.start!];
     const between = this.source.slice(from, to).replace(node.operator!, altered);

@@ -35,7 +35,7 @@ export interface MutantList {
   readonly scenarios: readonly {
     /** The scenario's file path or catalogue name. */
     readonly name: string;
-    /** True if each seed generates its own random faults. If not, running more seeds adds little coverage. */
+    /** True if each seed generates its own random faults. Otherwise, running more seeds adds little coverage. */
     readonly hasSwarm: boolean;
   }[];
   readonly mutants: readonly Mutant[];

@@ -41,7 +41,8 @@ export class Switches {
   /**
    * Selects the mutant for the next run.
    *
-   * @param stepsMax how often a run may pass through instrumented code before it counts as an infinite loop
+   * @param stepsMax the number of times that a run may execute instrumented code before it is assumed to be stuck in an
+   *   infinite loop
    */
   choose(mutant: number, mutants: number, stepsMax: number): void {
     this.seen = new Uint8Array(mutants);

@@ -4,15 +4,18 @@ import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 /**
- * One run of a scenario with one seed. The limits are many times higher than the original protocol needs, so a mutant
- * that exceeds them counts as non-terminating.
+ * One run of a scenario with one seed. The limits are many times higher than the unmutated protocol needs, so a mutant
+ * that exceeds them is assumed never to terminate.
  */
 export interface Trial {
   /** An index into the list of scenarios. */
   readonly scenario: number;
   readonly seed: string;
   readonly eventsMax: number;
-  /** How often the run may pass through instrumented code. This stops a mutant that loops forever. */
+  /**
+   * The maximum number of times that the run may execute instrumented code. This limit stops a mutant that loops
+   * forever.
+   */
   readonly stepsMax: number;
   /** Whether to run in both execution modes and compare the digests. */
   readonly both: boolean;

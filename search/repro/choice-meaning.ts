@@ -1,4 +1,4 @@
-/** The effect on a message of each kind of choice other than latency. */
+/** Describes what happens to a message for each kind of random network choice, except latency. */
 const HAPPENS: Readonly<Record<string, string>> = {
   'net.loss': 'is lost',
   'net.duplicate': 'arrives twice',
@@ -20,7 +20,7 @@ export function choiceMeaning(key: string, value: number | 'default' | 'dull'): 
   if (typeof value !== 'number') return `${what} takes its default value`;
   const share = `${Number((value * 100).toPrecision(2))}%`;
   const happens = HAPPENS[label];
-  // An event with probability p happens if the choice is below p.
+  // An event with probability p happens if the random value is less than p.
   if (happens !== undefined) return `${what} ${happens}${value === 0 ? '' : ` if the probability exceeds ${share}`}`;
   const [least, more] =
     label === 'net.latency' ? ['has the minimum latency', 'is slower'] : ['has its minimum value', 'is larger'];

@@ -41,7 +41,7 @@ const NO_TIMES: ReadonlySet<string> = new Set(['args', 'options', 'nodeOptions',
 const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interventions', 'overrides', 'clients']);
 
 /**
- * The fields that are written first, in this order: those that identify the repro, and the time of a fault or
+ * The fields that are written first, in this order. Most of them identify the repro; `at` is the time of a fault or
  * operation.
  */
 const FIRST: readonly string[] = [

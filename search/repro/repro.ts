@@ -5,9 +5,9 @@ import { parseWith } from '../../scenarios/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../scenarios/schema/repro-schema.js';
 
 /**
- * A small, editable description of a failing run: the scenario and seed, any additions to the scenario, and the choices
- * that are overridden by key (such as `net.loss n1>n2 AppendEntries#3`). Everything else behaves as in a normal run of
- * the scenario.
+ * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the
+ * scenario, and fixed values for individual random choices, each identified by a key such as `net.loss n1>n2
+ * AppendEntries#3`. Everything else behaves as in a normal run of the scenario.
  */
 export interface Repro extends Added {
   readonly format: typeof REPRO_FORMAT;
@@ -20,16 +20,21 @@ export interface Repro extends Added {
   readonly settings?: Settings;
   /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: RunPlan;
-  /** Choices by key, each a number in [0, 1) or `dull` for the default choice. */
+  /**
+   * Fixed values for individual random choices, by key. Each value is either a number in [0, 1) or `dull`, which
+   * selects the default choice.
+   */
   readonly overrides?: Readonly<Record<string, number | 'dull'>>;
   /**
-   * How to make the choices that are not in `overrides`: `usual` draws them from the seed, and `dull` (written
-   * `default` in files) uses the default choice. Default `usual`.
+   * How to make the random choices that are not listed in `overrides`. With `usual`, which is the default, they are
+   * drawn from the seed. With `dull` (written as `default` in files), each choice takes its default value.
    */
   readonly others?: 'usual' | 'dull';
   /** Stops the run as soon as its history shows a violation. */
   readonly online?: boolean;
-  /** The property that the run is expected to violate. A replay reports any other outcome. */
+  /**
+   * The property that the run is expected to violate. If a replay has any other outcome, the difference is reported.
+   */
   readonly property?: string;
   /** The digest of the run from which the repro was made. */
   readonly digest?: string;

@@ -16,8 +16,8 @@ export function optionsOf(repro: Repro): RunOptions & { readonly choices: Choice
   return {
     seed,
     ...(bug === undefined ? {} : { bug }),
-    // A repro tests only whether one failure still occurs. It has so few operations that, once the bug is fixed, a
-    // check may have nothing to compare, and that must not count as a failure.
+    // A repro only tests whether one particular failure still occurs. It contains so few operations that a check may
+    // have no data to examine once the bug is fixed, and this must not count as a failure.
     requireChecks: false,
     ...addedBy(repro),
     ...(online === undefined ? {} : { online }),

@@ -1,9 +1,10 @@
 import type { ScenarioRun } from '../../scenarios/index.js';
 
 /**
- * Returns a key that is equal for runs that fail for the same reason, or null if there is no violation. The key is the
- * property plus the message with names and numbers masked. It keeps the shrinker from drifting to a different failure
- * of the same property. It depends on wording, so it must never be stored.
+ * Returns a key that identifies why a run failed, or null if there is no violation. Runs that fail for the same reason
+ * have the same key, which consists of the property name and the violation message with names and numbers masked. The
+ * shrinker compares keys so that it does not drift to a different failure of the same property. The key depends on the
+ * wording of the message, so it must never be stored.
  */
 export function causeOf({ verdict, violations }: ScenarioRun): string | null {
   const [first] = violations;
@@ -19,8 +20,8 @@ export function causeIn(property: string, message: string): string {
 }
 
 /**
- * Truncates a cause after the word that follows its first name or number, as in `Convergence: # has`. In a liveness
- * failure, the rest of the message describes a state, which changes as the run shrinks.
+ * Shortens a cause key so that it ends one word after the first masked name or number, as in `Convergence: # has`. For
+ * a liveness failure, the rest of the message describes the state of the system, which changes as the run is shrunk.
  */
 export function beginningOf(cause: string): string {
   return /^[^#]*#\W*\w+/.exec(cause)?.[0] ?? cause;

@@ -5,9 +5,10 @@ import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 
 /**
- * Confirms a repro by running it and then replaying its choices strictly in recorded mode.
- * @returns the digest, or null if the replay differs. For a repro of a `determinism` violation, returns null if that
- *   violation does not occur.
+ * Confirms that a repro is deterministic by running it, and then replaying exactly the same random choices in recorded
+ * mode.
+ * @returns the digest of the run, or null if the replay differs. For a repro of a `determinism` violation, the result
+ *   is null if that violation does not occur.
  */
 export function confirmedDigest(scenario: Scenario, repro: Repro, host?: HostServices): string | null {
   const options = { evidence: false, ...(host === undefined ? {} : { host }) };

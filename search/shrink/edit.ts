@@ -1,6 +1,6 @@
 import { Immer, type Draft } from 'immer';
 
-// Unchanged parts are shared with the caller's scenario and repro, so they must not be frozen.
+// The result of an edit shares its unchanged parts with the caller's scenario and repro, so Immer must not freeze it.
 const { produce } = new Immer({ autoFreeze: false });
 
 /**

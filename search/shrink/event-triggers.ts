@@ -3,9 +3,9 @@ import type { Fault, TraceLog } from '../../engine/index.js';
 const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
 
 /**
- * Returns the injected faults, but keeps event-triggered faults in their original form instead of fixing their times.
- * For example, a crash that is triggered by a disk write still interrupts that write, even after removing operations
- * has shifted all event times.
+ * Returns the injected faults, but keeps each event-triggered fault in its original form instead of converting it to a
+ * fault at a fixed time. This way, a crash that is triggered by a disk write still interrupts that write, even if all
+ * event times have shifted because operations were removed.
  *
  * @param struck the injected faults, in time order
  * @returns null if no fault was triggered by an event
@@ -21,9 +21,9 @@ export function withOriginalTriggers(
 }
 
 /**
- * Returns the injected faults, with each event-triggered fault delayed by one microsecond. A timed fault runs before
- * all other events with the same timestamp, so without the delay it would precede the event that originally triggered
- * it.
+ * Returns the injected faults, with each event-triggered fault delayed by one microsecond. A fault scheduled for a
+ * fixed time runs before all other events with the same timestamp, so without the delay, the fault would come before
+ * the event that originally triggered it.
  */
 export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog): Fault[] {
   const causes = triggerEvents(trace);
@@ -32,9 +32,10 @@ export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog):
 }
 
 /**
- * Converts timed faults into faults triggered by the first occurrence of the preceding event. Suppose a node was paused
- * between its fifth read and the following write. Pausing it after its first read has the same effect, and makes the
- * other four reads unnecessary.
+ * Converts faults at fixed times into event-triggered faults. Each new fault fires the first time that its node sees an
+ * event like the one that preceded the original fault. For example, suppose that a node was paused between its fifth
+ * read and the following write. Pausing the node after its first read has the same effect, and makes the other four
+ * reads unnecessary.
  *
  * @param struck the injected faults, each with its time
  */

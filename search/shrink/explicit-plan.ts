@@ -36,11 +36,14 @@ export interface WrittenOut {
    */
   readonly uponEvents: readonly Fault[] | null;
   /**
-   * Event-triggered alternatives to the timed faults. Each fires on the first occurrence of the kind of event that
-   * preceded the original fault.
+   * Event-triggered alternatives to the faults at fixed times. Each alternative fires the first time that its node sees
+   * an event like the one that preceded the original fault.
    */
   readonly uponFirstEvents: readonly Fault[];
-  /** Nodes that are not interchangeable, because the scenario's properties name them or they have a unique role. */
+  /**
+   * The nodes that are not interchangeable with others, either because one of the scenario's properties refers to them
+   * by name or because they have a unique role.
+   */
   readonly special: readonly string[];
 }
 
@@ -76,8 +79,9 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
 }
 
 /**
- * Returns the nodes whose initial role no other node has. Roles such as cache and store are assigned by position in the
- * node list, so removing the store would make the next node the store.
+ * Returns the nodes that start in a role that no other node has. The shrinker must keep these nodes, because roles such
+ * as cache and store are assigned by position in the node list. Removing the store would turn the next node into the
+ * store.
  */
 function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
   if (typeof scenario.nodes === 'number') return [];

@@ -20,8 +20,9 @@ const byValue: Order = (a, b) => (labelOf(a) === labelOf(b) ? a.value - b.value 
 const byTime: Order = (a, b) => a.time - b.time;
 
 /**
- * Coarse ddmin passes for runs with hundreds of choices. Each pass specifies a sort order, which groups together
- * choices that are likely to be unnecessary, and the number of chunks to split them into.
+ * The coarse delta-debugging passes that are used for runs with hundreds of random choices. Each pass specifies a sort
+ * order and the number of chunks to split the sorted choices into. The sort order is meant to group together choices
+ * that are likely to be unnecessary.
  */
 const COARSE_PASSES: readonly (readonly [order: Order, parts: number])[] = [
   [byValue, 32],

@@ -17,15 +17,15 @@ interface Cut {
  */
 const CUT_UNIT: Micros = 300 * US_PER_MS;
 /**
- * The delays to try between a fault or operation and the start of a removed period, so that the system has time to
- * settle.
+ * How long to wait after a fault or operation before the removed period starts, so that the system has time to settle.
+ * The shrinker tries each of these delays.
  */
 const SETTLING: readonly Micros[] = [CUT_UNIT, 2 * CUT_UNIT, 4 * CUT_UNIT];
 const TRIED_MAX = 8;
 
 /**
- * Removes idle periods from a run whose choices are all explicit. A shorter run is faster to simulate and easier to
- * read.
+ * Removes idle periods from a run that no longer draws its choices from a seed. A shorter run is faster to simulate and
+ * easier to read.
  */
 export async function withoutIdleTimes(search: Search): Promise<void> {
   for (let { plan, others } = search.best; plan !== undefined && others === 'dull'; { plan, others } = search.best) {

@@ -32,8 +32,8 @@ export function withoutTypeFilter(plan: RunPlan): RunPlan[] {
 }
 
 /**
- * Returns plans in which a temporary fault on all links becomes a permanent network setting. The repro's overridden
- * choices then determine which messages the setting affects.
+ * Returns plans in which a temporary fault on all links is replaced by a permanent network setting. The random choices
+ * that are fixed in the repro then determine which messages are affected.
  */
 export function asNetworkSetting(plan: RunPlan): RunPlan[] {
   const { faults = [] } = plan;

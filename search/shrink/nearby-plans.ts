@@ -9,8 +9,8 @@ import { fewerNodes, withNames } from './node-names.js';
 import type { WrittenOut } from './explicit-plan.js';
 
 /**
- * Constraints on a random change to a plan: the nodes that must be kept, and the options and event-triggered faults
- * that the change may use.
+ * Constraints on a random change to a plan. They specify which nodes must be kept, and which protocol options and
+ * event-triggered faults the change may use.
  */
 export type Constraints = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
@@ -21,7 +21,10 @@ const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS)
 /** Step sizes for moving a fault or operation in time. An entry moves by up to ten steps in either direction. */
 const STEPS = inMs(1, 10, 10, 50);
 const DURATIONS = inMs(5, 100, 300, 600, 1_000);
-/** Delays between a triggering event and its fault. They are roughly as long as a disk sync. */
+/**
+ * The possible delays between a triggering event and the fault that it triggers. These delays are roughly as long as a
+ * disk sync.
+ */
 const DELAYS = inMs(0, 1, 2, 5);
 
 const CHANGES: readonly Change[] = [

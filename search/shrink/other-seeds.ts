@@ -4,7 +4,10 @@ import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;
 const SEEDS_OF_SMALL_PLAN = 64;
-/** Switch to another seed only if it fails within this fraction of the current time to failure. */
+/**
+ * The shrinker switches to another seed only if the new run fails within this fraction of the time that the current run
+ * takes to fail.
+ */
 const EARLIER_FRACTION = 0.6;
 
 /**
@@ -22,7 +25,10 @@ export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promis
   }
 }
 
-/** Tries to replace hundreds of overridden choices with a single seed, allowing the run to take longer to fail. */
+/**
+ * If the repro overrides too many random choices to be readable, looks for a seed that reproduces the failure without
+ * any overrides. The new run is allowed to take longer to fail.
+ */
 export async function takeSeed(search: Search, untilMax: Micros): Promise<void> {
   const { best } = search;
   if (best.others !== 'dull' || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;

@@ -13,17 +13,20 @@ export interface Outcome {
   readonly at: Micros;
   /**
    * True for a liveness failure, in which something should have happened by the end of the run but did not. The
-   * shrinker must treat these carefully, because a permanent partition or a shorter run causes the same symptom for a
-   * different reason.
+   * shrinker must treat these failures carefully, because making a partition permanent or shortening the run would
+   * cause the same symptom for a different reason.
    */
   readonly isMissing: boolean;
-  /** For a liveness failure: the start of the recovery period. */
+  /** For a liveness failure, the start of the period during which the system was expected to recover. */
   readonly peaceFrom: Micros;
   /** The distinct marks that the run reached. */
   readonly marks: readonly string[];
   /** The number of events in the run. */
   readonly events: number;
-  /** The choices that the run made. Set only for a failing candidate that reused the choices of another run. */
+  /**
+   * The random choices that the run made. This is set only if the candidate failed and had copied its choices from
+   * another run.
+   */
   readonly choices?: TimedChoices;
 }
 
@@ -47,20 +50,24 @@ export function outcomeOf(run: ScenarioRun): Outcome {
 function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violation): boolean {
   const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
-  // An invariant with an `atEnd` check can also fail earlier, in a node's step.
+  // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
+  // run counts as a liveness failure.
   if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
   const own = properties.filter((one) => (one.name ?? one.property) === property);
-  // A property that a single event can violate is a safety property. Any other might still be satisfied later.
+  // A property that can be violated by a single event is a safety property. Any other property might still be satisfied
+  // if the run continued, so it counts as a liveness property.
   if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
   if (property === 'progress') return true;
-  // Diverged replicas may still converge, but contradictory reads are permanent.
+  // Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads
+  // cannot be undone, so they are a safety failure.
   const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
   return settleOf(scenario) !== undefined && pattern === 'Diverged';
 }
 
 /**
- * Returns the recovery period of a liveness failure. If the scenario sets a time limit, this is the period of that
- * length before the violation. Otherwise it is the time after the last fault and the last request.
+ * Returns the period during which the system was expected to recover before a liveness failure was reported. If the
+ * scenario sets a time limit for recovery, the period has that length and ends at the violation. Otherwise, the period
+ * starts after the last fault and the last request.
  */
 function recoveryPeriod(
   { scenario, result }: ScenarioRun,

@@ -9,8 +9,9 @@ const FROM: readonly number[] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5];
 const TO: readonly number[] = [1, 1.05, 1.1];
 
 /**
- * Replaces a long workload with a pause. Twenty operations may be needed only to keep a node busy until something else
- * happens. One operation, with the node paused in the middle of it, has the same effect.
+ * Replaces a long workload with a pause. For example, a plan may contain twenty operations only to keep a node busy
+ * until something else happens. Sending a single operation and pausing the node in the middle of it has the same
+ * effect.
  *
  * @param at the time at which the current run fails
  */

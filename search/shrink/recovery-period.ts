@@ -5,9 +5,10 @@ import type { Repro } from '../repro/repro.js';
 import type { Outcome } from './outcome.js';
 
 /*
- * When shrinking a liveness failure, default choices cannot be used for the whole run. A node would always gossip with
- * the same peer and never converge, with or without the bug. The bug takes effect before the recovery period, so the
- * shrinker uses default choices until that period starts, and random choices afterwards.
+ * When shrinking a liveness failure, the random choices cannot be replaced by their defaults for the whole run. With
+ * default choices, a node would always gossip with the same peer, so the system would never converge, with or without
+ * the bug. Since the bug takes effect before the system starts to recover, the shrinker uses default choices until the
+ * recovery period starts, and random choices from then on.
  */
 
 const SEED = RECOVERY_SEED.internal;

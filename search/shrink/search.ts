@@ -29,8 +29,8 @@ export interface ShrinkState {
 }
 
 /**
- * A run with more events than this counts as several runs against the budget. This bounds the search time without
- * reading a clock.
+ * A run with more than this many events counts as several runs against the budget. This limits how long the search
+ * takes without having to read a clock.
  */
 const EVENTS_MAX = 1_100;
 /** The cost of setting up a run, expressed as an equivalent number of events. */
@@ -41,8 +41,8 @@ const SETUP_EVENTS = 500;
  */
 export const OVERRIDES_MAX = 40;
 /**
- * The maximum number of overridden choices to match by index. With more overrides, changing the plan is almost certain
- * to shift some of their indices.
+ * The maximum number of overridden choices for which the shrinker still tries to identify each choice by its index in
+ * its random stream. If there are more, a change to the plan is almost certain to shift some of the indices.
  */
 const BY_INDEX_MAX = 20;
 
@@ -66,19 +66,20 @@ export class Search {
   /** The number of seeds to try for each plan. */
   seedsPerPlan = 1;
   /**
-   * If true, each plan is tried with the random choices of the best run so far, matched by time, instead of with new
-   * seeds.
+   * If true, each plan is tried with the random choices of the best run so far instead of with new seeds. Each choice
+   * is copied from the original choice that is closest in time.
    */
   matchesByTime = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
   /** The accepted repro with the smallest total number of faults, operations and overridden choices. */
   private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
-  /** For a liveness violation: whether the original run passes without its faults. */
+  /** For a liveness violation, whether the original run passes once its faults are removed. */
   private neededFaults: boolean | undefined;
   /**
-   * Controls which accepted repros are re-run without the planted bug, to confirm that they depend on it. `last` checks
-   * only the final repro of the current pass. `each` checks every repro for the rest of the search. Undefined also
-   * checks every repro, but allows `checkingLast` to switch to `last`.
+   * Controls which accepted repros are run again without the planted bug, to confirm that their failure depends on the
+   * bug. With `last`, only the final repro of the current pass is checked. With `each`, every repro is checked for the
+   * rest of the search. If the value is undefined, every repro is checked too, but `checkingLast` may switch the value
+   * to `last`.
    */
   private checks: 'each' | 'last' | undefined;
   private runs = 1;
@@ -132,8 +133,8 @@ export class Search {
   }
 
   /**
-   * Falls back to the shortest repro accepted earlier if the current one has too many overridden choices. An
-   * interrupted search may be left with thousands of them.
+   * If the current repro overrides too many random choices, falls back to the shortest repro that was accepted earlier.
+   * A search that is interrupted may otherwise end with thousands of overrides.
    */
   preferReadable(): void {
     if (overrideCount(this.best) > OVERRIDES_MAX && this.shortest !== null) this.restore(this.shortest);
@@ -163,8 +164,8 @@ export class Search {
   }
 
   /**
-   * Makes the first candidate that shows the same failure the new best repro. Later candidates may already have run in
-   * parallel, but they are ignored, so that the result does not depend on the number of workers.
+   * Finds the first candidate that shows the same failure, and makes it the new best repro. Later candidates may
+   * already have run in parallel, but they are ignored so that the result does not depend on the number of workers.
    *
    * @param runsMax the budget for this call
    * @returns the index of the accepted candidate, or -1
@@ -237,9 +238,9 @@ export class Search {
   }
 
   /**
-   * Returns the key under which a rejected candidate is remembered. A run that did not fail will not fail with an
-   * earlier end time either, so the key ignores the end time. For liveness violations this reasoning does not hold, so
-   * the key includes it.
+   * Returns the key under which a rejected candidate is remembered. If a run did not fail, ending it earlier will not
+   * make it fail, so the key normally ignores the end time. This is not true of liveness violations, so for those the
+   * key includes the end time.
    */
   private keyOf(repro: Repro): string {
     const { plan, ...rest } = repro;
@@ -271,14 +272,17 @@ export class Search {
   }
 
   /**
-   * Returns the best repro so far, changed so that each random choice copies the choice in `like` that is closest in
-   * time.
+   * Returns a candidate based on the best repro so far, in which each random choice is copied from the choice in `like`
+   * that is closest in time.
    */
   withChoices(like: TimedChoices): Candidate {
     return { ...this.best, others: 'dull', overrides: {}, like };
   }
 
-  /** Returns the best repro so far with the given plan, and with all random choices drawn from another seed. */
+  /**
+   * Returns a copy of the best repro so far, with its plan replaced by `plan` and all random choices drawn from another
+   * seed.
+   */
   withSeed(roll: number, plan: RunPlan): Repro {
     return edit(this.withPlan(plan), (draft) => {
       draft.seed = this.seedOf(roll);
@@ -288,22 +292,25 @@ export class Search {
   }
 
   /**
-   * Returns the best repro so far with the given plan. The plan supersedes the faults and settings that the swarm
-   * added, so those fields are dropped.
+   * Returns a copy of the best repro so far, with its plan replaced by `plan`. The new plan supersedes any faults and
+   * settings that swarm testing added, so those fields are dropped.
    */
   withPlan(plan: RunPlan): Repro {
     const rest = Object.entries(this.best).filter(([field]) => !IN_PLAN.has(field));
     return { ...(Object.fromEntries(rest) as unknown as Repro), plan };
   }
 
-  /** Derives the alternative seed with the given number from the original seed. Number 0 returns the current seed. */
+  /**
+   * Derives an alternative seed from the original seed and the number `roll`. If `roll` is 0, returns the current seed.
+   */
   seedOf(roll: number): string {
     return roll === 0 ? this.best.seed : `${this.found.repro.seed}/${roll}`;
   }
 
   /**
-   * Converts a candidate's time-matched choices to explicit overrides. Returns null if the best repro has few overrides
-   * and the result would have many. This happens when one choice is reused for all later choices in its random stream.
+   * Converts the choices that a candidate copied from another run into explicit overrides. Returns null if the best
+   * repro has only a few overrides and the converted repro would have many. This can happen when a single choice is
+   * reused for all later choices in the same random stream.
    */
   private asRepro(candidate: Candidate, { choices = {} }: Outcome): Repro | null {
     const { like, ...rest } = candidate;
@@ -320,7 +327,8 @@ export class Search {
     if (!isSubset(outcome.marks, found.outcome.marks)) return false;
     if (!found.outcome.isMissing || candidate.plan === undefined) return true;
     const needsFaults = await this.passesWithoutFaults(candidate);
-    // The first candidate is the explicit plan of the original run.
+    // The first candidate to get here is the original run, converted to an explicit plan, so its result serves as the
+    // baseline.
     this.neededFaults ??= needsFaults;
     return needsFaults || !this.neededFaults;
   }
@@ -338,9 +346,9 @@ export class Search {
   }
 
   /**
-   * True if the candidate passes with the planted bug disabled, when it runs for as long as the longest plan accepted
-   * so far. If the original failure was a safety violation, a liveness violation also counts as passing, because the
-   * plan may have too few operations left to make progress.
+   * True if the candidate passes when the planted bug is disabled and the run is extended to match the longest plan
+   * accepted so far. If the original failure was a safety violation, a liveness violation also counts as passing,
+   * because the plan may have too few operations left for the system to make progress.
    */
   private async needsPlantedBug(candidate: Repro): Promise<boolean> {
     const longer = edit(candidate, ({ plan }) => {
@@ -353,11 +361,11 @@ export class Search {
 }
 
 /**
- * True if the candidate reached no marks beyond those that the original run reached. A real bug cannot be disabled like
- * a planted one, so this test is what keeps the shrinker from drifting to a different failure. Suppose a backup was
- * silent for 0.1 s and its late reply was mistaken for a new one. If a candidate silences the backup forever, the
- * primary continues without it, which may be unsafe for a different reason. But the primary then reaches a new mark, so
- * the candidate is rejected.
+ * True if every mark that the candidate reached was also reached by the original run. Unlike a planted bug, a real bug
+ * cannot be switched off, so the shrinker relies on this test to avoid drifting to a different failure. For example,
+ * suppose that a backup was silent for 0.1 s and its late reply was mistaken for a new one. If a candidate silences the
+ * backup forever, the primary continues without the backup, which may be unsafe for a different reason. In doing so,
+ * the primary reaches a new mark, so the candidate is rejected.
  */
 function isSubset(marks: readonly string[], found: readonly string[]): boolean {
   return marks.every((mark) => found.includes(mark));

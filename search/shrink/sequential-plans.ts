@@ -4,8 +4,9 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { planEntries, type PlanEntry } from './plan-entries.js';
 
 /**
- * The spacings between entries to try. `gap` is long enough for a response (100 ms) or for a new election (1 s). If
- * `isShort` is true, each fault ends before the next entry; otherwise it spans as many entries as in the original plan.
+ * The ways of spacing out operations and faults that the shrinker tries. `gap` is long enough for a response to arrive
+ * (100 ms) or for a new election (1 s). If `isShort` is true, each fault ends before the next operation or fault
+ * starts. Otherwise, each fault overlaps as many of them as it did in the original plan.
  */
 const SPACINGS = [
   { gap: 100 * US_PER_MS, isShort: true },

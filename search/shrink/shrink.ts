@@ -37,8 +37,8 @@ const SEEDS_PER_PLAN = 4;
 const TIMING_DEPENDENT = 8;
 const SEEDS_IF_TIMING_DEPENDENT = 16;
 /**
- * If at least this many faults and operations remain, some of them may serve only to reach a protocol threshold or to
- * let time pass.
+ * If at least this many faults and operations remain, some of them may be there only to reach a threshold in the
+ * protocol or to let time pass.
  */
 const SEVERAL = 4;
 
@@ -60,8 +60,9 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
 }
 
 /**
- * Switches to an explicit plan, in which each random or event-triggered fault and operation is fixed to the time and
- * nodes that it had in the failing run. Falls back to less explicit plans if the run no longer fails.
+ * Switches to an explicit plan, in which every random or event-triggered fault and operation is given the time and
+ * nodes that it had in the failing run. If the run no longer fails with that plan, tries plans that keep more of the
+ * original randomness.
  *
  * @returns null if the search ended before it accepted a plan
  */
@@ -77,7 +78,7 @@ async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
 }
 
 class Shrinker {
-  /** For a liveness violation: how long the system had to recover in the original run. */
+  /** For a liveness violation, how long the system had to recover in the original run. */
   private readonly recovery: Micros;
   private readonly walk: Walk;
   /** The original failure, as an explicit plan. */
@@ -119,8 +120,9 @@ class Shrinker {
   }
 
   /**
-   * Repeats the coarse pass with the original event-triggered faults. Used when the plan is still large, because a
-   * crash that is timed to interrupt a disk write misses that write as soon as any earlier entry is removed.
+   * Repeats the coarse pass, this time with the original event-triggered faults. This helps when the plan is still
+   * large. A crash that is scheduled for a fixed time in order to interrupt a disk write will miss the write as soon as
+   * any earlier fault or operation is removed, whereas a crash triggered by the write will not.
    */
   private async coarsePassWithTriggers(): Promise<void> {
     const { search, size } = this;
@@ -132,8 +134,9 @@ class Shrinker {
   }
 
   /**
-   * Shrinks a timing-dependent failure. Removing an operation normally shifts all later choices, so few candidates
-   * fail. This pass pins each operation and each choice to its original time, so that unrelated entries can be removed.
+   * Shrinks a failure that depends on timing. Removing an operation normally shifts all later random choices, so that
+   * few candidates still fail. This pass pins each operation and each random choice to its original time, which allows
+   * unrelated faults and operations to be removed.
    */
   private async pinnedTimesPass(): Promise<void> {
     const { search } = this;
@@ -162,8 +165,8 @@ class Shrinker {
   }
 
   /**
-   * Shrinks the plan with a random walk. The walk leaves irregular times and many overridden choices, so its result is
-   * kept only if it is smaller and still readable.
+   * Shrinks the plan with a random walk. The walk produces irregular times and many overridden choices, so the result
+   * is kept only if it is smaller than before and still readable.
    */
   private async randomWalkPass(): Promise<void> {
     const { search, size } = this;
@@ -177,7 +180,9 @@ class Shrinker {
     if (this.size >= size || (isFullyExplicit(before.best) && !isFullyExplicit(search.best))) search.restore(before);
   }
 
-  /** Tries sequential plans, with default choices and no concurrent entries. */
+  /**
+   * Tries plans in which operations and faults happen one at a time and all random choices take their default values.
+   */
   private async sequentialPass(): Promise<void> {
     const { search } = this;
     const { best, outcome } = search;
@@ -233,9 +238,9 @@ class Shrinker {
   }
 
   /**
-   * Restores the original end time, so that the repro has enough time to pass once the bug is fixed. This does not
-   * lengthen a failing run, which stops at the violation. Faults are also shortened to end just after the violation, so
-   * that the system can recover.
+   * Restores the original end time, so that the repro runs for long enough to pass once the bug is fixed. This does not
+   * make the failing run any longer, because it stops at the violation. Faults are also shortened so that they end just
+   * after the violation, which gives the system a chance to recover.
    */
   private async restoreEndTime(): Promise<void> {
     const { search } = this;
@@ -278,8 +283,8 @@ class Shrinker {
    */
   private async lowerCounts(): Promise<void> {
     const { search } = this;
-    // Try more seeds than usual. A new option value changes the whole run, so few seeds still fail, but a success
-    // shrinks the plan far more than removing a single operation.
+    // Try more seeds than usual. Changing an option alters the whole run, so few seeds will still fail, but finding one
+    // that does shrinks the plan far more than removing a single operation would.
     const { seedsPerPlan } = search;
     search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
     for (const [name, value] of Object.entries(this.found.counts)) {
@@ -328,7 +333,8 @@ class Shrinker {
   private async removeEntries(parts = Infinity): Promise<void> {
     const { search, plan } = this;
     const faults = plan.faults ?? [];
-    // For a liveness violation, keep the entries that end a fault. Without them, the fault would last forever.
+    // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
+    // would last forever.
     const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
     const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
     const first = (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>

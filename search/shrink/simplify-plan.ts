@@ -25,7 +25,7 @@ export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerSettings,
 ];
 
-/** The order matters: removing nodes first makes all later passes faster. */
+/** The order of these simplifications matters, because removing nodes first makes all later passes faster. */
 export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerNodes,
   withoutSettings,
@@ -99,8 +99,8 @@ function fewerSettings(plan: RunPlan): RunPlan[] {
 
 function fewerClients(plan: RunPlan): RunPlan[] {
   const { script = [], clients } = plan;
-  // Keep all clients if they still generate random operations. That happens only for a liveness violation, where fewer
-  // clients would mean fewer attempts to make progress.
+  // Keep all clients if they still generate random operations. They do so only when a liveness violation is being
+  // shrunk, and in that case fewer clients would mean fewer attempts to make progress.
   if (clients !== undefined && clients.operations.length > 0) return [];
   const names = [...new Set(script.map(({ client }) => client))].sort(
     (a, b) => Number(a.slice(1)) - Number(b.slice(1)),

@@ -31,8 +31,9 @@ export interface Candidate extends Repro {
 type Revise = NonNullable<ChoicesOptions['revise']>;
 
 /**
- * Returns a single-use callback that copies choices from `like` by time. Replaying the run that `like` came from
- * reproduces every choice exactly.
+ * Returns a callback that replaces each random choice with the choice in `like` that is closest in time. The callback
+ * can be used for only one run. If that run is the one that `like` was recorded from, every choice is reproduced
+ * exactly.
  */
 export function copyingByTime(like: TimedChoices): Revise {
   const places = new Map<string, number>();
@@ -52,7 +53,10 @@ export function copyingByTime(like: TimedChoices): Revise {
   };
 }
 
-/** Returns a single-use callback that records every choice in `noted`, after applying `first`. */
+/**
+ * Returns a callback that applies `first` to each random choice and records the result in `noted`. The callback can be
+ * used for only one run.
+ */
 export function recordingInto(noted: Record<string, TimedStream>, first?: Revise): Revise {
   return (drawn, name, dull, now) => {
     const value = first?.(drawn, name, dull, now) ?? drawn;

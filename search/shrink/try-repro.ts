@@ -10,8 +10,8 @@ export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<Run
   const { like } = repro;
   const made = {};
   const choices = like === undefined ? {} : { revise: recordingInto(made, copyingByTime(like)) };
-  // If the check gives replicas time to converge, the checker's evidence is needed to identify the reads that came
-  // after that period.
+  // If the check allows replicas some time to converge, the checker's evidence is needed in order to identify the reads
+  // that happened after that time had passed.
   const evidence = settleOf(scenario) !== undefined;
   try {
     const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));

@@ -14,12 +14,12 @@ const PATIENCE = 1_200;
 const RESERVE = 400;
 /**
  * `PARTS` is the fraction of candidates that are random subsets of the plan. `NEW_SEEDS` is the fraction of the
- * remaining candidates that get a new seed. Both values were tuned on the planted bugs.
+ * remaining candidates that get a new seed. Both values were tuned by shrinking failures caused by the planted bugs.
  */
 const [PARTS, NEW_SEEDS] = [0.25, 0.2];
-/** The extra virtual time that a smaller plan may run for, beyond the time of the current failure. */
+/** How far past the time of the current failure a smaller plan is allowed to run, in virtual time. */
 export const SPARE: Micros = 2 * US_PER_SECOND;
-/** The extra virtual time that a slightly changed plan may run for, beyond the time of the current failure. */
+/** How far past the time of the current failure a slightly changed plan is allowed to run, in virtual time. */
 const NEARBY_SPARE: Micros = 500 * US_PER_MS;
 
 /**

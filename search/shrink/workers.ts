@@ -40,8 +40,9 @@ export class Workers {
   }
 
   /**
-   * Yields the outcomes of the candidates in order. A free worker starts the next candidate unless an earlier candidate
-   * has already failed. A failing candidate will probably be accepted, which would make all later runs useless.
+   * Yields the outcomes of the candidates in order. Whenever a worker is free, it starts the next candidate, unless an
+   * earlier candidate has already reproduced the failure. That candidate will probably be accepted, which would make
+   * all later runs unnecessary.
    */
   async *inOrder<T extends { readonly candidate: Candidate }>(
     candidates: Iterator<T, void>,

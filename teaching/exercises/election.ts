@@ -90,7 +90,8 @@ export const protocol = defineProtocol<Election>({
   },
 });
 `,
-  // Faults never target the `leader` role, because such a fault would not be injected if a solution reports no roles.
+  // No fault selects its target by the `leader` role, because such a fault would never be injected if the student's
+  // protocol does not report roles.
   goals: [
     {
       says: 'elects a leader',
@@ -100,7 +101,7 @@ export const protocol = defineProtocol<Election>({
       says: 'survives the crash of its leader',
       scenario: {
         ...{ nodes: 5, until: '10s', network, properties },
-        // Every node crashes once, so the leader does too. The last two stay down.
+        // Every node crashes at least once, so the leader is certain to crash. The last two nodes to crash stay down.
         faults: [
           { do: 'crash', target: ['n1', 'n2'], at: '2s', for: '1500ms' },
           { do: 'crash', target: ['n3', 'n4'], at: '4s', for: '1500ms' },

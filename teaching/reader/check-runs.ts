@@ -18,7 +18,10 @@ import { missingIn } from './missing.js';
  */
 export function checkRuns({ steps }: Lesson, file: string): void {
   const errors: string[] = [];
-  /** Null marks a run that failed to start, so that its error is reported only once. */
+  /**
+   * The indexed run for each repro. The value is null if the run failed to start, so that its error is reported only
+   * once.
+   */
   const models = new Map<string, RunModel | null>();
   let shown = '';
   for (const step of steps) {

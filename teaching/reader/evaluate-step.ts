@@ -5,13 +5,13 @@ import type { RunModel } from '../../report/model/run-model.js';
 import { parseSearch } from '../../report/model/search.js';
 import type { Check, Solution } from './lesson.js';
 
-/** How long a solution's `delay` action postpones a message. */
+/** How long the `delay` action in a sample solution postpones a message, in microseconds. */
 const DELAY_US = 100_000;
 const BEFORE = /^before\s+/;
 
 /**
- * Resolves a step's `until` to a position in the run: the time, and the index of the last event that has happened by
- * then. Returns null if no event matches.
+ * Converts a step's `until` value to a position in the run. The position consists of a time and the index of the last
+ * event that has happened by that time. Returns null if no event matches.
  */
 export function placeOf(model: RunModel, until: string): { readonly at: number; readonly time: number } | null {
   const time = parseDuration(until);
@@ -31,7 +31,10 @@ export interface Attempt {
   readonly verdict: string;
 }
 
-/** Returns the index of the first event after the intervention that matches the check's `then`, or null. */
+/**
+ * Returns the index of the first event after the student's intervention that matches the check's `then` query, or null
+ * if there is none.
+ */
 export function outcomeOf({ then }: Check, { events, changedEvents }: Attempt): number | null {
   return then === undefined ? null : firstMatch(events, then, changedEvents);
 }

@@ -20,8 +20,8 @@ export interface Step {
   /** The repro to show, as JSON text. Null keeps the previous step's run. */
   readonly run: string | null;
   /**
-   * Where to pause the run: a time such as `2.1 s`, or an event search. The prefix `before` stops just before the
-   * event.
+   * Where to pause the run. This is either a time, such as `2.1 s`, or a search query that matches an event. If the
+   * query starts with `before`, the run is paused just before the matching event.
    */
   readonly until: string | null;
   /** Nodes and panels to highlight. */
@@ -42,14 +42,17 @@ export interface Task {
 
 /** The conditions for completing a task. Every condition that is present must hold. */
 export interface Check {
-  /** An event search that must match the student's intervention. */
+  /** A search query that must match one of the events in the student's intervention. */
   readonly action?: string | undefined;
-  /** An event search that must match an event after the intervention. */
+  /** A search query that must match an event after the student's intervention. */
   readonly then?: string | undefined;
   readonly verdict?: 'ok' | 'violation' | 'undecided' | undefined;
 }
 
-/** One action of a sample solution. An in-flight message is identified by an event search. */
+/**
+ * One action in a sample solution. If the action applies to an in-flight message, a search query identifies the
+ * message.
+ */
 export type Solution =
   | Exclude<PageAction, MessageAction>
   | { readonly do: 'deliver' | 'lose' | 'double' | 'delay'; readonly message: string };

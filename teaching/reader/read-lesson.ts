@@ -41,11 +41,12 @@ export function readLesson(text: string, file: string, name = file): Lesson {
     const input = readBlock(section.block, fail);
     hasInvalidBlock ||= errors.length > errorsBefore;
     const names = input.scenario !== undefined || input.seed !== undefined || input.bug !== undefined || !!input.set;
-    // Settings and bugs are specific to a scenario, so a new scenario inherits nothing.
+    // Settings and bugs are specific to a scenario, so a step that names a new scenario inherits nothing from the
+    // previous step.
     run = { ...(input.scenario === undefined ? run : {}), ...pickRun(input) };
     const shows = names || input.until !== undefined;
     const line = section.block?.line ?? section.line;
-    // An earlier block that failed to parse may have named the scenario.
+    // Do not report a missing scenario after an invalid block, because that block may have named the scenario.
     if (shows && run.scenario === undefined && !hasInvalidBlock)
       fail(line, 1, 'scenario is missing (name a scenario in this step or an earlier one)');
     return {

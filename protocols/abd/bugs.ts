@@ -47,8 +47,7 @@ export const abdBugs: { readonly [Name in AbdBug]: PlantedBug } = {
     scenario: 'abd/bug-forgotten-register',
   },
   'reuses-tags': {
-    summary:
-      'Two concurrent writes on the same node get the same tag, because each just increments the highest tag seen.',
+    summary: 'Two concurrent writes on one node get the same tag, because both increment the same highest tag.',
     property: 'One Value Per Tag',
     source:
       'Lynch and Shvartsman 1997 assumes one operation per process at a time; a server with many clients has several',

@@ -77,8 +77,8 @@ export function onQueryReply(node: AbdNode, message: MessageOfType<Abd, 'QueryRe
 function update(node: AbdNode, number: number, operation: Operation): void {
   const tag = nextTag(node, operation.tag);
   operation.tag = tag;
-  // A single writer never queries, so it must remember its highest tag across crashes. It stores the value locally
-  // before sending it.
+  // A single writer skips the query phase, so it must remember its highest tag across crashes. It therefore stores the
+  // value locally before sending it to the other replicas.
   if (node.options.writer !== null) store(node, operation.key, { tag, value: copyValue(operation.value) });
   propagate(node, number, operation);
 }

@@ -36,8 +36,8 @@ export const abd = defineProtocol<Abd>({
     completed: 0,
   }),
   onStart(node, { damage }) {
-    // The damage may have destroyed acknowledged writes. If this replica kept replying, a read from a majority could
-    // miss such a write.
+    // Disk damage may have destroyed acknowledged writes. If this replica kept replying, a read could miss such a write
+    // even though it contacted a majority.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     node.durable.life += 1;
     if (node.bug('forgets-registers')) node.durable.registers = new Map();

@@ -61,8 +61,8 @@ export function onStoreAnswer(node: Site, { number, key, value }: MessageOfType<
     const { lease, refetches = 0 } = asked;
     const last = refetches + 1 === FETCHES_MAX ? ({ isLast: true } as const) : {};
     if (lease !== undefined) node.send(cache, { type: 'Fill', number, key, value, lease, ...last });
-    // Do not reply until the cache has accepted the value. If the lease has been invalidated, this value may be newer
-    // than the value that the cache serves to the next reader.
+    // Do not reply to the client until the cache has accepted the value. If the lease has been invalidated, the fetched
+    // value may be newer than the cached one, and the next reader would then see an older value than this client did.
     if (lease !== undefined && node.options.leases) node.volatile.asked.set(number, { ...asked, with: 'cache' });
     else answer(node, number, value);
     return;

@@ -48,8 +48,9 @@ export function onStoreAnswered(node: Site, { number, key, value }: MessageOfTyp
     return;
   }
   if (saving.isOvertaken) {
-    // Example: the store applies x=1 and then x=2, and a reader fetches 2 before this reply for x=1 arrives. Caching 1
-    // now would let a later reader see an older value.
+    // Drop the entry instead of caching the written value. For example, the store applies x=1 and then x=2, and a
+    // reader fetches 2 before the reply for x=1 reaches the cache. Caching 1 now would let a later reader see an older
+    // value.
     removeEntry(node.volatile.cache, key);
     endFetch(node, key);
   } else {

@@ -101,8 +101,8 @@ export function onFill(node: Site, message: MessageOfType<Caching, 'Fill'>, from
 }
 
 /**
- * Returns true if this reader has already waited during `FETCHES_MAX` writes, and a value fetched under this lease is
- * fresh enough for it.
+ * Returns true if the key has been written `FETCHES_MAX` times while this reader was waiting, and a value fetched under
+ * the given lease is fresh enough to return to the reader.
  */
 function isStarving(reader: Waiting | undefined, lease: number): boolean {
   return reader !== undefined && (reader.invalidations ?? 0) >= FETCHES_MAX && accepts(reader, lease);
@@ -132,10 +132,10 @@ function mayCache({ options, volatile: { cache } }: Site, { key, lease }: Fetche
 }
 
 /**
- * Sends a value that the cache has refused to store to those readers for which it is still fresh enough. Example:
- * reader r1 misses x, the store returns 1, and a write of 2 is acknowledged before that value arrives. r1 is concurrent
- * with the write and may read 1, but r2, which arrives after the write, may not. The fetch in progress is restarted,
- * because it may have read an older value than the one served here.
+ * Returns a fetched value without caching it, but only to the waiting readers for which it is still fresh enough. For
+ * example, reader r1 misses x and the store returns 1, but a write of 2 is acknowledged before the 1 arrives. r1 is
+ * concurrent with the write, so it may read 1. Reader r2, which arrives after the write, may not. The fetch in progress
+ * is restarted, because it may have read an older value than the one returned here.
  */
 export function serveWithoutCaching(node: Site, { key, value, lease }: Fetched): void {
   const pending = node.volatile.cache.fetches.get(key);
@@ -185,8 +185,8 @@ export function onLeaseTimeout(node: Site, { key, lease }: { readonly key: strin
     pending.isOverdue = true;
     return;
   }
-  // Rotate between application servers. Otherwise, each waiting reader on a crashed server would delay the others by a
-  // full lease timeout.
+  // Give the next lease to a reader on a different application server. Otherwise, if a server has crashed, each of its
+  // waiting readers would in turn delay the other readers by a full lease timeout.
   const elsewhere = others.filter(({ from }) => from !== next.from);
   const sameServer = others.filter(({ from }) => from === next.from);
   grantLease(node, key, next, [...elsewhere, ...sameServer], oldestValidLease(pending));

@@ -104,8 +104,8 @@ function pendingReads({ options, volatile: { asked, cache, lastAbandoned } }: No
   const reads: PendingRead[] = [];
   for (const [number, { key, lease }] of asked) if (lease !== undefined) reads.push({ name: `${number}`, key, lease });
   if (options.reads !== 'through') return reads;
-  // A reconnect changes `lastAbandoned`, which resets the count. A fetch that is lost in the network does not count as
-  // starvation.
+  // A reconnect changes `lastAbandoned`, which restarts the count of fetches for each read. This way, a fetch that was
+  // lost in the network is not mistaken for starvation.
   for (const [key, { lease, waiting }] of cache.fetches)
     for (const { from, number } of waiting.slice(0, 1))
       reads.push({ name: `${from} ${number} ${lastAbandoned}`, key, lease });

@@ -45,8 +45,8 @@ export interface Fetch {
   readonly lease: number;
   waiting: Waiting[];
   /**
-   * The oldest valid lease, which defaults to `lease`. It is lower than `lease` after a lease has timed out, and higher
-   * if no lease is valid.
+   * The oldest lease that is still valid. It defaults to `lease`, is lower than `lease` if an earlier lease has timed
+   * out but remains valid, and is higher than `lease` if no lease is valid.
    */
   validFrom?: number;
   /** Set if the latest lease timed out while no reader was waiting. The next reader then gets a lease immediately. */
@@ -62,8 +62,8 @@ export interface PendingWrite {
   /** The entry's `unsaved` number when the write was sent. */
   readonly change: number;
   /**
-   * Set if an application server has read the key from the store since this write began, and so may have seen a later
-   * write.
+   * Set if an application server has read the key from the store since this write began. That server may already have
+   * seen a later write.
    */
   isOvertaken?: true;
 }
@@ -128,8 +128,8 @@ export interface Caching {
      */
     ttlJitter: number;
     /**
-     * With `reads: through`, the fraction of `ttlMs` (0 to 1) at the end of an entry's lifetime during which a read
-     * triggers a refresh.
+     * With `reads: through`, a read of an entry that is close to expiry triggers a refresh. This option sets how close,
+     * as a fraction of `ttlMs` from 0 to 1.
      */
     refreshAhead: number;
     /** The maximum number of cache entries. */
@@ -165,8 +165,8 @@ export interface Caching {
   };
   volatile: {
     /**
-     * The latest call or lease number. Numbers increase across restarts, so a reply to an earlier incarnation never
-     * matches.
+     * The most recently issued call or lease number. The numbers keep increasing across restarts, so a reply to a call
+     * from before a crash is never mistaken for a reply to a new call.
      */
     lastNumber: number;
     cache: Entries & { fetches: Map<string, Fetch>; savings: Map<number, PendingWrite>; hits: number; misses: number };

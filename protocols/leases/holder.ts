@@ -154,7 +154,7 @@ function releaseLease(node: Site): void {
 function drop(node: Site): void {
   const { holder } = node.volatile;
   holder.lease = null;
-  // Ignore any extension that is still in flight for the dropped lease.
+  // If a request to extend the dropped lease is still in flight, ignore the grant when it arrives.
   holder.notBefore = clock(node);
   node.cancelTimer('lapse');
 }

@@ -3,9 +3,9 @@ import { clock, termAtService, type Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Token } from './shape.js';
 
 /**
- * Starts the lock service. After a restart, the service has forgotten its leases, so it waits for the longest term that
- * it has ever granted. That term is all that Gray and Cheriton require to be stored on disk. The epoch is incremented
- * so that new tokens are higher than all earlier ones.
+ * Starts the lock service. After a restart, the service has forgotten its leases, so it grants no new ones until the
+ * longest term that it has ever granted has passed. In Gray and Cheriton's design, this term is the only value that
+ * must be stored on disk. The service also increments its epoch, so that new tokens are higher than all earlier ones.
  */
 export function startLockService(node: Site): void {
   const { durable, volatile, options } = node;

@@ -90,7 +90,10 @@ export const leases = defineProtocol<Leases>({
     patience: (node, { section }) => onStorageTimeout(node, section),
   },
 
-  /** The lease holder has the role `leader`, because it has exclusive rights like a leader in other protocols. */
+  /**
+   * The lease holder is reported with the role `leader` because, like a leader in other protocols, it has exclusive
+   * rights.
+   */
   termName: 'token',
   roles: ['lock-service', 'storage', 'leader', 'waiting', 'idle'],
   marks: ['checked-lease', 'fenced', 'granted', 'left-section', 'outcome-unknown'],

@@ -20,7 +20,10 @@ export interface Lease {
 
 /** A critical section: read the counter, do some work, and write the counter. */
 export interface Section {
-  /** An increasing ID that replies echo, so that replies for an earlier section can be ignored. */
+  /**
+   * The ID of this critical section. IDs increase and are echoed in replies, so that a late reply for an earlier
+   * section can be ignored.
+   */
   readonly id: Micros;
   readonly ref: RequestRef<Leases, 'add'>;
   readonly token: Token;
@@ -45,7 +48,10 @@ export interface Leases {
     fencing: boolean;
     /** The time between a holder's last lease check and its write, in milliseconds. */
     workMs: number;
-    /** The lease time that must remain after the work so that the write can reach the storage, in milliseconds. */
+    /**
+     * The safety margin, in milliseconds: how much of the lease must remain after the work is done, so that the write
+     * has time to reach the storage.
+     */
     marginMs: number;
     /** The timeout for replies from the storage and the lock service, in milliseconds. */
     patienceMs: number;

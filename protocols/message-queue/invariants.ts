@@ -2,7 +2,10 @@ import { invariant, toJson, type Invariant, type NodeView, type Plain } from '..
 import { showValue } from '../parts/values.js';
 import type { MessageQueue, Promised } from './shape.js';
 
-/** The counters for all messages that have the same body. Bodies are compared by content and need not be unique. */
+/**
+ * The counters for all messages with a given body. Bodies are compared by content, and several messages may have the
+ * same body.
+ */
 interface Account {
   readonly body: Plain;
   /** The number of times that producers sent this body, excluding retries. */

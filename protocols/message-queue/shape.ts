@@ -10,8 +10,8 @@ export interface Message {
 /** A message in the queue. */
 export interface Queued extends Message {
   /**
-   * The number of times the message has been delivered, which also serves as its latest receipt. The count is durable
-   * so that receipts are never reused.
+   * The number of times the message has been delivered. This count is also the receipt that a consumer must present to
+   * acknowledge the latest delivery. It is stored on disk so that receipts are never reused.
    */
   readonly receives: number;
 }
@@ -76,7 +76,9 @@ export interface MessageQueue {
     consumer: {
       /** The deliveries in arrival order. The first one is currently being processed. */
       backlog: Delivery[];
-      /** The processed IDs used by the planted bug `remembers-in-memory`. */
+      /**
+       * The IDs of processed messages. They are kept here, in memory, only with the planted bug `remembers-in-memory`.
+       */
       seen: number[];
     };
   };

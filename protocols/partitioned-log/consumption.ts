@@ -41,8 +41,8 @@ export class PartitionConsumption {
     const letter = group.deadLetters.at(-1);
     if (letter?.partition !== partition) return;
     const last = this.lastConsumed();
-    // The dead letter is the last record that this commit covers, unless the planted bug `commits-polled-records`
-    // commits a later offset.
+    // The dead-lettered record is normally the last record that this commit covers. The exception is the planted bug
+    // `commits-polled-records`, which commits a later offset.
     const epoch = letter.offset === last?.offset ? last.epoch : undefined;
     this.setAside.add(keyOf(this.idOf({ offset: letter.offset, epoch })));
     if (this.setAside.size > REMEMBERED_MAX) this.setAside.delete(this.setAside.values().next().value!);

@@ -45,8 +45,8 @@ export function onHeartbeat(
   const isKnown = sessions.has(from);
   sessions.set(from, node.monotonic());
   if (life > cluster.lives[from]!) {
-    // The broker has restarted and no longer knows its followers' progress. It needs a new epoch even if it remains the
-    // leader.
+    // The broker has restarted and no longer knows its followers' progress, so its partitions need a new leader epoch
+    // even if it remains their leader.
     change(node, { lives: { ...cluster.lives, [from]: life } });
     elect(node, ({ leader }) => leader === from || leader === null);
   } else if (!isKnown) elect(node, ({ leader }) => leader === null);

@@ -88,9 +88,9 @@ export const noRecordSkipped: Invariant<PartitionedLog> = invariant({
 });
 
 /**
- * Returns the first skipped record among those that the group's offset has just passed. After an unclean election, new
- * records can also appear below the previous offset, so the search continues backwards until it finds a processed
- * record.
+ * Returns the first record that the group's committed offset has just moved past without the record being processed.
+ * After an unclean election, new records can also appear below the previous offset, so the search continues backwards
+ * until it finds a processed record.
  */
 function firstSkipped(partition: PartitionConsumption, late: number): CommittedRecord | undefined {
   let skipped: CommittedRecord | undefined;
@@ -132,8 +132,8 @@ export const consumersReadCommitted: Invariant<PartitionedLog> = invariant({
 });
 
 /**
- * An invariant cannot see faults, so this check is opt-in: a scenario sets `stallMsMax` if its faults end early enough
- * for consumers to recover.
+ * This check is opt-in, because an invariant cannot tell whether faults are still being injected. A scenario enables it
+ * by setting `stallMsMax`, provided that its faults end early enough for the consumers to recover.
  */
 export const consumersMakeProgress: Invariant<PartitionedLog> = invariant({
   name: 'Consumers Make Progress',

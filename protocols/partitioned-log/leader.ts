@@ -35,7 +35,8 @@ export function onWritten(
   const own = progressOf(node, partition, leaderEpoch, node.id);
   if (own === null) return;
   own.end = Math.max(own.end ?? 0, end);
-  // The same disk sync has also released the replies to the producers of these records.
+  // The replies to the producers of these records were waiting for the same disk sync, so the records now count as
+  // acknowledged.
   if (node.options.acks !== 'all') node.volatile.replicas[partition]!.acknowledged = own.end;
   advance(node, partition);
 }
@@ -130,8 +131,8 @@ export function onFetch(
     return sendBeginning(node, partition, from, offset);
   }
   const now = node.monotonic();
-  // New records keep arriving, so a follower counts as caught up if it has reached the offset at which the log ended at
-  // the time of its previous fetch.
+  // Under steady load a follower may never reach the current end of the log. It therefore counts as caught up if it has
+  // every record that the leader had at the time of the follower's previous fetch.
   if (offset >= end) progress.caughtUpAt = now;
   else if (offset >= progress.endWhenAsked) progress.caughtUpAt = Math.max(progress.caughtUpAt, progress.askedAt);
   progress.end = offset;

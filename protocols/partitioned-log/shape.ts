@@ -63,9 +63,9 @@ export interface PartitionedLogOptions {
   /** Whether losing an acknowledged record counts as a violation. It does not affect behaviour. */
   keepsAcknowledged: boolean;
   /**
-   * The longest time, in milliseconds, that a partition with unconsumed records may have gone without an offset commit
-   * when the run ends. Use 0 to disable the check in scenarios whose faults last until the end. This option does not
-   * affect behaviour.
+   * The limit for the check that consumers make progress, in milliseconds. When the run ends, a partition with
+   * unconsumed records must have had an offset commit within this time. Use 0 to disable the check in scenarios whose
+   * faults last until the end. This option does not affect behaviour.
    */
   stallMsMax: number;
 }
@@ -215,7 +215,10 @@ export interface Assigned {
   /** The offset of the next poll. */
   position: number;
   records: PolledRecord[];
-  /** The epochs of all records that the group has consumed or this consumer has polled. */
+  /**
+   * The leader epochs of the records read so far, covering both the records that the group has consumed and those that
+   * this consumer has polled.
+   */
   read?: ReadEpochs;
 }
 

@@ -75,7 +75,7 @@ class CommitmentTracker<P, LogRecord> {
    * only once its record is in stable storage.
    */
   stable: readonly Change[] = this.changes;
-  /** True after any crash, which makes AC4 hold vacuously for the rest of the run. */
+  /** True once any node has crashed. AC4 applies only to failure-free runs, so it is not checked after that point. */
   crashed = false;
   /** True once AC4 has checked a decision that was made before any crash. */
   hasDecidedWithoutCrash = false;
@@ -90,7 +90,7 @@ class CommitmentTracker<P, LogRecord> {
     if (known === undefined) this.known.set(node.id, (known = { txns: [], states: [], byTxn: new Map() }));
     let stable = this.knownStable.get(node.id);
     if (stable === undefined && node.synced !== node.durable) {
-      // Until now, the synced state was equal to the current state.
+      // This node has had no unsynced writes until now, so its synced state starts as a copy of its last known state.
       stable = { txns: [...known.txns], states: [...known.states], byTxn: new Map(known.byTxn) };
       this.knownStable.set(node.id, stable);
     }
@@ -122,7 +122,8 @@ class CommitmentTracker<P, LogRecord> {
       if (txns[at] === txn && states[at] === state) return;
       txns[at] = txn;
       states[at] = state;
-      // The record may only have shifted because an older record was removed.
+      // Skip a record whose state is unchanged. It may have moved to a new index only because an older record was
+      // removed.
       if (byTxn.get(txn) === state) return;
       byTxn.set(txn, state);
       changes.push({ txn, state, history: this.historyOf(txn, world.now) });
@@ -147,8 +148,8 @@ class CommitmentTracker<P, LogRecord> {
 }
 
 /**
- * The number of timeouts within which a node must decide. Five allow time for a restart, a request, its reply, and a
- * retry of anything lost in the last failure.
+ * The time within which a node must decide, as a multiple of the protocol's timeout. Five timeouts allow for a restart,
+ * a request, its reply, and a retry of any message lost in the last failure.
  */
 const LONG_ENOUGH_TIMEOUTS = 5;
 /** On a very lossy connection, a request and its reply may each be retransmitted eight times, 100 ms apart. */
@@ -262,8 +263,9 @@ function missingVotes({ txn, state, history }: Change, { id, members }: NodeView
 
 /**
  * AC4: if there are no failures and all processes voted Yes, then the decision is Commit. A crash counts as a failure,
- * and so does a transaction that lasts long enough for a timeout to expire. That threshold is half a timeout in true
- * time, because no simulated clock runs twice as fast as true time.
+ * and so does a transaction that lasts long enough for a timeout to expire. A transaction is considered that slow once
+ * half a timeout has passed in true time. This threshold is safe because no simulated clock runs twice as fast as true
+ * time.
  */
 function needlessAbort(
   { txn, state, history }: Change,

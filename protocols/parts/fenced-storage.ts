@@ -37,8 +37,8 @@ export function store(storage: FencedStorage<unknown>, value: number, by: NodeId
 }
 
 /**
- * Returns an invariant that checks what mutual exclusion is meant to guarantee: no other write happens between a node's
- * read and the write that depends on it.
+ * Returns an invariant that checks for lost updates, which mutual exclusion is meant to prevent. After a node reads the
+ * counter, no other write may happen before that node writes the incremented value.
  */
 export function noWriteIsLost<P>(source: string): Invariant<P> {
   return invariant({

@@ -107,7 +107,10 @@ function isList(datum: KeyValueDatum): datum is DatumList {
 
 export interface Application {
   readonly session: SessionState;
-  /** Null if the session is stale, as the client no longer waits for a result. */
+  /**
+   * The result of the command. It is null if the client has since sent a later command and is no longer waiting for
+   * this result.
+   */
   readonly result: KeyValueResult;
 }
 

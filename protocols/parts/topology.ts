@@ -8,13 +8,13 @@ export type TopologyName = (typeof TOPOLOGIES)[number];
 export interface Topology {
   readonly kind: TopologyName;
   /**
-   * For `random`, the number of random edges to add to the n − 1 edges of a random tree. An edge that duplicates
-   * another still counts towards this number.
+   * For a `random` topology, the number of random edges to add to the n − 1 edges of a random tree. Duplicate edges
+   * count towards this number.
    */
   readonly extraEdges?: number;
   /**
-   * For `random`, the seed that selects the graph. It is an option rather than a random choice of the run, so every
-   * node computes the same graph.
+   * For a `random` topology, the seed from which the graph is generated. It is passed as an option instead of being
+   * drawn during the run, so that every node computes the same graph.
    */
   readonly graph?: number;
 }

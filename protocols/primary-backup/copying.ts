@@ -82,8 +82,8 @@ export function onAcknowledge(
     !inSyncWith(node).includes(from) &&
     (known.seq !== null || node.bug('joins-before-caught-up'))
   ) {
-    // From now on, writes wait for this backup. The backup joins the in-sync set once it has caught up on the updates
-    // that were acknowledged before this point.
+    // From now on, new writes wait for this backup. The backup joins the in-sync set only after it has also caught up
+    // on the earlier updates.
     volatile.joining.set(from, node.durable.replica.seq);
   }
   reconcile(node);

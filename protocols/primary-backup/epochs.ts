@@ -61,9 +61,9 @@ export function stepDown(node: PrimaryBackupNode): void {
 }
 
 /**
- * Returns true if the operator designated this node as primary and it should keep trying to be elected. With witnesses,
- * it keeps trying until it hears from another primary. The candidate that deposed it may turn out not to be in sync,
- * and then no other node would start an election.
+ * Returns true if the operator designated this node as primary and the node should keep trying to be elected. With
+ * witnesses, it keeps trying until it hears from another primary. This is necessary because the candidate that deposed
+ * it may turn out to be out of sync, in which case no other node would start an election.
  */
 function isDesignatedPrimary({ id, options }: PrimaryBackupNode): boolean {
   return options.fencing === 'witnesses' && options.primary === id;

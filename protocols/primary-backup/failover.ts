@@ -38,8 +38,8 @@ function repairVote(node: PrimaryBackupNode): void {
 // -- Failure detection: a primary that is silent for a whole timeout is presumed dead --
 
 /**
- * The number of election timeouts that an out-of-sync node skips before it stands for election again. The pause gives
- * another node time to win, or a later configuration time to arrive.
+ * The number of election timeouts that an out-of-sync node waits before it stands for election again. The pause leaves
+ * time for another node to win, or for a newer configuration to arrive.
  */
 const OUT_OF_SYNC_TIMEOUTS = 3;
 
@@ -138,7 +138,8 @@ function countGrants(node: PrimaryBackupNode): void {
   if (volatile.proposed !== null || volatile.grants.length <= node.members.length / 2) return;
   if (options.mode !== 'synchronous') return takeOver(node);
   if (volatile.found?.inSync.includes(node.id) === true || node.bug('promotes-out-of-sync')) {
-    // Restart the timer, because recording the configuration may take as long as the vote did.
+    // Restart the election timer, because getting a majority to record the configuration may take as long as collecting
+    // the votes did.
     armElectionTimer(node);
     return propose(node, [node.id]);
   }

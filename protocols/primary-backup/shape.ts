@@ -125,8 +125,8 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   heardPrimaryAt: Micros | null;
 
   /**
-   * The number of election timeouts left to skip. An out-of-sync node cannot win an election, and standing would only
-   * disrupt other candidates.
+   * The number of election timeouts that this node will still skip before standing for election. An out-of-sync node
+   * waits because it cannot win, and its candidacy would only disrupt other candidates.
    */
   letsPass: number;
 
@@ -141,8 +141,8 @@ export interface PrimaryBackupVolatile extends ElectionTimerState {
   proposed: { configuration: Configuration; recorders: NodeId[] } | null;
   version: number;
   /**
-   * Backups that are joining the in-sync set. Writes already wait for them. Each maps to the sequence number that it
-   * must reach before it is recorded as in sync.
+   * The backups that are joining the in-sync set, each with the sequence number that it must reach before it is
+   * recorded as in sync. New writes already wait for these backups.
    */
   joining: Map<NodeId, number>;
   progress: Map<NodeId, Progress>;

@@ -118,8 +118,8 @@ function noteAcknowledged({ acknowledged }: FreshMemory, { options }: View, answ
   const { key, needed, versions } = answered;
   const version = versions[0]!;
   const known = acknowledged.get(key) ?? [];
-  // If a write with a small W replaces a write with a larger W, a read may miss the newer write but must still see the
-  // older one. Remember both in that case.
+  // A write with a small write quorum W may replace a write with a larger one. A read may then miss the newer write but
+  // must still see the older one, so remember both.
   const kept = known.filter((one) => one.needed > needed || !replaces(options.versions, version, one.version));
   acknowledged.set(key, [...kept, { version, needed }]);
 }
@@ -219,7 +219,10 @@ function wasMeantToReplace(newer: Written, older: Written): boolean {
   return newer.context === null ? newer.acknowledgedAt >= older.begunAt : includes(newer.context, older.version.dot);
 }
 
-/** True if losing the older write implies losing the newer one, so that only the newer one has to be remembered. */
+/**
+ * Returns true if the older write cannot be lost without the newer one also being lost. The invariant then needs to
+ * remember only the newer write.
+ */
 function makesSuperfluous(newer: Written, older: Written): boolean {
   return newer.context === null
     ? older.context === null && older.acknowledgedAt < newer.begunAt

@@ -16,8 +16,8 @@ interface Ringed {
 type Nodes = Pick<QuorumNode, 'members' | 'options'>;
 
 /**
- * Returns true if a node is in the ring. Each change moves the node into or out of the ring, so only the parity of its
- * change count matters.
+ * Returns true if a node is in the ring. A node alternates between joining and leaving, so the answer depends only on
+ * whether it was an initial member and whether its number of changes is odd or even.
  */
 function isInside({ options: { ring } }: Nodes, changes: Changes, id: NodeId): boolean {
   const first = ring.length === 0 || ring.includes(id);

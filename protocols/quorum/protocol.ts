@@ -82,7 +82,7 @@ export const quorum = defineProtocol<Quorum>({
     { hintedHandoff: [false] },
     { virtualNodes: [1, 4] },
     { batchMax: [1, 2] },
-    // All of these read and write quorums intersect.
+    // In each of these combinations R + W > N, so read and write quorums always intersect.
     { n: [3], r: [2, 3], w: [2, 3] },
   ],
   durable: () => ({ store: new Map(), hints: new Map(), counters: new Map(), actor: null, membership: null }),
@@ -97,7 +97,8 @@ export const quorum = defineProtocol<Quorum>({
   }),
   onStart(node, { reason, damage }) {
     const { durable, volatile, options } = node;
-    // The damage may have destroyed acknowledged writes, so replying to requests would break the quorum guarantee.
+    // Disk damage may have destroyed acknowledged writes. If this node kept replying, a quorum read could miss those
+    // writes.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     durable.actor ??= reason === 'first' ? node.id : `${node.id}~${node.random.integer('name', 0, NAMES_MAX)}`;
     volatile.startedAt = node.monotonic();

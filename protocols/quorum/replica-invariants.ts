@@ -129,7 +129,7 @@ export function newest(ordering: Quorum['options']['versions'], known: Versions,
   return [...known.filter((one) => !replaces(ordering, version, one)), version];
 }
 
-/** The maximum number of dots for which the originating write is remembered. */
+/** The maximum number of dots (version identifiers) for which the invariants remember the write that created them. */
 const REMEMBERED_DOTS_MAX = 5_000;
 
 interface Origin {

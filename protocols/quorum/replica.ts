@@ -94,7 +94,10 @@ export function dropHint({ durable }: QuorumNode, to: NodeId, key: string, dots:
   if (kept.size === 0) durable.hints.delete(to);
 }
 
-/** Calls `merge` and applies any planted bug to the result. */
+/**
+ * Merges two sets of versions with `merge`. If a planted bug that affects merging is enabled, the result is altered
+ * accordingly.
+ */
 function mergeHere(node: QuorumNode, held: Versions, versions: Versions): Versions {
   const merged = merge(node.options.versions, held, versions);
   if (node.bug('drops-siblings') && merged.length > 1) return merged.slice(-1);

@@ -112,10 +112,10 @@ function openSagas(nodes: World<Sagas>['nodes']): { readonly saga: number; reado
 }
 
 /**
- * Termination expressed as a safety property, so that it needs no recovery period. Only a message moves a saga forward,
- * and a message stays in its outbox until it has taken effect. An open saga without a pending message therefore stays
- * open forever, unless it is waiting for stock that another saga holds. A stuck saga stays stuck, so a single check at
- * the end of the run finds it.
+ * Checks that sagas terminate, but as a safety property, so that the scenario needs no fault-free period at the end.
+ * Only a message can move a saga forward, and a message stays in its outbox until it has taken effect. An open saga
+ * without a pending message therefore stays open forever, unless it is waiting for stock that another saga holds.
+ * Because a stuck saga never recovers, a single check at the end of the run is enough.
  */
 const noneIsStuck: Invariant<Sagas> = invariant({
   name: 'No Saga Is Stuck',
@@ -125,7 +125,8 @@ const noneIsStuck: Invariant<Sagas> = invariant({
   vacuous: withoutOrders,
   afterStep: () => null,
   atEnd(_, { nodes }) {
-    // In this case, the invariant `No Saga Is Half Done` already reports every open saga, whether or not it is stuck.
+    // If `settles` is set, the invariant `No Saga Is Half Done` already reports every open saga, whether or not it is
+    // stuck.
     if (nodes.every(({ options }) => options.settles)) return null;
     const messages = nodes.flatMap((sender) => nodes.flatMap((receiver) => messagesInFlight(sender, receiver)));
     const moving = new Set(messages.map(({ saga }) => saga));
@@ -166,7 +167,8 @@ const noDirtyRead: Invariant<Sagas> = invariant({
 });
 
 /**
- * Returns the open orders that each hold enough stock that this request would have succeeded without their reservation.
+ * Returns the open orders that caused this request to be refused. An order is included if releasing its reservation
+ * alone would have freed enough stock for the request.
  */
 function holdersOf(
   { durable: { database } }: NodeView<Sagas>,

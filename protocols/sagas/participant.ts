@@ -24,7 +24,7 @@ export function onDo(node: Site, message: MessageOfType<Sagas, 'Do'>): void {
   const { saga } = message;
   const { parts } = node.durable.database;
   if (parts.has(saga)) {
-    // The compensation arrived before this step.
+    // The compensation arrived before the step that it undoes, so refuse the step.
     answer(node, saga, 'Refused');
     return;
   }

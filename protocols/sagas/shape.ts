@@ -31,8 +31,8 @@ export interface Part {
 }
 
 /**
- * The balance of an account, which holds either money or one kind of item. Everything in `taken` is either held by an
- * open saga or permanently `settled`.
+ * The balance of an account, which holds either money or one kind of item. The `taken` amount is the sum of what open
+ * sagas hold and what has been permanently `settled`.
  */
 export interface Account {
   /** For an item, the total quantity delivered so far. */
@@ -115,8 +115,8 @@ export interface Sagas {
     /** The interval between deliveries in milliseconds, or 0 for no deliveries. */
     deliveryMs: number;
     /**
-     * What happens to an order that needs stock that another order has reserved but not yet bought: it is refused
-     * (`refuse`), or it waits (`wait`).
+     * The policy for an order that needs stock which another order has reserved but not yet bought. The order is either
+     * refused (`refuse`) or made to wait (`wait`).
      */
     reserved: 'refuse' | 'wait';
     /** The view's polling interval, in milliseconds. */
@@ -156,10 +156,12 @@ export interface Sagas {
     outbox: OutboxEntry[];
     /** On the orders service, the client request that is waiting for each saga's outcome. */
     waiting: Map<number, RequestRef<Sagas, 'order'>>;
-    /** On the view, the totals after the first `position` events. */
+    /** On the node that serves the read-only view, the sales totals after applying the first `position` events. */
     view: { position: number; sales: Map<string, Sales> };
   };
-  /** `after` is the number of the previous unacknowledged message, or 0 if there is none. */
+  /**
+   * In each saga message, `after` is the sequence number of the previous unacknowledged message, or 0 if there is none.
+   */
   messages: { [K in keyof Contents]: Contents[K] & Numbered & { readonly after: number } } & {
     /** Acknowledges all messages up to this number. */
     Taken: { number: number };

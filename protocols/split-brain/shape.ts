@@ -20,8 +20,8 @@ export interface SplitBrain {
   durable: {
     epoch: number;
     /**
-     * The last vote and its epoch, stored together in one field. A torn write may persist a new vote but leave the
-     * separate `epoch` field unchanged, and the node must not vote in the old epoch again.
+     * The node's last vote and the epoch in which it was cast. They are stored in one field because a torn write could
+     * otherwise save a new vote without the matching `epoch`, and the node might then vote in the old epoch again.
      */
     vote: { readonly epoch: number; readonly node: NodeId } | null;
     /** The state of the storage node. */

@@ -33,8 +33,8 @@ export interface Running {
   /** The completed steps, including the values read. */
   done: Step[];
   /**
-   * The number of commits when this transaction began, which identifies its snapshot or the start of its validation
-   * window.
+   * The number of commits that had completed when this transaction began. It identifies the transaction's snapshot or,
+   * with optimistic concurrency control, the point after which other commits can conflict with it.
    */
   start: number;
   /** The key whose lock this transaction is waiting for. */

@@ -116,7 +116,8 @@ function baseOf(node: Store, running: Running, key: string): Value {
 }
 
 /**
- * Discards versions that no transaction can read. Of the versions committed up to `horizon`, only the last is needed.
+ * Discards versions that no transaction can read any more. Among the versions committed at or before `horizon`, only
+ * the newest is kept.
  */
 export function vacuum(node: Store, horizon: number): void {
   const { versions } = node.volatile;

@@ -23,7 +23,7 @@ export const minorityCrash: ScenarioDefinition = {
   protocol: abd,
   name: 'abd/minority-crash',
   summary:
-    'Two of five nodes crash together and restart, and later two others are partitioned away. No failover is needed.',
+    'Two of five nodes crash together and restart. Later, a partition isolates two others. No failover is needed.',
   teaches:
     'Without a leader there is no failover delay: an operation needs any three of the five nodes. Only requests sent ' +
     'to the crashed nodes go unanswered.',
@@ -127,8 +127,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   name: 'abd/unsynced-disk',
   summary: 'All nodes lose power three times, and unsynced writes are lost or torn. Replies wait for the disk sync.',
   teaches:
-    'The paper assumes that a crashed process never returns. Here nodes restart, and must still have everything that ' +
-    'they acknowledged. An acknowledgement is therefore sent only after the disk has synced.',
+    'The ABD paper assumes that crashed nodes never restart. Here they do, and they must still have every write ' +
+    'that they acknowledged. An acknowledgement is therefore sent only after the disk has synced.',
   nodes: 3,
   until: '5s',
   network: dataCentre,

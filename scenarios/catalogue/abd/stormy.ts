@@ -51,8 +51,8 @@ export const stormySmall: ScenarioDefinition = {
   name: 'abd/stormy-small',
   summary: 'The same faults as abd/stormy, with three or four nodes depending on the seed.',
   teaches:
-    'With three nodes, two majorities may share only one node, so a single forgotten write or duplicated reply ' +
-    'matters. This scenario is meant for fuzzing; without a swarm it behaves like abd/stormy.',
+    'With three nodes, two majorities may share only one node, so one forgotten write or duplicated reply can ' +
+    'break atomicity. This scenario is meant for fuzzing; without swarm testing it behaves like abd/stormy.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

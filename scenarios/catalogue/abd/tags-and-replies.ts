@@ -98,8 +98,8 @@ export const bugLateReply: ScenarioDefinition = {
   name: 'abd/bug-late-reply',
   summary: 'A node sends a query, crashes and restarts. The reply to the old query arrives during a new query.',
   teaches:
-    'A reply counts only if it was sent after the query. With --bug counts-replies-of-earlier-lives, an old reply is ' +
-    'accepted for the new query, and a read misses a write that completed before the read began.',
+    'A node may count only replies to its current query. With --bug counts-replies-of-earlier-lives, it accepts ' +
+    'a reply to a query from before the crash, and a read misses a write that completed before the read began.',
   nodes: 3,
   network: fixedSchedule.network,
   check: fixedSchedule.check,

@@ -40,7 +40,8 @@ export const refreshAhead: ScenarioDefinition = {
 export const refreshUnflushed: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/refresh-unflushed',
-  summary: 'With write-back and refresh-ahead, an entry is about to expire but has not been flushed yet.',
+  summary:
+    'With write-back and refresh-ahead, a cache entry is due for a refresh before its new value has been flushed.',
   teaches: 'The store still has the old value, so the cache must not refresh the entry from the store.',
   nodes: CLUSTER,
   until: '1s',
@@ -79,8 +80,8 @@ export const leastOftenUsed: ScenarioDefinition = {
   name: 'caching/least-often-used',
   summary: 'A cache with room for two keys keeps the most frequently read key, and always admits a new key.',
   teaches:
-    'p and q were popular, but they have expired and are evicted first. Then z replaces y, which was read more ' +
-    'recently than x but less often.',
+    'Keys p and q were popular, but they have expired and are evicted first. Key z then replaces y, because y was ' +
+    'read less often than x, even though it was read more recently.',
   options: { capacity: 2, eviction: 'lfu', ttlMs: 1_000 },
   script: [...readsOf(100, 'ppppqqqq'), ...readsOf(2_000, 'xxxyyz'), ...readsOf(2_700, 'xz')],
 };
@@ -90,8 +91,8 @@ export const filledWithoutLeases: ScenarioDefinition = {
   name: 'caching/filled-without-leases',
   summary: 'Without leases, a miss still fills the cache, so the key can be served while the store is down.',
   teaches:
-    'Leases only determine which fetched values the cache refuses. caching/without-leases shows why the cache needs ' +
-    'to refuse some of them.',
+    'The cache can be filled without leases; it uses them only to decide which fetched values to reject. ' +
+    'caching/without-leases shows why some values must be rejected.',
   options: { leases: false },
   script: [...readsOf(100, 'x'), ...readsOf(2_700, 'x')],
 };

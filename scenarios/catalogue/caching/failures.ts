@@ -28,8 +28,7 @@ export const cacheUnreachable: ScenarioDefinition = {
   ...baseScenario,
   protocol: caching,
   name: 'caching/cache-unreachable',
-  summary:
-    'The cache is partitioned away for 300 ms. When it reconnects, pending reads fail and pending writes complete.',
+  summary: 'A partition isolates the cache for 300 ms. When it heals, pending reads fail and pending writes complete.',
   teaches:
     'A write that has reached the store is not acknowledged until the cache entry has been deleted, so the ' +
     'application server resends the delete after it reconnects.',
@@ -52,8 +51,8 @@ export const storeUnreachable: ScenarioDefinition = {
   summary:
     'A read-through cache loses its connection to the store during a fetch, and fetches again after reconnecting.',
   teaches:
-    'The store also answers the first call, on the new connection. The cache ignores that reply, because the call no ' +
-    'longer holds a slot in the connection pool.',
+    'After the cache reconnects, the store still replies to the original fetch. The cache ignores this reply, ' +
+    'because it has already abandoned that fetch and freed its slot in the connection pool.',
   until: '1s',
   options: { reads: 'through', storeMs: 200, storeTimes: 'constant' },
   clients: { ...baseScenario.clients, operations: [{ request: 'read' }], think: '50ms' },
@@ -68,7 +67,7 @@ export const leaseTimeout: ScenarioDefinition = {
   protocol: caching,
   name: 'caching/lease-timeout',
   summary:
-    'Leases time out because the store is slow or their holder has crashed. No reader waits for more than two ' +
+    'Leases expire because the store is slow or the lease holder has crashed. No reader waits longer than two lease ' +
     'timeouts.',
   teaches:
     'A value that arrives late is still cached if its key has not changed (key x). When a lease holder crashes, the ' +
@@ -112,7 +111,8 @@ const storm = {
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 3, every: '2500ms' },
   ],
   swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
-  // The last fault ends at 7.09 s, and the progress window must end before the run does.
+  // The last fault ends at 7.09 s. The time allowed for the `progress` check must fit between then and the end of the
+  // run.
   progress: '2500ms',
   properties: bothAreServed('2500ms'),
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof caching };
@@ -120,7 +120,7 @@ const storm = {
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy',
-  summary: 'Cache-aside stays linearizable in a storm of crashes, pauses and partitions.',
+  summary: 'Cache-aside stays linearizable despite repeated crashes, pauses and partitions.',
   teaches:
     'A write is not acknowledged while the cache is unreachable, because other readers could still get the old value ' +
     'from the cache.',
@@ -138,8 +138,8 @@ export const stormyThrough: ScenarioDefinition = {
 };
 
 /**
- * Clients that send fewer requests than in the other storms. They are used with `tightOptions`, which delay replies and
- * fill queues.
+ * Clients that send fewer requests than those in the other stress scenarios in this file. They are used together with
+ * `tightOptions`, whose values delay replies and make queues fill up.
  */
 const sparseClients = { ...storm.clients, count: 4, think: { exponential: { mean: '80ms' } } } as const;
 const tightOptions = {
@@ -171,12 +171,11 @@ const KEYS = ['x', 'y', 'z'];
 export const stormyWriteBack: ScenarioDefinition = {
   ...storm,
   name: 'caching/stormy-write-back',
-  summary:
-    'Write-back loses no acknowledged write in a storm, as long as the cache does not crash before it has flushed.',
+  summary: 'Write-back loses no acknowledged write under repeated faults, unless the cache crashes before flushing it.',
   teaches:
     'A flush sent over a broken connection may still be running in the store, and must not overwrite a newer flush. ' +
     'At the end of the run the cache crashes, so the final reads show which writes reached the store.',
-  // Swarm faults end by 24 s, which leaves 4 s for the last flush before the cache crashes.
+  // The random faults added by swarm testing end by 24 s, which leaves 4 s for the last flush before the cache crashes.
   until: '30s',
   options: { reads: 'through', writes: 'back', ttlMs: 100, capacity: 2, flushMs: 10, storeMs: 100 },
   clients: { ...sparseClients, count: 3, keys: KEYS.length, retry: false, stop: '10s' },

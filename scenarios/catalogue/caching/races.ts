@@ -33,9 +33,10 @@ export const overtakenWrite: ScenarioDefinition = {
   ...scripted,
   name: 'caching/overtaken-write',
   summary:
-    'With write-through and cache-aside reads, a reader sees the second write before the cache learns of the first.',
+    'With write-through and cache-aside reads, a client reads the second of two writes while the first is pending.',
   teaches:
-    'If the cache stored the late reply to the first write, clients would read 2, 1, 2. It drops the entry instead.',
+    'If the cache stored the first write when its delayed reply arrived, clients would read 2, then 1, then 2. ' +
+    'The cache drops the entry instead.',
   options: { writes: 'through', storeMs: 1, storeTimes: 'constant' },
   network: { latency: '1ms', links: [{ from: 'store', to: 'cache', latency: '200ms' }] },
   script: [write(100, 'c1', 'a', 1), write(200, 'c2', 'b', 2), ...[250, 350, 500].map((at) => read(at, 'c3', 'c'))],

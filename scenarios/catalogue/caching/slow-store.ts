@@ -29,8 +29,8 @@ export const slowStore: ScenarioDefinition = {
     'The store is slower than the lease timeout, and the key changes during every fetch. All reads still get a ' +
     'response.',
   teaches:
-    'The cache rejects every fetched value as stale. Once a reader has waited for five fetches or five writes, the ' +
-    'cache returns a fetched value without caching it.',
+    'Every fetched value is already stale when it arrives, so the cache rejects it. To prevent starvation, a reader ' +
+    'that has waited through five fetches or five writes is given a fetched value, which is not cached.',
 };
 
 export const slowStoreThrough: ScenarioDefinition = {

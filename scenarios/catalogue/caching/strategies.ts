@@ -23,8 +23,8 @@ export const staleFill: ScenarioDefinition = {
   name: 'caching/stale-fill',
   summary: 'Readers fetch a key while other clients write it. Values read before a write are kept out of the cache.',
   teaches:
-    'A miss gives the reader a lease, and a write to the key invalidates that lease. With --bug fills-without-lease, ' +
-    'the cache accepts the stale value and serves it until the next write or until it expires.',
+    'On a miss, the reader gets a lease, which any write to the key revokes. With --bug fills-without-lease, the ' +
+    'cache accepts a stale value anyway, and serves it until the next write or until the entry expires.',
   network: slowFills,
 };
 
@@ -116,7 +116,8 @@ export const uncached: ScenarioDefinition = {
   ...baseScenario,
   protocol: caching,
   name: 'caching/uncached',
-  summary: 'With reads: uncached, reads and writes go straight to the store, and work while the cache is down.',
+  summary:
+    'With the `reads` option set to `uncached`, requests go straight to the store and succeed while the cache is down.',
   teaches:
     'This is the baseline for the other designs: the history is linearizable, but every request puts load on the ' +
     'store.',

@@ -37,8 +37,8 @@ export const delayedWrite: ScenarioDefinition = {
   name: 'leases/delayed-write',
   summary: 'A write is delayed for two seconds and arrives long after its lease has expired.',
   teaches:
-    'No node pauses and every clock is correct, but an asynchronous network can delay a message indefinitely. The ' +
-    'storage checks the token on arrival, so the delay is harmless. Compare --bug checks-no-token.',
+    'No node pauses and every clock is correct, but the network can delay a write indefinitely. The storage checks ' +
+    'the fencing token on arrival, so the delay is harmless. Use --bug checks-no-token to skip this check.',
   nodes: CLUSTER,
   until: '8s',
   clients: { ...adding, timeout: '1s', stop: '7s' },
@@ -59,11 +59,11 @@ export const withoutFencing: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/without-fencing',
   summary:
-    'The storage checks no tokens. Nodes may crash, but they never pause, and clocks and delays stay within their ' +
+    'Fencing tokens are not checked. Nodes crash but never pause, and clock drift and delays stay within their ' +
     'bounds.',
   teaches:
-    'A lease alone is safe if all its assumptions hold: clock drift stays within the bound, and every write arrives ' +
-    'within the margin. leases/paused-holder, delayed-write and clock-jump each break one of these assumptions.',
+    'A lease alone is safe only if clock drift stays within its bound and every write arrives within the safety ' +
+    'margin. leases/paused-holder, delayed-write and clock-jump each break one of these assumptions.',
   nodes: ['lock', 'storage', 'a', 'b', 'c'],
   options: { fencing: false },
   network: { latency: { uniform: ['1ms', '40ms'] } },
@@ -81,7 +81,8 @@ export const withoutFencing: ScenarioDefinition = {
 export const lateWriterMeetsReader: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/late-writer-meets-reader',
-  summary: 'A paused holder resumes between its successor’s read and write.',
+  summary:
+    'A paused lease holder resumes and writes after the next holder has read the data, but before it has written.',
   teaches:
     'The storage must see the new token before the new holder relies on its read, so reads carry the token too. With ' +
     '--bug reads-without-token, the late write is accepted, and the successor overwrites it without having seen it.',
@@ -97,8 +98,8 @@ export const storageRestart: ScenarioDefinition = {
   name: 'leases/storage-restart',
   summary: 'The storage restarts just before a stale write arrives, and must still reject that write.',
   teaches:
-    'The highest token must be as durable as the data. With --bug storage-forgets-token, the storage loses it on ' +
-    'restart and accepts a write from a holder that was paused for three seconds.',
+    'The highest fencing token must be as durable as the data. With --bug storage-forgets-token, the storage ' +
+    'forgets the token on restart and accepts a write from a former holder that was paused for three seconds.',
   nodes: CLUSTER,
   until: '5s',
   // With a connection-based transport, the holder would notice the restart before its write was delivered.

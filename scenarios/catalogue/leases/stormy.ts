@@ -15,8 +15,8 @@ export const stormy: ScenarioDefinition = {
     'With fencing tokens checked at the storage, safety does not depend on timing. Clocks here also stay within the ' +
     'generous drift bound, so two nodes never hold the lease at the same time.',
   nodes: ['lock', 'storage', ...holders],
-  // In a swarm, clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the request timeout must be
-  // longer than that.
+  // Swarm testing makes clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the request timeout
+  // must be longer than 200 ms.
   options: { driftPpmMax: 210_000, termMs: 1500, patienceMs: 500 },
   disk: { syncLatency: { uniform: ['100us', '3ms'] }, loseUnsynced: true, torn: 0.2 },
   until: '27s',
@@ -39,7 +39,7 @@ export const stormyClocks: ScenarioDefinition = {
     'The same faults as leases/stormy, with every clock running up to 20% fast or slow throughout, close to the ' +
     'assumed drift bound.',
   teaches:
-    'A drift bound that is too small rarely causes a failure: the service’s clock must be fast, the holder’s clock ' +
-    'must be slow, and the holder must be partitioned. Lease tests therefore need clocks at the limit.',
+    'Underestimating drift causes a failure only if the service’s clock is fast, the holder’s clock is slow and the ' +
+    'holder is cut off from the service. This is rare, so lease tests need clocks that drift as much as allowed.',
   clocks: { driftPpmMax: 200_000 },
 };

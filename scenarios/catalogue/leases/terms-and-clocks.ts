@@ -24,10 +24,10 @@ export const serviceRestart: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/service-restart',
   summary:
-    'The lock service restarts while a lease is held. It has forgotten the lease, so it waits for the maximum term.',
+    'The lock service restarts and forgets a lease, so it waits for the longest lease term before granting another.',
   teaches:
-    'The service stores two numbers on disk. The longest term ever granted determines how long it waits (see ' +
-    '--bug forgets-leases). Its incarnation number makes new tokens higher than all old ones (see ' +
+    'The service stores two numbers on disk. The longest term ever granted determines how long it waits after a ' +
+    'restart (see --bug forgets-leases). A restart counter makes new fencing tokens higher than all old ones (see ' +
     '--bug reuses-tokens).',
   nodes: CLUSTER,
   options: { fencing: false },
@@ -40,11 +40,11 @@ export const serviceRestart: ScenarioDefinition = {
 export const delayedReply: ScenarioDefinition = {
   protocol: leases,
   name: 'leases/delayed-reply',
-  summary: 'A grant is delayed for most of the lease term.',
+  summary: 'The reply that grants a lease is delayed for most of the lease term.',
   teaches:
-    'The service starts the term when it grants the lease, and the grant can be delayed for any length of time. The ' +
-    'holder therefore measures the term from when it sent its request. With --bug counts-from-reply, it relies on a ' +
-    'lease that has already passed to another node.',
+    'The service starts the term when it grants the lease, but its reply can be delayed for any length of time. ' +
+    'The holder therefore measures the term from when it sent its request. With --bug counts-from-reply, it starts ' +
+    'counting when the reply arrives, and keeps using a lease that has already passed to another node.',
   nodes: CLUSTER,
   options: { patienceMs: 900, fencing: false },
   until: '4s',
@@ -89,8 +89,8 @@ export const driftBeyondBounds: ScenarioDefinition = {
   name: 'leases/drift-beyond-bounds',
   summary: 'Clocks drift by 25% when the assumed bound is 10%, so two nodes hold the lock at the same time.',
   teaches:
-    'A lease is only as safe as its clock assumption, and no node can detect that the assumption is broken. Only ' +
-    'fencing tokens still protect the storage; see leases/clock-jump.',
+    'Leases are safe only while clock drift stays within the assumed bound, and no node can detect when it does ' +
+    'not. Beyond that bound, only fencing tokens can protect the storage; see leases/clock-jump.',
   options: { driftPpmMax: 100_000, fencing: false },
   clocks: slowHolder(250_000),
   expects: { violation: 'one valid lease' },

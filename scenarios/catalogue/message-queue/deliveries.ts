@@ -40,7 +40,9 @@ export const atMostOnce: ScenarioDefinition = {
   protocol: messageQueue,
   name: 'message-queue/at-most-once',
   summary: 'The queue deletes each message on delivery. Consumers crash, and no message is processed twice.',
-  teaches: 'At-most-once delivery is easy: never retry. message-queue/at-most-once-loses shows the cost.',
+  teaches:
+    'At-most-once delivery only requires never retrying. The cost is lost messages; see ' +
+    'message-queue/at-most-once-loses.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-most-once' },
   faults: [...crashesAtWork, ...crashesAfterEffect],
 };
@@ -50,7 +52,8 @@ export const atMostOnceLoses: ScenarioDefinition = {
   protocol: messageQueue,
   name: 'message-queue/at-most-once-loses',
   summary: 'The queue deletes each message on delivery, so messages are lost when a consumer crashes.',
-  teaches: 'If a message is deleted before it takes effect, a consumer crash in between loses it.',
+  teaches:
+    'If the queue deletes a message on delivery and the consumer crashes before processing it, the message is lost.',
   options: { delivery: 'at-most-once', consumer: 'careless', promise: 'at-least-once' },
   faults: crashesAtWork,
   expects: { violation: 'no message is lost' },
@@ -62,8 +65,8 @@ export const lostAcknowledgement: ScenarioDefinition = {
   ...lost,
   name: 'message-queue/lost-acknowledgement',
   summary:
-    'A consumer crashes after processing a message, and its acknowledgement is lost. It recognises the redelivery as ' +
-    'a duplicate.',
+    'A consumer crashes after processing a message, and its acknowledgement is lost. After restarting, it ignores ' +
+    'the duplicate.',
   teaches:
     'The queue cannot distinguish lost work from a lost acknowledgement, so it redelivers the message. The consumer ' +
     'can tell the difference, provided that it recorded the message ID in the same write as the effect. With ' +
@@ -140,8 +143,8 @@ export const queueCrash: ScenarioDefinition = {
   name: 'message-queue/queue-crash',
   summary: 'The queue crashes repeatedly and forgets which messages are being processed.',
   teaches:
-    'Invisible messages become visible after a restart, so many are delivered twice. The messages and the last ID ' +
-    'are stored on disk. With --bug reuses-numbers, a new message gets an old ID, and its consumer discards it as a ' +
+    'After a restart, messages that were being processed become visible again, so many are delivered twice. Messages ' +
+    'and the last ID are kept on disk. With --bug reuses-numbers, a new message gets an old ID and is discarded as a ' +
     'duplicate.',
   disk: { syncLatency: { uniform: ['500us', '3ms'] }, loseUnsynced: true, torn: 0.3 },
   faults: [{ do: 'crash', whom: 'queue', at: '500ms', for: '60ms', times: 12, every: '290ms' }],

@@ -4,8 +4,8 @@ import type { ScenarioInput } from '../../schema/schema.js';
 import { CLUSTER, producers } from './workload.js';
 
 /**
- * A message that is sent after all faults have ended, including those injected by a swarm. Without this probe, a queue
- * that loses every message would satisfy "at most once".
+ * A message that is sent after all faults have ended, including the random faults added by swarm testing. Without this
+ * probe, a queue that loses every message would still pass the "at most once" check.
  */
 const probe = { at: '22s', client: 'c4', request: 'send', args: { value: 'probe' }, target: 'queue' } as const;
 const afterProbe = { property: 'leadsTo', when: { event: 'invoke', node: 'c4' }, within: '2900ms' } as const;
@@ -42,7 +42,7 @@ export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'message-queue/stormy',
   summary:
-    'Every accepted message takes effect exactly once in a storm of crashes, pauses, partitions and packet loss.',
+    'Every accepted message takes effect exactly once despite repeated crashes, pauses, partitions and packet loss.',
   teaches:
     'Each message is redelivered until it is acknowledged, and consumers deduplicate it. This works regardless of ' +
     'when nodes crash.',

@@ -65,8 +65,8 @@ export const noAcknowledgement: ScenarioDefinition = {
   name: 'partitioned-log/acks-none',
   summary: 'With acks=0, a record is acknowledged before it is on any disk. The leader crashes and the record is lost.',
   teaches:
-    'With acks=1, the reply would have waited for the disk, and the producer would have known that the outcome was ' +
-    'uncertain.',
+    'With acks=1, the leader would have waited for the disk before replying. The producer would then have ' +
+    'received no acknowledgement, and would have known that the outcome was uncertain.',
   options: { ...scriptedSetup.options, acks: 'none', keepsAcknowledged: false },
   disk: { syncLatency: '20ms' },
   until: '1600ms',
@@ -108,7 +108,7 @@ export const cleanElection: ScenarioDefinition = {
   name: 'partitioned-log/clean-election',
   summary: 'The only in-sync replica fails. No other replica may be elected, so the partition is unavailable.',
   teaches:
-    'No record is lost, but no new record can be written until that replica returns. A higher min.insync.replicas ' +
+    'No record is lost, but nothing can be written until the failed replica returns. A higher min.insync.replicas ' +
     'ensures that a committed record is never on just one replica; see partitioned-log/too-few-in-sync.',
 };
 
@@ -133,8 +133,8 @@ export const oneCopy: ScenarioDefinition = {
     'The leader accepts a record just after both followers have crashed. It does not commit the record until a ' +
     'follower has restarted.',
   teaches:
-    'The controller removes both followers from the in-sync replicas, so every remaining member has the record. ' +
-    'However, the high watermark does not advance with fewer than min.insync.replicas members (KIP-966), so the ' +
+    'The controller removes both followers from the in-sync set, so only the leader remains. However, the high ' +
+    'watermark does not advance while the set has fewer than min.insync.replicas members (KIP-966), so the ' +
     'consumer never sees a record that has only one copy.',
   nodes: [...CLUSTER, 'a'],
   until: '3500ms',
@@ -153,8 +153,8 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
     'With acks=1, the only in-sync replica acknowledges a record immediately. The consumer gets the record only ' +
     'after a follower restarts.',
   teaches:
-    'min.insync.replicas causes a record to be rejected only with acks=all, but it holds back the high watermark ' +
-    'whatever the acks setting.',
+    'When fewer than min.insync.replicas replicas are in sync, records are rejected only with acks=all. However, ' +
+    'the high watermark stops advancing regardless of the acks setting.',
   options: { ...scriptedSetup.options, acks: 'leader' },
   until: '4s',
   script: [send('1s', 'c1', 'n1', 'only n1')],
@@ -185,7 +185,8 @@ export const lateRetries: ScenarioDefinition = {
   summary:
     'Replies are lost, and a producer retries a record that retention has already deleted. The record is not ' +
     'appended again.',
-  teaches: 'A log keeps the last sequence number of each producer when it deletes that producer’s records.',
+  teaches:
+    'The log remembers each producer’s last sequence number even after that producer’s records have been deleted.',
   nodes: [...CLUSTER, 'a'],
   // A log this short can delete records before the consumer has polled them.
   options: { partitions: 1, retainedMax: 2, pollMs: 10, workMs: 1, promise: 'at-most-once' },

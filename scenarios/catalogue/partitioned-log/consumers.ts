@@ -47,7 +47,8 @@ export const consumerRestart: ScenarioDefinition = {
   ...baseScenario,
   name: 'partitioned-log/consumer-restart',
   summary: 'A consumer restarts within its session timeout and gets its partitions back without a rebalance.',
-  teaches: 'Members are static (KIP-345), so a quick restart of one consumer does not interrupt the others.',
+  teaches:
+    'The group uses static membership (KIP-345), so a quick restart of one consumer does not interrupt the others.',
   options: STALL,
   until: '4s',
   clients: { ...producers, stop: '2s' },
@@ -60,7 +61,7 @@ export const rebalanceTimeout: ScenarioDefinition = {
   name: 'partitioned-log/rebalance-timeout',
   summary:
     'One consumer crashes, and a second crashes just before the rebalance. The third consumer gets all partitions.',
-  teaches: 'A rebalance waits for every member that the coordinator considers alive, but only for rebalanceMs.',
+  teaches: 'A rebalance waits for every member that the coordinator considers alive, but gives up after `rebalanceMs`.',
   until: '3s',
   clients: { ...producers, count: 2, stop: '1500ms' },
   faults: [
@@ -142,7 +143,9 @@ export const atMostOnce: ScenarioDefinition = {
   ...consumerCrash,
   name: 'partitioned-log/at-most-once',
   summary: 'Consumers commit the offset before processing a record and crash repeatedly. No record takes effect twice.',
-  teaches: 'This scenario checks only the at-most-once guarantee. partitioned-log/at-most-once-skips shows the cost.',
+  teaches:
+    'This scenario checks only the at-most-once guarantee. Records may be skipped; see ' +
+    'partitioned-log/at-most-once-skips.',
   options: { ...STALL, delivery: 'at-most-once', promise: 'at-most-once' },
 };
 
@@ -203,7 +206,7 @@ export const slowConsumer: ScenarioDefinition = {
     'Records arrive faster than consumers process them. The backlog grows in the log and drains when the producers ' +
     'stop.',
   teaches:
-    'A consumer polls only when its buffer is low. It is therefore never overloaded, and its lag does not affect ' +
+    'A consumer polls only when its buffer is running low, so it is never overloaded, and its lag does not affect ' +
     'producers.',
   options: { ...STALL, workMs: 50 },
   until: '12s',

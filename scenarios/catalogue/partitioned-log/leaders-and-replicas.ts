@@ -40,7 +40,9 @@ export const distantFollower: ScenarioDefinition = {
   summary:
     'A steady stream of new records keeps a distant follower behind the end of the log, but it still counts as in ' +
     'sync.',
-  teaches: 'A follower counts as caught up if it has all records that the leader had at its previous fetch.',
+  teaches:
+    'A follower counts as caught up if it has every record that the leader had at the time of the follower’s ' +
+    'previous fetch.',
   options: { ...scriptedSetup.options, acks: 'leader' },
   network: { ...scriptedSetup.network, links: [{ from: 'n1', to: 'n3', latency: '60ms' }] },
   until: '1200ms',
@@ -54,7 +56,8 @@ export const followerAhead: ScenarioDefinition = {
   name: 'partitioned-log/follower-ahead',
   summary:
     'A follower has an uncommitted record that the next leader lacks. It truncates that record before it fetches.',
-  teaches: 'Both logs end at offset 1, with different records. Only the leader epochs show that they differ (KIP-101).',
+  teaches:
+    'Both logs end at offset 1 but contain different records. Only the leader epochs reveal the difference (KIP-101).',
   until: '1900ms',
   script: [send('250ms', 'c1', 'n1', 'not at n2'), send('700ms', 'c2', 'n2', 'next')],
   faults: [
@@ -69,11 +72,11 @@ export const deposedLeader: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/deposed-leader',
   summary:
-    'A leader is deposed and re-elected while a producer is waiting. Another record takes the same offset, and the ' +
+    'While a producer waits, its leader is deposed and re-elected. The record is replaced by another, and the ' +
     'producer gets no reply.',
   teaches:
-    'A leader drops its pending produce requests when its epoch ends. Otherwise it would acknowledge a record that ' +
-    'it has truncated.',
+    'A leader drops its pending produce requests when its epoch ends. Otherwise, after being re-elected, it could ' +
+    'acknowledge a record that it has since truncated from its log.',
   until: '2200ms',
   script: [
     send('250ms', 'c1', 'n1', 'only n1'),
@@ -92,11 +95,11 @@ export const controllerOutage: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'partitioned-log/controller-outage',
   summary:
-    'The controller is partitioned from all brokers, and is later down when the leader crashes. Each time, a leader ' +
-    'is elected.',
+    'A leader is still elected after a partition isolates the controller, and after the controller and the leader ' +
+    'both crash.',
   teaches:
-    'A controller that loses contact with every broker keeps the last in-sync replica in the set, and elects it when ' +
-    'its heartbeats resume. After a restart, the controller gives every broker a full session timeout to send a ' +
+    'If the controller loses contact with every broker, it keeps the last replica in the in-sync set and elects it ' +
+    'once heartbeats resume. After a restart, the controller gives every broker a full session timeout to send a ' +
     'heartbeat.',
   until: '3300ms',
   script: [send('1300ms', 'c1', 'n3', 'after the partition'), send('2200ms', 'c2', 'n1', 'after the crash')],
@@ -114,8 +117,8 @@ export const damagedDisk: ScenarioDefinition = {
   name: 'partitioned-log/damaged-disk',
   summary: 'A follower finds its disk damaged when it restarts, and halts. The other two replicas continue.',
   teaches:
-    'The leader relies on the records that this replica had synced. If the replica continued without those records ' +
-    'and was later elected, they would be lost.',
+    'The leader assumes that a follower still has every record that it synced. If the damaged follower continued ' +
+    'without those records and was later elected leader, they would be lost.',
   until: '2500ms',
   script: [send('100ms', 'c1', 'n1', 'everywhere'), send('1200ms', 'c2', 'n1', 'without n2')],
   faults: [
@@ -152,9 +155,9 @@ export const fastLeaderChanges: ScenarioDefinition = {
   summary:
     'Leadership changes twice so quickly that the first leader is re-elected before it has fetched from the second.',
   teaches:
-    'The records at n1 have epochs 1 1 3, and those at n2 have epochs 1 2. Asked where epoch 2 ends, n1 can only ' +
-    'report where epoch 1 ends. With --bug trusts-first-epoch-end, n2 truncates nothing and keeps its epoch 2 ' +
-    'record, so the logs diverge permanently (KIP-279).',
+    'The log of n1 has records from epochs 1, 1 and 3, and the log of n2 from epochs 1 and 2. When n2 asks where ' +
+    'epoch 2 ends, n1 can only report where epoch 1 ends. With --bug trusts-first-epoch-end, n2 truncates nothing ' +
+    'and keeps its record from epoch 2, so the logs diverge permanently (KIP-279).',
   until: '1s',
   script: [
     send('100ms', 'c1', 'n1', 'everywhere'),
@@ -206,7 +209,7 @@ export const earlyDrop: ScenarioDefinition = {
   summary: 'A leader is partitioned from all other nodes, but a producer can still reach it and sends a record.',
   teaches:
     'The leader asks the controller to remove its unresponsive followers, and commits nothing until the change is ' +
-    'recorded. With --bug drops-before-recorded, it commits alone while the controller elects one of those followers ' +
+    'recorded. With --bug drops-before-recorded, it commits records alone while the controller elects a follower ' +
     '(KIP-497).',
   until: '2s',
   script: [

@@ -4,7 +4,7 @@ import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, send } from 
 
 /* Scenarios in which a message from an earlier epoch, or about an earlier record, arrives late and must be ignored. */
 
-/** `lagMs` covers the whole run, so lagging followers are never removed from the in-sync replicas. */
+/** `lagMs` is as long as the whole run, so lagging followers are never removed from the in-sync set. */
 const scripted = {
   ...scriptedSetup,
   protocol: partitionedLog,
@@ -18,7 +18,7 @@ const n3Leads = afterSend('c2', 'n3 leads', { mark: 'became-leader', node: 'n3' 
 export const staleRecords: ScenarioDefinition = {
   ...scripted,
   name: 'partitioned-log/stale-records',
-  summary: 'A record from the old leader reaches a follower that already follows the new one.',
+  summary: 'A delayed record from the old leader reaches a follower that has already switched to the new leader.',
   teaches:
     'Both leaders have a record at offset 0. If the follower accepted the old leader’s record, the new leader would ' +
     'count it as a copy of its own record.',
@@ -57,8 +57,8 @@ export const staleCommitted: ScenarioDefinition = {
   name: 'partitioned-log/stale-committed',
   summary: 'With at-most-once delivery, the reply to a retried commit arrives while the next commit is delayed.',
   teaches:
-    'The consumer waits for the reply that matches its current offset. If it started processing after the earlier ' +
-    'reply, the next owner of the partition would repeat the effect.',
+    'The consumer waits for the commit reply that matches its current offset. If it acted on the earlier reply, it ' +
+    'would process a record whose offset is not yet committed, and the partition’s next owner would repeat it.',
   nodes: [...CLUSTER, 'a', 'b'],
   options: { ...scripted.options, delivery: 'at-most-once', promise: 'at-most-once', workMs: 30 },
   network: { ...scripted.network, links: [{ from: 'ctrl', to: 'a', latency: '100ms' }] },

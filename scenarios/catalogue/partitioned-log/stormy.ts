@@ -40,8 +40,8 @@ export const stormySmall: ScenarioDefinition = {
     'The same faults as partitioned-log/stormy, with options that vary by seed, such as logs that retain only one ' +
     'record.',
   teaches:
-    'With one record per fetch and minimal retention, almost every fault hits a lagging replica. This scenario is ' +
-    'meant for fuzzing; without a swarm it behaves like partitioned-log/stormy.',
+    'With one record per fetch and minimal retention, almost every fault occurs while a replica is lagging. This ' +
+    'scenario is meant for fuzzing; without swarm testing it behaves like partitioned-log/stormy.',
   swarm: { ...storm.swarm, options: true },
 };
 
@@ -55,7 +55,8 @@ export const stormyConsumers: ScenarioDefinition = {
   teaches:
     'A partition’s next consumer resumes from the committed offset, and commits from earlier generations are rejected.',
   nodes: [...CLUSTER, 'a', 'b', 'c'],
-  // Records must be retained until they are consumed. Swarm faults end at least 2.4 s before the end of the run.
+  // Records must be retained until they are consumed. The random faults added by swarm testing end at least 2.4 s
+  // before the end of the run.
   options: { retainedMax: 1_000, stallMsMax: 4_000 },
   faults: [
     ...storm.faults,
@@ -69,8 +70,8 @@ export const stormyUnclean: ScenarioDefinition = {
   ...stormyConsumers,
   name: 'partitioned-log/stormy-unclean',
   summary:
-    'A storm with consumers and unclean elections: some committed records are lost, and each surviving record takes ' +
-    'effect once.',
+    'Under repeated faults, unclean elections lose some committed records, but consumers apply each surviving record ' +
+    'once.',
   teaches:
     'Replicas converge on the new leader’s log, and consumers rewind to the offset at which that log diverges from ' +
     'the records they have read.',

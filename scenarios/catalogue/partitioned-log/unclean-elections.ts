@@ -51,9 +51,9 @@ export const discardedLog: ScenarioDefinition = {
     'After an unclean election, a follower discards its whole log. When it later becomes leader, it must still ' +
     'replicate before committing.',
   teaches:
-    'n2 had committed five records, and its new leader has none of them. n2 resets its high watermark together with ' +
-    'its log. If it kept the old high watermark, it would acknowledge the next record without replicating it, and ' +
-    'that record would be lost in the clean election after n2 crashes.',
+    'n2 has committed five records, but the new leader has none of them, so n2 resets both its log and its high ' +
+    'watermark. If n2 kept the old high watermark, it would later, as leader, acknowledge a record without ' +
+    'replicating it. That record would be lost when n2 crashes, even though the next election is clean.',
   nodes: ['ctrl', 'n1', 'n2'],
   options: { ...unclean.options, retainedMax: 2 },
   until: '6s',

@@ -32,8 +32,8 @@ type Property = NonNullable<ScenarioInput['properties']>[number];
 type Condition = Extract<Property, { readonly property: 'always' }>['holds'];
 
 /**
- * Requires the condition `then` to hold within one second of this producer's request or of the last fault, whichever is
- * later.
+ * Requires the condition `then` to hold within one second after the given producer sends its request, or after the last
+ * fault if that is later.
  */
 export function afterSend(client: string, name: string, then: Condition): Property {
   return { name, property: 'leadsTo', when: { event: 'invoke', node: client }, then, within: '1s' };

@@ -12,7 +12,7 @@ export const semiSynchronous: ScenarioDefinition = {
     'duplicated or lost.',
   teaches:
     'Every acknowledged write is on two of the three nodes. A new primary needs two votes, and nodes vote only for ' +
-    'candidates that are at least as up to date. With these numbers, semi-synchronous replication loses nothing; ' +
+    'candidates that are at least as up to date as they are. With these quorum sizes, no acknowledged write is lost; ' +
     'Raft uses the same argument.',
   nodes: 3,
   options: { mode: 'semi-synchronous', acknowledgements: 1 },
@@ -66,7 +66,7 @@ export const bugEarlyAnswer: ScenarioDefinition = {
   ...twoAndAWitness,
   protocol: primaryBackup,
   name: 'primary-backup/bug-early-answer',
-  summary: 'A client writes to the primary just after it is partitioned from the other nodes.',
+  summary: 'A client writes to the primary just after a partition has cut the primary off from the other nodes.',
   teaches:
     'A write must be replicated before it is acknowledged. With --bug acknowledges-before-copies, the client gets an ' +
     'acknowledgement, and the backup then takes over without the write.',
@@ -104,8 +104,8 @@ export const bugStaleRead: ScenarioDefinition = {
   name: 'primary-backup/bug-stale-read',
   summary: 'A client reads from a partitioned primary, which does not know that it has been replaced.',
   teaches:
-    'A read must be confirmed by all nodes that a write would need, because any new primary is among them. With ' +
-    '--bug reads-local, n1 returns a value that was overwritten before the read began.',
+    'Before answering a read, the primary must hear from the same nodes as for a write, since any new primary is one ' +
+    'of them. With --bug reads-local, n1 skips this and returns a value that was overwritten before the read began.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: fixedSchedule.network,
   check: fixedSchedule.check,
@@ -122,7 +122,7 @@ export const bugLateConfirmation: ScenarioDefinition = {
     'restarts.',
   teaches:
     'A reply must identify both its request and the requester’s incarnation. With ' +
-    '--bug counts-rounds-of-earlier-lives, n1 accepts the old confirmation for a new read, and serves it before ' +
+    '--bug counts-rounds-of-earlier-lives, n1 mistakes the old confirmation for a new one, and answers a read before ' +
     'learning that n2 is now the primary.',
   nodes: 2,
   options: { failover: 'manual', fencing: 'epochs' },

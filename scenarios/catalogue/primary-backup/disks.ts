@@ -27,8 +27,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   name: 'primary-backup/unsynced-disk',
   summary: 'All nodes lose power three times, and unsynced writes are lost or torn. Replies wait for the disk sync.',
   teaches:
-    'A copy counts only once it is on disk, and that includes the primary’s own copy. No write is lost even if all ' +
-    'replicas lose power at the same time.',
+    'A replica, including the primary, counts as having a write only once the write is on its disk. No acknowledged ' +
+    'write is therefore lost, even if all replicas lose power at the same time.',
   nodes: 3,
   until: '6s',
   network: dataCentre,

@@ -24,8 +24,7 @@ export const primaryCrash: ScenarioDefinition = {
   ...threeAndTwoWitnesses,
   protocol: primaryBackup,
   name: 'primary-backup/primary-crash',
-  summary:
-    'The primary crashes and rejoins as a backup. Later the new primary is partitioned away together with one witness.',
+  summary: 'The primary crashes and rejoins as a backup. Later, a partition isolates the new primary and one witness.',
   teaches:
     'An in-sync backup takes over with its own state, and the other nodes must copy that state before they are in ' +
     'sync again. Clients see an outage of one timeout plus two round trips.',
@@ -166,8 +165,8 @@ export const lastCopy: ScenarioDefinition = {
   summary:
     'The primary continues without its partitioned backup and then crashes permanently. The backup must not take over.',
   teaches:
-    'Primary-backup can continue with a single copy, where a majority protocol would have stopped. The cost is that ' +
-    'if this last node crashes too, the store must wait for it to return, because failing over would lose writes.',
+    'Primary-backup can keep running with a single copy, whereas a majority protocol would stop. However, if that ' +
+    'last copy crashes too, the store must wait for it to return, because failing over would lose writes.',
   until: '5s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '4900ms' },

@@ -12,7 +12,7 @@ export const fleet: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/fleet',
   summary:
-    'A store with three-node shards, tuned for runs that last months: heartbeats every ten minutes, and few requests.',
+    'A store with three-node shards, tuned to simulate months: heartbeats are ten minutes apart and requests are rare.',
   teaches:
     'A slow failure detector is cheap but hurts availability. After a crash, a shard waits up to forty minutes for a ' +
     'backup to take over, or for the primary to continue without the failed backup.',

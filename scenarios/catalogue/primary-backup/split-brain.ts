@@ -64,8 +64,8 @@ export const splitBrainEpochs: ScenarioDefinition = {
   summary:
     'A split brain with epochs: when the partition heals, the old primary steps down and its recent writes are lost.',
   teaches:
-    'A self-assigned epoch ends a split brain when the partition heals, but does not prevent it. The old primary can ' +
-    'continue without contacting any other node, so it never learns of the new epoch.',
+    'If a new primary picks its own epoch, the split brain ends when the partition heals, but is not prevented. The ' +
+    'old primary can keep serving alone, so it learns of the new epoch only after the partition has healed.',
   options: { ...pair.options, fencing: 'epochs' },
   until: '4s',
   network: dataCentre,
@@ -131,8 +131,8 @@ export const bugEarlyDrop: ScenarioDefinition = {
   name: 'primary-backup/bug-early-drop',
   summary: 'An isolated primary tries to continue without its backup, which has taken over in the meantime.',
   teaches:
-    'Dropping a backup revokes its right to take over, so a majority must record the change. With ' +
-    '--bug drops-before-recorded, the primary acknowledges a write as soon as it has proposed the change.',
+    'A backup that is removed from the in-sync set may no longer take over, so a majority must record the removal. ' +
+    'With --bug drops-before-recorded, the primary acknowledges a write as soon as it has proposed the removal.',
   nodeOptions: takingOverAfter(twoAndAWitness.nodes, { n2: 200 }),
   network: fixedSchedule.network,
   check: fixedSchedule.check,

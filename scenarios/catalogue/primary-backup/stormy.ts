@@ -50,8 +50,8 @@ export const stormySmall: ScenarioDefinition = {
     'The same faults as primary-backup/stormy, with options that vary by seed, such as only one write in flight at a ' +
     'time.',
   teaches:
-    'When backups receive one update at a time, almost every fault hits a partly replicated write. This scenario is ' +
-    'meant for fuzzing; without a swarm it behaves like primary-backup/stormy.',
+    'When backups receive one update at a time, almost every fault occurs while a write is only partly replicated. ' +
+    'This scenario is meant for fuzzing; without swarm testing it behaves like primary-backup/stormy.',
   options: threeAndTwoWitnesses.options,
   properties: [...shortElections('primary-backup', 'long'), ...served],
   swarm: { ...storm.swarm, options: true },
@@ -61,8 +61,9 @@ const dataNodes = ['n1', 'n2', 'n3'];
 const keys = ['x', 'y', 'z'];
 
 /**
- * Clients keep running long after the scenario's own faults, so that progress is also checked after the faults that a
- * swarm injects. Each key gets its final writes after all faults have ended, and is then read from every data node.
+ * Clients keep running long after the scenario's own faults end, so that progress is also checked after the random
+ * faults added by swarm testing. Once all faults have ended, each key is written a few more times and then read from
+ * every data node.
  */
 const readers = {
   ...storm,
@@ -98,8 +99,8 @@ export const stormyLocal: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'primary-backup/stormy-local',
   summary:
-    'The same faults as primary-backup/stormy, with local reads at the primary. Reads may be stale, but no node’s ' +
-    'state goes back in time.',
+    'The same faults as primary-backup/stormy, with local reads at the primary. Reads may be stale, but never go ' +
+    'backwards on one node.',
   teaches:
     'A primary that does not know it has been deposed returns stale values, but only values that every later primary ' +
     'also has. The reads from any one node therefore never go back in time (strong eventual consistency).',

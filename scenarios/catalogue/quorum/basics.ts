@@ -92,11 +92,11 @@ export const refusals: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/refusals',
   summary:
-    'A store with siblings rejects blind reads and writes, compare-and-set, append, an unknown node, and a ring ' +
-    'smaller than N.',
+    'A store that keeps siblings rejects requests it cannot support, such as compare-and-set, append, and writes ' +
+    'with no causal context.',
   teaches:
-    'Requests that need a total order of updates, or that would lose siblings or replicas, fail immediately and have ' +
-    'no effect.',
+    'Some requests need a total order of updates, would lose siblings, name an unknown node, or would leave fewer ' +
+    'than N nodes in the ring. These requests fail immediately and have no effect.',
   options: { ...noBackgroundRepair, versions: 'dotted' },
   until: '500ms',
   script: REFUSED.map((operation) => ({ ...operation, at: '50ms', client: 'c1', target: 'n1' })),

@@ -75,10 +75,10 @@ export const wipedDisk: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/wiped-disk',
   summary:
-    'A node loses its disk. It restarts empty under a new actor name and recovers its data from the other replicas.',
+    'A node loses its disk. It restarts with a new actor ID for its version vectors and recovers from other replicas.',
   teaches:
-    'Merkle trees repair permanent data loss. The node must not restart its counters at 1 under its old name, ' +
-    'because existing versions already use those numbers.',
+    'Anti-entropy with Merkle trees restores the lost data. The node’s version counters start again at 1, so it ' +
+    'needs a new actor ID: existing versions already use those numbers with the old ID.',
   nodes: 5,
   options: { versions: 'dotted', antiEntropyMs: 300, settledAfterMs: 7_000 },
   until: '9s',
@@ -109,7 +109,7 @@ export const bugLostHint: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/bug-lost-hint',
   summary:
-    'All replicas of a key are partitioned away. Fallback nodes accept a write and immediately try to hand it off.',
+    'A partition cuts off all replicas of a key. Fallback nodes accept a write and immediately try to hand it off.',
   teaches:
     'Until a replica acknowledges the handoff, the hint is the only copy. With --bug forgets-hint-at-once, a single ' +
     'dropped message is enough to lose an acknowledged write.',
@@ -138,8 +138,8 @@ export const bugLateRepair: ScenarioDefinition = {
   name: 'quorum/bug-late-repair',
   summary: 'Read repair sends a version to a stale replica, but the replica receives an even newer version first.',
   teaches:
-    'Read repair must merge like any other write. With --bug repairs-blindly, it rolls the replica back to the ' +
-    'version that the read saw.',
+    'A replica must merge a read repair like any other write. With --bug repairs-blindly, the repair overwrites the ' +
+    'newer version with the older one that the read saw.',
   options: { antiEntropyMs: 0, handoffMs: 0, hintedHandoff: false },
   until: '1500ms',
   script: [
@@ -193,8 +193,8 @@ export const bugTornGiveAway: ScenarioDefinition = {
     'A node repeatedly joins and leaves the ring. All nodes lose power during each key transfer, and disks tear ' +
     'writes.',
   teaches:
-    'A node transfers a key by first storing it as a hint, and deletes the key only when the hint is on disk. With ' +
-    '--bug deletes-before-copy-is-synced, both happen in one write, and a torn write may persist only the deletion.',
+    'To transfer a key, a node stores it as a hint and deletes the original once the hint is on disk. With ' +
+    '--bug deletes-before-copy-is-synced, both steps share one disk write, which may tear and save only the deletion.',
   nodes: 6,
   until: '12s',
   options: {

@@ -30,7 +30,7 @@ export const deleted: ScenarioDefinition = {
   protocol: quorum,
   name: 'quorum/deleted',
   summary:
-    'A value is deleted while one replica is partitioned away. The replica learns of the delete when it reconnects.',
+    'A value is deleted while one replica is cut off by a partition. The replica learns of the delete on reconnecting.',
   teaches:
     'A delete is a write that stores a tombstone, which replaces the value in any merge. With ' +
     '--bug values-beat-tombstones, the value wins and reappears.',

@@ -62,8 +62,8 @@ export const rejoiningNode: ScenarioDefinition = {
     'n2 joins three times and leaves twice. Its acknowledgement of a handoff arrives only after it has left and ' +
     'rejoined.',
   teaches:
-    'A node deletes a key only if the current ring still assigns it elsewhere, and deletes a hint only for an ' +
-    'acknowledgement from the current ring. The late acknowledgement refers to keys that n2 has since handed back.',
+    'A node deletes a key only if the current ring assigns it to other nodes, and deletes a hint only if the handoff ' +
+    'was acknowledged under the current ring. The late acknowledgement is for keys that n2 has since handed back.',
   disk: { syncLatency: '20ms' },
   faults: [
     { do: 'link', from: 'n2', to: 'n1', types: ['HandedOff'], rule: { hold: true }, at: 0, for: '1600ms' },

@@ -6,8 +6,8 @@ import { succeedAtAll } from '../liveness-properties.js';
 import { contextualWorkload, registerWorkload, regularStore } from './workload.js';
 
 /**
- * Twelve seconds of faults (up to 24 s with a swarm), followed by time to converge. Some swarms lose one message in
- * five, so anti-entropy may need many attempts.
+ * Twelve seconds of faults (up to 24 s with swarm testing), followed by time for the replicas to converge. Some fuzzed
+ * runs lose one message in five, so anti-entropy may need many attempts.
  */
 const storm = {
   nodes: 5,
@@ -107,8 +107,8 @@ export const stormyReadOne: ScenarioDefinition = {
   name: 'quorum/stormy-read-one',
   summary: 'The same faults as quorum/last-writer-wins, with R = 1 and W = 3: any single replica can serve a read.',
   teaches:
-    'One replica is enough for a read if every write waits for all replicas, and the store stays regular, as with R ' +
-    '= W = 2. The cost falls on writes, which block whenever a replica is down.',
+    'If every write waits for all replicas, a read needs only one, and each key is still a regular register, as ' +
+    'with R = W = 2. The drawback is that writes block whenever a replica is down.',
   options: { ...inStorm, r: 1, w: 3 },
 };
 
@@ -119,8 +119,8 @@ export const stormyReadAll: ScenarioDefinition = {
     'The same faults as quorum/last-writer-wins, with R = 3 and W = 1: a read waits for all replicas, and a write ' +
     'for only one.',
   teaches:
-    'A read that waits for all replicas finds a write that only one of them has. The cost falls on reads, which fail ' +
-    'whenever a replica is down.',
+    'A read that waits for all replicas sees a write even if only one replica has it. The drawback is that reads ' +
+    'fail whenever a replica is down.',
   options: { ...inStorm, r: 3, w: 1 },
 };
 
@@ -168,7 +168,7 @@ export const stormySmall: ScenarioDefinition = {
     'The same faults as quorum/stormy, with three or four nodes. The quorum, repair and ring options vary by seed.',
   teaches:
     'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
-    'fuzzing; without a swarm it behaves like quorum/stormy.',
+    'fuzzing; without swarm testing it behaves like quorum/stormy.',
   options: { ...inStorm, versions: 'dotted' },
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

@@ -55,8 +55,8 @@ export const lostUpdate: ScenarioDefinition = {
   summary:
     'Two clients add to one shopping cart concurrently under last-writer-wins, and one acknowledged update is lost.',
   teaches:
-    'Timestamps force all writes into one order and keep only the last. Both writes are acknowledged, but the bread ' +
-    '(or the eggs) is never delivered.',
+    'Timestamps put all writes in one order, and only the last write is kept. Both clients get an acknowledgement, ' +
+    'but the item that one of them added disappears from the cart.',
   options: { versions: 'timestamps' },
   // End the run before the third client's merge.
   until: '450ms',
@@ -96,8 +96,8 @@ export const sameCoordinatorDotted: ScenarioDefinition = {
   name: 'quorum/same-coordinator-dotted',
   summary: 'Two clients write concurrently through the same node. With dotted version vectors, both writes are kept.',
   teaches:
-    'A version’s identity (its dot) is separate from the versions that its writer had seen, so one node can create ' +
-    'siblings.',
+    'Each version has its own identifier (its dot), stored separately from the versions that its writer had seen. ' +
+    'Two writes through the same node can therefore be kept as siblings.',
   options: { versions: 'dotted', settledAfterMs: 800 },
 };
 

@@ -117,8 +117,8 @@ export const reservedGoods: ScenarioDefinition = {
   name: 'sagas/reserved-goods',
   summary: 'The last item is reserved for an order whose payment is delayed. A second order is refused immediately.',
   teaches:
-    'With reserved: refuse, no customer waits for another customer’s saga. With --set options.reserved=wait, the ' +
-    'second order waits for the payment too.',
+    'When the `reserved` option is `refuse`, no customer waits for another customer’s saga. With ' +
+    '--set options.reserved=wait, the second order waits until the first order’s payment has been decided.',
   until: '2s',
   options: { style: 'choreographed', stock: 1, refusedPayments: 0 },
   clients: { count: 0, operations: [], timeout: '1s', target: { nodes: ['orders'] } },

@@ -60,7 +60,7 @@ export const replay: ScenarioDefinition = {
   ...baseScenario,
   protocol: sagas,
   name: 'sagas/replay',
-  summary: 'The view of all orders is kept only in memory. After a crash it is rebuilt from the event log.',
+  summary: 'The read-only view of all orders is kept only in memory. After a crash it is rebuilt from the event log.',
   teaches:
     'The event log is the source of truth, and the view is derived from it. The log keeps recent events plus a ' +
     'snapshot of older ones. With --bug counts-again, the view counts duplicated events twice.',
@@ -77,8 +77,8 @@ export const viewBehind: ScenarioDefinition = {
   protocol: sagas,
   name: 'sagas/view-behind',
   summary:
-    'The view is partitioned away while the log compacts events that the view has not seen. It then catches up and ' +
-    'serves reads on its own.',
+    'While a partition isolates the order view, the log compacts events that the view has not seen. The view catches ' +
+    'up from a snapshot.',
   teaches:
     'The view replaces its state with the snapshot and applies the later events. It can serve reads even while the ' +
     'orders service is down.',

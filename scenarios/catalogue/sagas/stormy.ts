@@ -34,7 +34,8 @@ const options = { stock: 5, deliveryMs: 300, pollMs: 50, settles: false } as con
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'sagas/stormy',
-  summary: 'Orchestrated sagas in a storm of crashes, pauses and partitions. No money or stock is lost or taken twice.',
+  summary:
+    'Orchestrated sagas run under repeated crashes, pauses and partitions. No money or stock is lost or taken twice.',
   teaches: 'Each service needs only its own disk and a way to retry messages until they are acknowledged.',
   options: { ...options, style: 'orchestrated' },
 };
@@ -56,7 +57,7 @@ export const recovery: ScenarioDefinition = {
   teaches:
     'No timeout is needed. When a connection comes back, each service sends its outbox again, and the sagas continue.',
   nodes: CLUSTER,
-  // Swarm faults end by 16 s, which leaves 4 s to recover.
+  // The random faults added by swarm testing end by 16 s, which leaves 4 s to recover.
   until: '20s',
   disk: storm.disk,
   clients: { ...storm.clients, stop: '4s' },

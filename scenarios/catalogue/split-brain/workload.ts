@@ -21,7 +21,8 @@ export const PARTITION_AT = 1_000_000;
 export const HEALED_AT = 3_000_000;
 
 /**
- * Builds a scenario with this partition. The scenarios built here differ only in whether they use a quorum and fencing.
+ * Builds a scenario in which a partition separates n1 and n2 from the other three nodes. The resulting scenarios differ
+ * only in whether they use a quorum and fencing.
  */
 export function partitioned(
   about: Pick<ScenarioInput, 'name' | 'summary' | 'teaches' | 'expects'>,

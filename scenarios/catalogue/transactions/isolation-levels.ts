@@ -15,11 +15,11 @@ export const readUncommitted: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/read-uncommitted',
   summary:
-    'Reads take no locks, and writes hold their locks until the end, so writes from different transactions never ' +
-    'interleave.',
+    'Reads take no locks, but write locks are held until a transaction ends, so writes of different transactions ' +
+    'never interleave.',
   teaches:
     'Even the weakest level forbids dirty writes (P0). With --bug releases-write-locks-early, two transactions ' +
-    'append to two lists in opposite orders, which no rollback can untangle.',
+    'append to two lists in opposite orders, so neither can be rolled back cleanly.',
   check: { isolation: 'read-uncommitted' },
 };
 
@@ -28,8 +28,8 @@ export const dirtyRead: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/dirty-read',
   summary:
-    'READ UNCOMMITTED is checked against READ COMMITTED and fails: a transaction reads a write that is later rolled ' +
-    'back.',
+    'A READ UNCOMMITTED store fails the READ COMMITTED check, because a transaction reads a write that is later ' +
+    'rolled back.',
   teaches:
     'In a dirty read (P1), a transaction sees a value that is never committed. Preventing it requires read locks, ' +
     'even if only short ones.',
@@ -78,7 +78,7 @@ export const lostUpdate: ScenarioDefinition = {
 export const repeatableRead: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/repeatable-read',
-  summary: 'Read locks on items are held until the end, and every item exists from the start.',
+  summary: 'Read locks on items are held until the transaction ends, and every item exists from the start of the run.',
   teaches:
     'If transactions read only existing items, item locks are enough to prevent dependency cycles. ' +
     'transactions/phantom shows what happens with items that do not exist yet.',
@@ -119,7 +119,7 @@ export const snapshot: ScenarioDefinition = {
   teaches:
     'No transaction waits, and no update is lost. With --bug forgets-first-committer, updates are lost. With ' +
     '--bug snapshot-per-statement, a transaction sees two different states. With --bug vacuums-too-early, it needs a ' +
-    'version that has been discarded.',
+    'version that has already been discarded.',
   clients: clientsOf(mixed, { stop: '5s' }),
   check: { isolation: 'strong-snapshot-isolation' },
   progress: '2s',

@@ -6,11 +6,11 @@ export const twoPhaseLocking: ScenarioDefinition = {
   protocol: transactions,
   name: 'transactions/two-phase-locking',
   summary:
-    'Six clients work on three lists and hold every lock until the end, so the result is equivalent to a serial ' +
+    'Six clients run transactions on three lists and hold all locks until commit, so the result matches a serial ' +
     'execution.',
   teaches:
-    'Strict two-phase locking is strictly serializable. The marks show the cost: transactions wait, and some abort ' +
-    'as deadlock victims. With --bug releases-read-locks-early, an item can be overwritten before its reader has ' +
+    'Strict two-phase locking is strictly serializable, but transactions have to wait, and some are aborted to ' +
+    'break deadlocks. With --bug releases-read-locks-early, an item can be overwritten before its reader has ' +
     'finished.',
   nodes: 1,
   until: '6s',

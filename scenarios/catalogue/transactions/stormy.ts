@@ -26,7 +26,7 @@ const storm = {
 export const stormy: ScenarioDefinition = {
   ...storm,
   name: 'transactions/stormy',
-  summary: 'Two-phase locking in a storm of crashes, pauses, and lost requests and replies.',
+  summary: 'Two-phase locking under repeated crashes, pauses, and lost requests and replies.',
   teaches:
     'Every acknowledged transaction survives, in a serial order that respects real time. A transaction without a ' +
     'reply may or may not have committed.',

@@ -67,7 +67,10 @@ export class MemoryBudget {
   }
 }
 
-/** A memory budget for one part of a check. Its usage also counts against the shared budget. */
+/**
+ * A memory budget for one part of a check. Memory taken from this budget also counts against the shared budget of the
+ * whole check.
+ */
 export class MemoryShare extends MemoryBudget {
   constructor(
     private readonly shared: MemoryBudget,
@@ -114,7 +117,7 @@ export class BudgetMeter {
       whole === undefined ? new MemoryBudget(budget.memoryBytes) : new MemoryShare(whole.memory, budget.memoryBytes);
   }
 
-  /** Creates a child meter with its own limits. Its usage also counts against this meter. */
+  /** Creates a child meter with its own limits. Whatever the child uses also counts against this meter. */
   part(limits: Partial<Budget> = {}): BudgetMeter {
     return new BudgetMeter({ ...this.budget, ...limits }, undefined, this);
   }

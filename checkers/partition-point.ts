@@ -1,4 +1,7 @@
-/** Returns how many leading items satisfy `isBefore`, by binary search. All such items must precede all others. */
+/**
+ * Uses binary search to count the leading items that satisfy `isBefore`. All items that satisfy it must come before all
+ * items that do not.
+ */
 export function partitionPoint<T>(items: ArrayLike<T>, isBefore: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;

@@ -3,7 +3,7 @@ import { canonical } from './values.js';
 /** A map that compares keys by content, like `canonical`, with a fast path for primitive keys. */
 export class ValueMap<T> {
   private readonly plain = new Map<unknown, T>();
-  // A separate map, so that an object is not confused with a string equal to its serialization.
+  // Object keys have their own map, so that an object is never confused with a string that equals its serialized form.
   private readonly byContent = new Map<string, T>();
 
   get(key: unknown): T | undefined {

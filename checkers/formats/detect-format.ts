@@ -48,7 +48,7 @@ function jsonFormat(head: string): HistoryFormat {
   if (isRecord(first) && isPorcupineOperation(first)) return 'porcupine';
   if (head.startsWith('[')) return 'json';
   const end = head.indexOf('\n');
-  // An object that continues on the next line is JSON rather than JSON lines.
+  // If the first object continues on the next line, the file is ordinary JSON rather than JSON Lines.
   return end !== -1 && jsonFault(head.slice(0, end))?.truncated === true ? 'json' : 'jsonl';
 }
 

@@ -42,7 +42,8 @@ export function plain(form: Edn): Value {
 
 function plainMap(entries: readonly EdnEntry[]): Value {
   const names = entries.map((entry) => nameOf(entry.key));
-  // As a plain object, `{:a 1 "a" 2}` would lose one entry.
+  // Keys such as those in `{:a 1 "a" 2}` have the same name, so converting the map to a plain object would lose an
+  // entry.
   const distinct = !names.includes(undefined) && (names.length === 1 || new Set(names).size === names.length);
   if (!distinct) return { '#map': entries.map((entry) => [plain(entry.key), plain(entry.value)]) };
   return Object.fromEntries(entries.map((entry, i) => [names[i] as string, plain(entry.value)]));
@@ -74,7 +75,7 @@ function ednNumber(value: number): string {
   if (Number.isNaN(value)) return '##NaN';
   if (!Number.isFinite(value)) return value > 0 ? '##Inf' : '##-Inf';
   if (Object.is(value, -0)) return '-0.0';
-  // Written as a plain integer, a float above 2^53 would be read back as an exact integer.
+  // Use exponent notation for a float above 2^53. Otherwise it would be read back as an exact integer.
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return value.toExponential();
   return String(value);
 }

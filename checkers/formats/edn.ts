@@ -121,7 +121,8 @@ export class EdnReader {
       } catch (error) {
         const isCut = this.at >= this.text.length || (error instanceof FormatError && error.code === 'truncated');
         if (isCut && this.more(start)) continue;
-        // Building the error message loaded more input, so the form may be valid after all. Parse it again.
+        // More input was loaded while the error message was being built, so the form may be valid after all. Parse it
+        // again.
         if (this.text.length === length) throw error;
         this.at = start;
       }
@@ -312,7 +313,10 @@ export class EdnReader {
     return next;
   }
 
-  /** Reads `#:name{…}`. The auto-resolved form `#::{…}` only has a meaning in source code and is rejected. */
+  /**
+   * Reads a namespaced map, `#:name{…}`. The auto-resolved form `#::{…}` is rejected, because it only has a meaning in
+   * Clojure source code.
+   */
   private namespacedMap(depth: number): Edn {
     const start = this.at;
     this.at += 2;
@@ -426,7 +430,10 @@ export class EdnReader {
   }
 }
 
-/** Resolves a key of `#:namespace{…}`. A key with its own namespace keeps it, and `:_/a` becomes `:a`. */
+/**
+ * Adds the namespace to a key of a namespaced map (`#:namespace{…}`). A key that already has a namespace is left
+ * unchanged, and `:_/a` becomes `:a`.
+ */
 function qualified(key: Edn, namespace: string): Edn {
   if (key === null || typeof key !== 'object' || (key.kind !== 'keyword' && key.kind !== 'symbol')) return key;
   const { kind, name } = key;

@@ -57,14 +57,17 @@ export class FormatError extends CheckError implements FormatFault {
     if (fault.file !== undefined) this.file = fault.file;
   }
 
-  /** Returns a copy of the error with a file name, which the parsers do not know. */
+  /**
+   * Returns a copy of the error that includes the file name. The name is added afterwards because the parsers only see
+   * the text.
+   */
   inFile(file: string): FormatError {
     return new FormatError({ ...this.fault, file });
   }
 
   /**
-   * Converts the position of an error within a substring to its position in the whole file. The substring starts on
-   * `line`, after `columns` characters.
+   * Returns a copy of the error with its position relative to the whole file, instead of the substring that was parsed.
+   * The substring starts on `line`, after `columns` characters.
    */
   movedTo(line: number, columns: number): FormatError {
     return new FormatError({ ...this.fault, line, column: this.column + columns });

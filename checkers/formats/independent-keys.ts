@@ -2,8 +2,9 @@ import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { isList } from '../values.js';
 
 /**
- * True if the values look like the `[key value]` pairs of Jepsen's independent tests. Reads distinguish the two cases:
- * an ordinary read is invoked with nil, and an independent read with `[key nil]`.
+ * True if the values look like the `[key value]` pairs that Jepsen's `independent` tests use for multiple keys. The
+ * history must contain a read, because only reads are unambiguous: an ordinary read is invoked with nil, whereas a read
+ * in an `independent` test is invoked with `[key nil]`.
  */
 export function looksIndependent(history: History): boolean {
   return allOperations(history, (event) => event.key === undefined && !notAPair(event));

@@ -36,7 +36,8 @@ export function* readJepsenLog(text: Text, isOfEtcd = false): Generator<LocatedE
     const from = logged === null ? 0 : logged.index + logged[0].length;
     const rest = line.text.slice(from).trimEnd();
     if (!BEGINNING.test(rest)) {
-      // In history.txt, only an error message may continue on the next line.
+      // Unrelated lines are normal in a log. In history.txt, they are only allowed as the continuation of an error
+      // message.
       const isBroken = index > 0 && !isLog && !mayContinue && rest !== '';
       if (isBroken) throw fault(line, 0, EXPECTED);
       continue;

@@ -50,8 +50,8 @@ export function faultIn(
 }
 
 /**
- * Parses the events of one history. A missing index or time defaults to the event's position, and a transaction may
- * omit `f`.
+ * Parses the JSON events of one history. If `index` or `time` is missing, it defaults to the event's position. A
+ * transaction may omit the `f` field.
  */
 export class JsonEvents {
   private position = 0;

@@ -20,10 +20,10 @@ export function* jsonRecords(text: Text): Generator<Line, void> {
 }
 
 class JsonRecords {
-  /** The buffered text, starting at the current incomplete object. */
+  /** The buffered text, starting at the object that is currently being read. */
   private held = '';
   private at = 0;
-  /** The offset of the current incomplete object, or -1 between objects. */
+  /** The offset of the object that is currently being read, or -1 between objects. */
   private start = -1;
   private startColumn = 1;
   private startLine = 1;
@@ -48,7 +48,9 @@ class JsonRecords {
     if (this.start !== -1 && this.held.length > LINE_CHARS_MAX) throw this.tooLong();
   }
 
-  /** Yields the last object if it is truncated, so that the caller reports the error. */
+  /**
+   * Finishes reading. If the last object is truncated, it is still yielded, so that the caller can report the error.
+   */
   *end(): Generator<Line, void> {
     if (this.start !== -1) {
       this.at = this.held.length;

@@ -63,8 +63,8 @@ function eventsOf(operations: readonly Recorded[]): LocatedEvent[] {
   moments.sort((a, b) => compare(a.at, b.at) || Number(b.isCall) - Number(a.isCall) || a.i - b.i);
   const began = moments[0]?.at ?? 0n;
   const lasted = (moments.at(-1)?.at ?? 0n) - began;
-  // Timestamps are normally in nanoseconds. If that would mean less than a microsecond per operation on average, assume
-  // that they come from a logical clock and do not scale them.
+  // Timestamps are normally in nanoseconds. If the operations would then average less than a microsecond each, assume
+  // that the timestamps come from a logical clock, and do not convert them to microseconds.
   const unit = lasted < BigInt(operations.length * NS_PER_US) ? 1n : BigInt(NS_PER_US);
   const clients = new Clients();
   const processes = new Array<ProcessId>(operations.length);
@@ -82,8 +82,8 @@ function compare(a: bigint, b: bigint): number {
 }
 
 /**
- * Assigns process numbers. Porcupine allows one client to have concurrent operations, but a process cannot, so each
- * concurrent operation gets a separate process.
+ * Assigns process numbers. Porcupine allows a client to run several operations at once, but a process in a history can
+ * only run one at a time. Concurrent operations of one client therefore get separate processes.
  */
 class Clients {
   private readonly free = new Map<unknown, ProcessId[]>();
@@ -106,7 +106,7 @@ class OperationFields {
 
   constructor(private readonly line: Line) {
     const json = objectIn(line, HINT);
-    // Nanoseconds since 1970 exceed 2^53.
+    // A time in nanoseconds since 1970 exceeds 2^53, so lines with long numbers are parsed again without rounding.
     this.fields = normalized(/\d{16}/.test(line.text) ? (parseExactly(line.text) as Fields) : json);
     const input = first(this.fields, INPUT);
     this.input = isRecord(input) ? normalized(input) : (input ?? this.fields);
@@ -190,7 +190,10 @@ function isRead(f: string): boolean {
   return f === 'get' || f === 'read' || f === 'r';
 }
 
-/** Normalizes field names, so that `ClientId`, `client_id` and `clientId` are equal, as are `call` and `call_ns`. */
+/**
+ * Normalizes field names by ignoring case, underscores and an `_ns` suffix. For example, `ClientId` and `client_id`
+ * both become `clientid`, and `call_ns` becomes `call`.
+ */
 function normalized(json: Fields): Fields {
   const entries = Object.entries(json).map(([name, value]) => [
     name.toLowerCase().replace(/_ns$/, '').replaceAll('_', ''),

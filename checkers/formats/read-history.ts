@@ -172,7 +172,10 @@ export function locateProblem(problem: HistoryProblem, read: ReadHistory, file =
   return located({ first: problem, places: 1 }, read, file);
 }
 
-/** Formats the problems of a history, with one line per cause that points to its first occurrence. */
+/**
+ * Formats the problems in a history. Problems with the same cause share one line, which gives the location of the first
+ * occurrence.
+ */
 export function locateProblems(problems: readonly HistoryProblem[], read: ReadHistory, file = '<history>'): string[] {
   return causesOf(problems).map((cause) => located(cause, read, file));
 }

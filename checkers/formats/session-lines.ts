@@ -4,7 +4,7 @@ import { FormatError } from './format-error.js';
 import { linesOf, type Line } from './line-splitter.js';
 import type { Text } from './text-window.js';
 
-/** A transaction whose session and position in the session are known, but whose time is not. */
+/** A transaction from a file without timestamps. Only its session and its position within that session are known. */
 interface SessionTransaction {
   readonly session: unknown;
   readonly steps: Value[][];

@@ -25,7 +25,7 @@ export class TextWindow {
    */
   moveTo(start: number): boolean {
     const more: string[] = [];
-    // At least double the retained text, so that a very large form is re-parsed only a few times.
+    // Read enough input to at least double the window, so that a very large form is re-parsed only a few times.
     for (let length = -1; length < this.text.length - start;) {
       const next = this.pieces.next();
       if (next.done === true) break;
@@ -48,7 +48,8 @@ export class TextWindow {
 
   /** Returns the line number of an offset. It is faster than `placeOf`, but offsets must not decrease between calls. */
   lineOf(at: number): number {
-    // Caching the line end avoids rescanning the input for every form when it is all on one line.
+    // Remember where the current line ends. Otherwise, a file that consists of one long line would be rescanned for
+    // every form.
     for (; this.lineEnd !== -1 && this.lineEnd < at; this.lineEnd = this.text.indexOf('\n', this.lineEnd + 1))
       this.line++;
     return this.line;

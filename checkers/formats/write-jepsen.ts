@@ -9,7 +9,7 @@ function keyword(name: string): string {
   return /^[A-Za-z*!_?$%&=<>+-][\w.*+!?$%&=<>/#'-]*$/.test(name) ? `:${name}` : ednText(name);
 }
 
-/** The short names of micro-operations. Elle does not accept the long names. */
+/** Maps the long names of micro-operations to the short names, which are the only ones that Elle accepts. */
 const STEPS: ReadonlyMap<string, string> = new Map([
   ['read', 'r'],
   ['write', 'w'],

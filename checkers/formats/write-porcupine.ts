@@ -16,7 +16,7 @@ import { writeEdn } from './edn-value.js';
 /** The maximum line length that Porcupine's parser can read. */
 const LINE_BYTES_MAX = 4_096;
 
-/** Yields each event with its operation, which is undefined for nemesis events. */
+/** Yields each event together with the operation that it belongs to. The operation is undefined for nemesis events. */
 function* withOperations(history: History): Generator<readonly [HistoryEvent, Operation | undefined], void> {
   const pairing = pairingOf(history);
   const operations = operationsFrom(history, pairing);
@@ -29,7 +29,7 @@ function* withOperations(history: History): Generator<readonly [HistoryEvent, Op
   for (const [at, event] of history.entries()) yield [event, operations[owners[at] as number]];
 }
 
-/** Returns the log's name for an operation, resolving aliases such as `get` and `read`. */
+/** Returns the name that the log format uses for an operation, resolving aliases such as `get` and `read`. */
 function nameIn(names: Readonly<Record<string, string>>, model: AnyModel, { id, f }: Operation): string {
   const own = Object.keys(names).find((name) => model.rule(name) === model.rule(f));
   if (own !== undefined) return names[own] as string;

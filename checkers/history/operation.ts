@@ -21,7 +21,7 @@ export interface Operation {
    */
   readonly outcome: 'ok' | 'failed' | 'unknown';
   readonly error: string | undefined;
-  /** The node that responded or, failing that, the node that received the request. */
+  /** The node that responded or, if that node is not known, the node that received the request. */
   readonly node: string | undefined;
   /** The position of the invocation in the history, starting at 0. */
   readonly call: number;

@@ -15,11 +15,11 @@ export interface Pairing {
 
 export const UNENDED = -1;
 
-// Process numbers are usually small, so those below this limit index an array directly.
+// Process numbers are usually small, so a number below this limit is used directly as an array index.
 const NUMBERED_MAX = 1_024;
 
-// A process's entry in `open` is either the index of its pending operation or one of these two values: the process is
-// idle, or it has ended with `info`.
+// The `open` array holds the index of each process's pending operation. If the process has none, the entry is `NOTHING`
+// when the process is idle, or `GONE` when its last operation ended with `info`.
 const NOTHING = -1;
 const GONE = -2;
 
@@ -32,8 +32,8 @@ export interface EndVisitor {
 }
 
 /**
- * Pairs the events in one pass, ignoring the nemesis. Returns undefined if the history is malformed; `problemsOf`
- * explains why.
+ * Pairs invocations with completions in one pass, ignoring nemesis events. Returns undefined if the history is
+ * malformed; call `problemsOf` to find out why.
  */
 export function paired(history: History, visitor?: EndVisitor): Pairing | undefined {
   const calls = new Int32Array(history.length);

@@ -78,9 +78,9 @@ export function assertWellFormed(history: History): void {
 }
 
 /**
- * Returns every way in which a history is malformed, or an empty list. Examples are a completion without an invocation,
- * a process with two pending operations, a process that acts after `info`, and indices that do not increase. Nemesis
- * events only need increasing indices.
+ * Returns all defects in a history, or an empty list if it is well-formed. Examples are a completion without an
+ * invocation, a process with two pending operations, a process that continues after `info`, and indices that do not
+ * increase. For nemesis events, only the indices are checked.
  */
 export function problemsOf(history: History): HistoryProblem[] {
   const problems: HistoryProblem[] = [];

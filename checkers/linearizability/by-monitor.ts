@@ -4,15 +4,15 @@ import type { AnyModel, MonitorVerdict } from '../models/model.js';
 import { registerMonitor } from '../monitors/register.js';
 
 /**
- * An upper bound on a monitor's memory use per operation. On histories of 100,000 operations, the measured heap use per
- * operation was 90 bytes for unique ids, 180 to 220 for registers, queues and stacks, and 430 for priority queues and
- * leases.
+ * An upper bound on the memory per operation used by a monitor (a specialized checker for one data type). On histories
+ * of 100,000 operations, the measured heap use per operation was 90 bytes for unique ids, 180 to 220 for registers,
+ * queues and stacks, and 430 for priority queues and leases.
  */
 export const MONITOR_BYTES_PER_OPERATION = 512;
 
 /**
- * Checks the operations with a monitor instead of a search. Returns undefined if no monitor applies or there is not
- * enough memory.
+ * Checks the operations with a monitor, which is a specialized checker that needs no search. Returns undefined if no
+ * monitor applies or there is not enough memory.
  */
 export function checkByMonitor(
   model: AnyModel,

@@ -41,8 +41,8 @@ function writersOf(model: AnyModel, operations: readonly Operation[], value: unk
 }
 
 /**
- * True if every update declares the value that it writes. Otherwise a value may appear without being written directly,
- * for example through appends.
+ * True if every update declares the value that it writes. If an update does not, as with an append, a read may return a
+ * value that no single operation wrote.
  */
 function plainWriters(model: AnyModel, operations: readonly Operation[]): boolean {
   return operations.every((operation) => {
@@ -63,7 +63,9 @@ function neverWritten({ model, failing, all, aborted }: Stuck, wanted: unknown):
   return `returned before ${describe(model, later)} was invoked at ${moment(later.invokedAt, later.call, all)}`;
 }
 
-/** Explains a read of a list or string that lacks an acknowledged append. */
+/**
+ * Explains a violation in which a list or string was read without an item whose append had already been acknowledged.
+ */
 function missingAppend({ model, failing, part, all }: Stuck, seen: unknown): string | undefined {
   const items = typeof seen === 'string' ? seen : Array.isArray(seen) ? seen.map((item) => canonical(item)) : undefined;
   if (items === undefined && seen !== null) return undefined;

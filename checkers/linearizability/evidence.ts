@@ -16,13 +16,13 @@ export interface Violated {
   readonly model: AnyModel;
   /** The operations of one key, known not to be linearizable. */
   readonly operations: readonly Operation[];
-  /** A non-linearizable subset of the operations, if a monitor found the violation. */
+  /** A non-linearizable subset of the operations. Only set if a specialized checker (a monitor) found the violation. */
   readonly part: readonly Operation[] | undefined;
   /** The operation that cannot be linearized, if the `Frontier` algorithm found the violation. */
   readonly failing: Operation | undefined;
   /** The failed operations of all keys. */
   readonly failed: readonly Operation[];
-  /** The budget that remains after reaching the verdict. If too little remains, the counterexample is not minimized. */
+  /** The budget left over after the verdict was reached. If it is too small, the counterexample is not minimized. */
   readonly meter: BudgetMeter;
   readonly shouldStop: (() => boolean) | undefined;
 }
@@ -51,7 +51,8 @@ export function explain(violated: Violated): Evidence {
 }
 
 /**
- * Finds the first operation whose return makes the history non-linearizable, and an initial counterexample to shrink.
+ * Finds the first operation whose return makes the history non-linearizable. Also returns an initial counterexample,
+ * which is shrunk later.
  */
 function firstClaim(trial: Trial, { operations, part, failing }: Violated): { claim: Claim; failing: Operation } {
   const first =
@@ -72,7 +73,7 @@ function firstClaim(trial: Trial, { operations, part, failing }: Violated): { cl
 
 /**
  * Returns `part` as a candidate counterexample if it is a violation on its own. Otherwise falls back to all operations
- * invoked before the cut.
+ * invoked before history position `cut`.
  */
 function confirmed(trial: Trial, part: readonly Operation[], operations: readonly Operation[], cut: number): Claim {
   const before = calledBefore(operations, cut);
@@ -82,8 +83,8 @@ function confirmed(trial: Trial, part: readonly Operation[], operations: readonl
 }
 
 /**
- * True if a monitor can also decide prefixes of the history. As a heuristic, only the first half of the history is
- * tried.
+ * True if a specialized checker (a monitor) can also decide prefixes of the history. This is a heuristic: the only
+ * prefix tried is the first half of the history.
  */
 function canBeCut(trial: Trial, operations: readonly Operation[]): boolean {
   const returns = operations.filter((operation) => operation.return !== Infinity).map((operation) => operation.return);
@@ -91,7 +92,7 @@ function canBeCut(trial: Trial, operations: readonly Operation[]): boolean {
   return trial.byMonitor(calledBefore(operations, middle), middle) !== undefined;
 }
 
-/** Finds the longest valid partial orders, keeping one per final state. */
+/** Finds the longest legal orders of the operations, keeping one order for each final state. */
 function longestOrders(
   model: AnyModel,
   operations: readonly Operation[],

@@ -3,11 +3,11 @@ import type { AnyModel } from '../models/model.js';
 import type { Frontier } from './frontier.js';
 
 /**
- * The configurations that are possible at a given position in the history. The history up to that position is
- * linearizable.
+ * A summary of the configurations that an object may be in at a given position in the history. The history up to that
+ * position is linearizable.
  */
 export interface FrontierSummary {
-  /** The history position of the first return that has not been linearized yet. */
+  /** The history position at which the scan stopped: the first return event that it has not processed yet. */
   readonly before: number;
   /**
    * The number of configurations. A configuration is a state plus the set of pending operations that have taken effect.

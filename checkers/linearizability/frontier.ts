@@ -21,18 +21,19 @@ const NOWHERE = -1;
  */
 export class Frontier {
   steps = 0;
-  /** The operation whose return eliminated the last configuration. */
+  /** The operation that cannot be linearized. When it returned, no possible configuration was left. */
   failing: Operation | undefined;
   /**
-   * True if the prefix that ends at `failing` is non-linearizable on its own. False if the model pruned states using
-   * later operations.
+   * True if the prefix of the history that ends at `failing` is non-linearizable on its own. False if the model used
+   * later operations to rule out states, in which case the violation may depend on those operations.
    */
   readonly exact: boolean;
 
   private readonly space: StateSpace;
   private readonly log: OrderLog;
-  // Each configuration has one bit per slot (see `Problem`), which is set if the slot's pending operation has taken
-  // effect. For each configuration, the matching `nodes` array points to the last step of the order that produced it.
+  // Sets of configurations. Each pending operation occupies a slot (see `Problem`), and a configuration sets the slot's
+  // bit once that operation has taken effect. Each set has a matching `nodes` array, which records for every
+  // configuration the last step of the order that led to it.
   private here: Memo;
   private readonly nodesHere: number[] = [NOWHERE];
   private next: Memo;
@@ -57,7 +58,7 @@ export class Frontier {
   constructor(
     private readonly problem: Problem,
     private readonly memory: MemoryBudget,
-    /** Whether the model may prune states using later operations. */
+    /** Whether the model may rule out states by looking ahead at later operations. */
     lookAhead = true,
   ) {
     const { model } = problem;
@@ -109,7 +110,7 @@ export class Frontier {
     return { operations, state: this.space.state(this.here.stateOf(entry)) };
   }
 
-  /** Advances past the next return, or until the step limit is reached. */
+  /** Processes the next return event in the history, pausing early if the step limit is reached. */
   private passReturn(until: number): void {
     const returning = this.byReturn[this.at] as number;
     if (!this.begun) this.beginReturn(returning);
@@ -162,8 +163,8 @@ export class Frontier {
   }
 
   /**
-   * Advances a configuration past the current return if it already includes the returning operation. Otherwise adds its
-   * successors to the work list.
+   * Processes one configuration from the work list. If the returning operation has already taken effect in it, the
+   * configuration is kept for the next return event. Otherwise its successors are added to the work list.
    */
   private expand(entry: number, returning: number): void {
     this.work.read(entry, this.taken, this.used);
@@ -199,7 +200,7 @@ export class Frontier {
     const several = this.space.several(code);
     for (let i = 0; i < several; i++) {
       const next = this.space.pick(code, i);
-      // An optional operation that changes nothing can be skipped.
+      // Skip an optional operation that leaves the state unchanged, since it might as well not have taken effect.
       if (move < this.problem.operations.length || next !== state) this.take(move, next);
     }
   }
@@ -217,7 +218,9 @@ export class Frontier {
     this.steps += (this.work.compared - compared) >>> 3;
   }
 
-  /** Moves the current configuration, which includes the returning operation, past the return. */
+  /**
+   * Keeps the current configuration for the next return event. The returning operation has already taken effect in it.
+   */
   private pass(returning: number, state: number, node: number): void {
     this.flip(returning);
     this.add(this.next, this.nodesNext, state, node);

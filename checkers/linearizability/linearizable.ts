@@ -16,14 +16,14 @@ export interface CheckOptions {
   /** Limits for the whole check. Omitted limits come from `DEFAULT_BUDGET`. */
   readonly budget?: Partial<Budget>;
   /**
-   * Whether to explain violations with a small non-linearizable sub-history for each violated key. Defaults to false,
-   * which stops at the first violated key.
+   * Whether to produce a counterexample (a small non-linearizable sub-history) for each key that has a violation.
+   * Defaults to false, in which case the check stops at the first such key.
    */
   readonly evidence?: boolean;
   /**
-   * With `evidence`, keeps checking all keys until the budget runs out. By default, once a violation is found on one
-   * key, the remaining keys share a reduced budget: the number of steps spent so far, but at least 100,000 steps and at
-   * least one time slice per key. Keys that need more steps are reported as `undecided`.
+   * When used with `evidence`, keeps checking all keys until the budget runs out. By default, once a violation is found
+   * on one key, the remaining keys share a reduced budget. That budget equals the number of steps spent so far, with a
+   * minimum of 100,000 steps and one time slice per key. Keys that need more steps are reported as `undecided`.
    */
   readonly everyKey?: boolean;
   /** Polled every few thousand steps. Return true to cancel the check, for example on a timeout. */
@@ -94,7 +94,10 @@ function withinBudget(
 /** The minimum number of steps that the remaining keys share after a violation has been found on one key. */
 const OTHERS_STEPS_MIN = 100_000;
 
-/** A unit of work: the operations on one key or, if the model declares values independent, on one value of a key. */
+/**
+ * A group of operations that is checked on its own. It holds all operations on one key or, if the model declares that
+ * values are independent, the operations on one value of that key.
+ */
 interface WorkUnit {
   readonly operations: readonly Operation[];
   race: Race | undefined;
@@ -159,9 +162,9 @@ class Check {
   }
 
   /**
-   * Checks the units of work round-robin, so that a hard key does not hide a violation in an easy key. A search that is
-   * making good progress is not interrupted, because it will finish soon and switching would evict its data from the
-   * CPU cache.
+   * Checks the units of work round-robin, so that a key that is slow to check does not hide a violation on another key.
+   * A search that is making good progress is not interrupted, because it will finish soon and switching would evict its
+   * data from the CPU cache.
    */
   private checkAll(): void {
     let open = this.tasks.flatMap((task) => task.cells);

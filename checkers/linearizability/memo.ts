@@ -20,8 +20,8 @@ const FIRST_ENTRIES = 32;
  */
 export class Memo {
   /**
-   * The number of entries compared so far. A history with many optional operations creates long hash chains, and
-   * traversing them must be charged to the budget.
+   * The number of entries compared so far. A history with many optional operations creates long hash chains, so the
+   * comparisons have to count against the step budget.
    */
   compared = 0;
 
@@ -144,8 +144,8 @@ export class Memo {
     }
   }
 
-  // The counts of used optional operations are not hashed, so configurations that may subsume each other end up in the
-  // same hash chain.
+  // The hash leaves out how many optional operations were used. Configurations that differ only in those counts
+  // therefore share a hash chain, where `visit` can check whether one subsumes another.
   private hash(top: number, state: number, missing: Int32Array): number {
     let h = Math.imul(top, 0x9e3779b1) ^ Math.imul(state + 1, 0x85ebca6b);
     h ^= h >>> 13;

@@ -17,7 +17,10 @@ const FRONTIER_STEPS_MAX = 1_000_000;
 /** A counterexample with more operations than this is shrunk further by treating some of them as indeterminate. */
 const LARGE_PART = 8;
 const LONG_PART = 32;
-/** A counterexample with more operations than this is too large to shrink by treating operations as indeterminate. */
+/**
+ * Above this many operations, a counterexample is too large for the shrinking pass that treats operations as
+ * indeterminate.
+ */
 const HUGE_PART = 250;
 const CHECKABLE_CONFIGURATIONS_MAX = 500;
 
@@ -32,7 +35,7 @@ export interface Claim {
 
 type Shrunk = Claim & { readonly minimal: boolean };
 
-/** Checks candidate counterexamples against a shared budget. */
+/** Checks candidate counterexamples during shrinking. All of these checks share one budget. */
 export class Trial {
   private meter: BudgetMeter;
   private readonly freed = new Map<Operation, Operation>();
@@ -47,7 +50,10 @@ export class Trial {
     this.meter = this.given.part({ steps: BISECT_STEPS_MAX });
   }
 
-  /** Returns true if the claim is not linearizable up to the cut, or undefined if the budget ran out. */
+  /**
+   * Returns true if the candidate counterexample is not linearizable up to history position `cut`, or undefined if the
+   * budget ran out.
+   */
   violated({ part, free }: Claim, cut: number): boolean | undefined {
     // Preparing the operations also costs steps.
     if (this.shouldStop?.() === true || this.meter.take(part.length + free.length) !== undefined) return undefined;
@@ -82,7 +88,7 @@ export class Trial {
     return outcome === 'violation' ? operations.find(({ id }) => id === frontier.failing?.id) : undefined;
   }
 
-  /** Charges steps for other work. Returns false if the budget is exhausted. */
+  /** Charges the budget for steps taken outside this class. Returns false if the budget is exhausted. */
   take(steps: number): boolean {
     return this.meter.take(steps) === undefined;
   }
@@ -94,7 +100,8 @@ export class Trial {
 
   /**
    * Returns the operations of a candidate counterexample in invocation order, with the responses of its `free`
-   * operations erased. Values that only omitted operations contributed are removed from the read results.
+   * operations erased. If a value was added only by operations that the candidate omits, that value is also removed
+   * from the read results.
    */
   asChecked({ part, free }: Claim, cut: number): readonly Operation[] {
     const kept = new Set([...part, ...free]);
@@ -104,8 +111,8 @@ export class Trial {
   }
 
   /**
-   * True if the certificate checker can verify the counterexample cheaply. A counterexample that cannot be verified is
-   * useless as evidence, however small it is.
+   * True if the counterexample can be verified cheaply by exhaustive search (see `partFault`). Even a small
+   * counterexample is useless as evidence if it cannot be verified.
    */
   isPlain(claim: Claim, cut: number): boolean {
     const evidence = { ...claim, cut };
@@ -185,8 +192,8 @@ const sizeOf = ({ part, free }: Claim): number => part.length + free.length;
 
 /**
  * Looks for a counterexample among the last 1, 2, 4, … operations before the failure, and shrinks it. This helps when
- * values repeat. Shrinking the whole history then gets stuck, because every compare-and-set needs the writes of its
- * expected value and no operation can be removed on its own.
+ * the same values are written repeatedly. In such a history, every compare-and-set depends on the writes of its
+ * expected value, so shrinking the whole history gets stuck: no single operation can be removed.
  */
 function shrinkSuffix(trial: Trial, failing: Operation): Shrunk | undefined {
   const { model } = trial;
@@ -221,13 +228,13 @@ function establishesState(model: AnyModel, operation: Operation): boolean {
 }
 
 /**
- * Like `claimOf`, but adds the operations that establish the state at the start of `chosen`, and omits the updates that
- * they overwrote.
+ * Like `claimOf`, but also includes the operations that determine the state at the start of `chosen`. Earlier updates
+ * that those operations overwrote are omitted.
  */
 function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: readonly Operation[]): Claim {
   const barriers = barriersOf(model, chosen, operations);
-  // A transaction that both writes and reads depends on still earlier writes. Keep it out of `part`, so that its
-  // response is erased.
+  // A transaction that reads as well as writes would depend on even earlier writes. Leave such a transaction out of
+  // `part`, so that its response is ignored.
   const part = [...new Set([...chosen, ...barriers.filter((one) => establishesState(model, one))])];
   const kept = new Set([...part, ...barriers]);
   const unobservable = unobservableUpdates(
@@ -246,7 +253,7 @@ function claimAmong(model: AnyModel, chosen: readonly Operation[], operations: r
 function shrinkByOmitting(trial: Trial, claim: Claim, failing: Operation): Shrunk {
   const { model } = trial;
   const cut = failing.return;
-  // A read-only operation that is still pending at the cut imposes no constraint.
+  // A read-only operation that is still pending when the failing operation returns imposes no constraint.
   const part = claim.part.filter((operation) => operation.return <= cut || !isPure(model, operation));
   trial.allow(SHRINK_STEPS_MAX);
   return shrink(trial, { part, free: claim.free }, failing, (smaller, chosen) => {
@@ -280,7 +287,7 @@ function needed(trial: Trial, { part, free }: Claim, cut: number): readonly Oper
   const spare = omittableOperations(trial.model, part, free, true);
   if (spare.size === 0) return free;
   const stay = free.filter((operation) => !spare.has(operation));
-  // Omitting operations also removes their values from reads, which may hide the violation, so check again.
+  // Omitting operations also removes their values from the read results. This may hide the violation, so check again.
   return trial.violated({ part, free: stay }, cut) === true ? stay : free;
 }
 

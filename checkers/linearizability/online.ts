@@ -5,8 +5,8 @@ import { ValueMap } from '../value-map.js';
 import { canonical } from '../values.js';
 
 /**
- * The state of an online check. `gave-up` means that some key cannot be checked online, for example because it has too
- * many configurations. The complete history must then be checked afterwards.
+ * The state of an online check. `gave-up` means that at least one key cannot be checked online, for example because too
+ * many configurations are possible. The complete history must then be checked afterwards.
  */
 export type OnlineAnswer = 'ok' | 'violation' | 'gave-up';
 
@@ -85,17 +85,14 @@ export class OnlineLinearizability {
   }
 }
 
-/**
- * An operation and its current phase. `lost` means that the operation is indeterminate: it ended with an unknown
- * outcome.
- */
+/** An operation and its current phase. The phase `lost` means that the operation ended with an unknown outcome. */
 interface Pending {
   readonly id: number;
   operation: Operation;
   phase: 'open' | 'returned' | 'lost';
 }
 
-/** A set of states, keyed by their identity. */
+/** A set of model states, stored as a map from each state's identifying key to the state. */
 type States = ReadonlyMap<unknown, unknown>;
 
 /**
@@ -114,10 +111,10 @@ interface Configuration {
 }
 
 /**
- * The online check for one key. If a pending update is ordered before a completed operation, every possible effect of
- * the update is allowed until its response arrives, and the order is then re-evaluated. A read is not inserted until it
- * returns. It is then tried at every position that real time allows, along with any indeterminate updates that no other
- * operation has observed.
+ * The online check for one key. If a pending update is ordered before a completed operation, the check allows every
+ * possible effect of the update until its response arrives, and then re-evaluates the order. A read is only inserted
+ * into the order when it returns. It is tried at every position that real time allows, and may be preceded by
+ * indeterminate updates that no other operation has observed.
  */
 class OnlineObject {
   private configurations = new Map<string, Configuration>();
@@ -235,8 +232,8 @@ class OnlineObject {
   }
 
   /**
-   * Applies the finished operations at the start of the order to `base`, and removes them from the order. Stops at the
-   * first operation that a pending read could still precede.
+   * Applies the finished operations at the start of the order to `base`, and removes them from the order. It stops
+   * early if a pending read might still have to be inserted before the next operation.
    */
   private settled(configuration: Configuration): Configuration {
     let { base, used } = configuration;
@@ -291,8 +288,8 @@ function isPlaced({ order, used }: Configuration, pending: Pending): boolean {
 }
 
 /**
- * True if real time allows inserting the operation at index `place`, that is, if no operation at or after that index
- * returned before it was invoked.
+ * True if real time allows the operation to be inserted at index `place`. This is the case unless an operation at that
+ * index or later had already returned when the new operation was invoked.
  */
 function respectsRealTimeAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
   return order.slice(place).every((later) => later.operation.return > operation.call);

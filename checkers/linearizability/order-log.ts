@@ -30,8 +30,9 @@ export class OrderLog {
   }
 
   /**
-   * Returns the order that ends at step `last`. With n required operations, a move below n is the index of an
-   * operation, and move n + g stands for the next operation of optional group g.
+   * Returns the order that ends at step `last`. Each step stores a number that identifies an operation. If there are n
+   * required operations, a number below n is the index of one of them, and n + g means the next unused operation from
+   * optional group g.
    */
   operations(last: number): Operation[] {
     const moves: number[] = [];

@@ -15,8 +15,8 @@ export function partsOf(operations: readonly Operation[], wanted: (operation: Op
 }
 
 /**
- * Splits a key's operations by value, if the model declares values independent and every operation acts on exactly one
- * value. Otherwise returns a single group.
+ * Splits the operations on one key into one group per value. This requires that the model declares values to be
+ * independent and that every operation acts on exactly one value. Otherwise all operations stay in a single group.
  */
 export function apart(model: AnyModel, { key, operations }: Part): Part[] {
   if (model.apart !== true) return [{ key, operations }];

@@ -17,9 +17,9 @@ export interface OptionalGroup {
 }
 
 /**
- * The operations of one object, prepared for the search. Required operations are numbered in invocation order. Each is
- * assigned a *slot* such that operations in the same slot never overlap. One bit per slot can then record which pending
- * operations have been linearized.
+ * The operations of one object, prepared for the search. Operations that must take effect are numbered in invocation
+ * order. Each of them is assigned to a *slot*, and operations that overlap in time get different slots. One bit per
+ * slot is then enough to record which pending operations have been linearized.
  */
 export interface Problem {
   /** The model, with multi-step operations split into single steps. */
@@ -32,8 +32,8 @@ export interface Problem {
   readonly kind: Int32Array;
   readonly pure: Uint8Array;
   /**
-   * True if two identical updates (twins) overlap. The search only needs to try the twin that returns first, because
-   * any valid order that starts with the other twin stays valid when the two are swapped.
+   * True if two identical updates overlap in time. The search only needs to try the one that returns first, because any
+   * valid order that starts with the other update stays valid when the two are swapped.
    */
   readonly twins: boolean;
   readonly optional: readonly OptionalGroup[];
@@ -41,9 +41,9 @@ export interface Problem {
 }
 
 /**
- * An upper bound on the memory needed to prepare a search, per operation. Up to 110 bytes per operation are retained,
- * including `Supply` and `foresee` (measured with seven models and 50,000 operations). The temporary tables of
- * operation kinds and values add about twice as much again.
+ * An upper bound on the memory needed to prepare a search, per operation. Measurements with seven models and 50,000
+ * operations showed that up to 110 bytes per operation are retained, including the pruning data of `Supply` and
+ * `foresee`. Temporary tables of operation kinds and values need about twice that amount in addition.
  */
 export const PROBLEM_BYTES_PER_OPERATION = 384;
 
@@ -123,13 +123,13 @@ class Kinds {
   readonly samples: Operation[] = [];
   private readonly values = new ValueMap<number>();
   private known = 0;
-  // A kind is interned in four stages: name and outcome, then error, then input, then output.
+  // The id of an operation kind is computed in four stages, each with its own lookup table: first the name and outcome,
+  // then the error, the input and the output.
   private readonly named = new PairTable();
   private readonly failed = new PairTable();
   private readonly asked: PairTable;
   private readonly answered: PairTable;
-  // Caches the result of the first two interning stages, because consecutive operations often have the same name and
-  // outcome.
+  // Caches the result of the first two lookups, because consecutive operations often have the same name and outcome.
   private last: Operation | undefined;
   private lastCalled = 0;
 

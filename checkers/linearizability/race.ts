@@ -8,20 +8,20 @@ import { Search, type PartialOrder } from './search.js';
 import { summaryOfFrontier, type FrontierSummary } from './frontier-summary.js';
 
 /**
- * The number of steps per operation for which the invocation-order search runs alone before the other algorithms start.
- * This is enough for most linearizable histories.
+ * The first search, which tries operations in invocation order, runs alone for this many steps per operation before the
+ * other algorithms start. This is enough for most linearizable histories.
  */
 const AHEAD_STEPS_PER_OPERATION = 24;
 const AHEAD_STEPS = 4_096;
 export const TURN_STEPS = 4_096;
 /**
- * The number of steps per operation that the earliest-return search and `Frontier` get before `RegisterWalk` starts.
- * `RegisterWalk` starts last because it is slower on easy histories.
+ * `RegisterWalk` starts once the second search and `Frontier` have together taken this many steps per operation. It
+ * starts last because it is slower than the other algorithms on easy histories.
  */
 const WALK_DELAY_STEPS_PER_OPERATION = 100;
 /**
- * A search that needs at most this many steps per linearized operation is considered to be making progress with almost
- * no backtracking.
+ * A search counts as making good progress, with almost no backtracking, if it has taken at most this many steps per
+ * linearized operation.
  */
 const PROGRESS_STEPS_PER_OPERATION = 5;
 /** The search's initial memory per operation: a list node, a stack frame and a memo entry. */
@@ -100,7 +100,10 @@ export class Race {
     return search !== undefined && search.steps <= PROGRESS_STEPS_PER_OPERATION * search.ordered;
   }
 
-  /** A summary of the frontier at its current position, or at the point where it ran out of memory. */
+  /**
+   * A summary of the configurations that `Frontier` currently considers possible. If `Frontier` ran out of memory, this
+   * is the summary from that point.
+   */
   get standing(): FrontierSummary | undefined {
     const frontier = this.frontierScan.part;
     if (frontier === undefined || this.problem === undefined) return this.kept;
@@ -108,8 +111,8 @@ export class Race {
   }
 
   /**
-   * The first operation that cannot be linearized. It is known only if `Frontier` found the violation without using the
-   * model's look-ahead.
+   * The first operation that cannot be linearized. It is known only if `Frontier` found the violation without looking
+   * ahead at later operations.
    */
   get failing(): Operation | undefined {
     const frontier = this.frontierScan.part;

@@ -22,8 +22,8 @@ interface Candidate {
   /** The history position at which `value` was written. */
   readonly since: number;
   /**
-   * A bitset over the pending operations, with one bit per slot. A bit is set for a read that has not seen its value
-   * yet, and for a write that has not been linearized yet.
+   * A bitset of the pending operations that this candidate has not linearized yet, with one bit per slot (see
+   * `Problem`). A read is linearized as soon as the register holds the value that it returned.
    */
   readonly left: Int32Array;
   readonly changes: Change | undefined;
@@ -134,10 +134,11 @@ export class RegisterWalk {
   }
 
   /**
-   * Adds the successors of a candidate in which the returning operation has not been linearized yet. The relevant write
-   * is the returning operation itself or, for a read, a write of the value that was read. That write either takes
-   * effect now, or took effect just before the last change of value and was immediately overwritten. Writes of other
-   * values can be postponed until they, or a read of their value, return.
+   * Handles a candidate that has not linearized the returning operation yet, and adds the resulting candidates to
+   * `next`. A write has to take effect: either the returning operation itself or, if that operation is a read, a write
+   * of the value that it returned. The write either takes effect now, or took effect just before the register's last
+   * change and was immediately overwritten. A write of any other value can wait until it returns or until a read of its
+   * value returns.
    */
   private serve(standing: Candidate, returning: number, next: Candidate[]): void {
     const { pure, return: returns } = this.problem;
@@ -188,8 +189,8 @@ export class RegisterWalk {
   }
 
   /**
-   * Returns the candidate's `left` bitset after linearizing a write just before position `at`. This clears the bit of
-   * the write, and the bits of the reads of its value that were pending at that position.
+   * Returns the candidate's `left` bitset after a write is linearized just before position `at`. The write's own bit is
+   * cleared, and so is the bit of every read that was pending at `at` and returned the written value.
    */
   private without(standing: Candidate, write: number, at: number): Int32Array {
     const value = this.value[write] as number;
@@ -222,8 +223,9 @@ export class RegisterWalk {
   }
 
   /**
-   * Scores a candidate; lower is better. Unsatisfied reads and operations invoked since the last change of value each
-   * add a point, and each unused write subtracts a point.
+   * Scores a candidate; lower is better. A point is added for each pending read that has not seen its value yet, and
+   * for each pending operation invoked since the register last changed. A point is subtracted for each write that is
+   * still unused.
    */
   private score(standing: Candidate): number {
     let score = 0;
@@ -239,8 +241,8 @@ export class RegisterWalk {
     const { model, operations, call, pure } = this.problem;
     const changes: Change[] = [];
     for (let one = this.standings[0]?.changes; one !== undefined; one = one.before) changes.push(one);
-    // Among writes at the same position, the write recorded first determines the final value and must come last. The
-    // list is in reverse order of recording, so a stable sort achieves this.
+    // If several writes share a position, the one that was recorded first determines the final value and must come
+    // last. The list holds the most recently recorded write first, so a stable sort gives the right order.
     changes.sort((a, b) => a.at - b.at);
     const order: Operation[] = [];
     let value = this.initial;
@@ -267,8 +269,9 @@ export class RegisterWalk {
 }
 
 /**
- * True if `one` dominates `other`: it holds the same value, wrote that value no earlier, has no additional unsatisfied
- * reads, and still has every unused write that `other` has.
+ * True if candidate `one` is at least as promising as `other`. Both must hold the same value, and `one` must have
+ * written it no earlier. In addition, `one` must have satisfied every read that `other` has satisfied, and must still
+ * have every write that `other` has not used.
  */
 function dominates(one: Candidate, other: Candidate, reads: Int32Array): boolean {
   if (one.value !== other.value || one.since < other.since) return false;

@@ -33,8 +33,8 @@ export class RegistersByZones implements EndVisitor {
   private readonly at = new ReusableOperation();
   private f: string | undefined;
   private rule: OperationRule<unknown> | undefined;
-  // These arrays are indexed by operation. They hold its id, the cluster of its value, and the next read in that
-  // cluster.
+  // These arrays are indexed by operation. They hold the operation's id, its cluster (the group of operations that
+  // wrote or read the same value), and the next read in that cluster.
   private readonly ids: Float64Array;
   private readonly clusterOf: Int32Array;
   private readonly nextRead: Int32Array;
@@ -67,7 +67,8 @@ export class RegistersByZones implements EndVisitor {
     this.ids = new Float64Array(capacity);
     this.clusterOf = new Int32Array(capacity);
     this.nextRead = new Int32Array(capacity);
-    // Each operation creates at most two clusters: one for its value, and one for the initial value of a new key.
+    // A cluster groups the operations on one value. Each operation creates at most two clusters: one for its own value,
+    // and one for the initial value of a new key.
     this.keyOf = new Int32Array(2 * capacity + 1);
     this.write = new Int32Array(2 * capacity + 1);
     this.firstRead = new Int32Array(2 * capacity + 1);
@@ -75,7 +76,7 @@ export class RegistersByZones implements EndVisitor {
     this.lastCall = new Int32Array(2 * capacity + 1);
   }
 
-  /** Adds the operation to the cluster of its value. */
+  /** Adds the operation to the cluster of operations that wrote or read the same value. */
   ended(i: number, call: number, invocation: HistoryEvent, at: number, end: HistoryEvent | undefined): void {
     if (!this.qualifies) return;
     const { model } = this;
@@ -151,7 +152,10 @@ export class RegistersByZones implements EndVisitor {
     return cluster;
   }
 
-  /** True if every value that was read was also written, and no read of it returned before its write was invoked. */
+  /**
+   * True if every value that was read was also written, and the write was invoked before any read of that value
+   * returned.
+   */
   private areReadsExplained(calls: Int32Array): boolean {
     for (const initial of this.initials) this.firstReturn[initial] = NONE;
     for (let cluster = 1; cluster < this.clusters; cluster++) {
@@ -163,8 +167,9 @@ export class RegistersByZones implements EndVisitor {
   }
 
   /**
-   * True if the cluster has a zone to check. An indeterminate write that was never read has no zone and is ignored. An
-   * initial value has no zone either, because it precedes all operations.
+   * True if the operations on this value define a time interval (a zone) that has to be checked. An indeterminate write
+   * that was never read has no zone and is ignored. An initial value has no zone either, because it precedes all
+   * operations.
    */
   private hasZone(cluster: number): boolean {
     const returned = this.firstReturn[cluster];
@@ -173,7 +178,7 @@ export class RegistersByZones implements EndVisitor {
 
   private inOrder(): OrderedRegister[] | undefined {
     const orders = this.keys.map((): number[] => []);
-    // For each key, the end of its latest forward zone.
+    // For each key, the end of the latest forward zone (an interval during which the register must hold one value).
     const forwardEnd = this.keys.map(() => NONE);
     for (const [key, initial] of this.initials.entries()) {
       forwardEnd[key] = this.lastCall[initial] as number;
@@ -187,8 +192,9 @@ export class RegistersByZones implements EndVisitor {
       const called = this.lastCall[cluster] as number;
       const isForward = begin !== called;
       const until = forwardEnd[key] as number;
-      // A zone may start inside a forward zone only if it is a backward zone that extends beyond the forward zone. In
-      // both the forward and the backward case, there is a conflict exactly if the first return precedes `until`.
+      // A zone may start inside a forward zone only if it is a backward zone and ends after the forward zone (see
+      // `monitors/register.ts`). For both kinds of zone, this rule is violated exactly when the cluster's first return
+      // comes before `until`.
       if ((this.firstReturn[cluster] as number) < until) return undefined;
       if (isForward) forwardEnd[key] = called;
       this.append(cluster, orders[key] as number[]);

@@ -64,10 +64,10 @@ export class Search {
      * extended as far as possible.
      */
     private readonly onStuck?: (returnAt: number, order: () => PartialOrder) => void,
-    /** Whether the model may prune states using later operations. */
+    /** Whether the model may rule out states by looking ahead at later operations. */
     lookAhead = onStuck === undefined,
     /**
-     * Whether to prioritize the operation with the earliest return, and the writes that would make it legal. This
+     * Whether to try the operation that returns earliest first, together with the writes that would make it legal. This
      * strategy rarely backtracks, even when concurrency is high. By default, operations are tried in invocation order.
      */
     private readonly byDeadline = false,
@@ -210,8 +210,9 @@ export class Search {
   }
 
   /**
-   * Tries the required operations in turn. After backtracking, it resumes at operation `last`, starting with that
-   * operation's successor state number `from`. If `last` is NOTHING, it starts with the first operation.
+   * Tries the required operations in turn, starting with the first one if `last` is `NOTHING`. After backtracking, it
+   * resumes at operation `last` instead. An operation may have several possible next states, and `from` is the index of
+   * the state to resume with.
    */
   private takeFrom(last: number, from: number, urgent: boolean): boolean {
     const { n } = this;
@@ -230,8 +231,8 @@ export class Search {
   }
 
   /**
-   * True if the operation has the earliest return, or writes the value that is read by the operation with the earliest
-   * return.
+   * True if `move` is the remaining operation that returns first, or if it writes the value that this earliest
+   * operation reads.
    */
   private isUrgent(move: number): boolean {
     if (!this.byDeadline) return false;
@@ -266,7 +267,7 @@ export class Search {
     const several = this.space.several(code);
     for (let i = from; i < several; i++) {
       const next = this.space.pick(code, i);
-      // An optional operation that changes nothing can be skipped.
+      // Skip an optional operation that leaves the state unchanged, since it might as well not have taken effect.
       if (move >= this.n && next === this.state) continue;
       this.alternative[this.depth] = i;
       if (this.take(move, next)) return true;

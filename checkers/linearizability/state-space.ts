@@ -19,7 +19,8 @@ const NODE_BYTES = 64;
 export class StateSpace {
   private readonly states: unknown[] = [];
   private readonly ids = new Map<unknown, number>();
-  // A separate map, so that an object is not confused with a string equal to its serialization.
+  // Object states have their own map, so that an object is never confused with a string that equals its serialized
+  // form.
   private readonly idsOfObjects = new Map<unknown, number>();
   private readonly lists: (readonly number[])[] = [];
   // The transitions, keyed by state and kind.
@@ -81,7 +82,7 @@ export class StateSpace {
     const states = rule.step(before, operation);
     const kept = this.plausible === undefined ? states : states.filter(this.plausible);
     if (kept.length === 0) return ILLEGAL;
-    // Most legal operations leave the state unchanged, which needs no lookup.
+    // Most legal operations leave the state unchanged, and the state's id does not need to be looked up in that case.
     if (kept.length === 1) return kept[0] === before ? state : this.intern(kept[0]);
     const next = [...new Set(kept.map((s) => this.intern(s)))];
     if (next.length === 1) return next[0] as number;

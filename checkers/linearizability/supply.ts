@@ -23,7 +23,8 @@ export class Supply {
   private readonly readers: Int32Array;
   private readonly writers: Int32Array;
   private readonly optionalWriters: Int32Array;
-  // For each value, the remaining required reads (sorted by return) and writes (sorted by invocation).
+  // For each value, the required reads and writes that have not been linearized yet. Reads are sorted by return
+  // position, and writes by invocation position.
   private readonly missingReads: Lists;
   private readonly missingWrites: Lists;
   // Maps each state id to the id of its value. Entries are computed on demand.
@@ -99,7 +100,10 @@ export class Supply {
     this.add(this.writers, this.groupWrites[group], change);
   }
 
-  /** True if the search may overwrite this state without making a remaining read of it impossible. */
+  /**
+   * True if the search may overwrite the current value, because every remaining read of that value could still be
+   * satisfied by a later write.
+   */
   mayLeave(stateId: number, state: () => unknown): boolean {
     let value = this.valueOfState[stateId];
     if (value === undefined) {
@@ -111,7 +115,10 @@ export class Supply {
     return (this.optionalWriters[value] as number) > 0 || this.isInTime(value);
   }
 
-  /** True if the value's earliest remaining write was invoked before its earliest remaining read returned. */
+  /**
+   * True if the earliest remaining write of the value was invoked before the earliest remaining read of that value
+   * returned.
+   */
   private isInTime(value: number): boolean {
     const write = this.required[this.missingWrites.first(value)];
     const read = this.required[this.missingReads.first(value)];
@@ -139,7 +146,7 @@ function returnOf(operation: Operation | undefined): number {
  * One linked list of operations per value. Removed entries can be restored in reverse order (Knuth's dancing links).
  */
 class Lists {
-  // Indexed by operation, followed by one sentinel per value that closes its circular list.
+  // These arrays have one entry per operation, followed by one sentinel entry for each value's circular list.
   private readonly next: Int32Array;
   private readonly previous: Int32Array;
 

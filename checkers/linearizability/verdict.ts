@@ -14,24 +14,27 @@ export interface KeyVerdict {
   /** The number of operations checked for this key. */
   readonly operations: number;
   /**
-   * For `ok`: a valid order of all completed operations and possibly some indeterminate ones. A multi-step operation
-   * appears once per step.
+   * For an `ok` verdict: a valid order that contains all completed operations, and possibly some indeterminate ones. A
+   * multi-step operation appears once per step.
    */
   readonly linearisation?: readonly number[];
   /** Present for a `violation` if the check was run with `evidence: true`. */
   readonly evidence?: Evidence;
-  /** For `undecided`: the resource that ran out, if any. */
+  /** For an `undecided` verdict: the resource that ran out, if any. */
   readonly exhausted?: Exhausted;
   /**
    * Set if the key is `undecided` only because a violation was found on another key. Use `everyKey` to check all keys
    * in full.
    */
   readonly openBecause?: 'another-key-violated';
-  /** For `undecided`: the number of completed operations in the longest prefix known to be linearizable. */
+  /**
+   * For an `undecided` verdict: the number of completed operations in the longest prefix of the history that is known
+   * to be linearizable.
+   */
   readonly returnedBefore?: number;
   /**
-   * For `undecided`: the possible configurations at the furthest position that the just-in-time linearization scan
-   * reached. Absent if that scan never ran.
+   * For an `undecided` verdict: the configurations that were still possible where the forward scan of the history
+   * (`Frontier`) stopped. Absent if the scan never ran.
    */
   readonly frontier?: FrontierSummary;
   /** The algorithm that decided the key: `search`, `frontier` or the name of a monitor. */
@@ -48,7 +51,7 @@ export interface LinearizabilityResult extends Spent {
   readonly operations: number;
   /** The verdict for each key, in order of first appearance. */
   readonly keys: readonly KeyVerdict[];
-  /** For `undecided`: the resource that ran out. */
+  /** For an `undecided` verdict: the resource that ran out. */
   readonly exhausted?: Exhausted;
 }
 
@@ -82,7 +85,7 @@ export interface ShownOperation {
  * for bigints).
  */
 export interface Evidence {
-  /** The operation that cannot be linearized, by the `index` of its invocation. */
+  /** The operation that cannot be linearized, identified by the `index` of its invocation. */
   readonly fitsNowhere: number;
   /** An explanation that starts with a verb, such as `returned after write x=2 was acknowledged at 1.204 s`. */
   readonly why: string;

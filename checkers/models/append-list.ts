@@ -37,8 +37,8 @@ function gathers({ f, input, output }: Operation): Gathered | undefined {
 }
 
 /**
- * Returns a pruning test. With only appends and reads, every state in a valid order is a prefix or an extension of the
- * longest list that was read.
+ * Returns a predicate for pruning the search. Because the list is only appended to and read, every state in a valid
+ * order is either a prefix or an extension of the longest list that was read.
  */
 function alongLongestRead(operations: readonly Operation[]): (state: readonly Value[]) => boolean {
   let longest: readonly string[] = [];

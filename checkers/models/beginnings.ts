@@ -49,7 +49,8 @@ export class Beginnings {
   /** The initial values that reads have revealed, including values equal to the model's default. */
   private readonly known: readonly Seen[];
   /**
-   * Values that were read but never written, and that cannot be initial values because another register started empty.
+   * Values that were read but never written. They cannot be initial values, because a read showed that another register
+   * started empty.
    */
   private readonly rejected: readonly Seen[];
   private readonly assumed: InitialValues;
@@ -65,7 +66,7 @@ export class Beginnings {
         const register = this.at(operation.key, access.name);
         if (access.sees !== undefined && counts(model, operation)) register.see(access.sees, operation);
         if (isChange(access)) register.change(access, operation);
-        // If the operation did take effect, it saw the value that it expected.
+        // An indeterminate compare-and-set may have succeeded, so its expected value is a possible initial value.
         if (access.expects !== undefined && operation.outcome === 'unknown')
           register.suspect(access.expects, operation);
         if (access.appends !== undefined || access.expects !== undefined) isPlain = false;
@@ -79,8 +80,8 @@ export class Beginnings {
   }
 
   /**
-   * A value that was rejected as an initial value, together with the read that rules it out by showing that registers
-   * start empty.
+   * A value that was rejected as an initial value, together with the reason: a read that found another register
+   * initially empty.
    */
   get refused(): { readonly value: Value; readonly empty: FirstValue } | undefined {
     const [first] = this.rejected;
@@ -124,7 +125,10 @@ export class Beginnings {
     return inOrder.slice(0, CANDIDATES_MAX).map((one) => this.told(one));
   }
 
-  /** A value that was never written, and was read too late to be an initial value. */
+  /**
+   * A read of a value that was never written. The read began after a write was acknowledged, so the value cannot be the
+   * initial value.
+   */
   get late(): FirstValue | undefined {
     const late = this.registers.flatMap((register) => register.late() ?? []).find((one) => this.isNew(one));
     return late && this.told(late);
@@ -161,8 +165,8 @@ class Register {
   private readonly reads = new ValueMap<Seen>();
   private readonly suspected = new ValueMap<Seen>();
   /**
-   * For each value, the position at which its first write was invoked, and whether any of its writes may have
-   * succeeded.
+   * For each value, the history position at which it was first written (by invocation), and whether any write of the
+   * value may have succeeded.
    */
   private readonly writes = new ValueMap<{ readonly call: number; readonly mayHold: boolean }>();
   private readonly appends: { readonly value: Value; readonly call: number }[] = [];
@@ -206,7 +210,7 @@ class Register {
     return this.early().find((one) => !this.isFromWrite(one, once));
   }
 
-  /** Returns the possible initial values, excluding any value whose writes all failed. */
+  /** Returns the possible initial values. A value is excluded if clients tried to write it and every attempt failed. */
   undenied(): Seen[] {
     const all = [...this.early(), ...this.suspected.values()];
     return all.filter(({ value }) => this.writes.get(value)?.mayHold !== false);
@@ -262,7 +266,7 @@ export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
       const operation = invoked(event, at);
       open.set(event.process, operation);
       for (const { writes, expects } of accessesOf(model, operation)) {
-        // It is not yet known whether a compare-and-set will write.
+        // Skip a compare-and-set, because its invocation does not show whether it will write anything.
         if (writes === undefined || expects !== undefined) continue;
         if (begun.get(event.key) === undefined) begun.set(event.key, new ValueMap());
         begun.get(event.key)!.set(writes, true);
@@ -280,8 +284,8 @@ export function mayBeginElsewhere(model: AnyModel, history: History): boolean {
       return name !== undefined || begun.get(operation.key)?.get(sees) !== true;
     };
     if (accesses.some(isNew)) return true;
-    // Writing one named register does not count, because the object's other registers may still hold their initial
-    // values.
+    // A write to one named register does not mark the whole key as written, because the key's other registers may still
+    // hold their initial values.
     if (operation.outcome === 'ok' && accesses.some((one) => isChange(one) && one.name === undefined))
       isWritten.set(operation.key, true);
   }

@@ -82,9 +82,9 @@ interface Taken {
 }
 
 /**
- * Returns a pruning test. Completed removals show when each value left the container, so a state is impossible if it
- * would release one value ahead of another value that was definitely removed earlier. Values that were inserted or
- * removed twice are not constrained.
+ * Returns a predicate for pruning the search. Completed removals show when each value left the container. A state is
+ * therefore impossible if it would return value A before value B, although B was definitely removed before A. This rule
+ * is not applied to values that were inserted or removed twice.
  */
 function takenInOrder(
   operations: readonly Operation[],

@@ -10,7 +10,7 @@ import { holds } from './set.js';
  */
 export const writeSnapshot = defineModel<ReadonlySet<string>>({
   name: 'write-snapshot',
-  summary: 'adds a value, then returns all values; other operations may run between the two steps',
+  summary: 'an operation that adds a value and then returns all values; other operations may run in between',
   init: () => new Set(),
   operations: {
     'write-snapshot': {
@@ -40,7 +40,7 @@ const leave = (offers: readonly Offer[], id: number): readonly Offer[] => offers
  */
 export const exchanger = defineModel<ExchangerState>({
   name: 'exchanger',
-  summary: 'two concurrent operations swap their values; null if there is no partner',
+  summary: 'two concurrent operations swap their values; an operation that finds no partner returns null',
   init: () => ({ waiting: [], given: [] }),
   operations: {
     exchange: {

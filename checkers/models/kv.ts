@@ -28,8 +28,8 @@ const appendRule: OperationRule<Value> = {
 };
 
 /**
- * Returns a pruning test. With only appends and reads, every state in a valid order is a prefix or an extension of the
- * longest value that was read.
+ * Returns a predicate for pruning the search. If a key is only appended to and read, every state in a valid order is
+ * either a prefix or an extension of the longest value that was read.
  */
 function alongLongestRead(
   initial: Value,
@@ -56,9 +56,9 @@ function alongLongestRead(
 }
 
 /**
- * Returns a pruning test for strings that are both overwritten and appended to. A state is plausible if it is a prefix
- * of some read. It is also plausible if its last update may have gone unobserved, that is, if it ends with a string
- * that was written or appended more often than the reads account for.
+ * Returns a predicate for pruning the search when a string is both overwritten and appended to. A state is kept if it
+ * is a prefix of some read result. It is also kept if its last update may never have been read. That is possible if the
+ * state ends with a string that was written or appended more often than the reads show.
  */
 function alongReads(
   required: readonly Operation[],

@@ -33,7 +33,7 @@ type Holder = readonly Value[];
  */
 export const mutex = defineModel<Holder>({
   name: 'mutex',
-  summary: 'a lock with acquire and release, whose inputs name the client',
+  summary: 'a lock with acquire and release; each operation takes the name of the client as its input',
   init: () => [],
   operations: {
     acquire: {
@@ -93,7 +93,7 @@ export function semaphoreOf(permits: number): Model<number> {
   };
   return defineModel<number>({
     name: permits === SEMAPHORE_PERMITS ? 'semaphore' : `semaphore:${permits}`,
-    summary: `a semaphore with ${permits} permits, with acquire and release (use semaphore:N for N permits)`,
+    summary: `a semaphore with ${permits} permits that supports acquire and release (use semaphore:N for N permits)`,
     init: () => permits,
     operations: {
       acquire,
@@ -131,7 +131,8 @@ export const lease = defineModel<Fenced>({
   init: () => ({ given: 0, seen: 0, value: null }),
   operations: {
     acquire: {
-      // The token of an indeterminate acquire is unknown, and no other operation depends on it.
+      // An indeterminate acquire leaves the state unchanged: its token is unknown, and no other operation depends on
+      // it.
       step: (state, { output }) => {
         if (output === undefined) return [state];
         return typeof output === 'number' && output > state.given ? [{ ...state, given: output }] : [];
@@ -147,7 +148,7 @@ export const lease = defineModel<Fenced>({
         return operation.output === undefined ? [state] : [];
       },
       pure: isStale,
-      // A stale write may have been rejected because of any write with a higher token.
+      // Any write with a higher token could have caused the rejection, so a rejected write depends on all values.
       about: (operation) =>
         isStale(operation) ? EVERYTHING : ['value', (operation.input as unknown as readonly [number, Value])[1]],
       badInput: (input) =>

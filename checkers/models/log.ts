@@ -35,7 +35,10 @@ export const log = defineModel<Entries>({
   foresee: (required) => whereOffsetsAreKnown(required),
 });
 
-/** Returns a pruning test: each entry must match what an append or a read reported for its offset. */
+/**
+ * Returns a predicate for pruning the search. Each log entry must match the value that an append or a read reported for
+ * the entry's offset.
+ */
 function whereOffsetsAreKnown(required: readonly Operation[]): (state: Entries) => boolean {
   const known = new Map<number, string>();
   for (const { f, input, output } of required) {

@@ -49,10 +49,10 @@ export interface OperationRule<State> {
    */
   readonly blind?: boolean | ((operation: Operation) => boolean);
   /**
-   * For objects such as queues and locks, where values are inserted and later removed: returns the value, with +1 for
-   * an insertion or -1 for a removal. It is called for completed operations that are not pure. A counterexample can
-   * omit all operations before a point at which the insertions and removals cancel out. An incorrect declaration causes
-   * invalid evidence.
+   * Describes the operation's effect on an object such as a queue or a lock, where values are inserted and later
+   * removed. Returns the value, together with +1 for an insertion or -1 for a removal. It is only called for completed
+   * operations that are not read-only. Once all insertions and removals cancel out, the earlier operations can be left
+   * out of a counterexample. An incorrect declaration causes invalid counterexamples.
    */
   moves?(operation: Operation): readonly [value: Value, count: 1 | -1];
   /**
@@ -86,8 +86,8 @@ export interface OperationRule<State> {
    */
   about?(operation: Operation): Value | typeof EVERYTHING | undefined;
   /**
-   * For operations that involve many values, such as a read of a whole set: returns a copy of the operation without the
-   * values that `isThere` rejects.
+   * Returns a copy of the operation without the values that `isThere` rejects. Declare this for operations that involve
+   * many values, such as a read of a whole set.
    */
   project?(operation: Operation, isThere: (value: Value) => boolean): Operation;
   /**
@@ -159,8 +159,8 @@ export interface ModelDefinition<State> {
    */
   readonly monitors?: readonly Monitor[];
   /**
-   * For objects that accumulate updates, such as sets, lists and counters: describes what the operation adds, removes
-   * or reads. Returns undefined for any other kind of operation.
+   * Describes what the operation adds, removes or reads, and returns undefined if it does none of these. Declare this
+   * for objects that accumulate updates, such as sets, lists and counters.
    */
   gathers?(operation: Operation): Gathered | undefined;
   /**
@@ -169,8 +169,8 @@ export interface ModelDefinition<State> {
    */
   readonly apart?: boolean;
   /**
-   * The minimum number of completed operations that are not `blind` needed to detect a violation. A history with fewer
-   * is reported as not checked. Defaults to 1.
+   * The number of completed operations needed before a violation can be detected, not counting `blind` operations such
+   * as plain writes. A history with fewer is reported as not checked. Defaults to 1.
    */
   readonly answersMin?: number;
   /**
@@ -300,14 +300,15 @@ export function isPure(model: AnyModel, operation: Operation): boolean {
   return typeof pure === 'boolean' ? pure : pure(operation);
 }
 
-/** True if the model declares the operation blind. */
+/** True if the model declares the operation `blind`: it is always legal and reveals nothing about the state. */
 export function isBlind(model: AnyModel, operation: Operation): boolean {
   const blind = model.rule(operation.f)?.blind ?? false;
   return typeof blind === 'boolean' ? blind : blind(operation);
 }
 
 /**
- * True if the operation is relevant to the check. A failed operation is relevant only if its rule's `observed` says so.
+ * True if the operation is relevant to the check. A failed operation is relevant only if it reveals something about the
+ * state (see `OperationRule.observed`).
  */
 export function counts(model: AnyModel, operation: Operation): boolean {
   const rule = model.rule(operation.f);

@@ -25,8 +25,9 @@ export function omittableOperations(
   kept: readonly Operation[],
   candidates: readonly Operation[],
   /**
-   * True if the caller will pass the kept operations through `projected`. In that case, an operation on many values,
-   * such as a read of a whole set, does not prevent omitting other operations.
+   * True if the caller will pass the kept operations through `projected`, which removes omitted values from their
+   * results. Keeping an operation on many values, such as a read of a whole set, then does not prevent other operations
+   * from being omitted.
    */
   projecting = false,
 ): Set<Operation> {
@@ -95,7 +96,7 @@ function omittableUpdates(
   }
   const isAddition = (operation: Operation): boolean => model.rule(operation.f)?.adds?.(operation) !== undefined;
   if (added === 'nothing' || ![...spare].some(isAddition)) return spare;
-  // Omitting those appends may make more writes unobservable, so repeat with the remaining candidates.
+  // Once those appends are omitted, more writes may become unobservable, so repeat with the remaining candidates.
   const others = candidates.filter((operation) => !spare.has(operation));
   return new Set([...spare, ...omittableUpdates(model, kept, others)]);
 }
@@ -114,7 +115,7 @@ function addedBy(model: AnyModel, lists: readonly (readonly Operation[])[]): 'no
   return added;
 }
 
-/** The values read by the kept operations, used to decide whether an update was observed. */
+/** The values read by the operations that are being kept. They are used to decide whether an update was observed. */
 class ObservedValues {
   private readonly values = new ValueMap<true>();
   /** The strings that were read, excluding any string that is a prefix of another. */
@@ -148,7 +149,10 @@ function isIdle(model: AnyModel, operation: Operation): boolean {
   return operation.outcome === 'unknown' && isPure(model, operation);
 }
 
-/** Returns the kept operations, after removing from their results every value that only omitted operations act on. */
+/**
+ * Returns the kept operations with their results adjusted. If every operation that acts on a value was omitted, the
+ * value is removed from the results.
+ */
 export function projected(
   model: AnyModel,
   kept: readonly Operation[],
@@ -157,7 +161,8 @@ export function projected(
   if (leftOut.length === 0 || Object.values(model.operations).every((rule) => rule.project === undefined)) return kept;
   const about = (operation: Operation): string => canonical(model.rule(operation.f)?.about?.(operation) as Value);
   const stay = new Set(kept.map(about));
-  // Only omitted updates remove values. Otherwise, reading a value that was never added would no longer be a violation.
+  // Only remove values whose updates were omitted. A value that was read but never added has to stay in the result,
+  // because that read is a violation.
   const updates = leftOut.filter((operation) => !isPure(model, operation));
   const gone = new Set(updates.map(about).filter((value) => !stay.has(value)));
   const isThere = (value: Value): boolean => !gone.has(canonical(value));
@@ -168,7 +173,7 @@ export function projected(
 export interface Claim {
   /** The operations that keep their responses. */
   readonly part: readonly Shown[];
-  /** The operations treated as indeterminate, by the `index` of their invocation. */
+  /** The operations that are treated as indeterminate, identified by the `index` of their invocation. */
   readonly free: readonly { readonly id: number }[];
   /** A history position. Operations invoked after it are ignored. */
   readonly cut: number;

@@ -11,7 +11,7 @@ function name(operation: Operation): string {
   return operation.key === undefined ? '' : ` ${showValue(operation.key)}`;
 }
 
-// The errors with which splitbrain, Maelstrom and Jepsen's etcd tests report a compare-and-set mismatch.
+// The errors that splitbrain, Maelstrom and Jepsen's etcd tests use to report a compare-and-set mismatch.
 const isMismatch = failedWith(['mismatch', 'precondition-failed', 'did-not-succeed', 'not-found'], 22);
 const isMissingKey = failedWith(['key-does-not-exist'], 20);
 
@@ -88,8 +88,8 @@ export function casRule(absent: Value): OperationRule<Value> {
     accesses(operation) {
       const [expects, writes] = pair(operation);
       if (isMissingKey(operation)) return [{ expects, sees: absent }];
-      // A compare-and-set that failed with any other error also wrote nothing, and probably found a different value
-      // too.
+      // A compare-and-set that failed with some other error is treated like a mismatch here. It wrote nothing, and it
+      // probably found a different value as well.
       if (refused(operation) || operation.outcome === 'failed') return [{ expects }];
       return [{ expects, writes, ...(operation.outcome === 'ok' && { sees: expects }) }];
     },
@@ -103,7 +103,7 @@ function registerGiven(known: ModelOptions): Model<Value> {
   const initial = initially(known, null);
   return defineModel<Value>({
     name: 'register',
-    summary: 'a single value with read and write; null before the first write',
+    summary: 'a single value that supports read and write; it is null before the first write',
     init: initial,
     initial,
     given: (more) => registerGiven({ ...known, ...more }),

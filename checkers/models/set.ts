@@ -21,7 +21,7 @@ const contains: OperationRule<Members> = {
 /** A set with `add`, `remove`, `contains` (true or false) and `read` (all members, in any order). */
 export const set = defineModel<Members>({
   name: 'set',
-  summary: 'a set with add, remove, contains and read of all members',
+  summary: 'a set that supports add, remove, contains, and reading all of its members',
   init: () => new Set(),
   operations: {
     add: { blind: true, step: (state, { input }) => [new Set([...state, canonical(input)])], about: element },

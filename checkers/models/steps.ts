@@ -9,7 +9,7 @@ interface Underway {
   readonly state: unknown;
 }
 
-// The input of a step: the id and the input of its operation.
+// The input of one step of a two-step operation. It consists of the id and the input of the whole operation.
 type StepInput = readonly [id: number, input: Value];
 
 const BEGINS = ' begins';
@@ -103,7 +103,10 @@ function isAlike(a: Operation, b: Operation): boolean {
   );
 }
 
-/** Returns the model's look-ahead predicate for the steps up to `cut`, or one that accepts every state. */
+/**
+ * Returns the model's predicate for pruning states, given that the steps that returned by history position `cut` must
+ * take effect. If the model has no such predicate, every state is accepted.
+ */
 export function foreseen(model: AnyModel, steps: readonly Operation[], cut: number): (state: unknown) => boolean {
   const required = steps.filter((one) => one.return <= cut);
   const optional = steps.filter((one) => one.return > cut);

@@ -1,6 +1,6 @@
 /**
- * The maximum number of distinct fragment lengths. Splitting tries every length at each offset, so it is too slow
- * beyond this limit.
+ * The maximum number of distinct lengths among the written or appended strings. Splitting a read result into those
+ * strings tries every length at each offset, which is too slow beyond this limit.
  */
 const LENGTHS_MAX = 24;
 
@@ -52,8 +52,8 @@ export class TextFragments {
       let [found, end] = [-1, place];
       for (const length of this.lengths) {
         const number = this.numbers.get(text.slice(place, place + length));
-        // Near the end of the string, slices of different lengths are truncated to the same fragment. Count it only
-        // once.
+        // Near the end of the string, slices of different lengths are cut short and may match the same fragment. Count
+        // that fragment only once.
         if (number === undefined || number === found) continue;
         if (found !== -1) return 'several fit';
         [found, end] = [number, Math.min(text.length, place + length)];
@@ -65,7 +65,7 @@ export class TextFragments {
     return undefined;
   }
 
-  /** Returns the number of the fragment that the string starts with, or the reason why there is no unique match. */
+  /** Returns the id of the fragment that the string starts with, or the reason why there is no unique match. */
   firstOf(text: string): number | Stopped {
     let found: number | undefined;
     for (const length of this.lengths) {

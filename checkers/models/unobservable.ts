@@ -17,13 +17,16 @@ import { isPure, type Access, type AnyModel } from './model.js';
 interface Reads {
   readonly values: ValueMap<true>;
   firstCall: number;
-  /** The most recently invoked write among those that returned before `firstCall`. */
+  /**
+   * The write that determines what these reads can see. Of all writes that returned before `firstCall`, it is the one
+   * that was invoked last.
+   */
   barrier: Operation | undefined;
 }
 
 /**
- * Returns the `candidates` that establish the state at the start of `part`. For registers, these are the latest writes
- * that completed before `part` first reads each register.
+ * Returns the `candidates` that determine the state at the start of `part`. For a register, this is the latest write
+ * that completed before the first read of that register in `part`.
  */
 export function barriersOf(model: AnyModel, part: readonly Operation[], candidates: readonly Operation[]): Operation[] {
   if (!isOfRegisters(model)) {

@@ -17,8 +17,8 @@ interface Member {
 }
 
 /**
- * The interval during which the value is in the set. `to` is Infinity if the value is never removed. `idle` is a remove
- * that had no effect because it ran while the value was still absent.
+ * The interval during which the value is in the set. `to` is Infinity if the value is never removed. `idle` is a
+ * `remove` operation that had no effect, because it ran before the value was added.
  */
 interface Presence {
   readonly from: number;
@@ -28,10 +28,10 @@ interface Presence {
 
 /**
  * Checks the operations on a single set element that is added at most once and removed at most once, in O(n) time (see
- * Abdulla et al., PLDI 2025, arXiv 2509.17795). Either the add takes effect before the remove, or the remove has no
- * effect. In both cases, the intervals and results of the operations bound the linearization points of the add and the
- * remove. If both take effect, it is best to place the add as late and the remove as early as possible. Elements are
- * independent, so each element is checked separately.
+ * Abdulla et al., PLDI 2025, arXiv 2509.17795). Either `add` takes effect before `remove`, or `remove` has no effect.
+ * In both cases, the timing and results of the operations limit where the two can be linearized. If both take effect,
+ * it is best to place `add` as late as possible and `remove` as early as possible. Elements are independent, so each
+ * element is checked separately.
  */
 export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole | undefined): Monitor {
   return {
@@ -46,7 +46,7 @@ export function addRemoveSetMonitor(role: (operation: Operation) => MemberRole |
         if (isPure(model, operation) && returned(operation) === Infinity) continue;
         const what = role(operation);
         value ??= operation.input;
-        // Give up on a read of the whole set, or on operations on different values.
+        // Give up if an operation reads the whole set, or if the operations involve more than one value.
         if (what === undefined || !sameValue(value, operation.input)) return undefined;
         if (typeof what === 'object') (what.contains ? there : absent).push(operation);
         else if (updates[what] !== undefined) return undefined;
@@ -75,8 +75,8 @@ function checkMember(member: Member): MonitorVerdict {
 }
 
 /**
- * Returns the candidate intervals during which the value is in the set. A candidate that the history rules out is
- * undefined.
+ * Returns the possible intervals during which the value is in the set. An entry is undefined if the history rules out
+ * that possibility.
  */
 function possiblePresences(member: Member): (Presence | undefined)[] {
   const { add, remove, there, returned } = member;
@@ -106,7 +106,7 @@ function addedThenRemoved(member: Member, add: Operation, remove: Operation): Pr
   const { absent, returned } = member;
   const { latest, earliest } = bounds(member, add, remove);
   if (add.call > latest || returned(remove) < earliest) return undefined;
-  // The add and the remove can happen at the same instant, with every `contains` that returned true ordered between
+  // `add` and `remove` can take effect at the same instant. Every `contains` that returned true is then ordered between
   // them.
   if (earliest < latest) return { from: earliest + 0.5, to: earliest + 0.5, idle: undefined };
   const fits = absent.every((one) => one.call < latest || one.return > earliest);
@@ -114,8 +114,8 @@ function addedThenRemoved(member: Member, add: Operation, remove: Operation): Pr
 }
 
 /**
- * Returns the latest possible linearization point of the add, and the earliest possible linearization point of the
- * remove.
+ * Returns the latest point at which `add` can be linearized, and the earliest point at which `remove` can be
+ * linearized.
  */
 function bounds({ there, returned }: Member, add: Operation, remove: Operation): { latest: number; earliest: number } {
   return {
@@ -124,7 +124,10 @@ function bounds({ there, returned }: Member, add: Operation, remove: Operation):
   };
 }
 
-/** Finds a `contains` that returned false even though the value was definitely in the set for its whole duration. */
+/**
+ * Finds a `contains` operation that returned false even though the value was definitely in the set the whole time that
+ * the operation was running.
+ */
 function wronglyAbsent(member: Member): Operation | undefined {
   const { add, remove, absent } = member;
   if (add === undefined || remove === undefined) return undefined;

@@ -3,20 +3,21 @@ import type { MonitorVerdict } from '../models/model.js';
 import { violation, type Epoch, type Updates } from './text-epochs.js';
 
 /**
- * Maps each epoch (the period between two writes) to the updates that built its longest read, in order. For example, a
- * read of "abc" may have been built by `write "a"`, `append "b"` and `append "c"`.
+ * Maps each epoch (the period between two writes) to the updates that produced the longest string read in that epoch,
+ * in order. For example, a read of "abc" may have been produced by `write "a"`, `append "b"` and `append "c"`.
  */
 export type Authors = ReadonlyMap<Epoch, readonly Operation[]>;
 
 /**
- * The position of a fragment (one written or appended string) in an epoch's longest read. `at` counts fragments from 0.
+ * The position of a fragment (one written or appended string) within the longest string that was read between two
+ * writes. `at` counts fragments from 0.
  */
 interface Position {
   readonly epoch: Epoch;
   readonly at: number;
 }
 
-/** The monitor gives up if the number of ways to match appends to positions exceeds this limit. */
+/** The monitor gives up if there are more than this many ways to match the appends to the strings that were read. */
 const WAYS_MAX = 64;
 
 /**
@@ -93,8 +94,9 @@ function windowsOf(
   returned: (operation: Operation) => number,
 ): Windows {
   const n = fragments.length;
-  // `calls[k]` is the latest invocation and `returns[k]` the earliest return among the operations at which the string
-  // consisted of k fragments: the update that added the k-th fragment, and the reads that saw exactly k fragments.
+  // Consider the operations that took effect while the string consisted of k fragments: the update that added the k-th
+  // fragment, and the reads that saw exactly k fragments. `calls[k]` is the latest invocation among these operations,
+  // and `returns[k]` is the earliest return.
   const calls = new Array<number>(n + 1).fill(-1);
   const returns = new Array<number>(n + 1).fill(Infinity);
   const see = (count: number, operation: Operation): void => {

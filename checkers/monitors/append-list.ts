@@ -83,7 +83,7 @@ function ranked(
   }
   for (const append of appends) {
     const at = place.get(append);
-    // An indeterminate append that no read observed need not have happened.
+    // Skip an indeterminate append that no read observed, since it may never have taken effect.
     if (at === undefined && returned(append.operation) === Infinity) continue;
     operations.push(append.operation);
     ranks.push(at === undefined ? 2 * order.length + 1 : 2 * at + 1);
@@ -92,8 +92,9 @@ function ranked(
 }
 
 /**
- * Returns the appends of the two items at the first index where the lists differ. The counterexample needs these
- * appends: omitting them would also remove their items from the reads, and one list could become a prefix of the other.
+ * Finds the first index at which two lists differ, and returns the appends of the two items at that index. The
+ * counterexample needs these appends. Omitting them would also remove their items from the reads, and one list could
+ * then become a prefix of the other.
  */
 function appendsThatDiffer(items: Items, longest: Items, appends: readonly Append[]): Operation[] {
   const at = items.findIndex((item, i) => !sameValue(item, longest[i]));

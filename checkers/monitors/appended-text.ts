@@ -105,8 +105,8 @@ function judge(roles: readonly Role[], pieces: TextFragments, cut: number): Moni
 }
 
 /**
- * Orders the epochs and the updates that no read observed. `authors` specifies which update produced each part of each
- * read.
+ * Orders the epochs (the periods between writes), together with the updates that no read observed. `authors` specifies
+ * which update produced each part of each read.
  */
 function inOrder(
   updates: readonly Updates[],
@@ -130,13 +130,13 @@ function inOrder(
     const found = inOrderOfRanks(operations, ranks, returned, []);
     if (found.verdict === 'violation') return withReaders(found.part, authors);
     const cluster = clusterOf(found.order);
-    // The first epoch begins before all operations.
+    // The epoch before the first write begins before all operations.
     if (begin === undefined) cluster.firstReturn = -1;
     clusters.push(cluster);
   }
   for (const { writes, appends } of updates) {
     for (const operation of [...writes, ...appends]) {
-      // An indeterminate update that no read observed need not have happened.
+      // Skip an indeterminate update that no read observed, since it may never have taken effect.
       if (!seen.has(operation) && returned(operation) !== Infinity) clusters.push(clusterOf([operation]));
     }
   }
@@ -145,8 +145,8 @@ function inOrder(
 }
 
 /**
- * For each update in `part`, adds the shortest read that observed it. That read proves which epoch the update belongs
- * to and which updates preceded it.
+ * For each update in `part`, adds the shortest read that observed the update. The read proves which write the update
+ * followed and which other updates came before it.
  */
 function withReaders(part: readonly Operation[], authors: Authors): MonitorVerdict {
   const readers: Operation[] = [];

@@ -130,7 +130,7 @@ class Count {
     const { operation, seen } = this.reads[i - this.adds.length] as Read;
     while (this.count < seen) {
       const first = this.open.firstAbove(0, this.adds.length - 1, 0);
-      // The read saw more additions than had been invoked.
+      // The read saw more additions than had been invoked by the time it returned.
       if (first === -1) return { verdict: 'violation', part: [operation] };
       this.happen(first);
     }
@@ -146,8 +146,9 @@ class Count {
   }
 
   /**
-   * Returns operations that prove that more than `seen` additions took effect before position `by`. The proof consists
-   * of completed additions, possibly preceded by a read that accounts for the earlier additions.
+   * Returns operations that prove that more than `seen` additions took effect before history position `by`. The proof
+   * is a list of completed additions. It may start with a read, whose result shows how many additions had already taken
+   * effect.
    */
   private tooMany(seen: number, by: number): Operation[] {
     const returned = this.adds.filter((add) => this.returned(add) < by);

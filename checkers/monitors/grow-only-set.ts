@@ -13,9 +13,9 @@ interface Read {
 }
 
 /**
- * Checks a grow-only set to which no value is added twice. Each read must contain every smaller read, so the reads are
- * ordered by size. Each add is placed after the last read that lacks its value and before the first read that contains
- * it. Takes O(n log n) time plus the total size of the reads.
+ * Checks a grow-only set to which no value is added twice. Each read must return a superset of every smaller read, so
+ * the reads are ordered by size. Each `add` is placed after the last read that lacks its value and before the first
+ * read that contains it. Takes O(n log n) time plus the total size of the reads.
  */
 export function growOnlySetMonitor(role: (operation: Operation) => SetRole | undefined): Monitor {
   return {
@@ -40,7 +40,7 @@ export function growOnlySetMonitor(role: (operation: Operation) => SetRole | und
   };
 }
 
-/** Orders the reads by size, and places each add just before the first read that contains its value. */
+/** Orders the reads by size, and places each `add` just before the first read that contains the added value. */
 class Chain {
   private readonly found: Operation[] = [];
   private readonly ranks: number[] = [];
@@ -64,7 +64,8 @@ class Chain {
     const returned = ({ return: at }: Operation): number => (at <= cut ? at : Infinity);
     const isRead = new Set(this.reads.map(({ operation }) => operation));
     for (const operation of operations) {
-      // Reads and observed adds already have ranks. An indeterminate add that no read observed need not have happened.
+      // Reads, and additions that a read observed, already have a place in the order. Also skip an indeterminate
+      // addition that no read observed, since it may never have taken effect.
       if (isRead.has(operation) || isSeen.has(operation) || returned(operation) === Infinity) continue;
       this.found.push(operation);
       this.ranks.push(this.rank + 1);
@@ -72,7 +73,10 @@ class Chain {
     return inOrderOfRanks(this.found, this.ranks, returned, []);
   }
 
-  /** Appends a read to the order, preceded by the adds of the values that no earlier read contained. */
+  /**
+   * Appends a read to the order. If the read contains values that no earlier read contained, their `add` operations are
+   * appended first.
+   */
   private add(
     { values, operation }: Read,
     before: Read | undefined,

@@ -21,15 +21,18 @@ export interface Item {
   readonly value: Value;
   readonly put: Operation;
   readonly take: Operation | undefined;
-  /** A take that returned this value after the cut and is therefore optional. Only set if `take` is undefined. */
+  /**
+   * A removal that returned this value, but only after the end of the history prefix being checked, so it does not have
+   * to take effect. Only set if `take` is undefined.
+   */
   readonly may: Operation | undefined;
   /**
-   * Bounds on the linearization points of the put and the take. A value cannot be removed before its put is invoked, or
-   * inserted after its take returns.
+   * Bounds on the points at which the value can be inserted (`put`) and removed (`take`). A value cannot be removed
+   * before its insertion is invoked, or inserted after its removal returns.
    */
   readonly putFrom: number;
   readonly putTo: number;
-  /** Infinity for a value that was never taken. */
+  /** Infinity for a value that was never removed. */
   readonly takeFrom: number;
   readonly takeTo: number;
 }
@@ -38,18 +41,19 @@ export interface Items {
   readonly items: readonly Item[];
   readonly foundNothing: readonly Operation[];
   /**
-   * The indeterminate takes, in invocation order. Each of them may have removed any value at any time after its
-   * invocation, or may have had no effect.
+   * The removals with an unknown outcome, in invocation order. Each of them may have removed any value at any time
+   * after its invocation, or may have had no effect.
    */
   readonly pending: readonly Operation[];
 }
 
 /**
- * Groups operations by the value that they insert or remove. An indeterminate put is included only if its value was
- * later removed, and is then treated as returning last. A take that returns after the cut is optional.
+ * Groups operations by the value that they insert or remove. An indeterminate insertion is included only if its value
+ * was later removed, and is then treated as returning last. A removal that returns after history position `cut` is
+ * optional.
  *
  * @returns undefined if a value is inserted twice, which the container monitors cannot handle. Returns a violation if a
- *   take returned a value that could not have been in the container.
+ *   removal returned a value that could not have been in the container.
  */
 export function itemsOf(
   operations: readonly Operation[],
@@ -116,8 +120,8 @@ function itemOf({ value, put, take, may }: Entry, putReturned: number): Item {
 }
 
 /**
- * A value that no completed take returned, but that must have been removed because later operations show that it was
- * gone.
+ * A value that must have been removed, because later operations show that it was gone, even though no completed removal
+ * returned it.
  */
 export interface MustBeTaken {
   readonly item: Item;
@@ -127,17 +131,18 @@ export interface MustBeTaken {
 }
 
 /**
- * Checks a history in which some takes are optional, because they return after the cut (`may`, with a known value) or
- * are indeterminate (`pending`, with an unknown value). For example, after `enqueue 1`, `enqueue 2` and a dequeue that
- * timed out, a dequeue may return 2 only if the dequeue that timed out removed 1.
+ * Checks a history in which some removals are optional. A removal is optional if it returns after the prefix being
+ * checked (`may`, whose value is known) or if it is indeterminate (`pending`, whose value is unknown). For example,
+ * after `enqueue 1`, `enqueue 2` and a dequeue that timed out, a dequeue may return 2 only if the dequeue that timed
+ * out removed 1.
  *
- * The optional takes are assigned to the values that must have been removed. A value is matched with its `may` take if
- * it has one. The remaining values, in order of their deadlines, are matched with the pending takes, in invocation
- * order. If there are too few takes, the history is not linearizable.
+ * The optional removals are assigned to the values that must have been removed. A value is matched with its `may`
+ * removal if it has one. The remaining values are sorted by deadline and matched with the `pending` removals in
+ * invocation order. If there are too few removals, the history is not linearizable.
  *
  * If this assignment fails, a different assignment might still succeed. The history is therefore checked again in a
- * relaxed form, in which every value may be removed at any time after its own take or the first pending take is
- * invoked. If even the relaxed form fails, the history is not linearizable.
+ * relaxed form, in which every value may be removed at any time after either its own removal or the first `pending`
+ * removal is invoked. If even the relaxed form fails, the history is not linearizable.
  *
  * @returns undefined if only the relaxed form passes, in which case the search has to decide.
  */
@@ -165,7 +170,7 @@ export function withPendingTakes(
   return { verdict: 'violation', part: relaxed.part.filter((operation) => known.has(operation)) };
 }
 
-/** A placeholder for a take that is invoked after all other events. */
+/** A placeholder for a removal that is invoked after all other events. */
 const END = { call: MAX_PLACE } as Operation;
 
 function earlier(a: Operation | undefined, b: Operation): Operation {
@@ -185,8 +190,8 @@ interface Span {
 }
 
 /**
- * Returns the items whose put returned before their take was invoked, and which are therefore definitely in the
- * container between those two events. The items are sorted by the return of their put.
+ * Returns the items whose insertion returned before their removal was invoked. Such an item is definitely in the
+ * container between those two events. The items are sorted by the return of their insertion.
  */
 export function sureItems(items: readonly Item[]): Item[] {
   const sure = items.filter((item) => item.putTo < item.takeFrom);
@@ -211,7 +216,7 @@ function spansOf(sure: readonly Item[]): Span[] {
 /**
  * Returns a minimal set of items that keep the container non-empty for the whole interval from `from` to `to`.
  *
- * @param sure items that together cover the interval, sorted by the return of their put.
+ * @param sure items that together cover the interval, sorted by the return of their insertion.
  */
 export function coverOf(sure: readonly Item[], from: number, to: number): Item[] {
   const cover: Item[] = [];
@@ -237,8 +242,8 @@ function emptyMoment(spans: readonly Span[], from: number): number {
 }
 
 /**
- * The items, split into groups at the points where the container was found empty, and the operations that found it
- * empty.
+ * The items, split into groups at each point where the container was found empty. Also lists the operations that found
+ * the container empty.
  */
 export interface Groups {
   readonly groups: readonly (readonly Item[])[];
@@ -248,7 +253,8 @@ export interface Groups {
 
 /**
  * Linearizes each operation that found the container empty at the earliest possible point, and splits the items into
- * groups at those points. An item belongs before a point if both its put and its take were invoked before that point.
+ * groups at those points. An item goes before such a point if both its insertion and its removal were invoked before
+ * the point.
  */
 export function groupsOf({ items, foundNothing }: Items): Groups | MonitorVerdict {
   const sure = sureItems(items);
@@ -270,7 +276,7 @@ export function groupsOf({ items, foundNothing }: Items): Groups | MonitorVerdic
   return { groups, foundNothing: found };
 }
 
-/** Returns the number of cuts before `moment`. */
+/** Returns how many of the split points in `cuts` come before `moment`. */
 function indexOfCut(cuts: readonly number[], moment: number): number {
   return partitionPoint(cuts, (cut) => cut < moment);
 }

@@ -110,7 +110,7 @@ class Store {
         this.clusterOf.set(operation, cluster);
       }
     }
-    // Indeterminate writes that no read observed need not have happened.
+    // Drop indeterminate writes that no read observed, since they may never have taken effect.
     const kept = this.written.filter(({ firstReturn }) => firstReturn !== Infinity);
     if (kept.some(({ token }) => Number.isNaN(token))) return undefined;
     const below = kept.find(({ token }) => token < 0);
@@ -135,8 +135,8 @@ class Store {
   }
 
   /**
-   * Returns the operation, the write of its value, and the earliest completed operation that proves that this write
-   * took effect (either the write itself or a read of its value).
+   * Returns the operations that a counterexample needs for `operation`: the operation itself, the write of its value,
+   * and proof that the write took effect. The proof is whichever returned first, the write or a read of its value.
    */
   private proofOf(operation: Operation): Operation[] {
     const { write = operation, first = operation } = this.clusterOf.get(operation) ?? {};
@@ -149,8 +149,8 @@ class Store {
     mayExplainMore: boolean,
   ): MonitorVerdict | undefined {
     const order = [...first];
-    // For each group, the number of operations in `order` up to and including the group's first write. From that point
-    // on, the store has seen the group's token.
+    // For each group of writes with the same token, the number of operations in `order` up to and including the group's
+    // first write. From that point on, the store has seen the token.
     const seenAfter: number[] = [];
     for (const { clusters } of groups) {
       const found = inOrderOfZones(clusters);

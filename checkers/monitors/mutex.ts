@@ -16,8 +16,8 @@ interface Hold {
 }
 
 /**
- * A hold with bounds on its linearization points. The lock is acquired no later than `surely` and released no earlier
- * than `until`.
+ * One period of holding the lock, with bounds on when it starts and ends. The lock is acquired no later than `surely`
+ * and released no earlier than `until`.
  */
 interface Zone {
   readonly hold: Hold;
@@ -27,7 +27,9 @@ interface Zone {
   readonly releaseTo: number;
 }
 
-/** A hold with the linearization points chosen for its acquire (`from`) and its release (`to`). */
+/**
+ * One period of holding the lock, with the linearization points chosen for its acquire (`from`) and its release (`to`).
+ */
 interface Timed {
   readonly hold: Hold;
   readonly from: number;
@@ -37,13 +39,13 @@ interface Timed {
 /**
  * Checks a lock whose clients each issue one operation at a time, in O(n log n) time. Each acquire is matched with the
  * same client's next release, and the pair is called a *hold*. The lock is definitely held from the acquire's return to
- * the release's invocation, and no two such zones may overlap (as in Gibbons and Korach, 1997). A rejected acquire must
- * overlap a point at which the lock may have been held. This fails only if the rejected acquire lies between two holds
- * and neither hold can be extended to reach it.
+ * the release's invocation. This interval is the hold's *zone*, and no two zones may overlap (as in Gibbons and Korach,
+ * 1997). A rejected acquire must overlap a point at which the lock may have been held. It is therefore a violation only
+ * if it lies between two holds and neither hold can be extended to reach it.
  *
- * An acquire or release without a client name is attributed to its process. That is a guess, so if it leads to a
- * violation, the search decides instead. The search also decides if an indeterminate operation or a hold of zero
- * duration could still explain the history.
+ * An acquire or release without a client name is attributed to its process. This is only a guess, so any violation that
+ * results from it is left to the general search to confirm. The search also takes over if an indeterminate operation or
+ * a hold of zero duration could still explain the history.
  */
 export function mutexMonitor(role: (operation: Operation) => LockRole): Monitor {
   return {
@@ -139,8 +141,8 @@ class Pairing {
 
   private mayFollow(own: Client, last: Operation, operation: Operation, isAcquire: boolean): boolean {
     if (this.returned(last) !== Infinity) return this.returned(last) < operation.call;
-    // The client's previous operation is indeterminate. Continue only if it must have taken effect, because it is a
-    // release between two acquires or an acquire followed by a release.
+    // The client's previous operation is indeterminate. Continue only if that operation must have taken effect, which
+    // is the case for a release between two acquires and for an acquire that is followed by a release.
     if (this.returned(operation) === Infinity || own.hold === undefined) return false;
     if (isAcquire) return last === own.hold.release;
     const before = own.operations.at(-2);
@@ -154,7 +156,10 @@ class Pairing {
   }
 }
 
-/** Returns the zones of all holds whose acquire or release definitely took effect, sorted by their start. */
+/**
+ * Returns the interval during which each acquire-release pair held the lock, sorted by start. A pair is skipped unless
+ * its acquire or its release definitely took effect.
+ */
 function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => number): Zone[] {
   const zones: Zone[] = [];
   for (const hold of holds) {
@@ -172,8 +177,9 @@ function zonesOf(holds: readonly Hold[], returned: (operation: Operation) => num
 }
 
 /**
- * Finds two clients that must have held the lock at the same time. Either their zones overlap, or one hold could have
- * zero duration but lies entirely inside the zone of the other.
+ * Finds two clients that must have held the lock at the same time. This happens if the intervals during which they
+ * definitely held it overlap. It also happens if one client needed the lock for only an instant, but the other held it
+ * at every possible instant.
  */
 function overlapping(zones: readonly Zone[]): [Zone, Zone] | undefined {
   let held: Zone | undefined;
@@ -203,7 +209,10 @@ function timed(zones: readonly Zone[]): Timed[] {
 
 const NO_HOLD = -1;
 
-/** Returns the index of the first hold that overlaps the rejected acquire, or `NO_HOLD` if no hold overlaps it. */
+/**
+ * Returns the index of the first period of holding the lock that overlaps the rejected acquire, or `NO_HOLD` if there
+ * is none.
+ */
 function holdAt(times: readonly Timed[], refused: Operation): number {
   const low = partitionPoint(times, ({ to }) => to <= refused.call);
   const hold = times[low];

@@ -18,9 +18,9 @@ import { sortedBy } from './sorted-by.js';
  * arXiv 2410.04581).
  *
  * A value can be removed only while no smaller value is in the queue; larger values are irrelevant. Values are
- * therefore placed greedily, smallest first. Each value is inserted as late as possible, and removed at the first point
- * after its take is invoked at which no smaller value is present. Any other choice would block larger values for
- * longer. Finding the queue empty is treated like removing a value larger than all others.
+ * therefore placed greedily, smallest first. Each value is inserted as late as possible. Once its removal has been
+ * invoked, it is removed as soon as no smaller value is present. Any other choice would block larger values for longer.
+ * Finding the queue empty is treated like removing a value larger than all others.
  */
 export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) => boolean): Monitor {
   return {
@@ -39,8 +39,8 @@ export function priorityQueueMonitor(role: RoleOf, isLess: (a: Value, b: Value) 
 }
 
 /**
- * Finds values that no completed take returned but that must have been removed. This is the case if, after a value was
- * inserted, a larger value was removed or the queue was found empty.
+ * Finds values that must have been removed, even though no completed removal returned them. A value must have been
+ * removed if, after its insertion, a larger value was removed or the queue was found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const stuck: MustBeTaken[] = [];
@@ -61,10 +61,10 @@ function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
 }
 
 /**
- * The points in time at which a removal can be linearized: one point after the invocation of each take. Values are
- * processed smallest first. While a value is in the queue, no larger value can be removed, so the value blocks every
- * point between its insertion and its removal. `blockedBy` records which value blocked each point, and all other points
- * are free.
+ * The points in time at which a removal can be linearized. There is one such point just after each removal is invoked.
+ * Values are processed smallest first. While a value is in the queue, no larger value can be removed, so the value
+ * blocks every point between its insertion and its removal. `blockedBy` records which value blocked each point, and all
+ * other points are free.
  */
 class Timeline {
   private readonly moments: Float64Array;
@@ -129,9 +129,9 @@ class Timeline {
   }
 
   /**
-   * Builds a counterexample for a take that is blocked during its whole interval, from `from` to `to`. It includes the
-   * smaller values that were in the queue during that interval and, transitively, the values that delayed their
-   * removal.
+   * Builds a counterexample for a removal that cannot take effect anywhere in its interval, from `from` to `to`. The
+   * counterexample includes the smaller values that were in the queue during that interval. It also includes,
+   * recursively, the values that delayed the removal of those smaller values.
    */
   private fault(from: number, late: readonly Operation[], to: number): MonitorVerdict {
     const blockers = new Set<Item>();

@@ -42,8 +42,8 @@ function ordered(items: Items): MonitorVerdict {
 }
 
 /**
- * Finds values that no completed dequeue returned but that must have been dequeued. This is the case if a value that
- * was enqueued later has been dequeued, or if the queue was later found empty.
+ * Finds values that must have been dequeued, even though no completed dequeue returned them. A value must have been
+ * dequeued if a value enqueued after it was dequeued, or if the queue was later found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const certain = items.filter((item) => item.take !== undefined && item.takeTo !== Infinity);
@@ -129,7 +129,7 @@ function orderGroup(group: readonly Item[], order: Operation[]): MonitorVerdict 
  * remaining enqueue has to precede it.
  */
 function interleave(sequence: readonly Item[], takes: number, order: Operation[]): void {
-  // `putTo[i]` is the earliest enqueue deadline among the items from index i onwards.
+  // `putTo[i]` is the position by which the most urgent enqueue must take effect, among the items from index i onwards.
   const putTo = new Float64Array(sequence.length + 1).fill(Infinity);
   for (let i = sequence.length - 1; i >= 0; i--)
     putTo[i] = Math.min(putTo[i + 1] as number, (sequence[i] as Item).putTo);

@@ -43,7 +43,7 @@ export class MaximumTree {
   firstAbove(from: number, to: number, bound: number): number {
     const { leaves, values } = this;
     let node = leaves + from;
-    // Visit the subtrees to the right of the path to the root, nearest first.
+    // Walk up towards the root and visit each subtree to the right of the path, starting with the nearest.
     while (!((values[node] as number) > bound)) {
       while ((node & 1) === 1) node >>>= 1;
       if (node === 0) return -1;
@@ -83,7 +83,7 @@ export class CoverTree {
     const { whole, least } = this;
     let low = this.leaves + from;
     let high = this.leaves + to + 1;
-    // Every updated node lies on or next to the path from one of the two ends to the root.
+    // Every updated node lies on or next to one of two paths, which lead from the ends of the range up to the root.
     let left = low;
     let right = high - 1;
     for (; low < high; low >>>= 1, high >>>= 1) {
@@ -113,7 +113,7 @@ export class CoverTree {
     let above = 0;
     for (let up = node >>> 1; up >= 1; up >>>= 1) above += whole[up] as number;
     while ((least[node] as number) + above > 0) {
-      // Move to the nearest subtree to the right of the path to the root.
+      // Walk up towards the root until there is a subtree to the right, and move to that subtree.
       while ((node & 1) === 1) {
         node >>>= 1;
         above -= whole[node] as number;

@@ -16,8 +16,8 @@ export function inOrderOfRanks(
 ): MonitorVerdict {
   const order: Operation[] = [];
   let latest: Operation | undefined;
-  // The first operation with a higher rank than `latest`. The counterexample may need it to prove that the ranks
-  // differ, for example if it is a read that saw `latest` but not a later update.
+  // The first operation with a higher rank than `latest`. The counterexample may need this operation to prove that the
+  // ranks differ. For example, it may be a read that saw `latest` but not a later update.
   let behind: Operation | undefined;
   let highest = -1;
   // The most recently invoked operation of the current rank. It constrains only operations of higher ranks.

@@ -69,7 +69,7 @@ function clustersOf(model: AnyModel, operations: readonly Operation[], cut: numb
   }
   const initial = clusters[0] as Cluster;
   initial.firstReturn = -1;
-  // Indeterminate writes that no read observed need not have happened.
+  // Drop indeterminate writes that no read observed, since they may never have taken effect.
   return clusters.filter((cluster) => cluster === initial || cluster.firstReturn !== Infinity);
 }
 
@@ -77,7 +77,7 @@ export function newCluster(): Cluster {
   return { write: undefined, reads: [], first: undefined, last: undefined, firstReturn: Infinity, lastCall: -1 };
 }
 
-/** Extends a cluster's bounds to include an operation. */
+/** Updates the cluster's first return and last invocation to account for another operation. */
 export function widen(cluster: Cluster, operation: Operation, returned: number): void {
   if (cluster.first === undefined || returned < cluster.firstReturn) cluster.first = operation;
   if (cluster.last === undefined || operation.call > cluster.lastCall) cluster.last = operation;
@@ -97,7 +97,7 @@ function unexplainedValue(initial: Cluster, clusters: readonly Cluster[]): Monit
   return undefined;
 }
 
-/** Orders the clusters by their zones, keeping each cluster's operations together. */
+/** Orders the clusters by their zones (see `registerMonitor`), keeping the operations on each value together. */
 export function inOrderOfZones(clusters: readonly Cluster[]): MonitorVerdict {
   const begin = ({ firstReturn, lastCall }: Cluster): number => Math.min(firstReturn, lastCall) + 1;
   const end = ({ firstReturn, lastCall }: Cluster): number => Math.max(firstReturn, lastCall);
@@ -119,7 +119,10 @@ export function inOrderOfZones(clusters: readonly Cluster[]): MonitorVerdict {
   return { verdict: 'ok', order };
 }
 
-/** Returns the operations that determine a value's zone. */
+/**
+ * Returns the operations that determine when the register must hold a value: the write, the first operation to return
+ * and the last operation to be invoked.
+ */
 function witnesses({ write, first, last }: Cluster): Operation[] {
   return [...new Set([write, first, last])].filter((operation) => operation !== undefined);
 }

@@ -52,8 +52,8 @@ function ordered(items: Items): MonitorVerdict {
 }
 
 /**
- * Finds values that no completed pop returned but that must have been popped. This is the case if, after a value was
- * pushed, a value below it was popped or the stack was found empty.
+ * Finds values that must have been popped, even though no completed pop returned them. A value must have been popped
+ * if, after it was pushed, a value below it was popped or the stack was found empty.
  */
 function mustBeTaken({ items, foundNothing }: Items): MustBeTaken[] {
   const nothing = foundNothing.reduce<Operation | undefined>(
@@ -93,8 +93,9 @@ class Nesting {
   private readonly lastCovered: Int32Array;
   private readonly cover: CoverTree;
   private readonly ends: MaximumTree;
-  // Segment trees for finding a bottom item. Each item starts in `puts`, with the negated invocation position of its
-  // push. Once its push can come first in its part, the item moves to `takes`, with the return position of its pop.
+  // Segment trees for finding an item that can be at the bottom of the stack. Each item starts in `puts`, which stores
+  // the negated invocation position of its push. Once the item can be pushed before all others in its range, it moves
+  // to `takes`, which stores the return position of its pop.
   private readonly takes: MaximumTree;
   private readonly puts: MaximumTree;
 
@@ -184,8 +185,8 @@ function isPart(entry: Operation | readonly [number, number]): entry is readonly
 }
 
 /**
- * Inserts the items whose push and pop can happen at the same instant into the order of the remaining items, each at a
- * point that real time allows.
+ * Merges the items that can be pushed and popped at the same instant into the order of the other items. Each push-pop
+ * pair is placed at a point that real time allows.
  */
 function withInstants(nested: readonly Operation[], group: readonly Item[], order: Operation[]): void {
   const instants = group.filter((item) => item.takeFrom < item.putTo);

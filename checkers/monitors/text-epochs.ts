@@ -18,7 +18,7 @@ export interface Updates {
 export interface Epoch {
   /** The write that starts the epoch, or undefined for the first epoch. */
   readonly begin: Operation | undefined;
-  /** The longest read. Every other read of the epoch returns a prefix of it. */
+  /** The read that returned the longest string. Every other read in the epoch returns a prefix of that string. */
   readonly longest: Read;
   readonly fragments: readonly number[];
   /**
@@ -32,7 +32,10 @@ export function violation(...part: readonly Operation[]): MonitorVerdict {
   return { verdict: 'violation', part: [...new Set(part)] };
 }
 
-/** Groups reads into epochs. Returns undefined if a read could belong to more than one epoch. */
+/**
+ * Groups reads into epochs, which are the periods between two writes. Returns undefined if a read could belong to more
+ * than one epoch.
+ */
 export function epochsOf(
   reads: readonly Read[],
   fragments: TextFragments,
@@ -77,7 +80,7 @@ function epochOf(
 /** The monitor gives up if it has to distinguish more than this many writes of the same string. */
 const SAME_WRITES_MAX = 8;
 
-/** Finds the write that started a read's epoch, by looking at which written string the read begins with. */
+/** Finds the most recent write before a read, by checking which written string the read's result begins with. */
 class EpochStarts {
   /**
    * `returns` holds the return positions of all writes, sorted. `latestCalls[i]` is the latest invocation among writes
@@ -99,8 +102,8 @@ class EpochStarts {
   }
 
   /**
-   * Returns the write that the read's result begins with. Returns undefined for the first epoch, which starts with an
-   * append to the empty string, and `several` if the answer is ambiguous.
+   * Returns the write whose value the read's result begins with. Returns undefined if the result was built only by
+   * appends to the initial empty string, and `several` if the answer is ambiguous.
    */
   of(first: number, read: Operation): Operation | undefined | 'several' {
     const { writes, appends } = this.updates[first] as Updates;

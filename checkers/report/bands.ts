@@ -4,7 +4,7 @@ import { showValue } from '../values.js';
 /** A time interval during which a fault was active or a node was the leader. */
 export interface EvidenceBand {
   readonly from: number;
-  /** Null if the band lasts until the end of the history. */
+  /** Null if the interval lasts until the end of the history. */
   readonly to: number | null;
   readonly text: string;
   readonly kind: 'fault' | 'leader';
@@ -30,14 +30,15 @@ interface OpenBand {
   readonly name: string;
 }
 
-// The prefixes of nemesis operations that end a fault or a leadership.
+// A nemesis operation whose name starts with one of these words ends a fault or a node's time as leader.
 const ENDS = /^(stop|heal|end|resume|restart|recover|reset|fast|unclog)/;
 const BEGINS_OR_ENDS = /^(start|stop|begin|end|heal)[-_]?/;
 
 /**
- * Extracts the intervals of faults and leaderships from nemesis events. For example, a partition lasts from
- * `start-partition` to `stop-partition`. A leadership lasts from one `leader` event to the next. splitbrain's own
- * histories use `start-leader` and `stop-leader` instead, so they can show two simultaneous leaders.
+ * Uses the nemesis events to find the intervals during which each fault was active and each node was the leader. For
+ * example, a partition lasts from `start-partition` to `stop-partition`. A node is the leader from its `leader` event
+ * until the next one. splitbrain's own histories use `start-leader` and `stop-leader` instead, so they can show two
+ * leaders at the same time.
  */
 export function bandsOf(history: History, timed: boolean): EvidenceBand[] {
   const bands: OpenBand[] = [];

@@ -10,7 +10,7 @@ export interface Drawn {
   readonly part: readonly ShownOperation[];
   /** Operations that return after this history position are drawn as still pending. */
   readonly cut: number;
-  /** The operation to highlight, by the `index` of its invocation, or -1 for none. */
+  /** The operation to highlight, identified by the `index` of its invocation, or -1 for none. */
   readonly fitsNowhere: number;
   readonly why: string;
 }

@@ -19,11 +19,11 @@ export interface EvidenceBar {
 export interface EvidenceFinding {
   readonly title: string;
   readonly says: string;
-  /** The ids of the bars involved. */
+  /** The ids of the operations involved, as in `EvidenceBar.id`. */
   readonly operations: readonly number[];
   /** The id of the operation that cannot be linearized, or -1 if the violation has no single such operation. */
   readonly fitsNowhere: number;
-  /** Legal partial orders of the operations, longest first, each with its final state. */
+  /** Legal orders of some of the operations, longest first. Each order comes with its final state. */
   readonly orders: readonly { readonly operations: readonly number[]; readonly state: string }[];
   /** The edges of a cycle, each with its explanation. */
   readonly steps: readonly (EvidenceArrow & { readonly says: string })[];
@@ -43,8 +43,8 @@ export interface EvidenceOrder {
   readonly of: string;
   readonly operations: readonly number[];
   /**
-   * The linearization point of each operation, in the time unit of the bars. Null if the order does not respect real
-   * time.
+   * The linearization point of each operation, in the same time unit as the timeline. Null if the order does not
+   * respect real time.
    */
   readonly moments: readonly number[] | null;
 }

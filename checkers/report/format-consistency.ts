@@ -20,7 +20,7 @@ const OTHER_OPERATIONS = 'only checked for reads and writes, and this history ha
  * each violation.
  */
 export function formatConsistency(all: ConsistencyResult, options: FormatOptions = {}): string {
-  // Omit the row of an alias if the level that it refers to is already listed.
+  // If a level was requested under an alias and is also listed under its current name, omit the row for the alias.
   const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== currentName(level)) };
   const paint = painter(options.colour === true);
   const counted = paint.dim(`${result.operations} operations, model ${result.model}`);

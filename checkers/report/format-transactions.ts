@@ -89,7 +89,10 @@ function openLevels({ levels, graph }: TransactionsResult, paint: Painter): stri
   ];
 }
 
-/** Formats a table of all levels, the SQL phenomena found, and the smallest evidence for each violated level. */
+/**
+ * Formats a table of all isolation levels, followed by the SQL phenomena that were found and the smallest
+ * counterexample for each violated level.
+ */
 function lattice(result: TransactionsResult, paint: Painter, counted: string, columns: number): string[] {
   const { strongest, verdict, levels, counts } = result;
   const left = strongest.length === 0 ? 'every level is violated' : `strongest not ruled out: ${strongest.join(', ')}`;

@@ -32,7 +32,8 @@ export function formatVerdict(result: LinearizabilityResult, options: FormatOpti
     .slice(0, KEYS_SHOWN)
     .map((key) => violation(key, paint, counted, options.columnsMax ?? COLUMNS_MAX));
   if (violated.length > KEYS_SHOWN) parts.push(`  and ${violated.length - KEYS_SHOWN} more keys`);
-  // Without evidence, the check stops at the first violation by design, so the other keys are not worth mentioning.
+  // If no evidence was requested, the check deliberately stops at the first violation, so there is no need to list the
+  // unchecked keys.
   const isExplained = violated.some((key) => key.evidence !== undefined);
   return [...parts, ...(isExplained ? leftOpen(result.keys, paint) : [])].join('\n');
 }
@@ -60,7 +61,7 @@ function undecided(result: LinearizabilityResult, paint: Painter, counted: strin
   return [head, ...lines].join('\n');
 }
 
-/** Describes the possible states at the position that the frontier reached. */
+/** Describes the states that were still possible at the point where the check stopped. */
 function describeFrontier({ frontier }: KeyVerdict): string {
   const first = frontier?.shown[0];
   if (frontier === undefined || first === undefined) return '';

@@ -36,13 +36,15 @@ interface Span {
   readonly to: number | null;
 }
 
-/** When a linearization point is chosen, room is left for at most this many subsequent operations. */
+/**
+ * When choosing an operation's linearization point, leave room for at most this many of the operations that follow it.
+ */
 const AHEAD_MAX = 16;
 
 /**
- * Assigns increasing linearization points to an order, each between its operation's invocation and return. Returns
- * undefined if the order contradicts the timestamps. This can happen because a serializable history need not respect
- * real time, or because clocks disagree with the event order.
+ * Chooses an increasing sequence of linearization points for the operations of an order. Each point lies between its
+ * operation's invocation and return. Returns undefined if the order contradicts the timestamps, which can happen
+ * because a serializable history need not respect real time, or because clocks disagree with the event order.
  */
 export function momentsOf(spans: readonly Span[]): readonly number[] | undefined {
   const latest = new Array<number>(spans.length);

@@ -10,7 +10,10 @@ import type { EvidenceArrow, EvidenceData, EvidenceFinding, Picture } from './ev
 export type TransactionsFound = Pick<TransactionsResult, 'verdict' | 'anomalies'> &
   Partial<Pick<TransactionsResult, 'strongest'>> & { readonly consistency: string };
 
-/** Builds the findings for transactions: each anomaly with its cycle, or with arrows between its two transactions. */
+/**
+ * Builds the diagram data for a transaction result. Each anomaly is shown with its dependency cycle or, if it has no
+ * cycle, with arrows between the two transactions involved.
+ */
 export function pictureOfTransactions(found: TransactionsFound): Picture {
   const findings = found.anomalies.map((one): EvidenceFinding => ({
     title: [one.name, one.alias, one.sql && `SQL: ${one.sql}`].filter((name) => name !== undefined).join(', '),
@@ -27,15 +30,16 @@ export function pictureOfTransactions(found: TransactionsFound): Picture {
 }
 
 /**
- * Builds the findings for linearizability: one per violated key, highlighting the operation that cannot be linearized.
+ * Builds the diagram data for a linearizability result. Each key with a violation gets one entry, which highlights the
+ * operation that cannot be linearized.
  */
 export function pictureOfKeys({ verdict, keys }: Pick<LinearizabilityResult, 'verdict' | 'keys'>): Picture {
   return { verdict, title: headOf(verdict, 'linearizable'), findings: keysFound(keys) };
 }
 
 /**
- * Builds the findings for consistency levels. If a level is violated only because a weaker level is violated, it gets
- * no finding of its own.
+ * Builds the diagram data for a consistency result. If a level is violated only because a weaker level is violated, it
+ * gets no entry of its own.
  */
 export function pictureOfLevels({ verdict, levels, strongest, linearizability }: ConsistencyResult): Picture {
   const findings = keysFound(linearizability?.keys ?? []);

@@ -36,8 +36,8 @@ export function checkSingleOperations(
 }
 
 /**
- * Turns a vacuous `ok` into `undecided`. With the level `all`, an undecided result is also rewritten, because it may
- * still report that some levels hold.
+ * Changes an `ok` verdict to `undecided` if the history passed only because it tested nothing. When all levels were
+ * requested, an `undecided` result is rewritten too, because it may still report that some levels hold.
  */
 function unlessVacuous(judgement: Judgement, level: string | undefined, why: () => string | null): Judgement {
   const claimsToHold = judgement.verdict === 'ok' || (judgement.verdict === 'undecided' && level === 'all');

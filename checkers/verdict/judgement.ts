@@ -46,7 +46,10 @@ export interface Judged<Kind extends string, Result> {
 export interface FoundOrder {
   /** The key whose operations are ordered, or an empty string for an order of all operations. */
   readonly of: string;
-  /** The operations, by the `index` of their invocation. An interval-sequential operation appears twice. */
+  /**
+   * The operations, identified by the `index` of their invocation. An operation that takes effect in two steps appears
+   * twice.
+   */
   readonly operations: readonly number[];
 }
 
@@ -59,7 +62,7 @@ export interface Breach {
   readonly at: number | undefined;
   readonly evidence: {
     readonly key?: Value;
-    /** The operations involved, by the `index` of their invocation. */
+    /** The operations involved, identified by the `index` of their invocation. */
     readonly operations: readonly number[];
     readonly explanation?: string;
   };

@@ -21,7 +21,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
   };
 }
 
-/** Describes the violation by the first anomaly that the level forbids. */
+/** Describes the violation, using the first anomaly that the requested level forbids. */
 function violationOf({ consistency, anomalies }: TransactionsResult): Breach {
   const found = anomalies.find((anomaly) => breaks(anomaly, consistency));
   if (found === undefined) {

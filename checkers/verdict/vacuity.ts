@@ -17,7 +17,8 @@ const NO_ANSWERS = 'no operation is known to have taken effect';
 const NO_READS = 'no read succeeded, so no result was compared with the writes';
 
 /**
- * Returns the reason why checking `level` on this history of operations would be vacuous, or null if it would not be.
+ * Explains why this history would pass a check of `level` without testing anything. Returns null if the check is
+ * meaningful.
  */
 export function whyOperationsVacuous(history: History, model: AnyModel, level: string): string | null {
   const { answersMin = 1 } = model;
@@ -31,7 +32,8 @@ export function whyOperationsVacuous(history: History, model: AnyModel, level: s
   if (compared.length === 0) return NO_READS;
   if (compared.length < answersMin) return `model ${model.name} needs at least ${answersMin} results to compare`;
   const updates = operations.filter((one) => !isPure(model, one));
-  // A write that timed out has taken effect if a read returned something other than the initial state.
+  // Even if no write was acknowledged, one of them must have taken effect if a read returned something other than the
+  // initial state.
   const seesInitial = (one: Operation): boolean => after(model, model.init(one.key), one).length > 0;
   if (updates.length > 0 && !updates.some(isApplied) && compared.every(seesInitial)) return noWriteApplied(updates);
   const precondition = PRECONDITIONS.get(level);
@@ -44,8 +46,8 @@ export function whyOperationsVacuous(history: History, model: AnyModel, level: s
 }
 
 /**
- * Returns the reason why an isolation check on this history of transactions would be vacuous, or null if it would not
- * be.
+ * Explains why this history of transactions would pass an isolation check without testing anything. Returns null if the
+ * check is meaningful.
  */
 export function whyTransactionsVacuous(history: History, { kind, initial }: TransactionOptions): string | null {
   const reads = ({ outcome, operations }: Transaction): boolean =>
@@ -81,8 +83,8 @@ interface Precondition {
 }
 
 /**
- * The preconditions of levels that constrain only certain operations. A history without such operations does not test
- * the level.
+ * Some consistency levels only constrain certain patterns of operations, such as a read that follows a write by the
+ * same client. This table lists the pattern that a history must contain in order to test each of these levels.
  */
 const PRECONDITIONS: ReadonlyMap<string, Precondition> = new Map([
   [
@@ -121,7 +123,7 @@ function inSession(
 /** True if at least one read does not overlap any write to its key. The accesses must be in invocation order. */
 function hasQuietRead(accesses: readonly ClientAccess[]): boolean {
   const writesEnd = new Map<string, number>();
-  // For each key, the earliest return of a read that began after all writes so far had ended.
+  // For each key, the earliest return among the reads that began after all previous writes had ended.
   const readEnd = new Map<string, number>();
   for (const { isRead, key, call, return: end } of accesses) {
     const name = canonical(key);

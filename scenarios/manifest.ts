@@ -2,18 +2,18 @@ import type { Experiment } from './experiments/experiment.js';
 import type { ScenarioDefinition } from './schema/scenario.js';
 
 export interface ManifestEntry {
-  /** The folders in protocols/ that this part of the catalogue introduces. */
+  /** The folders in protocols/ that contain the protocols introduced by this part of the catalogue. */
   readonly protocols: readonly string[];
   /** Loads only this part of the catalogue and the protocols that it uses. */
   readonly load: () => Promise<{ readonly scenarios: readonly (ScenarioDefinition | Experiment)[] }>;
 }
 
 /**
- * The built-in protocols and scenarios: one entry for each folder in scenarios/catalogue/, in the order that
- * `splitbrain list` prints them.
+ * The built-in protocols and scenarios. There is one entry for each folder in scenarios/catalogue/, in the order in
+ * which `splitbrain list` prints them.
  *
- * Code that needs everything synchronously uses lists of static imports, which are generated from this manifest. After
- * adding an entry, update them with `npm run register`.
+ * Code that needs to load all of them synchronously uses lists of static imports, which are generated from this
+ * manifest. After adding an entry, run `npm run register` to regenerate those lists.
  */
 export const manifest: Readonly<Record<string, ManifestEntry>> = {
   raft: { protocols: ['raft'], load: () => import('./catalogue/raft/index.js') },

@@ -12,8 +12,8 @@ export function nearest(name: string, known: readonly string[]): string {
   const like = nearestName(name, known);
   if (like !== undefined) return `did you mean ${like}?`;
   if (known.length <= LISTED_MAX) return `available: ${known.join(', ')}`;
-  // If all names have a prefix such as `raft/`, list the prefixes. The first few names would all share one prefix,
-  // which is less helpful.
+  // If all names have a prefix such as `raft/`, list the prefixes. That is more helpful than listing the first few
+  // names, which would all have the same prefix.
   const folders = [...new Set(known.map((one) => one.replace(/[^/]+$/, '…')))];
   if (!folders.includes('…')) return `available: ${folders.join(', ')} (\`splitbrain list\` shows all ${known.length})`;
   return `available: ${known.slice(0, LISTED_MAX).join(', ')}, and ${known.length - LISTED_MAX} more`;

@@ -1,7 +1,8 @@
 // This file is separate from the repro schema, so that importing it does not load zod.
 
 /**
- * The seed from which random choices are drawn during a recovery period. Repro files spell it `recovery` (`peace` in
- * older releases). Internally it is still `peace`, because changing the seed would change the random numbers.
+ * The seed for the random choices made during the recovery period, after the faults have ended. Repro files call this
+ * seed `recovery`, and older releases called it `peace`. The internal value is still `peace`, because a different seed
+ * string would produce different random numbers.
  */
 export const RECOVERY_SEED = { written: 'recovery', internal: 'peace' } as const;

@@ -1,7 +1,7 @@
 import type { ScenarioInput } from '../schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from './key-value-workload.js';
 
-/** The settings shared by the disk-fault storms of all stores. */
+/** The settings shared by every store's disk-fault scenario, which combines frequent crashes with failing disks. */
 export const damagedDisks = {
   summary: 'Nodes restart constantly while disks sync late, tear writes, corrupt data, fill up or become unreadable.',
   nodes: 5,

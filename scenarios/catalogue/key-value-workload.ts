@@ -46,10 +46,10 @@ export const sometimesVeryLate = {
 } as const;
 
 /**
- * Delivery order properties, based on the marks enabled by `options: { marksDeliveries: true }`. `total` requires all
- * nodes to deliver commands in the same order, however often clients retried them. `primary` is Zab's primary order
- * (2011): the broadcasts of one primary are delivered in order and without gaps. It identifies messages by zxid, and
- * applies only to runs in which no node is primary twice.
+ * Properties about the order of delivery. They use the marks that `options: { marksDeliveries: true }` enables. `total`
+ * requires all nodes to deliver commands in the same order, even if clients retried them. `primary` is Zab's primary
+ * order (2011): the broadcasts of one primary are delivered in order and without gaps. The `primary` property
+ * identifies messages by zxid, and applies only to runs in which no node becomes primary twice.
  */
 export const deliveryOrder = {
   total: { property: 'uniform total order', deliver: { mark: 'delivered' }, message: 'command' },

@@ -35,8 +35,8 @@ export function happens(name: string, event: EventPattern, within: string): Prop
 }
 
 /**
- * Requires some node to emit this mark after the first request, and no later than `within` after the last fault. In
- * contrast to `happens`, the mark still counts if that node crashes later.
+ * Requires some node to emit this mark after the first request, and no later than `within` after the last fault. Unlike
+ * `happens`, this property still holds if the node crashes after emitting the mark.
  */
 export function marksOnce(name: string, mark: string, within: string): Property {
   const beforeFirstRequest = { inside: { enter: { event: 'invoke' }, leave: { event: 'halt' }, max: 0 } } as const;

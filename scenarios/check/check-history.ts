@@ -38,7 +38,10 @@ interface Recorded<T> {
   readonly source: string;
 }
 
-/** The settings of the run that produced a history. Each applies unless the user gave the corresponding option. */
+/**
+ * The settings of the run that produced a history. Each setting is used unless the user overrides it with the
+ * corresponding option.
+ */
 export interface RecordedSettings {
   readonly model?: Recorded<string>;
   /** The initial value of registers; null if they start empty. */
@@ -54,7 +57,7 @@ export interface Asked {
   readonly consistency: string | undefined;
   readonly staleness?: StalenessBound | undefined;
   readonly settleUs?: Micros | undefined;
-  /** The initial value of every object. If undefined, `recorded` or the history determines it. */
+  /** The initial value of every object. If undefined, it is taken from `recorded` or inferred from the history. */
   readonly initial?: Value | undefined;
   readonly nil?: 'absent' | 'unknown' | undefined;
   readonly recorded?: RecordedSettings;
@@ -64,8 +67,8 @@ export interface Asked {
 }
 
 /**
- * A check result. `model` is the model that the operations were checked against. A result for transactions has no
- * model, and contains the `initial` register values instead.
+ * The result of checking a history. `model` is the model that the operations were checked against. Transactions are
+ * checked without a model, so their result contains the `initial` register values instead.
  */
 export type CheckedHistory =
   | CheckedWith
@@ -245,7 +248,10 @@ export function certify(judged: CheckedHistory, { history }: ReadHistory): boole
   throw new InternalError(`the certificate for the verdict ${judged.judgement.verdict} is invalid: ${fault}`);
 }
 
-/** @returns true if the certificate is valid, false if there is none, or a description of its defect. */
+/**
+ * @returns true if the certificate is valid, false if there is no certificate, or a string that says why the
+ *   certificate is invalid.
+ */
 function certified(judged: CheckedHistory, history: ReadHistory['history']): boolean | string {
   const { judgement, model } = judged;
   if (judgement.verdict === 'undecided') return false;

@@ -12,7 +12,7 @@ export interface CheckCoverage {
   readonly reason: string | null;
   /**
    * True if the scenario requests the check and neither disables it nor sets `requireInput: false`. A run is
-   * `undecided` if a required check had no input.
+   * `undecided` if it produced nothing for a required check to examine.
    */
   readonly isRequired: boolean;
 }
@@ -28,7 +28,9 @@ export interface CheckResults {
 const MEASURED = 'history is "measured", so operations and events are not kept';
 const FAULTS_TO_THE_END = 'the faults last until the run ends';
 
-/** Lists every check of the protocol and the scenario, with a reason for each one that was not checked. */
+/**
+ * Lists every check that the protocol or the scenario defines. Each check that was not performed comes with a reason.
+ */
 export function coverageOf(scenario: Scenario, results: CheckResults): CheckCoverage[] {
   const idle = new Map(results.result.invariantsNotChecked.map(({ check, reason }) => [check, reason]));
   const invariants = (scenario.protocol.invariants ?? []).map(({ name }) => optional(name, idle.get(name) ?? null));

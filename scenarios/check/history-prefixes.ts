@@ -26,7 +26,7 @@ export interface CheckedWith {
   readonly model: AnyModel;
 }
 
-/** Assumptions behind a verdict that neither the history nor the user specified. */
+/** Assumptions that the checker had to make because neither the history nor the user provided the information. */
 interface Assumed {
   /** One line per assumption. */
   readonly says: readonly string[];
@@ -37,10 +37,10 @@ interface Assumed {
 /**
  * Checks a history that does not state the initial values of its registers, or what a read of null means.
  *
- * Unless `initial` is given, the initial values are guessed from the reads. A guess can hide a bug: a read of 4 before
- * any write is correct if the register starts at 4, and is garbage otherwise. Therefore only the two conventional
- * initial states, all registers empty and all registers 0, can give `ok`. A history that passes only with another guess
- * is `undecided`.
+ * Unless `initial` is given, the initial values are guessed from the reads. A guess can hide a bug: a read that returns
+ * 4 before any write is correct if the register starts at 4, and is a violation otherwise. The verdict can therefore be
+ * `ok` only for the two conventional initial states, in which all registers are empty or all are 0. A history that
+ * passes only with some other guess is `undecided`.
  */
 export function checkWithout(
   history: History,
@@ -79,7 +79,8 @@ export function checkTransactionsWithout(
     const guessed = fromGuess(judge(initial), shown, startsAt(shown));
     return { judgement: withAssumptions(guessed.judgement, guessed.assumed), initial };
   } catch (error) {
-    // A transaction writes the guessed value to another key, so that key cannot have started with it.
+    // The history contains a write of the guessed value, which conflicts with using it as an initial value, so discard
+    // the guess.
     if (error instanceof HistoryError && !isConventional(shown)) return { judgement, initial: given };
     throw error;
   }
@@ -93,7 +94,10 @@ function isConventional(guess: readonly FirstValue[]): boolean {
   return guess.every(({ value }) => value === 0) || guess.every(({ value }) => isEmptyValue(value));
 }
 
-/** Adjusts the result of a check that used guessed initial values. */
+/**
+ * Adjusts the result of a check that used guessed initial values. The guess is reported as an assumption, and `ok`
+ * becomes `undecided` unless the guessed values are all 0 or all empty.
+ */
 function fromGuess(judgement: Judgement, guess: readonly FirstValue[], says: string): Omit<Found, 'model'> {
   if (judgement.verdict === 'violation' || isConventional(guess))
     return { judgement, assumed: [{ says: [says], initial: guess }] };

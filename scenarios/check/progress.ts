@@ -16,8 +16,8 @@ import type { Scenario } from '../schema/scenario.js';
 export type Progress = { readonly unjudged: string } | { readonly unjudged: null; readonly broken: Violation | null };
 
 /**
- * The time limit normally starts with the recovery period. If clients stay idle for more than this fraction of the
- * limit, it starts at their first request instead.
+ * The time limit normally starts at the beginning of the recovery period. If clients then stay idle for more than this
+ * fraction of the limit, the limit is counted from their first request instead.
  */
 const THINK_FRACTION_MAX = 0.1;
 
@@ -45,7 +45,8 @@ export function checkProgress(
   const to = from + progress;
   if (history.some((event) => isServed(event) && event.time > from && event.time <= to))
     return { unjudged: null, broken: null };
-  // One success is enough to pass, but a violation can be reported only if clients were active until the deadline.
+  // A single successful operation is enough to pass. To report a violation, however, clients must have kept sending
+  // requests until the deadline.
   const asking = Math.min(clients?.stop ?? until, until);
   if (to > asking) {
     const end = asking === until ? 'the run ended' : 'clients stopped';
@@ -89,9 +90,10 @@ export function unansweredRequests({ clients }: Scenario, { history, quietSince 
 }
 
 /**
- * Returns the first time at or after `from` at which a client was sending a request. A client without retries sends
- * only once, at the start of an operation. For example, n1 crashes for 300 ms and loses the requests of both clients,
- * which then wait for their one-second timeout. Until they send new requests, the system has nothing to answer.
+ * Returns the first time at or after `from` at which a client was sending a request. A client that does not retry sends
+ * its request only once, at the start of an operation. For example, suppose that n1 crashes for 300 ms and loses the
+ * requests of both clients, which then wait for their one-second timeout. The system has nothing to answer until the
+ * clients send new requests.
  */
 function askingSince(history: readonly HistoryEvent[], from: Micros, retries: boolean): Micros | null {
   const open = new Set<HistoryEvent['process']>();

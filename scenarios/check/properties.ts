@@ -40,7 +40,7 @@ export interface Observation {
   readonly end: Micros;
   /** False if the run stopped early, in which case its later events are unknown. */
   readonly finished: boolean;
-  /** The marks that the protocol declares, if it does. */
+  /** The marks that the protocol declares, if any. */
   readonly marks?: readonly string[] | undefined;
   /** If set, the reason why liveness is not required in this run. */
   readonly livenessWaived?: string | undefined;

@@ -9,7 +9,7 @@ type Marks = AnyProtocol['marks'];
  * Detects a property that held vacuously. Mutual exclusion, for example, holds in every run in which no node enters the
  * critical section, and also if the scenario misspells the `enter` mark.
  *
- * @param marks the marks that the protocol declares, if it does.
+ * @param marks the marks that the protocol declares, if any.
  * @returns a description of the missing input, or null if the property was exercised.
  */
 export function missingInput(property: Property, events: Events, marks: Marks): string | null {
@@ -54,9 +54,10 @@ function whyAbsent(pattern: EventPattern, events: Events, field?: string): strin
 }
 
 /**
- * Explains why a condition could never have changed during the run, or returns null if it could. A property such as
- * "this event never happens" is meaningful even if no event matches, as long as the event was possible. The event was
- * impossible if the protocol has no such mark, or if it is the outcome of a request that no client sent.
+ * Explains why a condition could never have changed during the run, or returns null if it could have. A property such
+ * as "this event never happens" is meaningful even if no event matches, as long as the event was possible. An event is
+ * impossible if it is a mark that the protocol does not declare, or if it is the outcome of a request that no client
+ * sent.
  */
 function whyConstant(condition: Condition, events: Events, marks: Marks): string | null {
   if ('not' in condition) return whyConstant(condition.not, events, marks);

@@ -2,12 +2,13 @@ import type { Micros, NetworkConfig } from '../../engine/index.js';
 import type { Added } from '../run/added.js';
 
 /**
- * Returns the start of the recovery period, from which the time limits of `progress` and temporal properties are
- * counted. The scenario's author is assumed to have allowed for the scenario's own network and script. Besides added
- * faults, two things that the fuzzer can add delay the recovery period:
+ * Returns the start of the recovery period. The time limits of `progress` and of temporal properties are counted from
+ * this point. The limits are assumed to allow for the scenario's own network settings and script. Besides extra faults,
+ * the fuzzer can add two things that delay the recovery period:
  *
- * - A higher message loss rate than the scenario's. The loss lasts for the whole run, so there is no recovery period:
- *   at 15% loss, three clients can go two seconds without a successful operation even if the protocol is correct.
+ * - A higher message loss rate than the scenario specifies. The loss lasts for the whole run, so there is no recovery
+ *   period. At 15% loss, three clients can go two seconds without a successful operation even if the protocol is
+ *   correct.
  * - An administrative request, such as a leadership transfer or a membership change.
  *
  * @param quietSince the time at which the last fault began or ended

@@ -13,7 +13,9 @@ function lacksLateReads(judgement: Judgement | null): boolean {
   );
 }
 
-/** Returns the reason if the run, or a checker that had input, stopped before reaching a result. */
+/**
+ * Explains why the run or one of its checkers stopped before reaching a result. A checker that had no input is ignored.
+ */
 export function whyUnfinished({ result, judgement, properties }: CheckResults): string | null {
   if (result.ending !== 'finished') return result.endingMessage;
   const lacksInput = judgement?.isUnanswered === true || lacksLateReads(judgement);
@@ -22,7 +24,7 @@ export function whyUnfinished({ result, judgement, properties }: CheckResults): 
   return stopped === undefined ? null : `${stopped.property} could not be checked: ${stopped.says ?? ''}`;
 }
 
-/** Returns the reason if a check that the scenario requires had no input. */
+/** Returns an explanation if a required check was skipped because it had no input. */
 export function whyUnchecked(coverage: readonly CheckCoverage[]): string | null {
   const idle = coverage.find(({ isRequired, reason }) => isRequired && reason !== null);
   return idle === undefined ? null : `${idle.check} was not checked: ${idle.reason}`;

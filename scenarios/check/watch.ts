@@ -20,8 +20,8 @@ export interface OnlineFindings {
 }
 
 /**
- * Observes a run. It collects the events that properties need and, in online mode, stops the run when the history or a
- * property is violated.
+ * Observes a run and collects the events needed to check properties. In online mode, it also stops the run as soon as
+ * the history violates the consistency level or a property fails.
  */
 export class Watch {
   readonly events: ObservedEvent[] = [];

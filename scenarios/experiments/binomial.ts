@@ -4,15 +4,15 @@ import type { Comparison } from './experiment.js';
 export const Z_9999 = 3.890592;
 const TAIL = 0.00005;
 /**
- * If the variance of the number of successes is below this value, the normal approximation is too inaccurate for tails
- * of 0.005%.
+ * The smallest variance of the success count for which the normal approximation is used. Below this value, the
+ * approximation is too inaccurate for tail probabilities of 0.005%.
  */
 const VARIANCE_MIN = 100;
 
 /**
- * Returns the interval that contains the observed frequency with 99.99% probability. At this level, a table of fifty
- * measurements fails by chance for about one seed in 200. If few successes or few failures are expected, the interval
- * is computed from the exact binomial distribution.
+ * Returns the interval that contains the observed frequency with 99.99% probability. At this confidence level, an
+ * experiment with fifty measurements fails by chance in about one run out of 200. If few successes or few failures are
+ * expected, the interval is computed from the exact binomial distribution.
  */
 export function frequencyInterval(probability: number, trials: number): { readonly from: number; readonly to: number } {
   if (probability > 0.5) {

@@ -110,7 +110,10 @@ function daysIn(year: number, month: number): number {
   return month === 2 ? (isLeap ? 29 : 28) : [4, 6, 9, 11].includes(month) ? 30 : 31;
 }
 
-/** Uses the Gregorian calendar with years that start in March, so that the leap day comes last. */
+/**
+ * Returns the number of days since 1970-01-01 in the Gregorian calendar. The calculation treats March as the first
+ * month, so that the leap day falls at the end of the year.
+ */
 function daysSince1970(year: number, month: number, day: number): number {
   const shifted = month > 2 ? year : year - 1;
   const sinceMarch = Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 1;

@@ -58,7 +58,10 @@ const exponential: Fit = (times) => {
   };
 };
 
-/** The maximum-likelihood fit. The shape is found numerically, and the scale follows from it. */
+/**
+ * Fits a Weibull distribution by maximum likelihood. The shape parameter is found numerically, and the scale is then
+ * computed from the shape.
+ */
 const weibull: Fit = (times) => {
   const most = times.reduce((a, b) => Math.max(a, b));
   const logs = times.map((time) => Math.log(time / most));
@@ -125,8 +128,8 @@ export function quantile(law: FittedDistribution, share: number): number {
 }
 
 /**
- * The logarithm of the gamma function, by Stirling's series. The argument is first shifted up to where the series is
- * accurate.
+ * Computes the logarithm of the gamma function with Stirling's series. A small argument is first shifted into the range
+ * in which the series is accurate.
  */
 function logGamma(x: number): number {
   let [shifted, below] = [x, 0];

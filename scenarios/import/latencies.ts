@@ -23,8 +23,8 @@ export interface LatencySummary {
   /** The number of pairs whose two directions differ by more than 10%. */
   readonly uneven: number;
   /**
-   * The number of pairs that would be faster through a third site (triangle-inequality violations). Real networks have
-   * these, so they are not corrected.
+   * The number of pairs of sites that would be faster through a third site (triangle-inequality violations). Such pairs
+   * occur in real networks, so their latencies are left as measured.
    */
   readonly detours: number;
   /** The pair that would gain the most by going through a third site (`by`). `saves` is in milliseconds. */

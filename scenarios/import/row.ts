@@ -2,7 +2,7 @@ import { cellsOf, numberIn } from './cells.js';
 
 const QUOTE = 34;
 const BLANK = 32;
-/** A double represents any integer with this many digits exactly. */
+/** Any integer with up to this many digits can be represented exactly as a double. */
 const DIGITS_MAX = 15;
 const POWERS_OF_TEN = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => Number(`1e${power}`));
 

@@ -11,7 +11,8 @@ import { inSeconds, type Unit } from './units.js';
  */
 const CLOCK_CHANGE = 3_600;
 /**
- * As a number of seconds since 1970, this value is in the year 5138. Larger timestamps probably use a different unit.
+ * A timestamp of this many seconds since 1970 falls in the year 5138, so larger timestamps probably use a different
+ * unit.
  */
 const LATEST_SECONDS = 1e11;
 
@@ -50,8 +51,8 @@ export class TraceBuilder {
   private to = -Infinity;
 
   /**
-   * The line of the first date whose day and month could be swapped, or 0 if there is no such date yet. Becomes null
-   * once an unambiguous date has confirmed the order.
+   * The line number of the first ambiguous date, in which the day and month could be swapped, or 0 if there has been
+   * none. It is set to null once an unambiguous date shows which of the two comes first.
    */
   private eitherWay: number | null = 0;
 

@@ -22,7 +22,10 @@ export type PartialMeaning = (typeof PARTIAL_MEANINGS)[number];
 
 /** Options for `relive`. */
 export interface Relive {
-  /** The trace's nodes to map to n1, n2, … Default: the nodes with the most outages in the window. */
+  /**
+   * The names of the nodes in the trace that are mapped to n1, n2, and so on. Default: the nodes with the most outages
+   * in the window.
+   */
   readonly nodes?: readonly string[];
   /** The number of nodes, if `nodes` is not given. Default: 5. */
   readonly count?: number;
@@ -54,7 +57,10 @@ export interface Relived {
   readonly remarks: readonly string[];
 }
 
-/** The shortest outage that is replayed. A shorter outage would last less than a typical message delay. */
+/**
+ * The minimum length of an outage that is replayed. Anything shorter would be over in less than a typical message
+ * delay.
+ */
 const SHORTEST_US = 1_000;
 const RUN_SECONDS = 60;
 

@@ -102,7 +102,7 @@ export function followModel(trace: string, mapping: string, options: FollowOptio
   return outcome(null, executed > 0 ? null : `${mappingFile} does not map any action of the trace to a script line`);
 }
 
-/** Returns the model's variables for which the mapping lists neither the variable nor any of its fields. */
+/** Returns the model's variables that the mapping does not mention, either directly or through one of their fields. */
 function unmapped([initial]: readonly ModelStep[], { state, action, file }: Mapping): NotChecked[] {
   const mapped = [...state.keys()].map((path) => path.split('.')[0]);
   return Object.keys(initial?.state ?? {})
@@ -116,8 +116,8 @@ interface ScriptLine {
 }
 
 /**
- * Returns the script lines for a step. The first state of a trace is not the result of an action, whatever its label
- * says.
+ * Returns the script lines for a step. The first state of a trace is the initial state, so it needs no mapped action
+ * even if it is labelled with one.
  */
 function linesOf(
   step: ModelStep,

@@ -60,7 +60,9 @@ export function readMapping(text: string, file: string, protocolNamed?: (name: s
   };
 }
 
-/** Blanks everything except the script settings, preserving line numbers. */
+/**
+ * Replaces every line that is not part of the script settings with an empty line, so that line numbers are preserved.
+ */
 function withoutOwn(text: string): string {
   let isOwn = false;
   return text

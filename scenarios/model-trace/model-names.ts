@@ -1,6 +1,6 @@
 import type { Plain } from '../../engine/index.js';
 
-/** Translates the values by which a model identifies its servers into the names of nodes. */
+/** Translates a model's server identifiers into node names. */
 export class ModelNames {
   /**
    * True if the model's servers 1, 2, … correspond to the nodes in order. False if `names` maps numbers to nodes
@@ -32,7 +32,8 @@ export class ModelNames {
    */
   entriesOf(value: Plain): (readonly [key: Plain, value: Plain])[] | null {
     const entries = functionEntries(value);
-    // This model numbers its servers from 0, so mapping server 1 to n1 would compare the wrong nodes.
+    // A key of 0 means that the model numbers its servers from 0. Leave the keys untranslated, because mapping server 1
+    // to n1 would compare the wrong nodes.
     if (entries === null || (this.countsFromOne && entries.some(([key]) => key === 0))) return entries;
     return entries.map(([key, item]) => [typeof key === 'number' ? this.ofNumber(key) : key, item]);
   }

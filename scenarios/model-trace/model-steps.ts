@@ -11,7 +11,7 @@ export interface ModelStep {
   readonly picks: Named;
   /** Null if the trace is only a list of actions. */
   readonly state: Named | null;
-  /** The remaining parts of the file, which are not replayed. Set only on the last step. */
+  /** The parts of the file that are not replayed. This is set only on the last step. */
   readonly leftOut?: readonly NotChecked[];
 }
 

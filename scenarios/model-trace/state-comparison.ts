@@ -47,7 +47,7 @@ export class StateComparison {
 
   /**
    * Returns the entries that were skipped because their key matched no node. Variables that were never compared at all
-   * are left to `neverCompared`.
+   * are reported by `neverCompared` instead.
    */
   entriesLeftOut(): NotChecked[] {
     return [...this.unmatched]

@@ -1,6 +1,6 @@
 import type { DiskConfig, Fault, Intervention, NetworkConfig, Plain, ScriptedOperation } from '../../engine/index.js';
 
-/** Faults, operations and settings added to a scenario for one run, for example by a swarm. */
+/** Faults, operations and settings that are added to a scenario for one run, for example by the fuzzer. */
 export interface Added {
   /** Replaces the scenario's node count. */
   readonly nodes?: number;

@@ -9,16 +9,20 @@ export interface AdministratorRequest {
 }
 
 const REQUESTS_MAX = 10;
-/** With two administrators, one can send a request while the other is still waiting for a reply. */
+/**
+ * The number of clients that send administrative requests. With two, one can send a request while the other is still
+ * waiting for a reply.
+ */
 const ADMINISTRATORS = 2;
 /** The longest delay between a fault and an administrator's reaction to it. */
 const REACTION_MS_MAX = 200;
 
 /**
- * Generates administrative requests at random times. About half of them follow shortly after a fault, when the system
- * is most likely to be recovering or changing leader. Each kind of request is randomly enabled or disabled per seed.
+ * Generates administrative requests at random times. About half of them come shortly after a fault, when the system is
+ * most likely to be recovering or changing leader. For each run, every kind of request is enabled or disabled at
+ * random.
  *
- * @param clients the number of ordinary clients; the administrators are numbered after them
+ * @param clients the number of ordinary clients; the clients that send administrative requests are numbered after them
  * @param end the latest time for a request
  */
 export function administratorRequests(

@@ -9,8 +9,8 @@ import type { Scenario } from '../schema/scenario.js';
  */
 const LATE: Distribution = { uniform: [300 * US_PER_MS, 1_500 * US_PER_MS] };
 /**
- * The candidate values for the percentage of late messages. They are lower for connections, where one late message
- * blocks all the messages behind it.
+ * The possible percentages of late messages, by transport. They are lower for connections, because on a connection one
+ * late message blocks all the messages behind it.
  */
 const LATE_PERCENT = { datagram: [2, 5, 10], connection: [0.5, 1, 2] } as const;
 
@@ -31,7 +31,8 @@ export function lateMessages(
   const lasts = Math.floor((0.4 + 0.2 * dice.unit('late for')) * until);
   const percent = dice.pick('late percent', LATE_PERCENT[transport]);
   const links = network.links ?? [];
-  // A link that overrides the latency needs a separate fault, which adds the late messages to that link's distribution.
+  // A link with its own latency setting needs a separate fault, which mixes the late messages into that link's latency
+  // distribution.
   const scopes = [
     { latency: network.latency ?? DEFAULT_LATENCY },
     ...links.filter(({ latency }) => latency !== undefined),
@@ -66,8 +67,9 @@ function withTail(usual: Distribution, percent: number): Distribution {
 }
 
 /**
- * Returns the fault that recurs while messages are late. A leader that is isolated about half the time repeatedly loses
- * and regains leadership, and can then receive messages that were meant for its earlier term.
+ * Returns a crash or partition that repeats during the period in which messages are late. For example, a leader that is
+ * isolated about half the time keeps losing and regaining leadership, and can then receive messages that were meant for
+ * one of its earlier terms.
  */
 function disturbance(dice: Dice, at: Micros, lasts: Micros, allowed: readonly FaultFamily[]): readonly Fault[] {
   const families = (['crash', 'partition'] as const).filter((family) => allowed.includes(family));

@@ -7,8 +7,8 @@ import type { Scenario } from '../schema/scenario.js';
 export interface LiveRun {
   readonly simulation: Simulation;
   /**
-   * Runs to the end and checks the result like `runScenario`. Manual interventions are included in the result's
-   * `added`, and therefore in its repro.
+   * Runs to the end and checks the result in the same way as `runScenario`. Manual interventions are recorded in the
+   * `added` field of the result, so a repro made from the run includes them.
    */
   finish(): ScenarioRun;
 }

@@ -11,8 +11,8 @@ const SHOWN_MAX = 3;
 const SHORT = 1_000;
 
 /**
- * Returns notes about parts of the plan that were due after the end of the run, and about requests that `progress` does
- * not cover.
+ * Returns warnings about faults and operations that were scheduled after the end of the run, and about request types
+ * that went unanswered even though the `progress` check passed.
  */
 export function planNotes(run: ScenarioRun): string[] {
   const { scenario, added, progress, verdict } = run;

@@ -3,8 +3,8 @@ import { makeScenario, type Scenario } from '../schema/scenario.js';
 import { planSchema, type RunPlan, type ScenarioInput } from '../schema/schema.js';
 
 /**
- * Returns the scenario with its nodes, network, clients and faults replaced by an explicit plan. The swarm is removed;
- * the checks are kept.
+ * Returns a copy of the scenario in which an explicit plan replaces the nodes, network, clients and faults. The `swarm`
+ * settings for fuzzing are removed, and the checks are kept.
  *
  * @throws ScenarioError if the plan is not valid for the scenario's protocol.
  */

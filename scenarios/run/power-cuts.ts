@@ -4,8 +4,8 @@ import type { Dice } from '../swarm/seeded-draws.js';
 
 const CUTS_MAX = 4;
 /**
- * The longest delay between a mark and the power cut. It is roughly the time that a disk takes to sync a write, so the
- * power tends to fail during the sync.
+ * The longest delay between a node emitting a mark and the power cut that the mark triggers. This is roughly the time
+ * that a disk takes to sync a write, so the power tends to fail during the sync.
  */
 const SOON_MS_MAX = 10;
 

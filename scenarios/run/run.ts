@@ -64,11 +64,11 @@ export interface RunOptions extends Added {
    */
   readonly online?: boolean;
   /**
-   * If true, the run is `undecided` when a check that the scenario requests had no input.
+   * If true, the run is `undecided` when it produced nothing for one of the scenario's checks to examine.
    *
    * The default is true, except for runs that add faults or interventions to the scenario or that follow a repro's
-   * plan: such changes can leave a check without input even in a well-designed scenario. If the run ends without a
-   * majority, the default is always true.
+   * plan. Such changes can leave a check with nothing to examine even in a well-designed scenario. If no majority of
+   * the nodes is reachable at the end of the run, the default is always true.
    */
   readonly requireChecks?: boolean;
 }
@@ -88,15 +88,15 @@ export interface ScenarioRun {
   readonly violations: readonly Violation[];
   /** The reason for an `undecided` verdict; null for other verdicts. */
   readonly undecided: string | null;
-  /** Every check of the protocol and the scenario, with a reason for each one that was not checked. */
+  /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
   readonly coverage: readonly CheckCoverage[];
   /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */
   readonly judgement: Judgement | null;
-  /** @deprecated The `judgement` of kind `linearizability`. */
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `linearizability`. */
   readonly consistency: LinearizabilityResult | null;
-  /** @deprecated The `judgement` of kind `levels`. */
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `levels`. */
   readonly weaker: ConsistencyResult | null;
-  /** @deprecated The `judgement` of kind `transactions`. */
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `transactions`. */
   readonly isolation: TransactionsResult | null;
   /** The results of the scenario's `properties`. */
   readonly properties: readonly JudgedProperty[];
@@ -237,8 +237,8 @@ function onlineOf({ check }: Scenario): boolean {
 }
 
 /**
- * Checks a finished run. The scenario's properties are checked only if `watch` is given, since it collects their events
- * during the run.
+ * Checks a finished run. The scenario's properties are checked only if `watch` is given, because `watch` collects the
+ * events that they need during the run.
  */
 export function judge(
   general: Scenario,
@@ -257,8 +257,8 @@ export function judge(
     events: watch?.events ?? [],
     nodes: nodesOf(scenario),
     quietSince: Math.min(recoveryFrom, scenario.until),
-    // If the event queue becomes empty, the run stops before `until`. Nothing more can happen, so it counts as observed
-    // up to `until`.
+    // If the event queue becomes empty, the run stops before `until`. Nothing more could have happened, so treat the
+    // run as if it had been observed up to `until`.
     end: result.ending === 'finished' ? scenario.until : result.virtualTime,
     finished: result.ending === 'finished',
     marks: declaredMarks(scenario),
@@ -305,9 +305,9 @@ function declaredMarks({ protocol, versions }: Scenario): readonly string[] | un
 }
 
 /**
- * Returns the reason why liveness is not required in this run, if any. A scenario's liveness properties assume the
- * scenario's own faults, so they no longer apply if added faults, for example from the visualizer, have permanently
- * removed the majority.
+ * Returns the reason why liveness is not required in this run, if there is one. A scenario's liveness properties are
+ * written with its own faults in mind. They no longer apply if extra faults, such as those injected in the visualizer,
+ * have permanently left the cluster without a majority.
  */
 function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult): string | undefined {
   const { faults = [], interventions = [] } = added;
@@ -316,8 +316,8 @@ function whyLivenessWaived(scenario: Scenario, added: Added, result: RunResult):
 }
 
 /**
- * Returns the violation that stopped the run early, unless the final check has already reported it. The final check may
- * run out of budget before it finds the violation again.
+ * Returns the violation that stopped the run early, unless the final check has already reported it. This is needed
+ * because the final check may run out of budget before it finds the same violation again.
  */
 function onlineViolations(online: OnlineFindings | null, found: readonly Violation[]): Violation[] {
   const refuted = online?.refuted ?? null;

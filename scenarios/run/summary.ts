@@ -23,7 +23,8 @@ export interface Phase {
   readonly failed: number;
   readonly unknown: number;
   /**
-   * The number of `ok` operations plus correctly rejected compare-and-sets. The latter are also counted in `failed`.
+   * The number of `ok` operations, plus the compare-and-set operations that were correctly rejected. Those rejected
+   * operations are also counted in `failed`.
    */
   readonly served: number;
   /**
@@ -40,12 +41,13 @@ export interface WorkloadSummary {
   readonly failed: number;
   readonly unknown: number;
   /**
-   * The number of `ok` operations plus correctly rejected compare-and-sets. The latter are also counted in `failed`.
+   * The number of `ok` operations, plus the compare-and-set operations that were correctly rejected. Those rejected
+   * operations are also counted in `failed`.
    */
   readonly served: number;
   /**
-   * The number of `unknown` operations that were probably just cut off by the end of the run: they were still pending,
-   * and had waited less time than the slowest served operation took.
+   * The number of `unknown` operations that were probably just cut off by the end of the run. These operations were
+   * still pending, and had been waiting for less time than it took to serve the slowest operation.
    */
   readonly inFlight: number;
   /** Successful operations per virtual second. */
@@ -130,8 +132,8 @@ function longestSilence(operations: readonly Finished[], from: Micros, to: Micro
     changes.push({ time: Math.max(start, from), open: 1, served: false });
     changes.push({ time: Math.min(until, to), open: -1, served: isServed && until <= to });
   }
-  // At equal times, process starts before completions, so that a client that immediately sends another request counts
-  // as waiting continuously.
+  // When times are equal, sort the start of an operation before a completion. A client that sends another request
+  // immediately then counts as waiting continuously.
   changes.sort((a, b) => a.time - b.time || b.open - a.open);
   let open = 0;
   let since = from;

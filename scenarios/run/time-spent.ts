@@ -1,8 +1,11 @@
 import type { HistoryEvent, Micros, TraceEvent } from '../../engine/index.js';
 
-/** One component of request latency, with its mean over all requests (`usual`) and over the slowest ones. */
+/**
+ * One component of request latency. `usual` is its mean over all requests, and `slowest` is its mean over the slowest
+ * requests.
+ */
 export interface TimePart {
-  /** For example `Get in transit`, `Call queued at store` or `served at store`. */
+  /** A description of the component, such as `Get in transit`, `Call queued at store` or `served at store`. */
   readonly what: string;
   readonly usual: Micros;
   readonly slowest: Micros;
@@ -23,10 +26,10 @@ const OPERATION: ReadonlySet<TraceEvent['kind']> = new Set(['invoke', 'ok', 'fai
 /**
  * Breaks down request latency by following each request's causal chain backwards, from the reply to the invocation.
  *
- * Every event has one cause. If the cause belongs to the same request, the time between the two events was spent on a
- * message in transit or on a timer. If the cause belongs to another request, this request was queued from its previous
- * event at that node onwards. For example, the store replies to c1, which frees a thread for c2. The call from c2
- * arrived 30 ms earlier, so it was queued for 30 ms.
+ * Every event has one cause. If the cause belongs to the same request, the time between the two events was spent
+ * waiting for a message in transit or for a timer. If the cause belongs to another request, then this request had been
+ * waiting in a queue since its previous event at that node. For example, the store replies to c1, which frees a thread
+ * for c2. The call from c2 arrived 30 ms earlier, so it was queued for 30 ms.
  *
  * @param events a complete trace, starting with its first event
  */
@@ -53,7 +56,7 @@ class Lineages {
   private readonly times: Micros[] = [0];
   private readonly causes: number[] = [0];
   private readonly nodes: (string | null)[] = [null];
-  /** The `invoke` event of the request; 0 if the event belongs to no request. */
+  /** For each event, the number of the `invoke` event that started its request, or 0 if it belongs to no request. */
   private readonly requests: number[] = [0];
   private readonly kinds: (TraceEvent['kind'] | null)[] = [null];
   private readonly names: string[] = [''];
@@ -99,16 +102,16 @@ class Lineages {
   }
 
   /**
-   * Follows the causal chain backwards through events of other requests, until it can rejoin this request. Returns this
-   * request's latest event on any node that the chain passed through.
+   * Follows the causal chain backwards through events that belong to other requests, to find the point at which
+   * `request` was left waiting. Returns the latest event of `request` on any node that the chain passed through.
    */
   private acrossOthers(request: number, from: number, spend: (what: string, time: Micros) => void): number {
     const { times, causes } = this;
     const passed: number[] = [];
     let own = request;
     /**
-     * `own` is this request's latest event so far, and `met` is the event that ended its wait. `after` is the number of
-     * entries in `passed` that happened after `met`.
+     * `own` is the latest event of `request` found so far, after which the request had to wait. `met` is the event that
+     * ended the wait. `after` is the number of entries in `passed` that happened after `met`.
      */
     let met = from;
     let after = 0;

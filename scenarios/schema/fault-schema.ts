@@ -41,8 +41,8 @@ const timing = {
 };
 
 /**
- * The two names of the node selector. The type describes the parser's output, which always uses `whom`; `ScenarioInput`
- * adds `target` to the input type.
+ * The two field names for a fault's node selector, `target` and `whom`. The TypeScript type describes the parser's
+ * output, which always uses `whom`. `ScenarioInput` adds `target` to the input type.
  */
 const target = {
   target: whom.optional().describe('The nodes that the fault applies to'),

@@ -1,6 +1,6 @@
 /*
- * The nodes that a fault applies to are written as `target`. The field's original name, `whom`, is still accepted, and
- * it remains the name in parsed scenarios, traces and JSON reports.
+ * The `target` field lists the nodes that a fault applies to. The field's original name, `whom`, is still accepted as
+ * input, and is still the name used in parsed scenarios, traces and JSON reports.
  */
 
 /** A fault type that accepts `target` in place of `whom`. */

@@ -1,7 +1,10 @@
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 
-/** Finds references to nodes that may not exist in some seeds because of `swarm.nodesMin`. */
+/**
+ * Finds references to nodes that may be absent from some runs, because `swarm.nodesMin` lets the fuzzer reduce the
+ * cluster size.
+ */
 export function missingNodes(data: ScenarioData): Problem[] {
   const { nodes, swarm } = data;
   const least = swarm?.nodesMin;

@@ -8,7 +8,10 @@ import type { ScenarioData } from './schema.js';
 type Options = Readonly<Record<string, unknown>>;
 type Path = Problem['path'];
 
-/** Validates the options everywhere in a scenario: shared, per node, in the swarm and in upgrades. */
+/**
+ * Validates protocol options wherever they appear in a scenario: in the shared options, the per-node options, the
+ * `swarm` settings and upgrade faults.
+ */
 export function scenarioOptionProblems(
   { options = {}, nodeOptions = {}, swarm, faults = [] }: ScenarioData,
   protocol: AnyProtocol,
@@ -26,8 +29,8 @@ export function scenarioOptionProblems(
     ),
     ...faults.flatMap((fault, i) => {
       if (fault.do !== 'upgrade') return [];
-      // If the fault names no version, the node keeps its current version, which an earlier upgrade may have changed.
-      // The options then need to be valid for only one of the versions.
+      // If the fault does not name a version, the node keeps its current version, which an earlier upgrade may have
+      // changed. In that case, accept the options if they are valid for at least one version.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates = named === undefined ? [protocol, ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));

@@ -68,7 +68,10 @@ interface Issue {
 
 interface Found {
   readonly path: readonly (string | number)[];
-  /** For `rule`, a custom check failed and `expected` is its complete message. */
+  /**
+   * The kind of problem. `rule` means that a custom check failed, in which case `expected` contains the complete error
+   * message.
+   */
   readonly kind: 'unknown-key' | 'missing' | 'wrong' | 'rule';
   readonly expected: string;
   /** The allowed values, if they form a fixed list. */

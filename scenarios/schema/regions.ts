@@ -1,9 +1,9 @@
 import { ms, type Distribution } from '../../engine/index.js';
 
 /**
- * Round-trip times between AWS regions in milliseconds. Each row lists the times to the regions in the rows above it.
- * The values are medians from January 2019, published with the Wittgenstein simulator
- * (github.com/ConsenSys/wittgenstein). A city is an alias for its region.
+ * Round-trip times between AWS regions in milliseconds. Each row gives the times from one region to the regions listed
+ * before it. The values are medians from January 2019, published with the Wittgenstein simulator
+ * (github.com/ConsenSys/wittgenstein). Each city name is an alias for its region.
  */
 const ROUND_TRIPS: readonly (readonly [region: string, city: string, toThoseAbove: readonly number[]])[] = [
   ['us-west-2', 'oregon', []],

@@ -251,7 +251,7 @@ const swarm = z
       need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
   });
 
-/** Returns the fault families that a swarm may enable. */
+/** Returns the fault families that the fuzzer may enable for a scenario. */
 export function swarmFamilies({
   families,
 }: {

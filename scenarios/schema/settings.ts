@@ -51,7 +51,7 @@ function set(input: Container, path: string, value: unknown): void {
     if (depth === keys.length - 1) container[slot] = value;
     else {
       if (!Object.hasOwn(container, slot) || container[slot] === undefined) container[slot] = {};
-      // immer does not draft class instances, so copy one rather than modify the caller's.
+      // immer does not create drafts of class instances, so copy the instance to avoid modifying the caller's object.
       else if (typeof container[slot] === 'object' && container[slot] !== null && !isDraftable(container[slot]))
         container[slot] = { ...container[slot] };
       if (depth === 1 && keys[0] === 'faults') container[slot] = spelledAs(container[slot], keys[2]!);

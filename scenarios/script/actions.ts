@@ -41,8 +41,11 @@ export const MESSAGES = 'all | n1>n2 | n1> | >n2 | Vote | n1>n2 Vote | n1>n2 Vot
 /** The result of an action, apart from the events that it caused. */
 export interface Result {
   readonly lines: readonly string[];
-  /** True if a node never reached the role or timer named in `tick … until`. */
+  /** True if a node never reached the role or timer that a `tick … until` action was waiting for. */
   readonly inVain?: boolean;
-  /** If the action matched nothing, the reason why. The action's output then says nothing about the protocol. */
+  /**
+   * If the action matched nothing, the reason why. In that case, the action's output is not evidence of how the
+   * protocol behaves.
+   */
   readonly unmatched?: string;
 }

@@ -5,13 +5,13 @@ interface Line {
   readonly text: string;
   /** True if the line is an effect of the step on the previous line, and is therefore indented. */
   readonly isEffect?: boolean;
-  /** True if the line is printed even for a `quietly` action. */
+  /** True if the line is printed even when the action is prefixed with `quietly`. */
   readonly matters?: boolean;
 }
 
 /**
- * Formats trace events as script output: one line for each delivery, timer and node start, followed by the node's
- * effects. Users store this output in their scripts, so its wording must not change.
+ * Formats trace events as script output. Each delivery, timer and node start gets one line, followed by lines that
+ * describe what the node did in response. Users store this output in their scripts, so its wording must not change.
  */
 export class Answers {
   /** The messages sent so far, keyed by their number in the trace. */
@@ -124,8 +124,8 @@ export class Answers {
   }
 
   /**
-   * Formats a node's role and term. For a `quietly` action, the line is printed only if the role changed, not if only
-   * the term did.
+   * Formats a node's role and term. If the action is prefixed with `quietly`, the line is printed only when the role
+   * changes. A change of term alone is not printed.
    */
   private roleLine(node: string, { name, term }: Role): Line {
     const matters = this.roles.has(node) && this.roles.get(node) !== name;

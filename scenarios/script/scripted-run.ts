@@ -5,7 +5,7 @@ import type { RunOptions, ScenarioRun } from '../run/run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import type { RunPlan } from '../schema/schema.js';
 
-/** A latency far beyond the end of the run, so that no message arrives on its own. */
+/** A latency much longer than the run, so that no message arrives unless the script delivers it. */
 const NEVER: Micros = 562_949_953_421_312;
 const HOUR: Micros = 3_600_000_000;
 /** Each action takes one microsecond of simulation time, so that diagrams show the actions in order. */
@@ -54,8 +54,9 @@ export function standingStill(scenario: Scenario): Scenario {
 }
 
 /**
- * A run that advances only when told to. A message arrives when you deliver it, a timer fires when you advance its
- * node's clock, and clients send only the requests that you give them. Each method has taken effect when it returns.
+ * A run that advances only when you tell it to. A message arrives when you deliver it, a timer fires when you advance
+ * its node's clock, and clients send only the requests that you give them. Each method completes its action before it
+ * returns.
  *
  * @example
  * ```ts
@@ -214,7 +215,7 @@ export class StillRun {
   judge(): string[] {
     this.judged = this.live.finish();
     const { verdict, violations, undecided } = this.judged;
-    // Discard the events of clients that were still waiting at the end; they are not the output of an action.
+    // Discard the events of clients that were still waiting when the run ended, because no script action produced them.
     this.news();
     if (verdict === 'undecided') return [`undecided: ${undecided!}`];
     return verdict === 'ok' ? ['ok'] : violations.map(({ property, message }) => `BROKEN ${property}: ${message}`);

@@ -26,7 +26,8 @@ export function readShow(line: ActionLine): (run: StillRun) => Result {
 }
 
 /**
- * True if the path exists. In an empty list, every path below `*` exists, so that a script can expect `log.*.term: []`.
+ * True if the path exists in the value. If a `*` wildcard is applied to an empty list, the rest of the path is treated
+ * as existing, so that a script can expect the output `log.*.term: []`.
  */
 function hasPart(value: Plain, [field, ...rest]: readonly string[]): boolean {
   if (field === undefined) return value !== undefined;

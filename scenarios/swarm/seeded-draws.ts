@@ -2,8 +2,9 @@ import { toInteger } from '../../engine/random/choices.js';
 import { singleDraw } from '../../engine/random/single-draw.js';
 
 /**
- * The random source for swarms, independent of the streams that the run uses. Each draw has its own label, so adding a
- * new draw does not change the others, and existing seeds keep their faults.
+ * The source of randomness for generating faults during fuzzing. It is independent of the random streams that the run
+ * itself uses. Each draw has its own label, so adding a new draw does not change the other draws, and existing seeds
+ * still generate the same faults.
  */
 export class Dice {
   constructor(private readonly seed: string) {}

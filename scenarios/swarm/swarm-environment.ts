@@ -9,8 +9,8 @@ type Environment = Pick<Added, 'nodes' | 'options'>;
 
 /**
  * Picks a node count and protocol options for a seed, and returns the values that differ from the scenario's. Most bugs
- * appear sooner in small configurations. For example, with three nodes, two votes elect a leader; with a snapshot after
- * every two entries, every fault overlaps a snapshot.
+ * appear sooner in small configurations. For example, in a three-node cluster two votes are enough to elect a leader,
+ * and if a snapshot is taken after every two entries, every fault coincides with a snapshot.
  */
 export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
   const { nodes, swarm = {}, options = {}, protocol } = scenario;
@@ -26,14 +26,14 @@ export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
   };
 }
 
-/** Picks a node count. Half of the seeds use the minimum; the others pick uniformly from the range. */
+/** Picks a node count. Half of the runs use the minimum, and the others pick a count uniformly from the range. */
 function drawCount(dice: Dice, least: number, most: number): number {
   return dice.chance('fewest nodes', 0.5) ? least : dice.integer('nodes', least, most);
 }
 
 /**
- * Returns the groups of options to vary for this seed. As with fault families, each group is enabled in half of the
- * seeds, because a feature can mask bugs. For example, pre-vote hides bugs in the ordinary vote.
+ * Returns the groups of options to vary for this seed. Like a fault family, each group is enabled in only half of the
+ * runs, because one feature can mask bugs in another. For example, pre-vote hides bugs in the ordinary voting code.
  */
 function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): readonly OptionsToTry<Options>[] {
   const asked = swarm?.options ?? false;

@@ -19,27 +19,31 @@ import { clientsOf } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/schema.js';
 
-/** The additions that a seed makes to a scenario. */
+/** The faults and settings that the fuzzer adds to a scenario for one seed. */
 export interface Swarm {
   /** The fault families that the scenario allows. */
   readonly allowed: readonly FaultFamily[];
-  /** The families that this seed enabled. */
+  /** The fault families that were enabled for this seed. */
   readonly families: readonly FaultFamily[];
-  /** The family of each fault that this seed added. */
+  /** The family of each fault that was generated for this seed. */
   readonly drawn: readonly FaultFamily[];
   readonly added: Added;
 }
 
 const FAULTS_MAX = 12;
-/** Faults are injected only during this initial fraction of the run, which leaves the rest for recovery. */
+/**
+ * The fraction of the run, measured from its start, during which faults are injected. The rest of the run is left for
+ * recovery.
+ */
 const FAULT_PERIOD = 0.6;
 const LONGEST_OUTAGE = 0.2;
 
 /**
- * Generates the faults for a seed using swarm testing (Groce et al., ISSTA 2012). Each seed enables a random subset of
- * the fault families, because with all of them enabled, one fault can mask a bug that another would expose.
+ * Generates the faults for a seed using swarm testing (Groce et al., ISSTA 2012). Each run enables only a random subset
+ * of the fault families, because if all of them are enabled, one fault can mask a bug that another would expose.
  *
- * @param scenario its `swarm` field lists the faults that may be added; without it, nothing is added
+ * @param scenario the scenario, whose `swarm` field lists the faults that may be added. Nothing is added if that field
+ *   is missing.
  */
 export function drawSwarm(scenario: Scenario, seed: string): Swarm {
   const profile = scenario.swarm;

@@ -89,10 +89,10 @@ const github2012: ScenarioDefinition = {
   protocol: primaryBackup,
   name: 'outages/github-2012',
   summary:
-    'Switches stop forwarding traffic for 90 seconds. Each file server in a pair concludes that the other is dead.',
+    'Switches stop forwarding traffic for 90 seconds. Each file server in a pair concludes that its partner is dead.',
   teaches:
     'Two servers cannot distinguish a dead partner from a network partition, so both become active. In outages/github-2012-repaired, a third ' +
-    'machine has a vote, and only the server that it can reach is active.',
+    'machine acts as a witness, and a server can be active only if it has the vote of that witness.',
   published: {
     source: 'GitHub, Downtime last Saturday, 26 December 2012',
     url: 'https://github.blog/2012-12-26-downtime-last-saturday/',
@@ -162,7 +162,8 @@ const redis2013: ScenarioDefinition = {
   ...minorityWithThePrimary,
   protocol: primaryBackup,
   name: 'outages/redis-sentinel-2013',
-  summary: 'A Redis Sentinel cluster is partitioned. Each side has a primary, and one of them later loses its writes.',
+  summary:
+    'A Redis Sentinel cluster is partitioned and each side has a primary. When the partition heals, the old primary’s writes are lost.',
   teaches:
     'The majority elects a new primary. The old primary does not notice, because it acknowledges writes on its own. When the partition heals, it ' +
     'copies the new primary’s state, and its own writes are lost. In outages/redis-sentinel-2013-repaired, a write is acknowledged only when ' +
@@ -194,8 +195,8 @@ const mongodb2013: ScenarioDefinition = {
   name: 'outages/mongodb-2013',
   summary: 'A MongoDB cluster is partitioned. The old primary acknowledges writes that are later rolled back.',
   teaches:
-    'The election is safe because it needs a majority, but the writes are not. The primary acknowledged them before a majority had them, so ' +
-    'the next primary lacks them. In outages/mongodb-2013-repaired, a write is acknowledged only when a majority has it (write concern MAJORITY).',
+    'The election is safe because it needs a majority. However, the primary acknowledged writes before a majority ' +
+    'had stored them, so the next primary lacks them. In outages/mongodb-2013-repaired, a write is acknowledged only when a majority has it (write concern MAJORITY).',
   published: {
     source: 'Kyle Kingsbury, Jepsen: MongoDB, 18 May 2013',
     url: 'https://aphyr.com/posts/284-jepsen-mongodb',
@@ -229,7 +230,7 @@ const kafka2013: ScenarioDefinition = {
   protocol: partitionedLog,
   name: 'outages/kafka-2013',
   summary:
-    'A Kafka leader continues without its partitioned followers. When it fails, a follower takes over without its records.',
+    'A Kafka leader keeps accepting records while cut off from its followers. When it fails, a follower that lacks them takes over.',
   teaches:
     'The leader waits for all in-sync replicas, but removes unresponsive replicas from that set. Eventually the leader is the only in-sync replica and holds the only copy. ' +
     'A replica that lacks the records is then allowed to become leader. In outages/kafka-2013-repaired, only an in-sync replica can be elected. ' +
@@ -266,7 +267,8 @@ const kafka2013: ScenarioDefinition = {
 export const failovers: readonly ScenarioDefinition[] = [
   github2018,
   repaired(github2018, {
-    summary: 'The same partition without cross-region failover: the east keeps its primary and all of its writes.',
+    summary:
+      'The same partition with cross-region failover disabled. The east coast database stays primary, and no writes are lost.',
     teaches:
       'GitHub’s first remedy was to stop promoting primaries across regions. The cost is that clients outside the data centre cannot write during the partition.',
     options: { failover: 'manual' },
@@ -295,9 +297,9 @@ export const failovers: readonly ScenarioDefinition[] = [
   kafka2013,
   repaired(kafka2013, {
     summary:
-      'The same faults, but a replica that lacks records cannot lead, so the Kafka partition waits for the old leader.',
+      'The same faults, but an out-of-sync replica cannot become leader, so the Kafka partition waits for the old leader to return.',
     teaches:
-      'Electing an out-of-sync replica is called an unclean election. With min.insync.replicas=2, the leader would not have continued alone either.',
+      'Electing an out-of-sync replica is called an unclean election. Setting min.insync.replicas=2 would also have helped, because the leader would have stopped accepting writes once it was alone.',
     options: { uncleanElection: false },
   }),
 ];

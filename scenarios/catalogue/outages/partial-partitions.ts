@@ -64,9 +64,9 @@ const elasticsearch2012: ScenarioDefinition = {
   summary:
     'Two of three nodes cannot reach each other, but both can reach the third. The cluster ends up with two masters.',
   teaches:
-    'Each master counts itself and node1, which satisfies minimum_master_nodes = 2, because node1 supports both. To be safe, a later ' +
-    'epoch must fence off the earlier one at the storage, as in outages/elasticsearch-2012-repaired. Jepsen later found lost documents ' +
-    'in such partitions (June 2014), and Elasticsearch 1.4.0 fixed the election.',
+    'node1 supports both masters, so each master counts two nodes and satisfies minimum_master_nodes = 2. To be safe, ' +
+    'the storage must reject writes from a master with an older epoch, as it does in outages/elasticsearch-2012-repaired. Jepsen later found lost documents ' +
+    'Jepsen later found lost documents in such partitions (June 2014), and Elasticsearch 1.4.0 fixed the election.',
   published: {
     source:
       'Elasticsearch issue 2488, minimum_master_nodes does not prevent split-brain if splits are intersecting, 2012',
@@ -99,15 +99,15 @@ export const partialPartitions: readonly ScenarioDefinition[] = [
   repaired(cloudflare2020, {
     summary: 'The same switch failure with PreVote and CheckQuorum: the leader stays in place and writes continue.',
     teaches:
-      'node1 first asks whether it could win. node2 still hears from the leader and refuses, so the term does not increase. Cloudflare’s report lists different ' +
-      'remedies, which concern the databases.',
+      'node1 first asks whether it could win an election. node2 still hears from the leader and says no, so the term does not increase. Cloudflare’s report lists different ' +
+      'the term does not increase. Cloudflare’s report lists different remedies, which concern the databases.',
     options: { preVote: true, checkQuorum: true },
   }),
   elasticsearch2012,
   repaired(elasticsearch2012, {
     summary: 'The same partition, but the storage rejects masters from earlier epochs, so no write is lost.',
     teaches:
-      'The two masters still depose each other, because node1 supports whichever asked last. However, only one of them can write at a time.',
+      'The two masters still keep deposing each other, because node1 supports whichever one asked for its vote most recently. However, only one of them can write at a time.',
     options: { fencing: true },
   }),
 ];

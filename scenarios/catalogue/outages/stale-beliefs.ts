@@ -82,7 +82,7 @@ const etcd2014: ScenarioDefinition = {
 const zookeeper2845: ScenarioDefinition = {
   protocol: zab,
   name: 'outages/zookeeper-2845',
-  summary: 'A deposed ZooKeeper leader rejoins with a write that no other server has, and keeps it.',
+  summary: 'A deposed ZooKeeper leader rejoins the cluster and wrongly keeps a write that no other server has.',
   teaches:
     'n3 had the write in its log but had not yet applied it to its database. On rejoining, it reports the last transaction in its database, ' +
     'so the new leader does not learn of the write and does not truncate it. In outages/zookeeper-2845-repaired, n3 reports the last ' +
@@ -160,11 +160,10 @@ const riak2013: ScenarioDefinition = {
 export const staleBeliefs: readonly ScenarioDefinition[] = [
   hbaseLease,
   repaired(hbaseLease, {
-    summary:
-      'The same pause, but the storage rejects a holder whose fencing token is lower than one that it has already seen.',
+    summary: 'The same pause, but the storage rejects a write if it has already seen a higher fencing token.',
     teaches:
-      'Kleppmann’s article recommends fencing tokens. region-a resumes and writes as before, but the storage knows that region-b has held the ' +
-      'lock since then.',
+      'Kleppmann’s article recommends fencing tokens. region-a resumes and tries to write as before, but the storage rejects the write because region-b has held the ' +
+      'lock in the meantime.',
     options: { fencing: true },
   }),
   etcd2014,
@@ -177,7 +176,7 @@ export const staleBeliefs: readonly ScenarioDefinition[] = [
   repaired(zookeeper2845, {
     summary: 'The same faults without the bug: the new leader makes the old one truncate its uncommitted write.',
     teaches:
-      'The new leader learns of a transaction that it does not have and replies with TRUNC, which tells the follower to truncate its log.',
+      'The old leader reports a transaction that the new leader does not have. The new leader replies with TRUNC, which tells the old leader to truncate its log.',
   }),
   riak2013,
   repaired(riak2013, {

@@ -21,8 +21,8 @@ interface Figures {
 }
 
 /**
- * Runs widely spaced operations through each node in turn, and returns their average cost. The initial write is not
- * counted.
+ * Sends operations to each node in turn, far enough apart that they do not overlap, and returns their average cost. The
+ * initial write is not counted.
  */
 function measure(
   bench: Bench,

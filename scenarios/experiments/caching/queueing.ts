@@ -161,8 +161,8 @@ export const queueing = defineExperiment({
   name: 'caching/queueing',
   summary: 'Response times of a busy store, compared with queueing theory.',
   teaches:
-    'At 80% utilization, a request takes five times as long as it does when the store is idle. Four threads with one shared queue are much faster than four separate queues, and ' +
-    'constant service times halve the wait.',
+    'At 80% utilization, a request takes five times as long as it does when the store is idle. Four threads that share one queue respond much faster than four threads with separate queues, and ' +
+    'constant service times halve the waiting time.',
   protocol: caching,
   source: 'Erlang 1917; Pollaczek 1930; Khinchine 1932; Little 1961',
   settings: { seconds: { default: 60, summary: 'Virtual duration of each of the five runs, in seconds' } },

@@ -27,7 +27,10 @@ interface Figures {
   readonly failed: number;
 }
 
-/** The store alone could not handle this load. Halfway through the run, the cache restarts empty. */
+/**
+ * Builds a run with more load than the store could handle without a cache. Halfway through the run, the cache restarts
+ * empty.
+ */
 function configOf(seed: string, options: Options, virtualSeconds: number): SimulationConfig {
   return {
     protocol: { ...caching, invariants: [] },
@@ -95,7 +98,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ),
     ],
     notes: [
-      'The cache crashes halfway through and restarts empty. Hits are counted from that point.',
+      'The cache crashes halfway through the run and restarts empty. The hit rate covers only the time after the restart.',
       'A read is stale if a newer write was acknowledged before the read started. With write-back, the crash loses writes. With write-around, entries stay stale until they expire.',
     ],
     ...bench.totals(),

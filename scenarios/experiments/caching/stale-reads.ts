@@ -6,9 +6,9 @@ interface Write {
 }
 
 /**
- * Counts the reads that returned a value although a newer write was acknowledged before the read started. Write 2
- * counts as newer than write 1 only if it started after write 1 was acknowledged, so a read is stale only if no
- * ordering of the operations explains it.
+ * Counts stale reads: reads that returned an old value even though a newer write had been acknowledged before they
+ * started. One write counts as newer than another only if it started after the other was acknowledged. A read is
+ * therefore stale only if no ordering of the operations can explain its result.
  */
 export function staleReads(history: History): { readonly reads: number; readonly stale: number } {
   const writes = new Map<Value, Write>();
@@ -30,7 +30,8 @@ export function staleReads(history: History): { readonly reads: number; readonly
       continue;
     }
     reads += 1;
-    // A value that no acknowledged write produced is either the initial value or from a write still in progress.
+    // If no acknowledged write produced the value, it is either the initial value or comes from a write that is still
+    // in progress.
     const answered = value === null ? -1 : (writes.get(value)?.answered ?? Infinity);
     if (newestThen > answered) stale += 1;
   }

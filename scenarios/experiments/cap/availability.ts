@@ -29,7 +29,7 @@ export interface Period {
  * Measures availability as Gilbert and Lynch define it: every request that a node receives gets a response. An error
  * does not count as a response.
  *
- * @param of the indices of the nodes to include; a request belongs to the node that its client contacts first
+ * @param of the indices of the nodes to include; each request is attributed to the first node that its client contacts
  */
 export function availability(
   history: History,
@@ -53,8 +53,8 @@ export function availability(
 }
 
 /**
- * Counts the operations sent to the nodes in `here` whose key was written through the nodes in `there` during the same
- * period. A partition between the two groups can make these operations inconsistent.
+ * Counts the operations that were sent to a node in `here` and that access a key written through a node in `there`
+ * during the same period. A partition between the two groups can make these operations inconsistent.
  */
 export function askedAcross(
   history: History,
@@ -75,8 +75,8 @@ export function askedAcross(
 }
 
 /**
- * Returns the percentage of successful requests. It is rounded down, so a single unanswered request gives less than
- * 100%. The epsilon corrects for floating-point error: without it, 0.29 would give 28.
+ * Returns the percentage of successful requests. It is rounded down, so even a single unanswered request brings it
+ * below 100%. The epsilon corrects for floating-point error, which would otherwise turn 0.29 into 28%.
  */
 export function percentAnswered({ ok }: Answered): number {
   return Math.floor(ok * 100 + 1e-9);
@@ -93,8 +93,8 @@ function shares({ asked, ok, failed }: Answered): Answered {
 
 /** Returns each client operation with the index of the node that it was addressed to. */
 function probes(history: History, nodes: number): { readonly operation: Operation; readonly node: number }[] {
-  // Clients issue operations round-robin, whatever their process numbers, and client i is pinned to node i mod
-  // nodes.
+  // Operations are assigned to clients round-robin, regardless of their process numbers. Client `i` is pinned to node
+  // `i % nodes`.
   let issued = 0;
   const clients = 2 * nodes;
   return operationsOf(history).map((operation) => ({ operation, node: (issued++ % clients) % nodes }));

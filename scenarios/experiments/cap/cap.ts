@@ -23,15 +23,15 @@ import type { CapStore } from './store.js';
 /** The results for one kind of partition, over all seeds. */
 export interface CutReport {
   readonly cut: CutName;
-  /** A description of the two sides in the first seed's run. */
+  /** A description of the two sides of the partition in the first run. */
   readonly sides: string;
-  /** The availability over all nodes in the worst seed, for each time bound. */
+  /** The availability of the whole cluster in the worst run, with one entry per time bound. */
   readonly all: readonly Availability[];
-  /** The availability of each side within the first time bound, in the worst seed. */
+  /** The availability of each side of the partition in the worst run, measured with the shortest time bound. */
   readonly bySide: readonly Availability[];
   /**
-   * The availability of each node within the first time bound, in the first seed's run. See `sides` for the side that
-   * each node was on.
+   * The availability of each node in the first run, measured with the shortest time bound. See `sides` for the side
+   * that each node was on.
    */
   readonly byNode: readonly Availability[];
   readonly verdict: 'refuted' | 'not refuted' | 'undecided';
@@ -44,8 +44,8 @@ export interface CutReport {
   /** The seed and counterexample of the first non-linearizable run. */
   readonly evidence: { readonly seed: string; readonly text: string } | null;
   /**
-   * The time from healing to convergence in the slowest seed, in microseconds; null if the nodes still disagreed at the
-   * end.
+   * The longest time that any run took to converge after the partition healed, in microseconds. Null if the nodes still
+   * disagreed at the end of a run.
    */
   readonly converged: Micros | null;
 }

@@ -16,8 +16,9 @@ export interface ControlStore {
 }
 
 /**
- * The experimental control: a store that is always available and not linearizable. Each node answers from its local
- * state and then broadcasts the write once. If the consistency check passes this store, the check is too weak.
+ * The experimental control: a store that is always available and not linearizable. Each node answers requests from its
+ * local state, and broadcasts each write once after applying it. If this store passes the consistency check, the check
+ * is too weak.
  */
 export const controlStore = defineProtocol<ControlStore>({
   name: 'control',

@@ -10,7 +10,8 @@ export interface Cut {
   readonly name: CutName;
   readonly nodes: number;
   /**
-   * A node on both sides is a bridge. In a one-way partition, messages from the first side to the second are dropped.
+   * The nodes on each side of the partition. A node listed on both sides acts as a bridge. In a one-way partition,
+   * messages from the first side to the second are dropped.
    */
   readonly sides: readonly (readonly number[])[];
   readonly oneWay: boolean;

@@ -5,8 +5,9 @@ import { probeConfig, READS_AND_WRITES, runToEnd } from './probe.js';
 import type { CapStore } from './store.js';
 
 /**
- * The "else" part of PACELC: the trade-off when there is no partition. `L` gives up consistency for low latency, `C`
- * accepts higher latency for consistency, and `neither` has the higher latency without the consistency.
+ * The "else" part of PACELC, which describes the trade-off when there is no partition. An `L` store gives up
+ * consistency for low latency, and a `C` store accepts higher latency for consistency. `neither` means that the store
+ * has the higher latency and is still not consistent.
  */
 export type ElseClass = 'L' | 'C' | 'neither';
 
@@ -35,8 +36,8 @@ const MS = 1_000;
 /** One-way delays between nodes. The delay between clients and nodes does not change. */
 const DELAYS: readonly Micros[] = [1, 5, 10, 20, 40].map((ms) => ms * MS);
 /**
- * The smallest slope that counts as waiting for another node. Such a wait costs at least one round trip, which gives a
- * slope of 2, so the threshold is well below that.
+ * The smallest latency slope that indicates that an operation waits for another node. Waiting costs at least one round
+ * trip, which gives a slope of 2, so this threshold leaves a wide margin.
  */
 const SLOPE_MIN = 0.2;
 const UNTIL: Micros = 12_000 * MS;

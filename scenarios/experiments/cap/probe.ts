@@ -12,7 +12,7 @@ import type { Adding, CapStore } from './store.js';
 const MS = 1_000;
 /** The time within which a request must be answered to count as available. */
 export const BOUND = 1_000 * MS;
-/** Stores are classified at one, two and four times the time bound. */
+/** Each store is classified three times: with `BOUND`, and with two and four times that limit. */
 export const BOUNDS = [BOUND, 2 * BOUND, 4 * BOUND] as const;
 const START = 1_500 * MS;
 export const CUT_AT = 4_000 * MS;
@@ -45,7 +45,10 @@ export const READS_AND_WRITES: Workload = {
   read: 'read',
 };
 
-/** Each write adds a unique element. A put with a null context supersedes no earlier version. */
+/**
+ * Builds a workload in which each write adds a unique element. Puts are sent with a null context, so they do not
+ * replace any earlier version.
+ */
 export function readsAndAdds({ add, read, rate }: Adding): Workload {
   const operations: Operations =
     add === 'append'

@@ -15,7 +15,10 @@ export interface CapStore {
   readonly configuration: string;
   /** Returns the protocol options for a cluster of the given size. */
   readonly options: (nodes: number) => Readonly<Record<string, unknown>>;
-  /** The name of the leader's role, used to choose the leader's side of a partition. Omitted for leaderless stores. */
+  /**
+   * The name of the leader role. It is used to find the leader and put it on the intended side of a partition. Omitted
+   * for leaderless stores.
+   */
   readonly leader?: string;
   /** The method for counting lost writes, or the reason why they cannot be counted. */
   readonly losses: Adding | string;
@@ -44,9 +47,9 @@ export function servesAppends({ losses }: CapStore): boolean {
 const APPENDS: Adding = { add: 'append', read: 'read', rate: 40, options: {}, by: 'appends to lists' };
 
 /**
- * Dynamo's shopping cart (section 4.4 of the paper). A put without a context replaces nothing, so all puts become
- * siblings and a get returns their union. The rate is lower because every message about a key carries all of its
- * siblings.
+ * The workload of Dynamo's shopping cart (section 4.4 of the paper). A put without a context does not replace any
+ * existing version, so all puts become siblings and a get returns their union. The request rate is lower than for
+ * appends, because every message about a key carries all of the key's siblings.
  */
 const SIBLINGS: Adding = {
   ...{ add: 'put', read: 'get', rate: 5, options: { versions: 'dotted' } },
@@ -88,8 +91,8 @@ const leaderBased = (protocol: AnyProtocol, configuration: string, options: obje
 });
 
 /**
- * The stores that `splitbrain cap` measures. The last is a control: if it does not violate linearizability, the
- * workload is too weak.
+ * The stores that `splitbrain cap` measures. The last store is a control that is known not to be linearizable. If the
+ * check finds no violation for it, the workload is too weak.
  */
 export const capStores: readonly CapStore[] = [
   leaderBased(raft, 'reads by ReadIndex'),

@@ -29,7 +29,10 @@ export const LATENCY_MS_MEAN = 3;
 export const RATE = 100;
 export const CLIENTS = 10;
 const KEYS = ['x', 'y', 'z', 'k4', 'k5'];
-/** The client timeout, after which the next request goes to another node. No store is this slow without faults. */
+/**
+ * The client timeout. After a timeout, the client sends its next request to another node. Without faults, every store
+ * responds well within this time.
+ */
 export const CLIENT_TIMEOUT = ms(100);
 
 export interface CrashRun {

@@ -34,8 +34,8 @@ export function calmOf(result: RunResult, crashAt: Micros): Calm {
   for (const event of result.trace!.events()) {
     if (event.time < CALM_FROM) continue;
     if (event.time >= crashAt) break;
-    // If a protocol manages its disk explicitly, each sync produces a second, named `sync` event for its handler. Count
-    // only the unnamed event.
+    // If a protocol manages its disk explicitly, each sync appears twice in the trace: as an unnamed event, and as a
+    // named event for the protocol's handler. Count only the unnamed event.
     if (event.kind === 'sync' && event.name === undefined) syncs++;
     if (!isBetweenNodes(event)) continue;
     messages++;
@@ -58,7 +58,7 @@ function latencyOf({ invokedAt, returnedAt }: Operation): Micros {
 export function outageOf(result: RunResult, crashAt: Micros): Outage {
   const crashed = [...result.trace!.events()].find(({ kind }) => kind === 'crash')?.node;
   if (crashed === undefined) throw new Error('there was no leader to crash');
-  // Clients issue operations round-robin, whatever their process numbers.
+  // Operations are assigned to clients round-robin, regardless of their process numbers.
   const operations = operationsOf(result.history)
     .filter(({ invokedAt }) => !isFinal(invokedAt))
     .map((operation, i) => ({ ...operation, client: i % CLIENTS }));

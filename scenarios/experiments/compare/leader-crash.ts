@@ -176,8 +176,8 @@ function comparisonsOf({ store, read, write, linearizable, appends }: Measured):
 }
 
 /**
- * Checks the losses of the control store. The expected loss per crash is the append rate multiplied by the replication
- * lag, including the mean message latency.
+ * Checks that the control store loses about as many writes as expected. The expected loss per crash is the append rate
+ * multiplied by the replication lag, which includes the mean message latency.
  */
 function controlLoses({ store, appends, outages }: Measured): Comparison {
   const each = (RATE / 2) * ((COPY_DELAY_MS + LATENCY_MS_MEAN) / 1_000);
@@ -236,8 +236,8 @@ export const leaderCrash = defineExperiment({
   name: 'compare/leader-crash',
   summary: 'Runs the same workload and crash on every replicated store, and compares cost, downtime and lost writes.',
   teaches:
-    'These stores offer the same guarantee at different costs: messages, disk syncs, waiting for the slowest node, ' +
-    'or downtime after a crash. A leaderless store has no downtime, but it pays on every operation or weakens its ' +
+    'These stores offer the same guarantee but pay for it in different ways: with messages, disk syncs, waiting for the slowest node, ' +
+    'or downtime after a crash. A leaderless store has no downtime, but it either does more work per operation or makes weaker ' +
     'promises.',
   protocol: raft,
   source: 'the cost tables in the protocols’ READMEs',

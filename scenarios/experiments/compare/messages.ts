@@ -199,7 +199,8 @@ interface Row extends Pick<Course, 'what' | 'formula' | 'source' | 'predicted'> 
 }
 
 /**
- * The formulas for a store's message count, keyed by their value at n = 2. Delays are reported by compare/leader-crash.
+ * The formulas for a store's message count, keyed by the count that each formula gives for n = 2. Message delays are
+ * reported separately, by compare/leader-crash.
  */
 const STORE_FORMULAS: Readonly<Record<number, string>> = { 2: '2(n − 1)', 3: '3(n − 1)', 4: '4(n − 1)' };
 
@@ -269,9 +270,9 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
       SIZES.map((n) => exactly(`${row.name}, ${row.what}, n = ${n}`, counts.get(n)!, row.predicted(n), 'messages')),
     ),
     notes: [
-      'Only messages between nodes that belong to an operation are counted. This excludes heartbeats and a node’s messages to ' +
+      'Only messages that nodes exchange on behalf of an operation are counted. This excludes heartbeats and a node’s messages to ' +
         'itself.',
-      'For elections over thousands of random placements, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
+      'For ring and graph elections with random node identifiers, and for random bully elections, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
     ],
     ...bench.totals(),
   };
@@ -282,8 +283,8 @@ export const messages = defineExperiment({
   summary:
     'Counts each protocol’s messages for one failure-free operation, and compares the count with the formula in its paper.',
   teaches:
-    'Agreement costs messages: one or two round trips to all nodes, or a message from every node to every ' +
-    'other. The formula shows how a design will scale.',
+    'Reaching agreement takes either one or two round trips to all nodes, or a message from every node to every ' +
+    'other node. The formula for the message count shows how a design will scale with the cluster size.',
   protocol: raft,
   source: 'the papers cited in each row',
   settings: {},

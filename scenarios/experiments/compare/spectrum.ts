@@ -118,7 +118,7 @@ export const spectrum = defineExperiment({
     'Checks four key-value stores against every consistency level and four transactional stores against every isolation level, showing which levels they keep and which they ' +
     'break.',
   teaches:
-    'A store’s guarantee is the level at which its column changes from ✗ to ✓. The levels are only partially ordered: a store with stale reads ' +
+    'The point at which a store’s column changes from ✗ to ✓ shows the strongest level that it provides. The levels are only partially ordered: a store with stale reads ' +
     'may still be causal, and snapshot isolation and repeatable read each allow anomalies that the other forbids.',
   protocol: transactions,
   source: 'docs/reference/checkers-consistency.md, docs/reference/checkers-transactions.md',

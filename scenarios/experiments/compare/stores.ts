@@ -24,7 +24,10 @@ export const COPY_DELAY_MS = 50;
 /** One round trip from the coordinating node to all others, plus the client's round trip. */
 const oneRound: Cost = { messages: (n) => 2 * (n - 1), delays: 4 };
 const twoRounds: Cost = { messages: (n) => 4 * (n - 1), delays: 6 };
-/** Propose, acknowledge and commit. The client gets its reply once a quorum has acknowledged. */
+/**
+ * The cost of three phases: propose, acknowledge and commit. The client gets its reply as soon as a quorum has
+ * acknowledged the proposal.
+ */
 const threeLegs: Cost = { messages: (n) => 3 * (n - 1), delays: 4 };
 
 interface Differing {
@@ -76,7 +79,7 @@ export const comparedStores: readonly ComparedStore[] = [
     { ...oneRound, delays: 2 },
     {
       name: 'primary-backup, asynchronous',
-      // Witnesses ensure a single successor, so replication lag is the only cause of lost writes.
+      // With witnesses, only one backup can take over, so replication lag is the only cause of lost writes.
       options: { copyDelayMs: COPY_DELAY_MS, fencing: 'witnesses' },
       read: { messages: () => 0, delays: 2 },
       promisesLinearizability: false,

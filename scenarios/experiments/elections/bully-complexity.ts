@@ -8,7 +8,8 @@ type Variant = Bully['options']['variant'];
 
 const SIZES = [4, 6, 8, 12, 16];
 /**
- * Longer than a run, so that periodic checks never fire and only the node that starts the election detects the failure.
+ * A check interval longer than the run. Periodic checks therefore never fire, and only the node that starts the
+ * election detects the failure.
  */
 const NEVER_MS = 1_000_000;
 
@@ -56,8 +57,8 @@ function expectedOf(variant: Variant, { n, down, starter }: Case): Counts {
   const up = Array.from({ length: n }, (_, i) => i + 1).filter((node) => !down.has(node));
   const leader = up.at(-1)!;
   if (variant === 'textbook') {
-    // The starter and every live node above it each hold one election, and answer every ELECTION message from a lower
-    // node.
+    // The node that starts the election and every live node above it each hold one election. They also answer every
+    // ELECTION message from a lower node.
     const callers = up.filter((node) => node >= starter);
     return {
       Election: callers.reduce((sum, caller) => sum + n - caller, 0),
@@ -209,6 +210,6 @@ export const bullyComplexity = defineExperiment({
   protocol: bully,
   source:
     'Garcia-Molina 1982; textbook: best n − 2 COORDINATOR messages, worst (n − 1)² + (n − 2) when the lowest starts',
-  settings: { cases: { default: 300, summary: 'Random cases per n and variant' } },
+  settings: { cases: { default: 300, summary: 'Random cases per cluster size and variant' } },
   run,
 });

@@ -116,7 +116,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ],
     comparisons: rows.flatMap((row) => comparisons(row, placements)),
     notes: [
-      `${placements} random placements per topology and n. The random topology uses a new graph each time: a random tree plus n/2 random edges.`,
+      `Each topology and size is tested with ${placements} random assignments of identifiers to nodes. The random topology uses a new graph for each run: a random tree plus n/2 random edges.`,
       'Every run must take exactly the number of rounds and messages predicted for its graph.',
     ],
     ...bench.totals(),
@@ -131,6 +131,6 @@ export const floodMaxComplexity = defineExperiment({
     'Adding edges increases the number of messages but reduces the number of rounds. If nodes send only when they have learned something new, most messages are saved, but the number of rounds stays the same.',
   protocol: floodMax,
   source: 'Lynch 1996, section 4.1: diam rounds, diam · |E| messages',
-  settings: { placements: { default: 60, summary: 'Random placements per topology and n' } },
+  settings: { placements: { default: 60, summary: 'Random identifier assignments per topology and size' } },
   run,
 });

@@ -73,7 +73,7 @@ interface Measured {
   readonly worst: number;
   readonly bestPlaced: number;
   readonly worstPlaced: number;
-  /** The number of placements whose message count matched the prediction. */
+  /** The number of identifier orderings for which the message count matched the prediction. */
   readonly asPlaced: number;
   readonly roundsAlways: number | null;
 }
@@ -103,8 +103,8 @@ function measure(ring: Ring, bench: Bench, n: number, placements: number, seed: 
 }
 
 /**
- * The cited papers do not give the variance over random placements, so the interval is estimated from the sample. With
- * thousands of placements, the mean is close to normally distributed.
+ * The cited papers do not give the variance of the message count over random identifier orderings, so the confidence
+ * interval is estimated from the sample. With thousands of samples, the mean is close to normally distributed.
  */
 function comparisons({ hasRounds }: Ring, row: Measured, placements: number): Comparison[] {
   const { n, messages } = row;
@@ -166,7 +166,7 @@ export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentC
     ],
     comparisons: rows.flatMap((row) => comparisons(ring, row, placements)),
     notes: [
-      `${placements} random placements of the identifiers 1 to n for each n, with all nodes starting together. Each count must also match the prediction for its placement.`,
+      `For each ring size n, the identifiers 1 to n are placed around the ring in ${placements} random orders, and all nodes start together. The message count of each run must also match the count predicted for that order.`,
       'Means must be within 3.89 standard errors (99.99%) of n·Hₙ. All other values must match exactly.',
     ],
     ...bench.totals(),
@@ -175,23 +175,24 @@ export function ringReport(ring: Ring, { seed, settings, progress }: ExperimentC
 
 export const changRobertsComplexity = defineExperiment({
   name: 'chang-roberts/complexity',
-  summary: 'Message counts of ring elections over thousands of placements, compared with n·Hₙ, n(n + 1)/2 and 2n − 1.',
+  summary:
+    'Measures the messages in ring elections with random identifier orders, and compares them with n·Hₙ, n(n + 1)/2 and 2n − 1.',
   teaches:
-    'The placement of the identifiers determines the cost of an election. A random placement is much closer to the best case than to the worst.',
+    'The order of the identifiers around the ring determines the cost of an election. A random order is much closer to the best case than to the worst.',
   protocol: changRobertsRing.protocol,
   source: 'Chang, Roberts 1979: average n·Hₙ, worst n(n + 1)/2, n more to announce',
-  settings: { placements: { default: 1500, summary: 'Random placements per n' } },
+  settings: { placements: { default: 1500, summary: 'Random identifier orders per ring size' } },
   run: (context) => ringReport(changRobertsRing, context),
 });
 
 export const lcrComplexity = defineExperiment({
   name: 'lcr/complexity',
   summary:
-    'Rounds and messages of an election on a synchronous ring over thousands of placements: n rounds, O(n²) messages.',
+    'Measures elections on a synchronous ring with thousands of random identifier orders. They take n rounds and O(n²) messages.',
   teaches:
-    'The number of rounds does not depend on the placement of the identifiers, but the number of messages does. The message count equals that of Chang and Roberts, because the algorithm is the same.',
+    'The order of the identifiers around the ring affects the number of messages, but not the number of rounds. The message count is the same as for Chang and Roberts, because it is the same algorithm.',
   protocol: lcrRing.protocol,
   source: 'Lynch 1996, section 3.3: n rounds, O(n²) messages; Chang, Roberts 1979 for the average',
-  settings: { placements: { default: 500, summary: 'Random placements per n' } },
+  settings: { placements: { default: 500, summary: 'Random identifier orders per ring size' } },
   run: (context) => ringReport(lcrRing, context),
 });

@@ -167,7 +167,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       'A record is lost if it was acknowledged but is missing from the final log. Latencies are measured before the first crash.',
       'The outage is the longest time in which no producer got a reply. With clean elections, the partition waits for the only in-sync replica.',
       'Without idempotence, the leader appends a record again when the producer retries it (--bug forgets-producers).',
-      'With acks none, a producer here still waits for a round trip to the leader, but not for an idle disk to sync. Kafka’s producer does not wait at all.',
+      'With acks none, the simulated producer still waits for a round trip to the leader, although it does not wait for an idle disk to sync. The real Kafka producer does not wait at all.',
     ],
     ...measurement.bench.totals(),
   };
@@ -177,8 +177,8 @@ export const acknowledgements = defineExperiment({
   name: 'partitioned-log/acknowledgements',
   summary: 'Compares acks=0, 1 and all, with clean and unclean elections, under the same load and crashes.',
   teaches:
-    'Durability requires waiting for three things: the leader’s disk, the other replicas, and (with clean elections) a successor that has all ' +
-    'records. If any of these waits is skipped, acknowledged records are lost.',
+    'For a record to be durable, the producer must wait for the leader’s disk and for the other replicas. After a crash, the partition must also wait for a new leader that has all ' +
+    'records (a clean election). If any of these waits is skipped, acknowledged records are lost.',
   protocol: partitionedLog,
   source: 'Kafka’s documentation: acks, unclean.leader.election.enable, enable.idempotence',
   settings: { runs: { default: 10, summary: 'Runs per measurement' } },

@@ -41,7 +41,7 @@ function lostIn(bench: Bench, config: Pick<SimulationConfig, 'options' | 'faults
       ...{ rate: WRITES_PER_SECOND, target: { nodes: 'n1' }, timeout: ms(500) },
     },
     until: ms(2_500),
-    // Having two primaries violates an invariant, but it is the situation being measured.
+    // Having two primaries violates an invariant, but that is the situation this experiment measures, so keep running.
     continueAfterViolation: true,
   });
   const { seq } = (simulation.node('n2') as unknown as NodeView<PrimaryBackup>).durable.replica;
@@ -64,7 +64,10 @@ function afterCrash(bench: Bench, options: Partial<PrimaryBackupOptions>, runs: 
   return losses;
 }
 
-/** n1 is partitioned from n2, and clients keep writing to it until it learns of the new primary. */
+/**
+ * Measures the writes lost when n1 is partitioned from n2. Clients keep writing to n1 until it learns of the new
+ * primary.
+ */
 function afterCut(
   bench: Bench,
   cutMs: number,
@@ -167,15 +170,17 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     comparisons: [crashed, cut, others].flatMap(({ comparisons }) => comparisons),
     notes: [
       `${runs} runs per measurement. Writes arrive as a Poisson process with rate λ, so on average λ · lag of them are acknowledged but not yet replicated.`,
-      'A partition shorter than the election timeout loses nothing, because the primary resends the missing updates. A longer one loses everything that the old primary acknowledges until it learns of the new one: λ · duration, regardless of the replication lag.',
+      'A partition shorter than the election timeout loses no writes, because the primary resends the missing updates. In a longer partition, every write that the old primary acknowledges until it learns of the new one is lost. That is λ · duration writes, regardless of the replication lag.',
     ],
     ...bench.totals(),
   };
 }
 
 /**
- * A partition shorter than the minimum timeout loses nothing. A longer one loses the writes that were in flight when it
- * started, plus everything acknowledged until the old primary's next heartbeat after healing reveals the new primary.
+ * Compares the writes lost in a partition with the predicted range. A partition shorter than the minimum election
+ * timeout loses nothing. A longer one loses the writes that were in flight when it started, plus all writes that the
+ * old primary acknowledges until it learns of the new primary. The old primary finds out when it sends its first
+ * heartbeat after the partition heals.
  */
 function compareCut(cutMs: number, mean: number, runs: number): Comparison {
   const name = `lost in a ${cutMs} ms partition`;

@@ -23,7 +23,7 @@ interface Case {
 interface Staleness {
   /** The number of newer versions that the primary had when the replica answered. */
   readonly versions: Mean;
-  /** The time since the returned value was superseded, or 0 if it was current. */
+  /** How long ago the returned value was overwritten, or 0 if the value was still current. */
   readonly ageMs: Mean;
   stale: number;
 }
@@ -59,8 +59,8 @@ function staleness(history: readonly HistoryEvent[]): Staleness {
   const found: Staleness = { versions: new Mean(), ageMs: new Mean(), stale: 0 };
   const writtenAt: Micros[] = [];
   const versionOf = new Map<unknown, number>([[null, -1]]);
-  // Requests take the same time to reach n1 and n2, so they are served in the same order, and at the same intervals, as
-  // they were invoked.
+  // Requests take the same time to reach n1 and n2, so the invocation times also give the order and spacing in which
+  // the requests are served.
   for (const { type, f, value, time } of history) {
     if (type === 'invoke' && f === 'write') {
       versionOf.set(value, writtenAt.length);

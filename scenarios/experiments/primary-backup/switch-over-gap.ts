@@ -173,8 +173,8 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     notes: [
       `${runs} crashes per case, at random times between two heartbeats. The backup suspects the primary after τ + δ of silence, and a message takes d.`,
       'The predicted mean is d + δ + τ/2 and the bound is τ + 2δ. A witness adds 4d to both, for the vote and for recording the in-sync set.',
-      'Under load, replication messages count as heartbeats, so the silence starts at the crash and the gap is close to the bound. Clients ' +
-        'wait even longer, because they must time out and then find the new primary.',
+      'Under load, replication messages also count as heartbeats, so the backup hears from the primary right up to the crash and the failover time is close to the bound. Clients ' +
+        'takes almost as long as the bound. Clients wait even longer, because they must time out and then find the new primary.',
     ],
     ...bench.totals(),
   };
@@ -185,8 +185,8 @@ export const switchOverGap = defineExperiment({
   summary:
     'Failover time when the active site fails, by heartbeat interval, delay bound and distance, with and without a witness.',
   teaches:
-    'Most of the failover time is the failure detector’s timeout. A shorter timeout assumes a tighter bound on delays, which is ' +
-    'violated more often. A witness makes a false suspicion harmless, at the cost of two round trips.',
+    'Most of the failover time is spent waiting for the failure detector to time out. A shorter timeout speeds up failover, but slow messages then cause ' +
+    'more false suspicions. A witness makes a false suspicion harmless, at the cost of two round trips.',
   protocol: primaryBackup,
   source: 'Budhiraja, Marzullo, Schneider, Toueg 1993: the failover time of the simple protocol is τ + 2δ',
   settings: { runs: { default: 200, summary: 'Crashes per case' } },

@@ -35,11 +35,11 @@ export const LNKD_DISK: LatencyLegs = { ...LNKD_SSD, w: DISK_WRITE };
 
 /**
  * Samples the paper's model (section 4.1) directly, without running a protocol. A write completes when the W-th
- * acknowledgement arrives. A read that starts t later sees the write if one of its first R responses comes from a
- * replica that had received it.
+ * acknowledgement arrives. A read that starts `t` after that point sees the write if at least one of the first R
+ * responses comes from a replica that had already received the write.
  *
- * @param ts the delays after the write's acknowledgement, in ascending order.
- * @returns the fraction of reads that see the write, for each t.
+ * @param ts the delays between the write's acknowledgement and the read, in ascending order.
+ * @returns the fraction of reads that see the write, for each delay.
  */
 export function modelVisibility(
   legs: LatencyLegs,

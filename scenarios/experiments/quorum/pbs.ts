@@ -61,7 +61,7 @@ export const PBS_SETTINGS: readonly PbsSetting[] = [
 ];
 
 const N = 3;
-/** The number of samples behind each point in the paper. */
+/** The number of samples that the paper used for each data point. */
 const PUBLISHED_SAMPLES = 50_000;
 const MODEL_SAMPLES = 100_000;
 const BATCH = 500;
@@ -86,7 +86,10 @@ interface Counts {
 
 type Script = NonNullable<SimulationConfig['script']>[number];
 
-/** As in the model, n1 coordinates but stores nothing, so every replica is reached with the WARS latencies. */
+/**
+ * As in the paper's model, n1 acts as the coordinator but stores no data, so all messages to and from replicas have the
+ * latencies of the WARS model.
+ */
 function configOf({ legs, r, w }: PbsSetting, seed: string, script: readonly Script[]): SimulationConfig {
   return {
     protocol: measured,
@@ -122,9 +125,9 @@ function configOf({ legs, r, w }: PbsSetting, seed: string, script: readonly Scr
 }
 
 /**
- * Runs a batch twice with the same seed. The first run has only writes, and finds when each is acknowledged. The second
- * adds reads at fixed delays after those times. The reads do not affect the writes, because each message's latency is
- * drawn independently.
+ * Runs a batch twice with the same seed. The first run contains only writes and records when each one is acknowledged.
+ * The second run adds reads at fixed delays after those acknowledgements. The reads do not affect the timing of the
+ * writes, because each message's latency is drawn independently.
  */
 function measureBatch(bench: Bench, counts: Counts, seed: string): void {
   const { setting } = counts;
@@ -210,10 +213,11 @@ function againstModel({ setting, found, writes }: Counts, model: readonly number
 }
 
 /**
- * Compares the measured 99.9th-percentile latency with the published one. The two sample sizes determine the smallest
- * and largest plausible number of our samples above the published value. These counts select two of our order
- * statistics, and the comparison holds if the published value is between them. The reported interval has the same
- * width, but is placed around the published value.
+ * Compares the measured 99.9th-percentile latency with the published one. Given our sample size and the paper's, we
+ * first compute the smallest and largest number of our samples that could plausibly exceed the published value.
+ * Counting that many samples down from the slowest gives an upper and a lower latency, and the comparison holds if the
+ * published value lies between the two. The interval in the report has the same width, but is shifted so that it
+ * surrounds the published value.
  *
  * @param latencies in ascending order
  */
@@ -310,7 +314,7 @@ export function pbsReport(
     comparisons: all.flatMap((counts, s) => comparisonsOf(counts, models[s]!)),
     notes: [
       `${batches * BATCH} writes per configuration, each read once at every t. The 99.99% intervals combine our sampling error with that of the paper’s 50,000 samples or the model’s ${MODEL_SAMPLES}, and allow for rounding in the paper.`,
-      'Each published t is the first point at which a noisy curve reaches 99.9%, so it is slightly too short. The tolerance includes 0.05% to allow for this.',
+      'Each published t is the first point at which a noisy curve reaches 99.9%, so it slightly underestimates the true delay. The tolerance is widened by 0.05% to allow for this.',
       'As in the model, the coordinator stores no keys, and read repair, hinted handoff and anti-entropy are off.',
     ],
     ...bench.totals(),

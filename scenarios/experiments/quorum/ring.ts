@@ -78,7 +78,7 @@ function measureMoves(n: number, trials: number, seed: string): Moved {
 interface Spread {
   readonly n: number;
   readonly v: number;
-  /** The squared coefficient of variation of the nodes' shares of a ring, averaged over many rings. */
+  /** The squared coefficient of variation of the fraction of the ring that each node owns, averaged over many rings. */
   readonly squared: Mean;
 }
 
@@ -164,8 +164,8 @@ function predictedCv({ n, v }: Pick<Spread, 'n' | 'v'>): number {
 function comparisonOfShares(spread: Spread): Comparison {
   const { n, v, squared } = spread;
   const expected = predictedCv(spread);
-  // The mean of the squares is an unbiased estimate, so compute the interval for the squares and then take square
-  // roots.
+  // The mean of the squared values is an unbiased estimate, so compute the confidence interval for the squares and then
+  // take the square root of each end.
   const margin = squared.margin(Z_9999);
   const from = Math.sqrt(Math.max(0, expected * expected - margin));
   const to = Math.sqrt(expected * expected + margin);
@@ -246,7 +246,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     notes: [
       `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_PER_RING} keys.`,
       'Each expected value must be within the 99.99% confidence interval of the mean over the rings.',
-      'If each of n nodes has v random positions, a node’s share follows the distribution Beta(v, nv − v).',
+      'If each of n nodes has v random positions on the ring, the fraction of the ring that one node owns follows the distribution Beta(v, nv − v).',
     ],
     ...bench.totals(),
   };
@@ -256,8 +256,8 @@ export const ring = defineExperiment({
   name: 'quorum/ring',
   summary: 'Consistent hashing: how many keys move when a node joins, and how evenly keys are distributed.',
   teaches:
-    'With a hash ring, only the new node’s share of the keys moves; with hash mod n, nearly all keys move. Virtual nodes even out the ' +
-    'load, but the imbalance shrinks only with the square root of their number.',
+    'With a hash ring, only the keys that the new node takes over have to move. With hash mod n, nearly all keys move. Virtual nodes even out the ' +
+    'load, but the imbalance shrinks only with the square root of the number of virtual nodes.',
   protocol: quorum,
   source: 'Karger et al., STOC 1997; DeCandia et al., 2007, section 4.2; a node’s share follows Beta(v, nv − v)',
   settings: { rings: { default: 200, summary: 'Rings per table row' } },

@@ -12,7 +12,7 @@ export const electionTimes = defineExperiment({
   summary: 'How the election timeout range affects split votes and the time needed to replace a crashed leader.',
   teaches:
     'Election timeouts are randomized because servers with equal timeouts become candidates together and split the vote. A few ' +
-    'milliseconds of randomness already save seconds, and a range of ten times the request latency is enough.',
+    'milliseconds of randomness already shorten the outage by seconds, and a timeout range of ten times the request latency is enough.',
   protocol: raft,
   source: 'Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 9',
   settings: {
@@ -33,8 +33,8 @@ export const electionTimes = defineExperiment({
 });
 
 /**
- * The tolerances are wide for two reasons: the thesis describes its network only by the broadcast time, and the longest
- * of 1,000 downtimes varies between seeds.
+ * The tolerances are wide for two reasons. The thesis gives only the broadcast time of its network, and the longest of
+ * 1,000 downtimes varies considerably from one seed to another.
  */
 const MODEL_TOLERANCE = 0.2;
 const LONGEST_TOLERANCE = 0.4;
@@ -75,7 +75,7 @@ const SPLITS = [
   { latency: 0.1, published: 0.052 },
   { latency: 0.2, published: 0.181 },
 ] as const;
-/** The number of servers that can win after the crash. */
+/** The number of servers that can win the election after the leader crashes. */
 const ELIGIBLE = 4;
 
 function splitVotes(runs: number, tally: Tally): Part {
@@ -234,7 +234,7 @@ function rowOf(of: Downtimes): (string | number)[] {
   ];
 }
 
-/** Infinity if more than half of the crashes were not followed by an elected leader. */
+/** Returns the median downtime, or Infinity if no leader was elected after more than half of the crashes. */
 function medianDowntime({ crashes, elected }: Downtimes): number {
   return elected[Math.floor((crashes - 1) / 2)] ?? Infinity;
 }

@@ -18,7 +18,7 @@ export interface ElectionTrial {
   /** The constant one-way latency of requests from a candidate or leader. `replyMs` is the latency of replies. */
   readonly requestMs: number;
   readonly replyMs: number;
-  /** Followers whose log lacks the leader's entry, so that they cannot win. */
+  /** The followers whose logs lack the leader's entry, and which therefore cannot win an election. */
   readonly shortLogs: readonly string[];
   /** The time of the crash, as a fraction of a heartbeat interval in [0, 1). */
   readonly crashAt: number;
@@ -97,7 +97,7 @@ function checkPreparation(
 }
 
 interface Seen {
-  /** True if the first leader won its first election. */
+  /** True if the intended initial leader, n1, was elected in term 1. */
   prepared: boolean;
   firstCandidateAt: Micros | null;
   electedAt: Micros | null;

@@ -22,7 +22,10 @@ export const locksOfTransactions = (({ id, durable: { log } }: NodeView<TwoPhase
  */
 export class HalfDone {
   longest: Micros = 0;
-  /** The number of compensated steps, and the longest time that a step was visible before it was compensated. */
+  /**
+   * The number of saga steps that were undone by compensation, and the longest time that such a step remained visible
+   * before it was undone.
+   */
   givenBack = { times: 0, longest: 0 };
   private readonly since = new Map<string, Map<string | number, Micros>>();
 

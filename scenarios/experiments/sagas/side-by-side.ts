@@ -143,8 +143,8 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
       ...all.map(({ design, medianMs, delays, syncs }) =>
         compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
       ),
-      // A participant polls every 100 ms. Its first one or two polls may reach the coordinator while that is still down
-      // or restarting.
+      // A participant asks the coordinator for the decision every 100 ms. The first one or two queries may arrive while
+      // the coordinator is still down or restarting.
       compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
       compare('orchestrated: refunds wait for the orchestrator', orchestrated.givenBackMs, away, 50, 'ms'),
       compare('choreographed: refunds do not wait', choreographed.givenBackMs, 0, 50, 'ms'),

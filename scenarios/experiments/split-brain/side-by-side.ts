@@ -27,11 +27,12 @@ const SMALLER_SIDE: ReadonlySet<string> = new Set(['n1', 'n2']);
 /** Runs the same partition with no protection, with a quorum, with fencing, and with both. */
 export const sideBySide = defineExperiment({
   name: 'split-brain/side-by-side',
-  summary: 'Counts lost and rejected writes during one partition with no protection, a quorum, fencing, and both.',
+  summary:
+    'Counts the writes lost or rejected during a partition in four setups: no protection, a quorum, fencing, and both together.',
   teaches:
     'With no protection, both sides accept writes and half of them are lost. A quorum stops the minority side, but only after a delay. ' +
-    'Fencing alone helps little: without votes, both sides reach the same epoch, so the storage cannot tell them ' +
-    'apart. With both, there is one new leader and no write is lost.',
+    'Fencing alone helps little. Since no votes are needed, both leaders reach the same epoch, and the storage cannot tell them ' +
+    'apart. With both a quorum and fencing, there is one new leader and no write is lost.',
   protocol: splitBrain,
   source: 'runs of split-brain/no-quorum, quorum, and quorum-and-fencing',
   settings: { runs: { default: 100, summary: 'Runs per configuration' } },
@@ -81,7 +82,7 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
       always('a quorum and fencing: one new leader', 'a quorum and fencing', ({ leaders }) => leaders === 1),
     ],
     notes: [
-      'A write is lost if it was acknowledged and then overwritten by the other leader, which had not read it.',
+      'A write counts as lost if one leader acknowledged it and the other leader then overwrote it without having read it.',
       'With fencing alone, the two leaders depose each other until both reach the same epoch.',
     ],
     digest: digest.toString(),

@@ -29,7 +29,7 @@ const DOWNTIME = seconds(3);
  */
 const COUNTED: ReadonlySet<string> = new Set(['VoteReq', 'Yes', 'No', 'PreCommit', 'Ack', 'Commit', 'Abort']);
 
-/** The points at which the coordinator crashes. The second exists only in three-phase commit. */
+/** The points at which the coordinator crashes. The second point exists only in three-phase commit. */
 const CRASHES = [
   { at: 'all votes are in', when: (n: number) => ({ delivered: 'Yes', nth: n }) },
   { at: 'one participant is committable', when: () => ({ delivered: 'PreCommit' }) },

@@ -30,10 +30,10 @@ interface Counts {
 export const lossAgainstConfidence = defineExperiment({
   name: 'two-generals/loss-against-confidence',
   summary:
-    'How often the order arrives and how often one general attacks alone, by loss rate, messengers and acknowledgements.',
+    'Measures how the loss rate and the number of messengers and acknowledgements affect the chance that one general attacks alone.',
   teaches:
-    'With k messengers, a message is lost only with probability p^k. Extra acknowledgements do not help in the same way: they make a lone attack rarer only by ' +
-    'making every attack rarer.',
+    'With k messengers, a message is lost only with probability p^k. Extra acknowledgements do not help in the same way. They make it less likely that one general attacks alone, but ' +
+    'only because they make any attack less likely.',
   protocol: twoGenerals,
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978; independent losses: p^k',
   settings: { runs: { default: 2000, summary: 'Runs per combination' } },
@@ -80,7 +80,8 @@ function simulate(cell: Cell, runs: number, seed: string, bench: Bench): Counts 
       options: { messengers, acknowledgements },
       network: { loss, latency: { uniform: [ms(1), ms(10)] } },
       until: seconds(2),
-      // A lone attack is a violation, but this experiment counts lone attacks, so let the run finish.
+      // One general attacking alone is a violation, but this experiment counts how often that happens, so let the run
+      // finish.
       continueAfterViolation: true,
     }).run();
     const attackers = result.marks.get('attack') ?? 0;

@@ -21,7 +21,8 @@ export const archive: RecordFormat = {
     const headings = first.map((cell) => cell.replace(/^#\s*/, ''));
     const found = COLUMNS.map(([, ...names]) => columnOf(headings, ...names));
     const isHeading = /^event.id$/i.test(headings[0] ?? '') || !found.includes(-1);
-    // Require an end time above 1, because an availability matrix contains only ones and zeros.
+    // Require an end time greater than 1, so that an availability matrix, which contains only ones and zeros, is not
+    // mistaken for this format.
     const isData = /^[01]$/.test(first[5] ?? '') && first.length <= 10 && (numberIn(first[7]) ?? 0) > 1;
     if (!isHeading && !isData) return null;
     const columns = found.includes(-1) ? COLUMNS.map(([usual]) => usual) : found;

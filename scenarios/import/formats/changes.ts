@@ -29,8 +29,8 @@ export const changes: RecordFormat = {
 };
 
 /**
- * True if the cells look like a state change. A longer line must start with a time, so that a title such as “All were
- * down …” does not match.
+ * True if the cells look like a state change. A line with more than three cells must start with a time, so that a title
+ * such as “All were down …” does not match.
  */
 function isChange([time, , state = '', ...more]: Cells): boolean {
   return /^(up|down)$/i.test(state) && (more.length === 0 || numberIn(time) !== null || dateIn(time) !== null);

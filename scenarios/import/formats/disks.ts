@@ -12,7 +12,8 @@ export const disks = (lasts: number): RecordFormat => ({
   begin(first, into) {
     const time = columnOf(first, 'timestamp', 'time', 'date');
     const rack = columnOf(first, 'rack id', 'rack');
-    // If the log numbers enclosures per server, prefer its "unique enclosure" column, which numbers them per rack.
+    // Some logs number their enclosures per server. Prefer the "unique enclosure" column if there is one, because it
+    // numbers them per rack.
     const enclosure = columnOf(first, 'unique enclosure', 'enclosure');
     const slot = columnOf(first, 'slot', 'drive slot', 'disk');
     if ([time, rack, enclosure, slot].includes(-1)) return null;

@@ -21,8 +21,9 @@ export interface FormatOptions {
 }
 
 /**
- * Returns the formats in the order in which detection tries them. The most distinctive formats come first. The
- * availability matrix comes last, because almost any line could be its header of host names.
+ * Returns the formats in the order in which they are tried during format detection. The most distinctive formats come
+ * first. The availability matrix comes last, because almost any line could be mistaken for its header row of host
+ * names.
  */
 export function recordFormats(options: FormatOptions): readonly RecordFormat[] {
   const { everySeconds = 600, lastsSeconds = 3_600, untilSeconds = 0 } = options;

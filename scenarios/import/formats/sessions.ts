@@ -10,7 +10,8 @@ export const sessions: RecordFormat = {
   says: 'node sessions, as in Godfrey’s .avt files',
   begin([, count, ...times], into) {
     const numbers = times.map((cell) => numberIn(cell));
-    // Require a time above 1, because an availability matrix contains only ones and zeros.
+    // Require at least one time greater than 1, so that an availability matrix, which contains only ones and zeros, is
+    // not mistaken for this format.
     const isData = times.length > 0 && times.length === 2 * Number(count) && numbers.some((time) => time! > 1);
     if (!isData || numbers.includes(null)) return null;
     const known = new Set<number>();

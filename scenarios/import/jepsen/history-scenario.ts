@@ -7,7 +7,7 @@ import { nemesisFaults, type TimedFault, type Untranslated } from './nemesis-fau
 type Faults = NonNullable<ScenarioInput['faults']>;
 
 export interface HistoryReplayOptions {
-  /** The history's node names to map to n1, n2, … Default: all of them, sorted by name. */
+  /** The names of the nodes in the history that are mapped to n1, n2, and so on. Default: all nodes, sorted by name. */
   readonly nodes?: readonly string[];
   /** The start of the window to replay, in microseconds since the start of the history. */
   readonly from: Micros;
@@ -63,7 +63,10 @@ export function reliveHistory(
   };
 }
 
-/** False for a clock jump, which is instantaneous. A jump that happened before the window is therefore not replayed. */
+/**
+ * True if the fault has a duration. A clock jump is instantaneous, so a jump that happened before the replayed window
+ * is not replayed.
+ */
 function isLasting({ action }: TimedFault): boolean {
   return action.do !== 'clock' || action.driftPpm !== undefined;
 }

@@ -61,7 +61,10 @@ function isResult(value: Value): boolean {
 }
 
 const HEALED = /healed|fully.connected/;
-/** Matches leader changes, checks, and stop operations for faults that were already handled. */
+/**
+ * Matches the nemesis operations to ignore: leader changes, checks, and operations that stop a fault that was already
+ * handled.
+ */
 const IGNORED = /leader|^check|^stop/;
 const CRASHED = /kill|crash/;
 const PAUSED = /paus/;
@@ -137,8 +140,8 @@ class NemesisReader implements NemesisFaults {
         this.jump(node, change, time);
         continue;
       }
-      // A strobe moves the clock back and forth. Delta and period are in milliseconds, and duration is in seconds.
-      // It is logged when it ends.
+      // A strobe fault moves the clock back and forth, and is logged when it ends. `delta` and `period` are in
+      // milliseconds, and `duration` is in seconds.
       const { delta, period, duration } = change as { readonly [name: string]: unknown };
       if (![delta, period, duration].every((part) => typeof part === 'number')) return `${f} has no equivalent fault`;
       const [apart, from] = [(period as number) * 1_000, time - (duration as number) * 1_000_000];
@@ -170,9 +173,9 @@ function ownTimedFault(value: Value, time: number): TimedFault {
 }
 
 /**
- * Converts a grudge (a map from each node to the nodes whose messages it drops) to faults. Returns a single partition
- * into groups if that describes the grudge exactly, and otherwise a one-way partition for each node that drops
- * messages.
+ * Converts a Jepsen grudge to faults. A grudge maps each node to the nodes whose messages it drops. If a single
+ * partition into groups describes the grudge exactly, that partition is returned. Otherwise the result has a one-way
+ * partition for each node that drops messages.
  */
 function partitionsOf(grudge: Grudge): FaultAction[] {
   const nodes = [...new Set([...grudge.keys(), ...[...grudge.values()].flat()])].sort();

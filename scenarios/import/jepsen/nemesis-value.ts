@@ -20,8 +20,8 @@ const STATUS = /^(killed|paused|resumed|started|restarted|stopped)$/;
 export type Grudge = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Parses `[:isolated {"n1" #{"n2"}}]`, the bare map, or the text form used in old histories and logs: `Cut off {:n1
- * #{:n2}}`.
+ * Parses a grudge in any of three forms: `[:isolated {"n1" #{"n2"}}]`, the map on its own, or the text used in old
+ * histories and logs, `Cut off {:n1 #{:n2}}`.
  */
 export function grudgeOf(value: Value): Grudge | undefined {
   if (typeof value === 'string') {

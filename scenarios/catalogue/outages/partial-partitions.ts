@@ -65,7 +65,7 @@ const elasticsearch2012: ScenarioDefinition = {
     'Two of three nodes cannot reach each other, but both can reach the third. The cluster ends up with two masters.',
   teaches:
     'node1 supports both masters, so each master counts two nodes and satisfies minimum_master_nodes = 2. To be safe, ' +
-    'the storage must reject writes from a master with an older epoch, as it does in outages/elasticsearch-2012-repaired. Jepsen later found lost documents ' +
+    'the storage must reject writes from a master with an older epoch, as in outages/elasticsearch-2012-repaired. ' +
     'Jepsen later found lost documents in such partitions (June 2014), and Elasticsearch 1.4.0 fixed the election.',
   published: {
     source:
@@ -99,7 +99,7 @@ export const partialPartitions: readonly ScenarioDefinition[] = [
   repaired(cloudflare2020, {
     summary: 'The same switch failure with PreVote and CheckQuorum: the leader stays in place and writes continue.',
     teaches:
-      'node1 first asks whether it could win an election. node2 still hears from the leader and says no, so the term does not increase. Cloudflare’s report lists different ' +
+      'node1 first asks whether it could win an election. node2 still hears from the leader and says no, so ' +
       'the term does not increase. Cloudflare’s report lists different remedies, which concern the databases.',
     options: { preVote: true, checkQuorum: true },
   }),

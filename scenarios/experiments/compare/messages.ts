@@ -272,7 +272,7 @@ function run({ seed, progress }: ExperimentContext): ExperimentReport {
     notes: [
       'Only messages that nodes exchange on behalf of an operation are counted. This excludes heartbeats and a node’s messages to ' +
         'itself.',
-      'For ring and graph elections with random node identifiers, and for random bully elections, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
+      'For elections measured over thousands of random configurations, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
     ],
     ...bench.totals(),
   };

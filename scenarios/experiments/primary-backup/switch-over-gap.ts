@@ -173,7 +173,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     notes: [
       `${runs} crashes per case, at random times between two heartbeats. The backup suspects the primary after τ + δ of silence, and a message takes d.`,
       'The predicted mean is d + δ + τ/2 and the bound is τ + 2δ. A witness adds 4d to both, for the vote and for recording the in-sync set.',
-      'Under load, replication messages also count as heartbeats, so the backup hears from the primary right up to the crash and the failover time is close to the bound. Clients ' +
+      'Under load, replication messages also count as heartbeats, so the backup hears from the primary until the crash and failover ' +
         'takes almost as long as the bound. Clients wait even longer, because they must time out and then find the new primary.',
     ],
     ...bench.totals(),

@@ -17,7 +17,8 @@ export const bugs: { readonly [K in Bully['bugs']]: PlantedBug } = {
   },
   'halts-lowest-first': {
     summary:
-      'Nodes are halted from lowest to highest. A rival is then halted last, and its delayed Halt can win back a node that was already halted.',
+      'Nodes are halted from lowest to highest, so a rival candidate is halted last and can still win back a ' +
+      'halted node.',
     property: 'one coordinator',
     source:
       'Garcia-Molina 1982, Election, step 2: Halt is sent from i − 1 downwards; fuzzing showed why the order matters',
@@ -32,7 +33,8 @@ export const bugs: { readonly [K in Bully['bugs']]: PlantedBug } = {
   },
   'forgets-next-check': {
     summary:
-      'A check that falls due during an election is skipped and never rescheduled, so the coordinator never finds out that it is isolated.',
+      'If a periodic check falls due during an election, it is skipped and never rescheduled, so the coordinator ' +
+      'cannot detect isolation.',
     property: 'one coordinator',
     source: 'an earlier bug in this implementation, found by letting clients request elections',
     scenario: 'bully/bug-forgotten-check',

@@ -106,12 +106,16 @@ function finishReorganization(node: Site): void {
 function finishCheck(node: Site, { no, yes }: Calls): void {
   if (!hasQuorum(node, yes)) return stepDown(node, 'no quorum');
   if (no.length === 0) return node.setTimer('check', ms(node.options.checkMs));
-  // The lease is valid only while the current followers keep following, so give it up before halting them.
+  // The coordinator's lease is valid only while a majority follows it. The new election will halt those followers, so
+  // step down first.
   if (node.options.quorum) stepDown(node, 'not all are normal');
   election(node);
 }
 
-/** The keys are recorded in the trace and are part of the digest. The explanations are only displayed. */
+/**
+ * The reasons for stepping down. The keys are recorded in the trace and affect its hash, whereas the explanations are
+ * only displayed.
+ */
 const STEP_DOWN_EXPLANATIONS = {
   'no quorum': 'it no longer has the support of a majority',
   'not all are normal': 'a node does not follow it, so a new election is needed',
@@ -135,9 +139,9 @@ function hasQuorum(node: Site, followers: readonly NodeId[]): boolean {
 }
 
 /**
- * Returns the longest time for which a previous coordinator may still believe that it leads, measured from the start of
- * its last check that reached a majority. This covers that check, the interval until the next check, and the next
- * check's timeout, plus 10% for clock drift.
+ * Returns the longest time for which a previous coordinator may still believe that it leads. The time is measured from
+ * the start of the last check in which that coordinator reached a majority. It is the sum of the duration of that
+ * check, the interval until the next check, and the timeout of the next check, plus 10% for clock drift.
  */
 function leaseMs({ options: { checkMs, callMs } }: Site): number {
   return Math.ceil((checkMs + 2 * callMs) * 1.1);

@@ -15,9 +15,9 @@ type View = NodeView<Bully>;
 const SETTLING = 5;
 
 /**
- * Assertion 1 of the paper. With `quorum`, the invariant compares coordinators and ignores followers. A follower on the
- * minority side of a partition may take a while to learn that its coordinator has stepped down, but no node acts as its
- * coordinator in the meantime.
+ * Assertion 1 of the paper. With `quorum`, the invariant compares only coordinators and ignores followers. A follower
+ * on the minority side of a partition may take a while to learn that its coordinator has stepped down. This is
+ * harmless, because the old coordinator has already stopped acting as one.
  */
 const oneCoordinator: Invariant<Bully> = invariant({
   name: 'one coordinator',
@@ -98,8 +98,8 @@ function repairedAt({ options }: View): Micros {
 }
 
 /**
- * Returns null if the nodes should have settled by the end of the run. Otherwise, returns the reason why they need not
- * have.
+ * Returns null if the nodes should have settled on a coordinator by the end of the run. Otherwise, returns the reason
+ * why the check does not apply.
  */
 function whyNotAtRest(world: World<Bully>): string | null {
   const up = world.nodes.filter((node) => node.up);

@@ -41,7 +41,8 @@ export const bully = defineProtocol<Bully>({
   requests: { elect: {} },
   onRequest: {
     /**
-     * Starts an election, unless an election or a check is in progress. A check starts its own election if necessary.
+     * Starts an election, unless an election or a check is already in progress. A check in progress will start an
+     * election itself if one is needed.
      */
     elect(node, { ref }) {
       if (!isElecting(node)) callElection(node);
@@ -102,8 +103,8 @@ function proceed(node: Site, completed: Calls | null): void {
 }
 
 /**
- * True during an election or a check. A probe of the coordinator does not count, because an election may safely replace
- * it.
+ * Returns true while this node is running an election or a check. Probing the coordinator does not count, because an
+ * election can safely interrupt the probe.
  */
 function isElecting({ volatile: { calls } }: Site): boolean {
   return calls !== null && calls.phase !== 'IsCoordinatorThere';

@@ -28,7 +28,7 @@ export interface Calls {
   no: NodeId[];
 }
 
-/** The shape of the bully election: the types of its options, state and events. */
+/** The types of the options, state and events of the bully election. */
 export interface Bully {
   options: {
     /**

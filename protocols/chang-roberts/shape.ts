@@ -1,7 +1,7 @@
 import type { ElectionStatus } from '../parts/election-properties.js';
 import type { Numbering } from '../parts/identities.js';
 
-/** The shape of the Chang–Roberts election: the types of its options, state and events. */
+/** The types of the options, state and events of the Chang–Roberts election. */
 export interface ChangRoberts {
   options: Numbering & {
     /**

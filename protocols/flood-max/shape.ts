@@ -3,11 +3,14 @@ import type { Numbering } from '../parts/identities.js';
 import type { Rounds } from '../parts/rounds.js';
 import type { TopologyName } from '../parts/topology.js';
 
-/** The shape of FloodMax: the types of its options, state and events. */
+/** The types of the options, state and events of FloodMax. */
 export interface FloodMax {
   options: Numbering & {
     topology: TopologyName;
-    /** The number of edges added to a spanning tree to form a random topology. `graph` is the seed of that topology. */
+    /**
+     * The number of extra edges that are added to a spanning tree to form a random topology. The `graph` option is the
+     * random seed for that topology.
+     */
     extraEdges: number;
     graph: number;
     /**

@@ -13,7 +13,9 @@ type Process = Node<Lcr>;
 export const lcr = defineProtocol<Lcr>({
   name: 'lcr',
   source: 'Lynch 1996, section 3.3, after Le Lann 1977 and Chang, Roberts 1979',
-  summary: 'Leader election on a synchronous ring, where each surviving UID advances one hop per round.',
+  summary:
+    'Leader election on a synchronous ring. Each UID advances one hop per round until it reaches a process with a ' +
+    'larger one.',
   options: { placement: 'random', identities: [], roundMs: 20 },
   validOptions: {
     ...validNumbering,

@@ -4,7 +4,7 @@ import type { Rounds } from '../parts/rounds.js';
 
 export type Incoming = { kind: 'uid' | 'report'; uid: number };
 
-/** The shape of LCR: the types of its options, state and events. */
+/** The types of the options, state and events of LCR. */
 export interface Lcr {
   options: Numbering & {
     /** The length of a round on each node's clock. It must exceed the maximum latency plus the maximum clock skew. */

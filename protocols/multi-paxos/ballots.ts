@@ -22,7 +22,8 @@ export function promise(node: MultiPaxosNode, bal: Ballot): void {
 
 export function onNack(node: MultiPaxosNode, { bal, maxBal }: MessageOfType<MultiPaxos, 'Nack'>): void {
   if (!sameBallot(bal, node.volatile.ballot)) return;
-  // This node's next ballot must exceed `maxBal`, so record it as promised. An unrequested promise is always safe.
+  // This node's next ballot must be higher than `maxBal`, so record `maxBal` as promised. It is always safe to make a
+  // promise that no proposer asked for.
   node.durable.maxBal = laterBallot(node.durable.maxBal, maxBal);
   yieldTo(node, maxBal);
 }

@@ -12,8 +12,9 @@ export function snapshotSlot(durable: DeepReadonly<MultiPaxosDurable>): number {
 }
 
 /**
- * Takes a snapshot after `snapshotAfter` executed slots, and whenever a new configuration takes effect. The latter
- * ensures that a restarted node never depends on members of the previous configuration, which may have been shut down.
+ * Takes a snapshot after every `snapshotAfter` executed slots, and also whenever a new configuration takes effect. The
+ * second rule ensures that a restarted node never depends on members of the previous configuration, which may have been
+ * shut down.
  */
 export function takeSnapshot(node: MultiPaxosNode): void {
   const { durable, volatile, options } = node;
@@ -42,8 +43,8 @@ function forgetChosen(node: MultiPaxosNode, upTo: number): void {
 }
 
 /**
- * Discards the votes covered by the snapshot. Called before recording a vote, and never in the step that writes the
- * snapshot.
+ * Discards the votes for slots that the snapshot covers. This is called before a vote is recorded. It must not be
+ * called in the step that writes the snapshot, because a crash could then lose both the votes and the snapshot.
  */
 export function discardCoveredVotes(durable: MultiPaxosDurable): void {
   const upTo = snapshotSlot(durable);

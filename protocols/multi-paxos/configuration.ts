@@ -149,7 +149,7 @@ export function placeConfiguration(node: MultiPaxosNode, slot: number, members: 
   const from = slot + (node.bug('reconfigures-at-once') ? 1 : options.alpha);
   volatile.configurations = [...configurations, { from, members: [...members] }];
   node.mark('placed-configuration', { from, members: [...members] });
-  // Start the check-quorum timeout for these members now.
+  // Treat the new members as having just replied, so that their `checkQuorum` timeout starts now.
   for (const member of members) if (member !== node.id) volatile.heardAt.set(member, node.monotonic());
   return true;
 }

@@ -37,7 +37,7 @@ export const agreement: Invariant<MultiPaxos> = invariant({
     upTo.set(id, volatile.executed);
     for (let slot = Math.min(before, volatile.executed) + 1; slot <= volatile.executed; slot += 1) {
       const entry = volatile.chosen.get(slot);
-      if (entry === undefined) continue; // The slot arrived in a snapshot; Same State checks it.
+      if (entry === undefined) continue; // The slot came in a snapshot, which the Same State invariant checks.
       const known = learned.get(slot);
       if (known === undefined) {
         learned.set(slot, { entry: copyOfEntry(entry), at: id });
@@ -69,7 +69,8 @@ function sameFields(a: object, b: object): boolean {
 }
 
 /**
- * Formats two entries for a violation message. If the commands look the same, as retries do, appends their request IDs.
+ * Formats two entries for a violation message. If the two commands would look the same, as they do when a client
+ * retries, their request IDs are appended.
  */
 function showDistinctly(a: Entry, b: Entry): string[] {
   const areAlike = showEntry(a) === showEntry(b);

@@ -26,7 +26,8 @@ export function onElectionTimer(node: MultiPaxosNode): void {
 function beginBallot(node: MultiPaxosNode): void {
   const { durable, volatile } = node;
   const bal: Ballot = { number: (durable.maxBal?.number ?? 0) + 1, node: node.id };
-  // The node promises its own ballot. The promise is synced before any message is sent, so the number is never reused.
+  // The node promises its own ballot. The promise is synced to disk before any message is sent, so the ballot number is
+  // never reused after a crash.
   durable.maxBal = bal;
   volatile.role = 'candidate';
   volatile.ballot = bal;
@@ -80,8 +81,8 @@ export function onPhase1b(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
 }
 
 /**
- * True if a reported vote can still affect the proposal for `slot`. Votes are irrelevant once the leader has proposed a
- * command for the slot, or has enough promises to do so.
+ * Returns true if a vote reported in a promise can still affect what is proposed for `slot`. Such votes no longer
+ * matter once the leader has proposed a command for the slot, or has enough promises to propose one.
  */
 function isOpen(node: MultiPaxosNode, slot: number): boolean {
   const { role, nextSlot } = node.volatile;

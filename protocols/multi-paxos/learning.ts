@@ -102,7 +102,8 @@ function answer(node: MultiPaxosNode, slot: number, entry: Entry, result: Outcom
     else if (result !== undefined) node.reply(waiting as RequestRef<MultiPaxos, 'cas'>, result as boolean);
     return;
   }
-  // This command was proposed only for this slot, and another command was chosen, so the client can safely retry.
+  // The client's command was proposed only for this slot, and a different command was chosen there. The client can
+  // therefore safely retry.
   node.mark('command-overtaken', { slot });
   node.redirect(waiting, volatile.following?.node ?? null);
 }

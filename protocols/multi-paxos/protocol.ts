@@ -91,8 +91,8 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
   }),
   onStart(node, { damage }) {
     if (!acceptsQuorums(node)) return;
-    // The node may have lost promises and votes. Responding without them could let a second command be chosen for a
-    // slot.
+    // A damaged disk may have lost promises and votes. If the node kept responding without them, a second command could
+    // be chosen for a slot.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-promise')) node.durable.maxBal = null;
     restore(node);

@@ -18,7 +18,10 @@ export interface PlacedConfiguration {
   readonly members: readonly NodeId[];
 }
 
-/** A proposal for a slot. The request reference distinguishes two otherwise equal commands. */
+/**
+ * A command proposed for a slot. `ref` identifies the client request, which distinguishes two commands that are
+ * otherwise equal.
+ */
 export interface Entry {
   readonly command: KeyValueCommand | Reconfiguration | { readonly op: 'noop' };
   readonly session: Session | null;
@@ -100,7 +103,7 @@ export interface MultiPaxosDurable {
   maxBal: Ballot | null;
   votes: Map<number, Vote>;
   snapshot: Snapshot | null;
-  /** The first slot of a settled configuration that excludes this node, or 0 if the node has not retired. */
+  /** If this node has retired, the first slot of the configuration that no longer needs it. Otherwise 0. */
   retired: number;
 }
 
@@ -133,7 +136,8 @@ export interface MultiPaxosVolatile extends ElectionTimerState {
   executed: number;
   machine: KeyValueMachine;
   /**
-   * The previous, current (slot `executed` + 1) and pending configurations, sorted by `from`. Never mutated in place.
+   * The previous, current and pending configurations, sorted by `from`. The current one is the configuration of slot
+   * `executed` + 1. The array is always replaced rather than modified.
    */
   configurations: readonly PlacedConfiguration[];
   /**
@@ -163,7 +167,7 @@ export type MultiPaxosBug =
   | 'skips-new-promises'
   | 'reads-local';
 
-/** The shape of Multi-Paxos: the types of its options, state and events. */
+/** The types of the options, state and events of Multi-Paxos. */
 export interface MultiPaxos {
   options: MultiPaxosOptions;
   durable: MultiPaxosDurable;
@@ -171,7 +175,10 @@ export interface MultiPaxos {
   messages: {
     /** Prepare, for all slots starting at `from`. */
     Phase1a: { bal: Ballot; from: number };
-    /** Promise. `snapshot` stands in for the votes that the acceptor has compacted. */
+    /**
+     * The promise message. If the acceptor has compacted some of the requested votes, it sends `snapshot` in their
+     * place.
+     */
     Phase1b: { bal: Ballot; votes: Vote[]; snapshot: Snapshot | null };
     /** Accept. All slots up to `executed` are chosen. */
     Phase2a: { bal: Ballot; slot: number; entry: Entry; executed: number };

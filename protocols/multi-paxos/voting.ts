@@ -17,8 +17,8 @@ export function onPhase2a(node: MultiPaxosNode, message: MessageOfType<MultiPaxo
   promise(node, bal);
   followLeader(node, bal);
   discardCoveredVotes(durable);
-  // A slot covered by the snapshot is already chosen. The proposal must be for the chosen entry, so the vote need not
-  // be stored.
+  // If the snapshot covers this slot, a command has already been chosen for it. The proposal must be for that same
+  // command, so there is no need to store the vote.
   if (slot > snapshotSlot(durable)) {
     durable.votes.set(slot, { slot, bal, entry });
     volatile.lastVoted = slot;

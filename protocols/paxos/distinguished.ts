@@ -2,9 +2,9 @@ import { ms, type NodeId } from '../../engine/index.js';
 import type { PaxosNode } from './shape.js';
 
 /*
- * Section 2.4: progress requires a distinguished proposer. Safety does not depend on which node is selected, so nodes
- * need not agree on it. Each node selects the lowest name among its own and those of the peers that it has heard from
- * recently.
+ * Section 2.4: progress requires a distinguished proposer. Safety does not depend on which node is selected, so the
+ * nodes need not agree on the choice. Each node considers itself and the peers that it has heard from recently, and
+ * selects the one with the lowest name.
  */
 
 const SILENT_HEARTBEATS = 3;

@@ -97,7 +97,8 @@ export const integrity: Invariant<Paxos> = invariant({
   vacuous: (learned) => (learned.size > 0 ? null : 'no value was learned'),
   afterStep(learned, { id, durable: { outcome } }) {
     const before = learned.get(id);
-    // A crash may lose an unsynced outcome. The node must then learn the same value again.
+    // A crash may lose a learned value that was not yet synced to disk. In that case, the node must learn the same
+    // value again.
     if (outcome === null || sameValue(outcome, before)) return null;
     if (before !== undefined) return `${id} learned ${showValue(before)} and later learned ${showValue(outcome)}`;
     learned.set(id, outcome);

@@ -7,7 +7,7 @@ import { majority, type Paxos, type PaxosNode, type Promise1b, type Value } from
 export function onPropose(node: PaxosNode, { ref, args }: Request<Paxos, 'propose'>): void {
   const { durable, volatile } = node;
   if (durable.outcome !== null) return node.reply(ref, durable.outcome);
-  // The state uses null for "no value yet", so a ballot for null would never reach phase 2.
+  // The node's state uses null to mean "no value yet", so a proposal of null would never reach phase 2.
   if (args.value === null) return node.fail(ref, 'null cannot be proposed');
   volatile.waiting.push(ref);
   submitValue(node, args.value);
@@ -38,8 +38,8 @@ function beginBallot(node: PaxosNode): void {
   const { durable, volatile } = node;
   volatile.attempts += 1;
   const bal: Ballot = { number: nextNumber(node), node: node.id };
-  // The number is synced before any message is sent. If it were reused after a crash, two values could be proposed in
-  // one ballot.
+  // The ballot number is synced to disk before any message is sent. If it were reused after a crash, two values could
+  // be proposed in one ballot.
   if (!node.bug('reuses-ballot')) durable.lastTried = bal.number;
   volatile.ballot = bal;
   volatile.phase = 'phase 1';

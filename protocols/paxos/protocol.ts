@@ -42,7 +42,8 @@ export const paxos = defineProtocol<Paxos>({
   }),
   onStart(node, { damage }) {
     const { acceptor } = node.durable;
-    // The node may have lost a promise or a vote. Responding without it could let a second value be chosen.
+    // A damaged disk may have lost a promise or a vote. If the node kept responding without it, a second value could be
+    // chosen.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-promise')) node.durable.acceptor = { ...acceptor, maxBal: acceptor.maxVBal };
     watchPeers(node);

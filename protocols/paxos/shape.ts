@@ -94,7 +94,7 @@ export type PaxosBug =
   | 'counts-promises-not-promisers'
   | 'reuses-ballot';
 
-/** The shape of single-decree Paxos: the types of its options, state and events. */
+/** The types of the options, state and events of single-decree Paxos. */
 export interface Paxos {
   options: PaxosOptions;
   durable: PaxosDurable;

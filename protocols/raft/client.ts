@@ -23,7 +23,8 @@ export function onUpdate(
   if (volatile.transfer !== null) return node.redirect(ref, volatile.transfer.to);
   if (lastLogIndex(durable) - volatile.commitIndex >= options.pendingMax) return node.fail(ref, 'overloaded');
   discardCovered(durable);
-  // Register the client first, because a single-node cluster commits and replies during the append.
+  // Register the waiting client before appending the entry, because a single-node cluster commits the entry and replies
+  // as part of the append.
   answerWhenApplied(node, lastLogIndex(durable) + 1, durable.currentTerm, ref);
   appendToOwnLog(node, command, session);
   replicateNewEntries(node);

@@ -101,9 +101,9 @@ function answer(node: RaftNode, entry: Entry, result: KeyValueResult | undefined
 }
 
 /**
- * Replies to a waiting client. If the applied entry has a different term than the client's entry, the client's entry
- * was overwritten and can never commit, so the client may safely retry on another server. Deviation: in the thesis, the
- * client simply times out.
+ * Replies to a waiting client. If the entry that was applied has a different term from the client's entry, the client's
+ * entry was overwritten and can never commit, so the client may safely retry on another server. Deviation: in the
+ * thesis, the client simply times out.
  */
 function answerOne(node: RaftNode, entry: Entry, result: KeyValueResult | undefined, update: PendingUpdate): void {
   if (update.term !== entry.term) {

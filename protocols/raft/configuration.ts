@@ -26,9 +26,9 @@ export function isVoter({ voters, oldVoters }: DeepReadonly<Configuration>, serv
 }
 
 /**
- * True if this server may start an election. Voters may, and learners may not. A server removed by the latest
- * configuration may campaign until that configuration is committed (thesis, 4.2.2), because the old voters may still
- * need it as leader.
+ * Returns true if this server may start an election. Voters may do so, but learners may not. A server that the latest
+ * configuration removes may still campaign until that configuration is committed (thesis, 4.2.2), because the old
+ * voters may need it as their leader.
  */
 export function mayCampaign({ id, volatile }: RaftNode): boolean {
   const { configurations, commitIndex } = volatile;
@@ -79,8 +79,8 @@ export function noteTruncated(node: RaftNode, index: number): void {
 }
 
 /**
- * Returns the configuration as of `index`, for a snapshot that ends there. Also discards earlier configurations, which
- * can no longer be restored.
+ * Returns the configuration that was in effect at `index`, for use in a snapshot that ends at that index. Also discards
+ * all earlier configurations, because truncating the log can no longer bring them back.
  */
 export function configurationAt(node: RaftNode, index: number): PlacedConfiguration {
   const { configurations } = node.volatile;

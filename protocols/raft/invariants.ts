@@ -73,8 +73,8 @@ export const oneVotePerTerm: Invariant<Raft> = invariant({
     if (term === vote.term && candidate !== null) {
       return `${id} voted for ${vote.candidate} and then for ${candidate} in term ${term}`;
     }
-    // The vote has disappeared or reverted to an older one. This is legal right after a restart: the crash lost a vote
-    // that was not synced yet, and an unsynced vote is never sent.
+    // The recorded vote has disappeared or has reverted to an older one. This is allowed right after a restart: the
+    // crash lost a vote that was not yet on disk, and the server never sends a vote before it is on disk.
     if (volatile.role === 'follower' && volatile.leader === null) {
       if (candidate === null) votes.delete(id);
       else votes.set(id, { term, candidate });
@@ -258,9 +258,10 @@ function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefi
 // -- Durably committed entries --
 
 /**
- * Returns the highest index, at most `index`, whose entry is either synced or stored in another server's log. A leader
- * that is the only voter commits an entry in the same step that appends it, before the entry is synced. The leader
- * sends nothing that depends on the entry until the sync completes, so a crash may legitimately lose that commit.
+ * Returns the highest index, up to `index`, whose entry is either synced to disk or stored in another server's log.
+ * This matters when the leader is the only voter: it commits an entry in the same step that appends it, before the
+ * entry is synced. The leader sends nothing that depends on the entry until the sync completes, so it is not a
+ * violation if a crash loses that commit.
  */
 function lastDurableCommit(node: View, world: World<Raft>, index: number): number {
   const { durable, synced } = node;

@@ -26,8 +26,8 @@ export function onAppendEntriesReply(node: RaftNode, message: AppendEntriesReply
   if (progress === undefined) return;
   if (success) noteMatch(node, progress, message.matchIndex);
   else backOff(node, progress, message);
-  // If the first message in a full pipeline is lost, all later ones are rejected. Send only one message per rejection;
-  // refilling the pipeline each time would multiply the traffic.
+  // If the first message in a full pipeline is lost, the follower rejects all the later ones. Send only one message per
+  // rejection, because refilling the whole pipeline after every rejection would multiply the traffic.
   continueAfterAnswer(node, from, success ? node.options.pipelineMax : 1);
 }
 
@@ -85,7 +85,7 @@ function noteMatch(node: RaftNode, progress: Progress, matchIndex: number): void
 function backOff(node: RaftNode, progress: Progress, { conflictIndex, conflictTerm }: AppendEntriesReply): void {
   const sameTerm = conflictTerm === null ? undefined : lastIndexOfTerm(node.durable, conflictTerm);
   const nextIndex = sameTerm === undefined ? conflictIndex : sameTerm + 1;
-  // A stale rejection: the follower has since acknowledged these entries.
+  // Ignore a stale rejection: the follower has acknowledged these entries since it sent the rejection.
   if (nextIndex <= progress.matchIndex) return;
   progress.nextIndex = Math.min(progress.nextIndex, nextIndex);
   progress.inFlight = [];

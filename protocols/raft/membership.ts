@@ -92,7 +92,7 @@ function beginChange(node: RaftNode, wanted: Wanted): void {
   for (const server of Object.keys(catchingUp) as NodeId[]) {
     node.mark('began-catch-up', { server });
     replicateTo(node, server);
-    // A learner may have the whole log already.
+    // If the server was a learner, it may already have the whole log.
     noteCatchUp(node, server, volatile.progress[server]?.matchIndex ?? 0);
   }
   appendWhenReady(node);
@@ -106,8 +106,8 @@ function setChange(node: RaftNode, change: PendingChange | null): void {
 }
 
 /**
- * Handles a request that arrives during a change. A request for the same change shares its reply; any other request is
- * rejected.
+ * Handles a request that arrives while a membership change is in progress. A request for the same change receives the
+ * same reply as the original request. Any other request is rejected.
  */
 function joinChange(node: RaftNode, { ref, voters, learners }: Wanted): void {
   const { change } = node.volatile;
@@ -199,9 +199,10 @@ function appendWhenReady(node: RaftNode): void {
 }
 
 /**
- * Thesis, 4.1: a leader must wait until the latest configuration is committed. It must also have committed an entry
- * from its own term [Ongaro, raft-dev mailing list, July 2015]. Until then, an earlier leader's configuration could
- * still resurface, and its majorities might not overlap those of the new configuration.
+ * Thesis, 4.1: before it appends a new configuration, a leader must wait until the latest one is committed. The leader
+ * must also have committed an entry from its own term [Ongaro, raft-dev mailing list, July 2015]. Until then, a
+ * configuration appended by an earlier leader could still take effect, and a majority of that configuration might not
+ * overlap a majority of the new one.
  */
 function mayAppendConfiguration(node: RaftNode): boolean {
   const { commitIndex, termStartIndex } = node.volatile;

@@ -65,7 +65,7 @@ export const raft = defineProtocol<Raft>({
     { preVote: [false, true], checkQuorum: [false, true] },
     // A narrower timeout range causes more split votes; see Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50, 75] },
-    // Swarm testing runs clocks up to 20% fast or slow.
+    // Swarm testing makes clocks run up to 20% fast or slow, so the lease must allow for that much drift.
     { readMode: ['lease'], leaseDriftMax: [0.21] },
   ],
   durable: () => ({ currentTerm: 0, votedFor: null, log: [], snapshot: null }),

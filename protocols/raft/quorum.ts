@@ -17,7 +17,8 @@ export function isQuorum(node: RaftNode, votes: readonly NodeId[]): boolean {
 }
 
 function hasMajority(voters: readonly NodeId[], votes: readonly NodeId[]): boolean {
-  // This runs after every vote, so skip the membership check until there are enough votes.
+  // This function runs after every vote, so do not check which votes come from voters until there are enough votes in
+  // total.
   if (votes.length < majority(voters)) return false;
   let count = 0;
   for (const vote of votes) if (voters.includes(vote)) count += 1;

@@ -45,7 +45,7 @@ function freshProgress(node: RaftNode): Progress {
     matchIndex: 0,
     inFlight: [],
     round: 0,
-    // The initial time is far enough in the past that it does not grant a lease.
+    // Start with a time so far in the past that the leader cannot derive a lease from it.
     answeredAt: -ms(node.options.electionTimeoutMsMin),
     heardAt: now,
     // The initial time is far enough in the past that a heartbeat is due immediately.

@@ -6,8 +6,8 @@ type View = NodeView<Raft>;
 type Durable = View['durable'];
 
 /*
- * A server's state must be consistent with its role. The client history would not reveal a violation: for example, if a
- * former leader keeps a pending read, the client just times out and retries.
+ * Checks that a server's state is consistent with its role. The client history would not reveal a violation. For
+ * example, if a former leader keeps a pending read, the client just times out and retries.
  */
 
 export const stateFitsRole: Invariant<Raft> = invariant({
@@ -88,7 +88,8 @@ export const noForgottenClients: Invariant<Raft> = invariant<Raft>()({
 });
 
 /**
- * A server's state at the last check, used to skip the many steps that change neither its log nor its configuration.
+ * A server's state at the last check. The invariant uses it to skip the many steps that change neither the log nor the
+ * configuration.
  */
 interface KnownMembers {
   lastEntry: Durable['log'][number] | undefined;
@@ -101,8 +102,8 @@ interface KnownMembers {
 }
 
 /**
- * This needs its own invariant, because using the wrong configuration rarely causes a visible failure: the majorities
- * of consecutive configurations overlap.
+ * Checks that each server uses the latest configuration in its log. A separate invariant is needed because the
+ * majorities of consecutive configurations overlap, so using the wrong configuration rarely causes a visible failure.
  */
 export const latestConfigurationInForce: Invariant<Raft> = invariant({
   name: 'Latest Configuration In Force',
@@ -140,8 +141,8 @@ function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined
 }
 
 /**
- * This needs its own invariant, because clients would not notice a server's diverged data unless that server became
- * leader.
+ * Checks that servers that have applied the same entries have the same data. A separate invariant is needed because
+ * clients would not notice that a server's data had diverged unless that server became leader.
  */
 export const machinesAgree: Invariant<Raft> = invariant<Raft>()({
   name: 'Machines Agree',

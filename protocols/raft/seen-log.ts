@@ -3,7 +3,7 @@ import type { Entry, RaftDurable } from './shape.js';
 
 /*
  * Log accessors for the invariants. They are independent of log.ts, so that a bug in log.ts cannot also mislead the
- * invariants. They also make campaigns 5% faster, because invariants read plain arrays, whereas log.ts is written for
+ * invariants. They also make fuzzing 5% faster, because the invariants read plain arrays, whereas log.ts is written for
  * the change-tracking proxies that handlers receive.
  */
 

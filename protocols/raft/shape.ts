@@ -54,7 +54,10 @@ export interface RaftVolatile extends ElectionTimerState {
   lastApplied: number;
   machine: KeyValueMachine;
 
-  /** When this server last heard from a leader of any term. Votes may be denied for an election timeout afterwards. */
+  /**
+   * The time at which this server last heard from a leader of any term. The server may refuse to vote for one election
+   * timeout after this time.
+   */
   leaderHeardAt: Micros | null;
   /** Candidate or pre-candidate: the servers that have granted their vote or pre-vote. */
   votes: NodeId[];
@@ -75,7 +78,10 @@ export interface RaftVolatile extends ElectionTimerState {
   transfer: PendingTransfer | null;
   /** Leader: true while the batch timer is running. */
   gathering: boolean;
-  /** Leader: true if TimeoutNow was sent in this term, so followers may elect another leader during the lease. */
+  /**
+   * Leader: true if it has sent TimeoutNow in this term. The lease is then void, because the followers may elect
+   * another leader before it expires.
+   */
   leaseGivenUp: boolean;
   /**
    * The clients waiting for an entry to be applied, by log index. They are kept after the server loses leadership,
@@ -211,14 +217,15 @@ export interface PendingTransfer {
 
 // -- Messages, timers and requests --
 
-/** The shape of Raft: the types of its options, state and events. */
+/** The types of the options, state and events of Raft. */
 export interface Raft {
   options: RaftOptions;
   durable: RaftDurable;
   volatile: RaftVolatile;
   messages: {
     /**
-     * `mayDepose` means that the leader requested this election, so its followers may grant their vote (thesis, 4.2.3).
+     * `mayDepose` means that the current leader requested this election, so servers may grant their vote even though
+     * they have recently heard from that leader (thesis, 4.2.3).
      */
     RequestVote: { term: number; lastLogIndex: number; lastLogTerm: number; mayDepose?: boolean };
     RequestVoteReply: { term: number; voteGranted: boolean };
@@ -280,7 +287,7 @@ export interface Raft {
   bugs: RaftBug;
 }
 
-/** The server that a handler runs on. The paper's "server" is the engine's "node". */
+/** The server that a handler runs on. The Raft paper says "server" where the simulator says "node". */
 export type RaftNode = Node<Raft>;
 
 // -- Options --

@@ -83,7 +83,8 @@ function install(node: RaftNode, snapshot: MessageOfType<Raft, 'InstallSnapshot'
 }
 
 /**
- * A snapshot does not reveal whether a waiting client's update was applied, so the client gets no reply and may retry.
+ * Drops the waiting clients whose entries the snapshot covers. The snapshot does not reveal whether their updates were
+ * applied, so these clients get no reply and may retry.
  */
 function forgetUpdatesUpTo(node: RaftNode, index: number): void {
   const { updates } = node.volatile;

@@ -27,8 +27,8 @@ export function onTransferLeadership(node: RaftNode, { ref, args }: Request<Raft
 }
 
 /**
- * Handles a request that arrives during a transfer. A request for the same target shares its reply; any other request
- * is rejected.
+ * Handles a request that arrives while a transfer is in progress. A request for the same target receives the same reply
+ * as the original request. Any other request is rejected.
  */
 function joinTransfer(node: RaftNode, ref: PendingTransfer['refs'][number], to: NodeId): void {
   const { transfer } = node.volatile;

@@ -4,8 +4,8 @@ import { isDecided } from './log.js';
 import type { LogRecord, ThreePhaseCommit, Transaction } from './shape.js';
 
 /**
- * The time allowed per failed coordinator: two timeouts to detect the failure, at most two more to wait for missing
- * responses, and a margin.
+ * The number of timeouts that the invariant allows for each failed coordinator: two to detect the failure, at most two
+ * more to wait for missing responses, and one as a margin.
  */
 const TIMEOUTS_PER_COORDINATOR = 5;
 

@@ -54,9 +54,9 @@ export function sendDecision(node: Site, to: NodeId, txn: Transaction, decision:
 }
 
 /**
- * Handles a decision received from the coordinator or from another node. If this node is the coordinator, or was before
- * it crashed, it must still collect acknowledgements. A participant that voted No expects the coordinator to do so,
- * even if that participant is the one that reported the decision.
+ * Handles a decision received from the coordinator or from another node. If this node is the coordinator, or was the
+ * coordinator before it crashed, it must still collect acknowledgements of the decision. A participant that voted No
+ * relies on the coordinator for this, even if the coordinator learned the decision from that participant.
  */
 export function learn(node: Site, txn: Transaction, decision: Decision, from: NodeId): void {
   const state = stateOf(node, txn);
@@ -75,8 +75,8 @@ function conclude(node: Site, txn: Transaction, decision: Decision, decider: Nod
 }
 
 /**
- * Handles an acknowledgement. No node forgets a decision until all nodes have acknowledged it, so if this node has no
- * record of the transaction, the sender may forget it too.
+ * Handles an acknowledgement of the decision. No node forgets a decision until all nodes have acknowledged it. If this
+ * node has no record of the transaction, the sender can therefore safely forget the transaction too.
  */
 export function onDone(node: Site, txn: Transaction, from: NodeId): void {
   const missing = node.volatile.unacknowledged.get(txn)?.filter((peer) => peer !== from);

@@ -43,8 +43,9 @@ export function onDecisionReq(node: Site, txn: Transaction, from: NodeId): void 
 }
 
 /**
- * Recovery from a total failure completes when all nodes are back. The last node to fail is then among them, so all
- * states are known and every node independently reaches the same decision.
+ * Handles a reply from another node that is also recovering. After all nodes have failed, recovery can complete only
+ * when all of them have restarted. They then include the last node to fail, so every state is known and each node
+ * independently reaches the same decision.
  */
 export function onRecovering(node: Site, txn: Transaction, state: State, from: NodeId): void {
   const live = node.volatile.live.get(txn);

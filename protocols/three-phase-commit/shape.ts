@@ -34,7 +34,7 @@ export interface Live {
   states: Map<NodeId, State>;
 }
 
-/** The shape of three-phase commit: the types of its options, state and events. */
+/** The types of the options, state and events of three-phase commit. */
 export interface ThreePhaseCommit {
   options: {
     /** The probability that a participant votes Yes, if the request does not list the No voters. */
@@ -45,7 +45,10 @@ export interface ThreePhaseCommit {
      * latency.
      */
     timeoutMs: number;
-    /** The time after which the scenario injects no more failures, or null if unknown. Used only to check AC5. */
+    /**
+     * The time after which the scenario injects no more failures, or null if unknown. It is used only to check property
+     * AC5, that every node eventually decides.
+     */
     repairedAfterMs: number | null;
   };
   durable: { log: Map<Transaction, LogRecord> };

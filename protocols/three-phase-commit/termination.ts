@@ -33,8 +33,8 @@ function coordinate(node: Site, txn: Transaction, live: Live): void {
 }
 
 /**
- * Follows `coordinator`, and removes the nodes that precede it from the UP set. Those nodes must have failed, or one of
- * them would have been elected instead.
+ * Follows `coordinator`, and removes the nodes that precede it from the set of nodes believed to be operational (the UP
+ * set). Those nodes must have failed, or one of them would have been elected instead.
  */
 function followOnly(live: Live, coordinator: NodeId): void {
   const index = live.up.indexOf(coordinator);
@@ -76,7 +76,8 @@ export function terminate(node: Site, txn: Transaction, live: Live): void {
   if (known('commit')) return decide(node, txn, 'commit'); // TR2
   if (!known('pre-commit'))
     return decide(node, txn, 'abort', 'termination rule TR3: all operational nodes are uncertain');
-  // TR4: make the uncertain nodes committable first, so that none of them can later apply TR3.
+  // Termination rule TR4: first send PreCommit to the uncertain nodes, so that none of them can later abort under rule
+  // TR3.
   const uncertain = states.filter(([id, state]) => id !== node.id && state !== 'pre-commit').map(([id]) => id);
   write(node, txn, 'pre-commit');
   if (node.bug('commits-over-uncertain')) return decide(node, txn, 'commit');

@@ -4,7 +4,7 @@ import { COUNT_FROM_0, COUNT_FROM_1, NON_NEGATIVE } from '../parts/option-rules.
 /** A general's decision at dawn. */
 export type Plan = 'attack' | 'retreat';
 
-/** The shape of the Two Generals protocol: the types of its options, state and events. */
+/** The types of the options, state and events of the Two Generals protocol. */
 export interface TwoGenerals {
   options: {
     /** The number of copies of each message. Each copy is delayed or lost independently. */

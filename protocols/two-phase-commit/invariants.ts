@@ -5,7 +5,7 @@ import type { LogRecord, TwoPhaseCommit } from './shape.js';
 export const invariants: readonly Invariant<TwoPhaseCommit>[] = atomicCommitment<TwoPhaseCommit, Readonly<LogRecord>>({
   log: ({ log }) => log,
   newer: ({ volatile }) => volatile.unforced,
-  // A coordinator votes before it writes its start record.
+  // A coordinator writes its `start` record only after it has voted Yes, so that record counts as a Yes vote.
   stateOf: ({ state }) => (state === 'start' ? 'yes' : state),
   hasRestarted: ({ volatile }) => volatile.restarted,
   patience: (options) => options,

@@ -153,8 +153,8 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
 
 /** Makes the coordinator's decision, or repeats it after a crash. */
 function decide(node: Site, txn: Transaction, decision: Decision, targets: readonly NodeId[], why?: string): void {
-  // An abort record need not be forced under either presumption, because recovery treats a missing record (presumed
-  // abort) or a lone `start` record (presumed commit) as an abort.
+  // An abort record need not be forced to disk under presumed abort or presumed commit. Under presumed abort, recovery
+  // treats a missing record as an abort. Under presumed commit, it does the same for a `start` record with no decision.
   const forced = decision === 'commit' || node.options.presume === 'nothing';
   conclude(node, txn, decision, node.id, forced && !node.bug('forgets-decision'), why);
   const awaited = isAcknowledged(node, decision) && !node.bug('forgets-before-acknowledged') ? [...targets] : [];
@@ -213,8 +213,9 @@ function askForDecision(node: Site, txn: Transaction, coordinator: NodeId): void
 }
 
 /**
- * True if participants must acknowledge the decision. The presumed decision normally needs no acknowledgement. With
- * cooperative termination it does, because participants must be told when they may forget the transaction.
+ * Returns true if participants must acknowledge the decision. A decision that matches the presumed outcome normally
+ * needs no acknowledgement. With cooperative termination every decision needs one, because the coordinator must tell
+ * the participants when they may forget the transaction.
  */
 function isAcknowledged(node: Site, decision: Decision): boolean {
   return node.options.presume !== decision || node.options.cooperative;

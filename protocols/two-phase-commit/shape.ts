@@ -15,7 +15,7 @@ export interface LogRecord {
   coordinator: NodeId;
 }
 
-/** The shape of two-phase commit: the types of its options, state and events. */
+/** The types of the options, state and events of two-phase commit. */
 export interface TwoPhaseCommit {
   options: {
     /**
@@ -29,7 +29,10 @@ export interface TwoPhaseCommit {
     yesProbability: number;
     /** The timeout for votes, decisions and acknowledgements. */
     timeoutMs: number;
-    /** The time after which the scenario injects no more failures, or null if unknown. Used only to check AC5. */
+    /**
+     * The time after which the scenario injects no more failures, or null if unknown. It is used only to check property
+     * AC5, that every node eventually decides.
+     */
     repairedAfterMs: number | null;
   };
   durable: {
@@ -37,7 +40,10 @@ export interface TwoPhaseCommit {
     log: Map<Transaction, LogRecord>;
   };
   volatile: {
-    /** Newer records that have not been forced. A crash always loses them, which is the worst case for a lazy write. */
+    /**
+     * Newer records that have not been forced to disk. The simulation assumes the worst case for these lazy writes: a
+     * crash always loses them.
+     */
     unforced: Map<Transaction, LogRecord>;
     /** On the coordinator: the nodes whose vote or, after the decision, acknowledgement is outstanding. */
     awaited: Map<Transaction, NodeId[]>;
@@ -51,7 +57,10 @@ export interface TwoPhaseCommit {
      * the query yet.
      */
     unflushed: Map<Transaction, NodeId[]>;
-    /** True if this node has ever restarted. AC4 applies only to failure-free runs. */
+    /**
+     * True if this node has ever restarted. The invariants need to know this because property AC4 applies only to runs
+     * without failures.
+     */
     restarted: boolean;
   };
   messages: {

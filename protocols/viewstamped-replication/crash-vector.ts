@@ -3,12 +3,13 @@ import type { Replica } from './shape.js';
 
 /*
  * Crash vectors (Michael, Ports, Sharma, Szekeres, Recovering Shared Objects Without Stable Storage, DISC 2017). A
- * recovering replica has forgotten the promises it made before the crash, in particular the promise in DOVIEWCHANGE to
- * stop participating in older views. Messages that it sent before the crash must therefore be ignored afterwards.
+ * recovering replica has forgotten the promises that it made before the crash, in particular the promise in
+ * DOVIEWCHANGE to stop participating in older views. Messages that it sent before the crash must therefore be ignored
+ * afterwards.
  *
- * Each replica keeps a vector of every replica's crash count, and attaches it to all messages that count towards a
- * quorum. A completed recovery is known to f + 1 replicas, so every quorum includes a replica whose vector exposes the
- * stale message.
+ * Each replica keeps a vector that records how many times every replica has crashed, and attaches this vector to all
+ * messages that count towards a quorum. By the time a recovery completes, f + 1 replicas know about the crash. Every
+ * quorum therefore includes a replica whose vector shows that the old message is stale.
  */
 
 /** The reason recorded in the trace when a stale message is rejected. */

@@ -10,8 +10,9 @@ import type { Replica, ViewstampedReplication } from './shape.js';
  */
 
 /**
- * True if the message belongs to this replica's epoch. The sender of an older message is sent STARTEPOCH. A message
- * from a later epoch is ignored; this replica will receive STARTEPOCH in response to its own next message.
+ * Returns true if the message belongs to this replica's epoch. If the message is from an earlier epoch, this replica
+ * sends STARTEPOCH to the sender. If it is from a later epoch, it is ignored, because this replica will receive
+ * STARTEPOCH in response to its own next message.
  */
 export function inThisEpoch(replica: Replica, e: number, from: NodeId): boolean {
   const { volatile } = replica;
@@ -38,7 +39,8 @@ export function askStartEpoch(replica: Replica): void {
 /** Section 7.1: starts the next epoch. The reconfiguration is committed and all earlier requests have been executed. */
 export function beginEpoch(replica: Replica, n: number, configuration: readonly NodeId[]): void {
   const { volatile } = replica;
-  // A replica that learned of the epoch from STARTEPOCH has already entered it when it executes the reconfiguration.
+  // If the replica learned of the new epoch from STARTEPOCH, it entered that epoch before executing the
+  // reconfiguration, so there is nothing left to do.
   if (n <= volatile.epochStart) return;
   // Send a last COMMIT in the old epoch, so that the backups also execute the reconfiguration.
   if (isPrimary(replica)) sendHeartbeats(replica);

@@ -34,7 +34,9 @@ function nameOf({ epochNumber, viewNumber }: InView): string {
   return `${epochNumber}/${viewNumber}`;
 }
 
-/** A request reference is unique, so it identifies an operation in any log. */
+/**
+ * Compares two operations. A request reference is unique, so it identifies the same operation in every replica's log.
+ */
 function isSame(a: Noted, entry: DeepReadonly<Entry>): boolean {
   return a.ref === entry.ref && a.opNumber === entry.opNumber;
 }
@@ -60,8 +62,8 @@ interface Noted {
 }
 
 /**
- * Copies an entry's fields, because the direct execution mode mutates state in place. Commands are immutable and can be
- * shared.
+ * Copies an entry's fields, because the simulator's `direct` execution mode changes a replica's state in place.
+ * Commands are immutable and need not be copied.
  */
 function note({ opNumber, ref, command }: DeepReadonly<Entry>, at: string): Noted {
   return { opNumber, ref, command, at };
@@ -120,8 +122,8 @@ function newlyCommitted(upTo: Map<string, number>, { id, volatile }: View): read
   if (before === commitNumber) return NOTHING_NEW;
   upTo.set(id, commitNumber);
   const entries: DeepReadonly<Entry>[] = [];
-  // Start after `logStart`, so that a recovered replica is not rescanned from op-number 1. Same State checks the
-  // operations in a checkpoint.
+  // Start after `logStart`, so that the log of a recovered replica is not scanned again from op-number 1. Operations
+  // that are in a checkpoint are checked by the Same State invariant instead.
   for (let n = Math.max(Math.min(before ?? 0, commitNumber), logStart) + 1; n <= commitNumber; n += 1) {
     const entry = entryAt(volatile, n);
     if (entry !== undefined) entries.push(entry);

@@ -31,8 +31,8 @@ export function holdsLease(replica: Replica): boolean {
 }
 
 /**
- * A replica forgets its leases when it crashes, but must still honour them. It therefore acts as if it had just granted
- * a lease.
+ * A replica that crashes forgets the leases that it has granted, but must still honour them. After a restart, it
+ * therefore acts as if it had just granted a lease.
  */
 export function assumeLeaseGranted(replica: Replica): void {
   const { volatile, options } = replica;

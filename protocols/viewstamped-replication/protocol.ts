@@ -80,7 +80,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     { windowMax: [1, 2] },
     // A narrower timeout range causes more competing view changes; compare the Raft paper, Figure 16.
     { electionTimeoutMsMin: [150], electionTimeoutMsMax: [175, 200], heartbeatMs: [50] },
-    // Swarm testing runs clocks up to 20% fast or slow.
+    // Swarm testing makes clocks run up to 20% fast or slow, so the leases must allow for that much drift.
     { fastReads: [true], leaseMs: [150, 400], leaseDriftMax: [0.21] },
   ],
   volatile: () => ({

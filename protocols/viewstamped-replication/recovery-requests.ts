@@ -16,7 +16,7 @@ export function beginRecovery(replica: Replica): void {
   const { volatile, options } = replica;
   volatile.status = 'recovering';
   volatile.recoverAfter = null;
-  // The paper suggests using the clock. Add a random part, because clocks can be set back.
+  // The paper suggests using the clock as the nonce. Add a random part, because a clock can be set back.
   volatile.nonce = `${replica.wall()}.${replica.random.integer('nonce', 0, 0xffff_ffff)}`;
   volatile.numbering = options.crashVectors ? [] : null;
   volatile.recoveryResponses = new Map();

@@ -8,7 +8,9 @@ export interface Reconfiguration {
   readonly configuration: readonly NodeId[];
 }
 
-/** A request in the log. The request reference distinguishes two otherwise equal requests. */
+/**
+ * A request in the log. `ref` identifies the client request, which distinguishes two requests that are otherwise equal.
+ */
 export interface Entry {
   readonly opNumber: number;
   readonly command: KeyValueCommand | Reconfiguration;
@@ -123,8 +125,8 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   viewStart: number;
   opNumberAtHeartbeat: number;
   /**
-   * Primary: the start of each backup's latest lease, which is the local time at which the corresponding heartbeat was
-   * sent.
+   * Primary: the time at which the latest lease from each backup started. This is the time, on the primary's clock, at
+   * which it sent the heartbeat that the backup answered.
    */
   leases: Map<NodeId, Micros>;
 
@@ -132,7 +134,7 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
   early: Map<number, Entry>;
   /** The view for which this replica needs a state transfer, or null. */
   behind: number | null;
-  /** The number of state requests sent, used to ask a different replica each time. */
+  /** The number of state transfer requests sent so far. It is used to pick a different replica for each retry. */
   asked: number;
   /** The replica must not join a view change before this time. */
   leaseUntil: Micros;
@@ -151,7 +153,10 @@ export interface ViewstampedReplicationVolatile extends ElectionTimerState {
    */
   numbering: NodeId[] | null;
   recoveryResponses: Map<NodeId, Response>;
-  /** The op-number of a reconfiguration, if this replica may have joined the resulting epoch before it crashed. */
+  /**
+   * If this replica may have joined the next epoch before it crashed, the op-number of the reconfiguration that starts
+   * that epoch. Otherwise null.
+   */
   recoverAfter: number | null;
 
   epochNumber: number;
@@ -180,7 +185,7 @@ export type ViewstampedReplicationBug =
   | 'serves-after-reconfiguration'
   | 'forgets-next-epoch';
 
-/** The shape of Viewstamped Replication: the types of its options, state and events. */
+/** The types of the options, state and events of Viewstamped Replication. */
 export interface ViewstampedReplication {
   options: ViewstampedReplicationOptions;
   volatile: ViewstampedReplicationVolatile;
@@ -196,7 +201,10 @@ export interface ViewstampedReplication {
     StartView: { e: number; v: number; log: LogPart; n: number; k: number };
     GetState: { e: number; v: number; n: number };
     NewState: { e: number; v: number; log: LogPart; n: number; k: number };
-    /** Requests crash vectors. The new incarnation's number is one more than the highest reported by f + 1 replicas. */
+    /**
+     * Asks the other replicas for their crash vectors. The recovering replica's new incarnation number is one more than
+     * the highest number that f + 1 replicas report for it.
+     */
     CrashVectorRequest: { e: number; x: string };
     CrashVectorReply: { e: number; x: string; crashVector: Map<NodeId, number> };
     Recovery: { e: number; x: string; crashVector: Map<NodeId, number> };

@@ -116,8 +116,9 @@ export function onDoViewChange(
 }
 
 /**
- * After f + 1 DOVIEWCHANGE messages, including its own, the new primary adopts the log with the largest v', breaking
- * ties by length. A committed request was prepared on f + 1 replicas, so at least one of these logs contains it.
+ * Once the new primary has f + 1 DOVIEWCHANGE messages, including its own, it adopts the log with the largest v' (the
+ * last view in which the sender's status was normal). If several logs have that v', it adopts the longest. A committed
+ * request was prepared on f + 1 replicas, so at least one of these logs contains it.
  */
 function considerStartView(replica: Replica): void {
   const { volatile } = replica;

@@ -10,8 +10,8 @@ import { compareZxids, copyZxid, type Zxid } from './zxid.js';
 // Phase 3 of [zab] (see README.md): broadcast.
 
 /**
- * The phases in which a follower accepts proposals. A follower that joins late receives them while it is still
- * synchronising.
+ * The phases in which a follower accepts proposals. A follower that joins late receives proposals while it is still
+ * synchronizing.
  */
 const PROPOSED_TO: readonly Phase[] = ['synchronization', 'broadcast'];
 
@@ -25,9 +25,9 @@ export function propose(node: ZabNode, ref: RequestRef<Zab>, command: KeyValueCo
   volatile.proposals.set(volatile.counter, { ackers: [], syncs: [] });
   volatile.waiting.set(volatile.counter, ref);
   for (const [follower, learner] of volatile.learners) {
-    // Q is the set of followers that have been sent NEWLEADER. That message contains the history only up to the time it
-    // was sent, so the follower must receive every later proposal. The paper adds a late follower to Q only when its
-    // ACK-LD arrives, which leaves a gap (issue 1 in ZooKeeper's specification).
+    // Q is the set of followers that have been sent NEWLEADER. That message contains only the history up to the moment
+    // it was sent, so the follower must receive every later proposal. The paper adds a late follower to Q only when its
+    // ACK-LD arrives, so the follower misses any proposals made in between (issue 1 in ZooKeeper's specification).
     const inQ = node.bug('proposes-to-acknowledged') ? learner.acknowledged : learner.newLeaderSent;
     if (inQ && follower !== node.id) node.send(follower, { type: 'PROPOSE', txn });
   }
@@ -49,9 +49,10 @@ export function accept(history: History, txn: Txn): void {
 }
 
 /**
- * Acknowledges a proposal that has been synced. A follower sends ACKs only after its ACK-LD, which covers all earlier
- * proposals. Before ACK-LD, its disk may hold the transaction but not the new epoch. If a quorum were in that state, a
- * longer history from an earlier epoch could win the next election and the transaction would be lost.
+ * Acknowledges a proposal that has been synced to disk. A follower sends ACKs only after it has sent ACK-LD, which
+ * covers all earlier proposals. Before then, its disk may hold the transaction but not the new epoch number. If that
+ * were true of a whole quorum, a node with a longer history from an earlier epoch could win the next election, and the
+ * transaction would be lost.
  */
 export function sendAck(node: ZabNode, zxid: Zxid): void {
   const { volatile } = node;
@@ -107,8 +108,8 @@ export function onCommitLeader(node: ZabNode, { zxid }: MessageOfType<Zab, 'COMM
   if (!hearsLeader(node, from, ['synchronization'])) return;
   node.volatile.phase = 'broadcast';
   node.mark('joined', { epoch: node.durable.currentEpoch });
-  // In step f.2.2 a follower delivers its whole history, but a late follower's history may end with uncommitted
-  // proposals.
+  // In step f.2.2 of the paper, a follower delivers its whole history. Deliver only up to `zxid` instead, because the
+  // history of a follower that joined late may end with uncommitted proposals.
   const { history } = node.durable;
   deliverUpTo(node, node.bug('delivers-whole-history') ? lastIndex(history) : indexUpTo(history, zxid));
 }

@@ -13,7 +13,7 @@ export function deliverUpTo(node: ZabNode, index: number): void {
     if (txn === undefined) return;
     volatile.delivered += 1;
     deliver(node, txn);
-    // All nodes snapshot at the same indexes, so that snapshots can be compared.
+    // All nodes take snapshots at the same indexes, so that their snapshots can be compared.
     if (volatile.delivered % options.snapshotAfter === 0) takeSnapshot(node, txn.zxid);
   }
 }

@@ -143,8 +143,8 @@ export function onAckEpoch(node: ZabNode, message: MessageOfType<Zab, 'ACK-E'>, 
 }
 
 /**
- * Step ℓ.1.2: after ACK-E from a quorum, the leader can choose the epoch's initial history. Late followers are
- * synchronised individually.
+ * Step ℓ.1.2: after ACK-E from a quorum, the leader can choose the epoch's initial history. Followers that join later
+ * are synchronized individually.
  */
 function countAckEpoch(node: ZabNode, from: NodeId, ackEpoch: AckEpoch, promise: boolean): void {
   const { volatile } = node;

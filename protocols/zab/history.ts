@@ -2,7 +2,10 @@ import type { DeepReadonly, Session } from '../../engine/index.js';
 import { copyKeyValueMachine, type KeyValueCommand, type KeyValueMachine } from '../parts/key-value.js';
 import { compareZxids, ZERO, type Zxid } from './zxid.js';
 
-/** A transaction ⟨v, z⟩. The request reference distinguishes two otherwise equal commands. */
+/**
+ * A transaction, written ⟨v, z⟩ in the paper. `ref` identifies the client request, which distinguishes two commands
+ * that are otherwise equal.
+ */
 export interface Txn {
   readonly zxid: Zxid;
   readonly command: KeyValueCommand;

@@ -331,9 +331,9 @@ export const sameState: Invariant<Zab> = invariant({
 });
 
 /**
- * The paper's six properties would hold even if followers never delivered anything, so this invariant checks that they
- * do. Connections are FIFO, so no time limit is needed. For example, if the leader had delivered 7 transactions when it
- * proposed 1.9, a follower receives the COMMITs for those 7 before it receives 1.9.
+ * Checks that followers actually deliver transactions, because the paper's six properties would hold even if they never
+ * did. Connections are FIFO, so the check needs no time limit. For example, if the leader had delivered 7 transactions
+ * when it proposed zxid 1.9, a follower receives the COMMITs for those 7 before it receives the proposal for 1.9.
  */
 export const followersDeliver: Invariant<Zab> = invariant({
   name: 'Followers Deliver',

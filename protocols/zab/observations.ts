@@ -42,7 +42,8 @@ export function newlyDelivered(
   const found: Delivery[] = [];
   for (let index = Math.min(before ?? 0, delivered) + 1; index <= delivered; index += 1) {
     const txn = txnAt(history, index);
-    // A missing transaction arrived in a snapshot; Same State checks it.
+    // If the transaction is not in the history, it arrived as part of a snapshot, which the Same State invariant checks
+    // instead.
     if (txn !== undefined) found.push({ txn, index });
   }
   return found;

@@ -32,7 +32,8 @@ export const zab = defineProtocol<Zab>({
   name: 'zab',
   source: 'Junqueira, Reed, Serafini, Zab: High-performance broadcast for primary-backup systems, DSN 2011',
   summary:
-    'Primary-backup atomic broadcast over FIFO connections, where each new primary first synchronises its followers.',
+    'Primary-backup atomic broadcast over FIFO connections, where each new primary first synchronizes its ' +
+    'followers.',
   transport: 'connection',
   options: {
     tickMs: 50,
@@ -91,8 +92,8 @@ export const zab = defineProtocol<Zab>({
     machine: emptyKeyValueMachine(),
   }),
   onStart(node, { damage }) {
-    // The node may have lost transactions that it acknowledged. Rejoining could cause committed transactions to be
-    // lost.
+    // A damaged disk may have lost transactions that this node acknowledged. If the node rejoined, committed
+    // transactions could be lost.
     if (damage.length > 0) return node.halt(`the disk is damaged: ${damage.map(({ field }) => field).join(', ')}`);
     if (node.bug('forgets-accepted-epoch')) node.durable.acceptedEpoch = node.durable.currentEpoch;
     restore(node);
@@ -163,7 +164,10 @@ export const zab = defineProtocol<Zab>({
   bugs: zabBugs,
 });
 
-/** Continues after a sync has completed. Tokens from an earlier session are ignored. */
+/**
+ * Runs the continuation described by `token` once a disk sync has completed. The token is ignored if the node has
+ * started an election or chosen a leader since the sync began.
+ */
 function onSynced(node: ZabNode, token: Token): void {
   if (token.session !== node.volatile.session) return;
   switch (token.then) {

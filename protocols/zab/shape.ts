@@ -7,19 +7,23 @@ import type { Zxid } from './zxid.js';
 export interface ZabOptions {
   /** The unit of `initLimit` and `syncLimit`. A leader pings its followers and checks its quorum once per tick. */
   tickMs: number;
-  /** The number of ticks allowed for establishing a leader and synchronising a follower with it. */
+  /** The number of ticks allowed for establishing a leader and synchronizing a follower with it. */
   initLimit: number;
   /** The number of ticks of silence after which an established leader or a follower is presumed to have failed. */
   syncLimit: number;
   /** The time to wait for a better vote once a quorum has voted for the same node. */
   finalizeWaitMs: number;
-  /** The initial interval at which a looking node resends its vote. It doubles each time, up to `notificationMsMax`. */
+  /**
+   * The initial interval at which a node resends its vote during an election. The interval doubles after every resend,
+   * up to `notificationMsMax`.
+   */
   notificationMs: number;
   notificationMsMax: number;
   /**
-   * The method by which a new leader synchronises its followers. `paper`: ACK-E and NEWLEADER carry whole histories,
-   * and the leader adopts the most recent one. `zookeeper`: they carry only zxids, the leader must already have the
-   * most recent history, and it sends missing transactions (DIFF), a truncation (TRUNC) or a snapshot (SNAP).
+   * The method by which a new leader synchronizes its followers. With `paper`, ACK-E and NEWLEADER carry whole
+   * histories, and the leader adopts the most recent one. With `zookeeper`, these messages carry only zxids, so the
+   * leader must already have the most recent history. It sends each follower the missing transactions (DIFF), a
+   * truncation (TRUNC) or a snapshot (SNAP).
    */
   synchronization: 'paper' | 'zookeeper';
   /**
@@ -147,7 +151,7 @@ export type Token =
   | { readonly then: 'currentEpoch'; readonly session: number; readonly epoch: number }
   | { readonly then: 'ACK-LD'; readonly session: number; readonly epoch: number; readonly zxid: Zxid }
   | { readonly then: 'ACK'; readonly session: number; readonly zxid: Zxid }
-  /** Planted bugs only: writes the history from NEWLEADER after `turns` more syncs. */
+  /** Used only by planted bugs. Writes the history received in NEWLEADER late, after `turns` more disk syncs. */
   | {
       readonly then: 'history';
       readonly session: number;
@@ -168,7 +172,7 @@ export type ZabBug =
   | 'counts-acks-not-ackers'
   | 'answers-earlier-life';
 
-/** The shape of Zab: the types of its options, state and events. */
+/** The types of the options, state and events of Zab. */
 export interface Zab {
   options: ZabOptions;
   durable: ZabDurable;
@@ -186,7 +190,7 @@ export interface Zab {
     /** `promise` is false if the sender had already accepted this epoch. */
     'ACK-E': AckEpoch & { promise: boolean };
 
-    /** ZooKeeper's synchronisation messages, sent before NEWLEADER. */
+    /** ZooKeeper's synchronization messages, which are sent before NEWLEADER. */
     DIFF: { txns: Txn[] };
     TRUNC: { zxid: Zxid };
     SNAP: { history: History };

@@ -66,7 +66,7 @@ export function sendNewLeader(node: ZabNode, to: NodeId, learner: Learner): void
 }
 
 /**
- * ZooKeeper's synchronisation (LearnerHandler, syncFollower and queueCommittedProposals): truncates the follower's
+ * ZooKeeper's synchronization (LearnerHandler, syncFollower and queueCommittedProposals): truncates the follower's
  * extra transactions (TRUNC) and sends the missing ones (DIFF), or sends the whole state (SNAP).
  */
 function syncFollower(node: ZabNode, to: NodeId, theirs: Zxid): void {
@@ -151,7 +151,8 @@ export function onNewLeader(node: ZabNode, message: MessageOfType<Zab, 'NEWLEADE
 function acceptNewLeader(node: ZabNode, epoch: number, history: DeepReadonly<History> | null): void {
   const { volatile, durable } = node;
   const { session } = volatile;
-  // Both bugs reproduce ZooKeeper's old behaviour, in which a background thread logged the history later.
+  // The two planted bugs below reproduce ZooKeeper's old behaviour, in which a background thread wrote the history to
+  // disk later.
   if (node.bug('updates-epoch-first')) {
     durable.currentEpoch = epoch;
     return whenSynced(node, { then: 'history', session, epoch, history, turns: 1 });

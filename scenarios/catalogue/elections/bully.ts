@@ -69,8 +69,9 @@ const splitBrain: ScenarioDefinition = {
   name: 'bully/split-brain',
   summary: 'The network is partitioned. Each side concludes that the other has failed and has its own coordinator.',
   teaches:
-    'This is not a bug: the paper assumes that a node that does not respond in time has failed. A partition violates ' +
-    'that assumption, and the safety property fails with it. Compare bully/split-brain-quorum.',
+    'This is not a bug: the paper assumes that a node that does not respond in time has failed. A partition ' +
+    'violates that assumption, so the algorithm no longer guarantees a single coordinator. Compare ' +
+    'bully/split-brain-quorum.',
   nodes: 5,
   until: '5s',
   faults: partition,
@@ -106,7 +107,8 @@ const slowNetwork: ScenarioDefinition = {
 const lateHalt: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/late-halt',
-  summary: 'The highest node recovers while the second-highest is halting the third over a slow link.',
+  summary:
+    'The highest node recovers while the second-highest node is sending Halt to the lowest node over a slow link.',
   teaches:
     'The recovered node halts the others from highest to lowest, so it stops its rival first. The rival’s delayed ' +
     'messages can then slow the election but cannot recruit a follower. With --bug halts-lowest-first, the rival’s ' +
@@ -131,8 +133,8 @@ const bugForgottenCheck: ScenarioDefinition = {
   protocol: bully,
   name: 'bully/bug-forgotten-check',
   summary:
-    'A client asks the coordinator for an election just before its next check, and the coordinator is then ' +
-    'partitioned.',
+    'A client asks the coordinator to hold an election just before its next periodic check. The coordinator is ' +
+    'then partitioned.',
   teaches:
     'In the quorum variant, a coordinator leads only while its checks reach a majority, so no check may be skipped. ' +
     'With --bug forgets-next-check, the election displaces one check and no further check is scheduled, so n2 stays ' +
@@ -155,8 +157,8 @@ const bugUnfinishedReorganization: ScenarioDefinition = {
     'A follower fails while n3 is taking over. n3 defers to the recovered n4, which fails before starting an ' +
     'election.',
   teaches:
-    'A node that waits for another node must also detect that node’s failure. With --bug waits-for-itself, n3 ' +
-    'regards itself as coordinator and waits for n4 forever, while n2 keeps following n3.',
+    'A node that waits for another node must also be able to detect that the other node has failed. With --bug ' +
+    'waits-for-itself, n3 regards itself as coordinator and waits for n4 forever, while n2 keeps following n3.',
   nodes: 4,
   options: { electsAtStart: false, repairedAfterMs: 300 },
   until: '4s',
@@ -212,7 +214,7 @@ const stormy: ScenarioDefinition = {
     'Under the paper’s assumptions there are never two coordinators, and soon after the last failure the highest ' +
     'live node is the coordinator.',
   nodes: 5,
-  // All swarm faults have ended by this time.
+  // Every fault that swarm testing injects has ended by this time.
   options: { repairedAfterMs: 9600 },
   until: '12s',
   faults: [
@@ -227,8 +229,9 @@ const stormyQuorum: ScenarioDefinition = {
   name: 'bully/stormy-quorum',
   summary: 'The quorum variant under partitions, message loss, long delays, crashes and client-requested elections.',
   teaches:
-    'A coordinator that regularly confirms its majority is unique, even if messages are lost or delayed. Process ' +
-    'pauses and clock faults are excluded, because the lease is not safe under them.',
+    'There is at most one coordinator, even if messages are lost or delayed, because a coordinator must regularly ' +
+    'confirm that a majority still follows it. Process pauses and clock faults are excluded, because the lease is ' +
+    'not safe under them.',
   nodes: 5,
   options: { quorum: true },
   until: '12s',

@@ -4,7 +4,7 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 const randomPlacement: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/random-placement',
-  summary: 'Eight processes with random numbers on a ring all start an election at the same time.',
+  summary: 'Eight processes on a ring, each with a random identifying number, all start an election at the same time.',
   teaches:
     'A number travels until it reaches a process with a larger one. Only the largest returns to its owner, which ' +
     'then knows that it has won. This takes n·Hₙ messages on average, plus n for the announcement; ' +
@@ -16,7 +16,9 @@ const randomPlacement: ScenarioDefinition = {
 const worstPlacement: ScenarioDefinition = {
   protocol: changRoberts,
   name: 'chang-roberts/worst-placement',
-  summary: 'The numbers decrease in the direction of travel, so each one travels all the way to the largest.',
+  summary:
+    'The process numbers decrease around the ring, so every number is forwarded until it reaches the process with ' +
+    'the largest.',
   teaches:
     'This is the worst case, n(n + 1)/2 messages, because the number k makes k hops. The best case, --set ' +
     'options.placement=ascending, takes 2n − 1.',
@@ -63,8 +65,8 @@ const stormySmall: ScenarioDefinition = {
     'The faults of chang-roberts/stormy on rings of two to eight processes, only one or two of which start the ' +
     'election.',
   teaches:
-    'The largest number wins whichever process starts, because a sleeping process replaces a smaller number with its ' +
-    'own.',
+    'The largest number wins no matter which process starts the election. When a process that has not started yet ' +
+    'receives a smaller number, it replaces that number with its own.',
   swarm: { ...stormy.swarm, nodesMin: 2, options: { starters: [['n1'], ['n2'], ['n1', 'n2']] } },
   options: { startWithinMs: 1000, starters: ['n1'] },
 };
@@ -88,8 +90,8 @@ const crashedProcess: ScenarioDefinition = {
   name: 'chang-roberts/crashed-process',
   summary: 'A process is down when the largest number reaches it, which breaks the ring.',
   teaches:
-    'A ring has no alternative route. The restarted process sends its number again, but the other processes are ' +
-    'already participating and only wait.',
+    'A ring has no alternative route, so the message is lost. The restarted process sends its own number again, ' +
+    'but the other processes have already joined the election and do not resend theirs.',
   nodes: 8,
   options: { placement: 'ascending' },
   until: '5s',

@@ -17,7 +17,9 @@ const tree: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/tree',
   summary: 'Fifteen nodes on a binary tree, which has few edges but long paths between leaves.',
-  teaches: 'Fewer edges mean more rounds. Try --set options.topology=complete (one round), star, line, ring or random.',
+  teaches:
+    'A graph with fewer edges tends to have a larger diameter, so the election takes more rounds. Try --set ' +
+    'options.topology=complete (one round), star, line, ring or random.',
   nodes: 15,
   options: { topology: 'tree' },
   until: '1s',
@@ -41,7 +43,9 @@ const farEnds: ScenarioDefinition = {
 const optimised: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/optimised',
-  summary: 'The line from flood-max/far-ends, but a node sends only after learning a larger UID.',
+  summary:
+    'The six-node line from flood-max/far-ends, but a node sends another message only after it has learned of a ' +
+    'larger UID.',
   teaches:
     'Nodes with no new information stay silent. The election takes the same number of rounds and elects the same ' +
     'leader, with far fewer messages.',
@@ -68,8 +72,8 @@ const lostMessages: ScenarioDefinition = {
   name: 'flood-max/lost-messages',
   summary: 'The only link between two halves of a line is down, and each half elects its own leader.',
   teaches:
-    'On a ring, message loss stalls the election. Here it silently produces two leaders, because nodes decide after ' +
-    'a fixed number of rounds instead of waiting for a message to return.',
+    'In the ring algorithms, a lost message stalls the election. In FloodMax it silently produces two leaders, ' +
+    'because nodes decide after a fixed number of rounds instead of waiting for a message to return.',
   nodes: 6,
   options: farApart,
   until: '1s',
@@ -107,7 +111,9 @@ const stormy: ScenarioDefinition = {
   protocol: floodMax,
   name: 'flood-max/stormy',
   summary: 'Twelve nodes on a random graph, with duplicated messages and arbitrary delays within a round.',
-  teaches: 'On any graph, only the diameter matters. Try other graphs with --set options.graph=7.',
+  teaches:
+    'FloodMax works on any connected graph, as long as the nodes know its diameter. Try other graphs with --set ' +
+    'options.graph=7.',
   nodes: 12,
   options: { topology: 'random', extraEdges: 6 },
   network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },

@@ -15,8 +15,10 @@ const randomPlacement: ScenarioDefinition = {
 const worstPlacement: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/worst-placement',
-  summary: 'The UIDs decrease in the direction of travel, which takes n(n + 1)/2 messages.',
-  teaches: 'The election takes n rounds for any placement, but the number of messages can grow to O(n²).',
+  summary: 'The UIDs decrease in the direction in which messages travel, so the election takes n(n + 1)/2 messages.',
+  teaches:
+    'The election takes n rounds however the UIDs are arranged on the ring, but the number of messages can grow to ' +
+    'O(n²).',
   nodes: 8,
   options: { placement: 'descending' },
   until: '2s',
@@ -25,7 +27,7 @@ const worstPlacement: ScenarioDefinition = {
 const slowLink: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/slow-link',
-  summary: 'One link is slower than a round, so its messages arrive too late and are ignored.',
+  summary: 'Messages on one link take longer than a round, so they arrive too late and are ignored.',
   teaches:
     'A synchronous algorithm works on a real network only if latency + clock skew < round length. With --set ' +
     'options.roundMs=100, the bound holds again.',
@@ -40,7 +42,7 @@ const driftingClock: ScenarioDefinition = {
   name: 'lcr/drifting-clock',
   summary:
     'One clock runs 25% slow, so its process falls further behind each round until its messages arrive too late.',
-  teaches: 'Clock-driven rounds need synchronised clocks. A slow clock has the same effect as a slow link.',
+  teaches: 'Clock-driven rounds need synchronized clocks. A slow clock has the same effect as a slow link.',
   nodes: 8,
   options: { placement: 'ascending' },
   clocks: { offsetMax: 0, driftPpmMax: 0, perNode: { n4: { driftPpm: -250_000 } } },
@@ -64,7 +66,7 @@ const stormy: ScenarioDefinition = {
   protocol: lcr,
   name: 'lcr/stormy',
   summary:
-    'Every behaviour that the model allows: arbitrary delays, reordering and clock skew, all within the round’s ' +
+    'Messages are delayed and reordered and clocks are skewed, but all within the synchronous model’s timing ' +
     'bounds.',
   teaches: 'A message may take any amount of time, as long as it arrives within its round.',
   nodes: 9,

@@ -72,9 +72,9 @@ export const noPrimaryOrder: ScenarioDefinition = {
   name: 'multi-paxos/no-primary-order',
   summary: 'The events of multi-paxos/gap: a leader’s third command is executed, but its first two never are.',
   teaches:
-    'Paxos guarantees only that all nodes execute the same commands in the same order. A primary whose second change ' +
-    'depends on its first also needs primary order: no node may execute the second without the first. Zab was ' +
-    'designed for this; compare zab/two-leaders.',
+    'Paxos guarantees only that all nodes execute the same commands in the same order. A primary whose second ' +
+    'change depends on its first also needs primary order: no node may execute the second without the first. Zab ' +
+    'was designed to provide primary order; compare zab/two-leaders.',
   options: { ...gap.options, marksDeliveries: true },
   properties: [deliveryOrder.total, { ...deliveryOrder.primary, message: 'command' }],
   expects: { violation: 'primary order' },
@@ -106,8 +106,8 @@ export const minority: ScenarioDefinition = {
   name: 'multi-paxos/minority',
   summary: 'Three of five nodes crash permanently, and the remaining two cannot serve clients.',
   teaches:
-    'Every consensus protocol has this limit: a minority must not proceed alone, because the majority may be doing ' +
-    'the same. Consistency comes at the cost of availability.',
+    'Every consensus protocol has this limit: a minority must not make decisions alone, because the majority may ' +
+    'still be running and making different ones. Consistency comes at the cost of availability.',
   nodes: 5,
   until: '5s',
   network: dataCentre,
@@ -124,8 +124,8 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
   name: 'multi-paxos/bug-omitted-snapshot',
   summary: 'A previously partitioned node becomes leader after the others have compacted the slots that it missed.',
   teaches:
-    'A compacted slot is not a free slot, so a promise must include the acceptor’s snapshot. With --bug ' +
-    'omits-snapshot, the new leader fills those slots with no-ops.',
+    'A slot that has been compacted already has a chosen command, so an acceptor must include its snapshot in its ' +
+    'promise. With --bug omits-snapshot, the new leader fills those slots with no-ops.',
   nodes: 3,
   options: { ...fixedSchedule.options, snapshotAfter: 3 },
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),

@@ -27,8 +27,8 @@ export const flexibleQuorumsStuck: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/flexible-quorums-stuck',
   summary:
-    'The quorums of multi-paxos/flexible-quorums, but the leader and one other node crash. The other three cannot ' +
-    'elect a leader.',
+    'With the quorum sizes of multi-paxos/flexible-quorums, the leader and one other node crash. The other three ' +
+    'cannot elect a leader.',
   teaches:
     'A small phase 2 quorum has a cost: phase 1 needs four of five nodes. If the leader and one other node fail, the ' +
     'cluster is unavailable even though a majority is up.',
@@ -83,7 +83,8 @@ export const bugLastPromise: ScenarioDefinition = {
     { do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '550ms' },
     // n3 becomes leader. n2 and n3 choose the write of 2, but n2 does not learn the result.
     { do: 'link', from: 'n3', to: 'n2', types: ['Heartbeat'], rule: { loss: 1 }, at: 0 },
-    // n3 is unreachable when n2 starts its ballot. n1 is reachable again, but can only respond to other nodes' ballots.
+    // When n2 starts its ballot, n3 is unreachable. n1 is reachable again, but its own requests and heartbeats are
+    // dropped, so it can only respond to other nodes.
     { do: 'partition', shape: { isolate: 'n3' }, at: '800ms' },
     { do: 'link', from: 'n1', types: ['Heartbeat', 'Phase1a', 'Phase2a'], rule: { loss: 1 }, at: '250ms' },
   ],
@@ -187,11 +188,11 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/bug-duplicated-vote',
   summary:
-    'A leader reaches only one other node of five, whose votes are duplicated, while the other three elect a new ' +
-    'leader.',
+    'The leader can reach only one follower, whose votes are delivered twice. The other three nodes elect a ' +
+    'new leader.',
   teaches:
-    'A quorum counts acceptors, not messages. With --bug counts-votes-not-voters, two nodes count as three and an ' +
-    'acknowledged write is lost.',
+    'A leader must count distinct acceptors rather than messages. With --bug counts-votes-not-voters, it counts ' +
+    'the duplicate as a third vote, and an acknowledged write is lost.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 300 }),
   until: '1s',

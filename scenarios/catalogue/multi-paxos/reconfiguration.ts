@@ -21,7 +21,7 @@ export const grow: ScenarioDefinition = {
   script: [administer('2s', ['n1', 'n2', 'n3', 'n4', 'n5'])],
   faults: [
     { do: 'start', whom: ['n4', 'n5'], at: '1900ms' },
-    // Crash two of the old acceptors, so that a majority needs the new ones.
+    // Crash two of the old acceptors, so that no majority can form without the new ones.
     { do: 'crash', whom: ['n1', 'n2'], at: '3500ms', for: '1s' },
   ],
   check: linearizableWithAdministration,
@@ -36,8 +36,8 @@ export const shrink: ScenarioDefinition = {
     'The cluster shrinks from five acceptors to three. The removed nodes, which may include the leader, are shut ' +
     'down.',
   teaches:
-    'A former acceptor retires only after a majority of the new configuration has all earlier slots in a snapshot. A ' +
-    'leader that has been removed keeps leading until then.',
+    'A removed acceptor may retire only when a majority of the new acceptors have a snapshot that covers all the ' +
+    'slots before the change. A leader that has been removed keeps leading until then.',
   nodes: 5,
   options: { alpha: 10, snapshotAfter: 30 },
   until: '6s',
@@ -55,8 +55,8 @@ export const replaceOneByOne: ScenarioDefinition = {
   name: 'multi-paxos/replace-one-by-one',
   summary: 'All three acceptors are replaced one at a time under client load, and each is shut down as it retires.',
   teaches:
-    'None of the original acceptors remains, and no data is lost. Each change waits until the previous one has ' +
-    'settled.',
+    'By the end, none of the original acceptors remains, yet no data has been lost. Each change starts only after ' +
+    'the previous one has settled.',
   nodes: 6,
   standby: ['n4', 'n5', 'n6'],
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
@@ -127,8 +127,9 @@ export const bugWindow: ScenarioDefinition = {
   summary:
     'With α = 2, five clients write at the same time. The leader proposes two commands and rejects the other three.',
   teaches:
-    'Beyond the next two slots, the configuration is not known yet and may be different. With --bug leaves-window, ' +
-    'the leader proposes all five commands, possibly to the wrong acceptors.',
+    'A reconfiguration takes effect α slots after it is chosen, so the leader knows the set of acceptors only for ' +
+    'the next two slots. With --bug leaves-window, the leader proposes all five commands, possibly to the wrong ' +
+    'acceptors.',
   nodes: 3,
   options: { ...fixedSchedule.options, alpha: 2 },
   nodeOptions: standingAfter(3, { n1: 150 }),
@@ -140,7 +141,9 @@ export const bugUnpromised: ScenarioDefinition = {
   ...fixedSchedule,
   protocol: multiPaxos,
   name: 'multi-paxos/bug-unpromised',
-  summary: 'The new acceptors n4, n5 and n6 choose a command from n1. n1 is then partitioned, and n2 takes over.',
+  summary:
+    'After a reconfiguration, the new acceptors n4, n5 and n6 accept a command from n1. Then n1 is partitioned, ' +
+    'and n2 takes over.',
   teaches:
     'Promises from the old acceptors say nothing about the votes of the new ones. With --bug skips-new-promises, n2 ' +
     'proposes to the new acceptors without running phase 1, and a second command is chosen for the slot.',

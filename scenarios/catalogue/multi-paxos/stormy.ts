@@ -36,11 +36,11 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'multi-paxos/stormy-small',
   summary:
-    'The multi-paxos/stormy storm with three or four nodes and options chosen by the seed, such as a one-slot ' +
-    'window.',
+    'The random faults of multi-paxos/stormy on three or four nodes. The seed also picks the options, such as a ' +
+    'one-slot window.',
   teaches:
     'With a window of one slot and compaction after every slot, a few commands are enough to reach the rare code ' +
-    'paths. This scenario is meant for fuzzing; without a swarm it behaves like multi-paxos/stormy.',
+    'paths. This scenario is meant for fuzzing; without swarm testing it behaves like multi-paxos/stormy.',
   options: {},
   properties: [...shortElections('multi-paxos', 'long'), ...served],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
@@ -50,11 +50,11 @@ export const stormyFlexibleQuorums: ScenarioDefinition = {
   ...stormy,
   name: 'multi-paxos/stormy-flexible-quorums',
   summary:
-    'The multi-paxos/stormy storm with flexible quorums: four promises for phase 1 and two votes for phase 2, out of ' +
-    'five.',
+    'The random faults of multi-paxos/stormy with flexible quorums: phase 1 needs four nodes and phase 2 needs ' +
+    'two, out of five.',
   teaches:
-    'A new leader hears from four of five nodes, and therefore from at least one of any two voters. Two votes are ' +
-    'enough to choose a command, and every later leader finds it.',
+    'Any two nodes that voted for a command include at least one of the four nodes that a new leader hears from. ' +
+    'Two votes are therefore enough to choose a command, and every later leader finds it.',
   options: { q1: 4, q2: 2, snapshotAfter: 20 },
 };
 
@@ -63,8 +63,8 @@ export const stormyDisks: ScenarioDefinition = {
   protocol: multiPaxos,
   name: 'multi-paxos/stormy-disks',
   teaches:
-    'An acceptor must keep its promises and votes. If its disk has lost them, it stays down, and the majority with ' +
-    'intact disks continues.',
+    'An acceptor must remember its promises and votes. An acceptor whose disk has lost them stays down, and the ' +
+    'majority with intact disks continues.',
   properties: served,
   options: { snapshotAfter: 20 },
 };
@@ -76,8 +76,9 @@ export const stormyReconfiguration: ScenarioDefinition = {
     'Constant reconfiguration among six nodes, while nodes restart, leaders crash or are partitioned, and messages ' +
     'are lost.',
   teaches:
-    'Any fault can hit a reconfiguration at any point: its leader crashes, its acceptors are partitioned, or members ' +
-    'of a much older configuration return. Each slot still has one configuration and one command.',
+    'A fault can occur at any point in a reconfiguration: the leader may crash, the acceptors may be partitioned, ' +
+    'or members of a much older configuration may return. The nodes still agree on the configuration and the ' +
+    'command for each slot.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 8, snapshotAfter: 20 },
   until: '13s',
@@ -88,7 +89,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
       { request: 'read', weight: 50 },
       { request: 'write', weight: 40 },
       { request: 'cas', weight: 10 },
-      // Configurations that list a node twice are rejected.
+      // The members are drawn at random, and a configuration that lists a node twice is rejected.
       { request: 'reconfigure', weight: 5, args: { configuration: ['$node', '$node', '$node'] } },
       { request: 'reconfigure', weight: 8, args: { configuration: ['$node', '$node', '$node', '$node'] } },
     ],

@@ -49,8 +49,8 @@ export const randomBackOff: ScenarioDefinition = {
   name: 'paxos/random-back-off',
   summary: 'The two proposers from paxos/duelling-proposers, but each retries after a random, growing delay.',
   teaches:
-    'Randomization breaks the symmetry that a fixed timeout cannot. Eventually one proposer runs uninterrupted for ' +
-    'the four message delays that it needs. Compare paxos/duelling-proposers.',
+    'With a fixed timeout, the two proposers stay in lockstep. With random delays, one of them eventually runs ' +
+    'uninterrupted for the four message delays that it needs. Compare paxos/duelling-proposers.',
   options: { timeoutMs: 30, cure: 'back-off' },
 };
 
@@ -131,13 +131,15 @@ export const bugDuplicatedPromise: ScenarioDefinition = {
   name: 'paxos/bug-duplicated-promise',
   summary: 'Two of five acceptors promise, and one of the promises is duplicated.',
   teaches:
-    'A majority counts acceptors, not messages. With --bug counts-promises-not-promisers, n3 proceeds with two of ' +
-    'five promises, misses the value that the other three have chosen, and gets its own value chosen too.',
+    'A proposer must count distinct acceptors rather than messages. With --bug counts-promises-not-promisers, n3 ' +
+    'proceeds with two of five promises, misses the value that the other three have chosen, and gets its own value ' +
+    'chosen too.',
   nodes: 5,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('12ms', 'c2', 'n3', 'b')],
   faults: [
     { do: 'link', types: ['Phase1b'], rule: { duplicate: 1 }, at: 0 },
-    // n1's Phase 1a reaches n4 and n5, and n3's reaches n2. n3's Phase 2a is delayed but reaches every node.
+    // The Phase 1a message from n1 reaches n4 and n5, and the one from n3 reaches n2. The Phase 2a message from n3 is
+    // delayed but reaches every node.
     lose({ from: 'n1', to: ['n2', 'n3'] }),
     lose({ from: 'n3', to: ['n1', 'n4', 'n5'], types: ['Phase1a'] }),
     { do: 'link', from: 'n3', types: ['Phase2a'], rule: { hold: true }, at: 0, for: '100ms' },
@@ -150,7 +152,7 @@ export const bugReusedBallot: ScenarioDefinition = {
   name: 'paxos/bug-reused-ballot',
   summary: 'A proposer crashes after sending Phase 2a, restarts, and proposes a different value.',
   teaches:
-    'A ballot must have only one value, so a proposer must persist the numbers that it has used. With --bug ' +
+    'A ballot must have only one value, so a proposer must persist the ballot numbers that it has used. With --bug ' +
     'reuses-ballot, a delayed promise from the first attempt counts for the second, and both values are chosen in ' +
     'the same ballot.',
   nodes: 3,

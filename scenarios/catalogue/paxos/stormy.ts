@@ -38,11 +38,10 @@ export const stormyOptions: ScenarioDefinition = {
   ...stormy,
   name: 'paxos/stormy-options',
   summary:
-    'The paxos/stormy storm, with the cluster size, the remedy for duels and the learner strategy chosen by the ' +
-    'seed.',
+    'The random faults of paxos/stormy. The cluster size, livelock remedy and learner strategy vary with the seed.',
   teaches:
-    'The choice of proposer and of learners affects only progress, never agreement. This scenario is meant for ' +
-    'fuzzing; without a swarm it is paxos/stormy with a longer timeout.',
+    'Which nodes act as proposers and learners affects only progress, never agreement. This scenario is meant for ' +
+    'fuzzing; without swarm testing it is the same as paxos/stormy with a longer timeout.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };

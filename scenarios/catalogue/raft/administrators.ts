@@ -24,7 +24,8 @@ const changes = [
   administer('4s', 'transferLeadership', { to: 'n3' }),
   administer('4500ms', 'removeServer', { server: 'n5' }),
   administer('5s', 'addServer', { server: 'n5' }),
-  // n6 never starts. While leader n3 waits for n6 to catch up, n4 takes over, waits in turn, and aborts the change.
+  // n6 never starts. While the leader, n3, is waiting for n6 to catch up, leadership passes to n4. n4 also waits for
+  // n6, and finally aborts the change.
   administer('5500ms', 'addServer', { server: 'n6' }),
   { ...administer('5600ms', 'transferLeadership', { to: 'n4' }), client: 'c11' },
   // A single voter is a majority by itself.
@@ -87,7 +88,10 @@ const impossible = [
   ask(950, 'c1', 'changeMembers', { voters: [] }),
 ];
 
-/** Each row has the request that c2 and c3 both make and, for multi-step changes, a conflicting request from c4. */
+/**
+ * Each row holds a request that c2 and c3 both send. If the change takes several steps, the row also holds the
+ * arguments of a conflicting request that c4 sends.
+ */
 const atOnce: readonly (readonly [request: string, wanted: Args, other?: Args])[] = [
   ['addLearner', { server: 'n4' }],
   ['addServer', { server: 'n5' }, { server: 'n4' }],
@@ -103,8 +107,9 @@ export const administrators: ScenarioDefinition = {
   summary:
     'Three administrators send concurrent requests. The two identical requests succeed, and the third is rejected.',
   teaches:
-    'Membership changes and leadership transfers run one at a time. A request for the change in progress shares its ' +
-    'result. A request for a different change, or an invalid one, is rejected immediately.',
+    'Membership changes and leadership transfers run one at a time. A second request for the change that is ' +
+    'already in progress gets the same result. A request for a different change, or an invalid one, is rejected ' +
+    'immediately.',
   nodes: 5,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true },
   nodeOptions: n1LeadsFirst,
@@ -114,7 +119,7 @@ export const administrators: ScenarioDefinition = {
     ...impossible,
     // n1 is already the leader.
     ask(1000, 'c2', 'transferLeadership', { to: 'n1' }),
-    // n3 is still missing this entry when the transfer to it starts.
+    // n3 has not yet received the entry for this request when the leader starts to transfer leadership to n3.
     ask(2099, 'c5', 'addLearner', { server: 'n2' }),
     ...atOnce.flatMap(([request, wanted, other], i) => [
       ask(1100 + 200 * i, 'c2', request, wanted),

@@ -49,8 +49,8 @@ export const lockedUpdate: ScenarioDefinition = {
   summary: 'Clients acquire a lock before they read and write, and release it afterwards, so no update is lost.',
   teaches:
     'A key in the store can serve as a lock: a compare-and-set acquires it, a write releases it, and a client that ' +
-    'finds it held retries. A client that crashed would hold it forever, which is why real locks are leases; see ' +
-    'leases/paused-holder.',
+    'finds it held retries. A client that crashed while holding the lock would never release it, which is why real ' +
+    'locks are leases; see leases/paused-holder.',
   clients: {
     count: 3,
     operations: [
@@ -69,8 +69,8 @@ export const overload: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/overload',
   summary:
-    'A partitioned leader accepts two writes and two reads, rejects further requests, and completes the first ones ' +
-    'later.',
+    'A partitioned leader accepts two writes and two reads and rejects further requests. It completes the accepted ' +
+    'ones later.',
   teaches:
     'A leader without a majority cannot complete any request. `pendingMax` bounds its log and its read queue in the ' +
     'meantime, and a rejected client knows immediately that its write had no effect.',

@@ -59,7 +59,7 @@ export const bugCorruptTail: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-corrupt-tail',
   summary:
-    'Two of three servers have an entry. It is corrupted on one of them, which restarts, and the other is ' +
+    'Two of three servers store an entry. One of the two restarts with its copy corrupted, just as the other is ' +
     'partitioned.',
   teaches:
     'A torn entry at the end of a log was never acknowledged and can be dropped. A corrupt entry may be committed, ' +

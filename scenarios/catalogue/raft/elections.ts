@@ -31,8 +31,9 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   name: 'raft/bug-duplicated-vote',
   summary: 'The network is partitioned and duplicates every vote. A candidate with two of five voters must not win.',
   teaches:
-    'A majority counts voters, not messages. With --bug counts-votes-not-voters, n1 counts its own vote and two ' +
-    'copies of n2’s vote as three of five, while the other side elects n3. The term then has two leaders.',
+    'A candidate must count distinct voters rather than messages. With --bug counts-votes-not-voters, n1 counts ' +
+    'its own vote and two copies of n2’s vote as three of five, while the other side elects n3. The term then has ' +
+    'two leaders.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 160 }),
   until: '1s',

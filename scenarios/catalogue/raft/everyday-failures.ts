@@ -19,8 +19,8 @@ export const happyPath: ScenarioDefinition = {
 };
 
 /**
- * raft/happy-path has lenient checks, because users may add faults to it. This variant fails on any event that should
- * not occur in a fault-free run.
+ * The checks in raft/happy-path are lenient, because users may add faults to that scenario. This variant fails on any
+ * event that should not occur in a fault-free run.
  */
 export const steadyLeader: ScenarioDefinition = {
   ...happyPath,
@@ -170,7 +170,8 @@ export const quorumLossStuck: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/quorum-loss-stuck',
   summary:
-    'The link failures of raft/quorum-loss with pre-vote only. The leader has no majority but cannot be replaced.',
+    'The link failures of raft/quorum-loss, with pre-vote but no checkQuorum. The leader has no majority but ' +
+    'cannot be replaced.',
   teaches:
     'Pre-vote without checkQuorum makes this failure worse. The only well-connected server still hears from the ' +
     'leader, so it neither campaigns nor votes, but the leader cannot reach any other server. Plain Raft recovers ' +
@@ -190,7 +191,7 @@ export const quorumLossStuck: ScenarioDefinition = {
 export const quorumLossForGood: ScenarioDefinition = {
   ...quorumLossStuck,
   name: 'raft/quorum-loss-for-good',
-  summary: 'The link failures of raft/quorum-loss, but permanent. The leader still steps down.',
+  summary: 'The links fail as in raft/quorum-loss but are never repaired. The leader still steps down.',
   teaches:
     'With checkQuorum, a leader steps down when it stops hearing from a majority. The only well-connected server can ' +
     'then take over, and clients need not wait for the links to be repaired.',
@@ -218,7 +219,7 @@ export const restartAll: ScenarioDefinition = {
 export const rollingUpgrade: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/rolling-upgrade',
-  summary: 'Servers restart one at a time with pre-vote and checkQuorum enabled, while clients keep working.',
+  summary: 'Servers are restarted one at a time to turn on pre-vote and checkQuorum, while clients keep working.',
   teaches:
     'A cluster is upgraded one server at a time, so that a majority is always up. Old and new servers must ' +
     'interoperate during the upgrade. Clients notice only the restart of the leader.',

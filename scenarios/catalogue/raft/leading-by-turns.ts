@@ -13,7 +13,7 @@ export const leadingByTurns = {
 /** Clients contact n1 in term 1, and again in term 3 after n2 has written another value. */
 export const askedInTwoTerms = [
   write('300ms', 'c1', 'n1', 1),
-  // Starts the first heartbeat round of term 1.
+  // This read starts the first heartbeat round of term 1.
   read('405ms', 'c1', 'n1'),
   write('1900ms', 'c2', 'n2', 2),
   read('2s', 'c3', 'n1'),
@@ -28,7 +28,7 @@ export const cutOffInTermThree = [
 /** Enough writes for n1 to take a snapshot, which n3 then needs. */
 export const fourteenWrites = Array.from({ length: 14 }, (_, i) => write(`${200 + 15 * i}ms`, 'c9', 'n1', i));
 
-/** n1 sends n3 a snapshot in term 1, which arrives in term 3. */
+/** n1 sends n3 a snapshot in term 1, but the snapshot does not arrive until term 3. */
 export const lateSnapshot = [
   // n3 misses the first entries, and the snapshot that it then needs is delayed by 800 ms.
   { do: 'partition', shape: { isolate: 'n3' }, at: '180ms', for: '520ms' },

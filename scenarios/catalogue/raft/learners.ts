@@ -13,7 +13,9 @@ const { n1: _usual, ...onlyFirstStands } = standingAfter(4, {});
 export const slowNewcomer: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/slow-newcomer',
-  summary: 'A new server is behind a slow link. The request to add it fails, and succeeds once the link has recovered.',
+  summary:
+    'A request to add a server fails because the link to that server is slow. A second request succeeds once the ' +
+    'link has recovered.',
   teaches:
     'A lagging voter would delay every commit that needs it, so n4 must catch up first. It receives the log, then ' +
     'the entries written in the meantime, and so on, until a round takes less than an election timeout. After three ' +
@@ -42,7 +44,10 @@ export const slowNewcomer: ScenarioDefinition = {
   properties: [never('ok', 'c8'), never('fail', 'c9'), never('info')],
 };
 
-/** A round trip must take less than an election timeout, or the server would never count as caught up. */
+/**
+ * The latency to the distant server. A round trip must take less than an election timeout, or the leader would never
+ * consider that server caught up.
+ */
 const FAR = { uniform: ['40ms', '50ms'] } as const;
 
 export const learner: ScenarioDefinition = {

@@ -81,9 +81,9 @@ export const bugMinorityCommit: ScenarioDefinition = {
   name: 'raft/bug-minority-commit',
   summary: 'A leader that can reach only one of its four followers receives a write.',
   teaches:
-    'Two of five servers are not a majority, however often the follower acknowledges. With --bug ' +
-    'credits-wrong-follower, the leader credits those acknowledgements to other followers and replies to the client. ' +
-    'The leader on the other side of the partition does not have the write.',
+    'The leader and one follower are not a majority of five, however many acknowledgements the follower sends. ' +
+    'With --bug credits-wrong-follower, the leader credits those acknowledgements to other followers and replies ' +
+    'to the client. The leader on the other side of the partition does not have the write.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n1: 150, n3: 400 }),
   until: '1500ms',
@@ -113,9 +113,9 @@ export const bugDivergentSuffix: ScenarioDefinition = {
   name: 'raft/bug-divergent-suffix',
   summary: 'An old leader rejoins with uncommitted entries at indexes where the others have committed different ones.',
   teaches:
-    'A follower may apply entries up to the leader’s commit index, but only entries that the same message has ' +
-    'verified. With --bug commits-past-new-entries, n1 applies its stale entries because the commit index is beyond ' +
-    'them.',
+    'A follower may apply entries up to the leader’s commit index, but only if the same AppendEntries message has ' +
+    'confirmed that they match the leader’s log. With --bug commits-past-new-entries, n1 applies its stale entries ' +
+    'because the commit index is beyond them.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',

@@ -42,8 +42,9 @@ export const jointConsensus: ScenarioDefinition = {
   summary: 'All three servers are replaced by three others in a single change, while clients keep working.',
   teaches:
     'A majority of the old servers and a majority of the new ones need not overlap, so for a while both must agree ' +
-    '(C_old,new). Once that is committed, C_new follows and the old servers can be shut down. The old leader commits ' +
-    'C_new without counting itself, and then steps down.',
+    '(the joint configuration C_old,new). Once the joint configuration is committed, the leader appends C_new, ' +
+    'after which the old servers can be shut down. The old leader commits C_new without counting itself, and then ' +
+    'steps down.',
   nodes: 6,
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true, snapshotAfter: 50 },
   until: '8s',
@@ -83,7 +84,8 @@ export const removedLeaderIsNeeded: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/removed-leader-is-needed',
   summary:
-    'In a two-server cluster, the leader starts to remove itself and restarts before the other server hears of it.',
+    'In a two-server cluster, the leader starts to remove itself, but restarts before the other server has ' +
+    'received the change.',
   teaches:
     'n1 has the new configuration in its log and n2 does not. n2 needs n1’s vote, but n1 denies it because n2’s log ' +
     'is behind. Only n1 can win, so it campaigns although it is no longer a voter, commits its own removal, and ' +
@@ -109,8 +111,8 @@ export const membersBySnapshot: ScenarioDefinition = {
     'n4 replaces n2 while n3 is partitioned. n3 learns of the change from a snapshot and must then become leader.',
   teaches:
     'The configuration entry has been compacted by the time n3 reconnects, so a snapshot must include the ' +
-    'membership. If n3 still counted n1, n2 and itself, it could not win an election, because n2 has been shut down ' +
-    'and n1 crashes.',
+    'membership. If n3 still believed that the voters were n1, n2 and itself, it could not win an election, ' +
+    'because n2 has been shut down and n1 crashes.',
   nodes: 4,
   options: { voters: ['n1', 'n2', 'n3'], snapshotAfter: 1 },
   nodeOptions: standingAfter(4, { n1: 150, n3: 1200 }),
@@ -131,11 +133,13 @@ export const membersBySnapshot: ScenarioDefinition = {
 export const overwrittenMembers: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/overwritten-members',
-  summary: 'A partitioned leader removes n2. The next leader overwrites that entry, and n2 is needed again.',
+  summary:
+    'A partitioned leader appends an entry that removes n2. The next leader overwrites the entry, so n2 remains a ' +
+    'voter.',
   teaches:
-    'A configuration is in effect only while it is in the log. When n1 drops the configuration without n2, it must ' +
-    'revert to the previous one. Otherwise it could not be elected with n2’s vote, the only one available after n3 ' +
-    'crashes.',
+    'A configuration is in effect only while its entry is in the log. When n1 deletes the entry that removed n2, ' +
+    'it must revert to the previous configuration. Otherwise n1 would not count n2’s vote, which it needs to be ' +
+    'elected after n3 crashes.',
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   until: '6s',
@@ -163,16 +167,17 @@ export const soleVoter: ScenarioDefinition = {
   summary: 'Two successive leaders are partitioned, and each is asked to make itself the only voter.',
   teaches:
     'n1 is asked to remove n2 and n3 by joint consensus, and n2 is asked to remove n3 and n1 one at a time. As the ' +
-    'only voter, either would be a majority by itself while the other two servers elect their own leader. Each step ' +
-    'must therefore commit before the next one starts, and the first step needs a majority of the old members.',
+    'only voter, either leader would be a majority by itself while the other two servers elect their own leader. ' +
+    'Each step must therefore commit before the next one starts, and the first step needs a majority of the old ' +
+    'members.',
   nodes: 3,
   options: { snapshotAfter: 1 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   network: { latency: '5ms' },
   until: '3s',
   script: [
-    // This write commits after C_old,new has been appended. The leader must not mistake that for the commit of
-    // C_old,new.
+    // This write commits after the joint configuration C_old,new has been appended. The leader must not conclude from
+    // this commit that C_old,new is committed too.
     write('500ms', 'c1', 'n1', 1),
     ask(507, 'c2', 'n1', 'changeMembers', { voters: ['n1'] }),
     ask(2010, 'c3', 'n2', 'removeServer', { server: 'n3' }),
@@ -199,8 +204,8 @@ export const bugEarlyChange: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/bug-early-change',
   summary:
-    'A leader adds a server and is partitioned with it. The next leader removes the first leader, which then ' +
-    'returns.',
+    'A leader adds a server, and the two are cut off from the rest. The next leader removes the first leader, ' +
+    'which then returns.',
   teaches:
     'If one leader adds a server and another removes one, the majorities of the two new configurations need not ' +
     'overlap: here {n1 n4 n5} out of five and {n2 n3} out of three. A leader must therefore commit an entry from its ' +
@@ -214,7 +219,7 @@ export const bugEarlyChange: ScenarioDefinition = {
     { at: '1s', client: 'c2', request: 'removeServer', args: { server: 'n1' }, target: 'n2' },
   ],
   faults: [
-    // n1, the leader of term 1, has appended {n1 … n5} and can reach only n5.
+    // n1, the leader of term 1, has appended the configuration {n1 … n5} and can reach only n5.
     {
       do: 'partition',
       name: 'first',
@@ -228,7 +233,8 @@ export const bugEarlyChange: ScenarioDefinition = {
     },
     // n2 leads term 2. It is asked to remove n1 and can reach only n3.
     { do: 'link', from: 'n2', to: 'n4', types: ['AppendEntries'], rule: { loss: 1 }, at: '500ms' },
-    // n1 wins with votes from n4 and n5, which makes three of its five voters.
+    // n1 is re-elected with votes from n4 and n5. Including its own vote, it has three of the five voters in its
+    // configuration.
     { do: 'crash', whom: 'n1', at: '1300ms', for: '10ms' },
     { do: 'heal', name: 'first', at: '1300ms' },
     {
@@ -256,7 +262,9 @@ export const bugEarlyLeave: ScenarioDefinition = {
   ...invariantsOnly,
   protocol: raft,
   name: 'raft/bug-early-leave',
-  summary: 'While {n1 n4 n5} replace {n1 n2 n3}, n1 restarts, is re-elected, and is partitioned with n4 and n5.',
+  summary:
+    'While the voters are changing from {n1 n2 n3} to {n1 n4 n5}, n1 restarts, is re-elected, and is cut off with ' +
+    'n4 and n5.',
   teaches:
     'Until C_old,new is committed, the old servers may not know about it and can elect a leader among themselves. A ' +
     'new leader that finds C_old,new in its log must therefore commit it with both majorities first. With --bug ' +

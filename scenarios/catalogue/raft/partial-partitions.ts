@@ -9,9 +9,9 @@ export const deafLeader: ScenarioDefinition = {
   name: 'raft/deaf-leader',
   summary: 'The leader can send but not receive messages. It notices the missing replies and steps down.',
   teaches:
-    'The leader’s heartbeats stop the others from starting an election, although it cannot commit anything. A leader ' +
-    'must therefore check that a majority is replying. With --set options.checkQuorum=false, no write succeeds until ' +
-    'the link heals.',
+    'The leader cannot commit anything, yet its heartbeats stop the other servers from starting an election. A ' +
+    'leader must therefore check that a majority is replying. With --set options.checkQuorum=false, no write ' +
+    'succeeds until the link heals.',
   nodes: 5,
   options: { preVote: true, checkQuorum: true },
   until: '8s',
@@ -92,8 +92,8 @@ export const chained: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/chained',
   summary:
-    'Three servers form a chain. The two ends cannot reach each other and keep deposing each other until the middle ' +
-    'one wins.',
+    'Three servers form a chain. The two at the ends cannot communicate and keep deposing each other until the ' +
+    'middle one wins.',
   teaches:
     'The end server that is not the leader receives no heartbeats, so it starts an election with a higher term and ' +
     'the middle server follows it. Then the other end does the same. The cycle stops when the middle server happens ' +
@@ -110,7 +110,9 @@ export const chained: ScenarioDefinition = {
 export const chainedPreVote: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/chained-pre-vote',
-  summary: 'The chain from raft/chained with pre-vote and checkQuorum, so the leader stays in place.',
+  summary:
+    'The servers form a chain as in raft/chained, but pre-vote and checkQuorum are enabled, so the leader stays in ' +
+    'place.',
   teaches:
     'The middle server hears from the leader, so it denies the pre-vote from the far end. The term does not change ' +
     'and the leader stays. The server at the far end still receives no entries, because the middle server does not ' +
@@ -137,7 +139,8 @@ export const chainedPreVoteAlone: ScenarioDefinition = {
   ...chainedPreVote,
   name: 'raft/chained-pre-vote-alone',
   summary:
-    'The chain from raft/chained-pre-vote without checkQuorum or writes, where pre-vote alone protects the leader.',
+    'The servers form a chain as in raft/chained-pre-vote, but without checkQuorum or writes, so only pre-vote ' +
+    'protects the leader.',
   teaches:
     'With checkQuorum, the middle server would deny the real vote anyway. After a write, it would deny the pre-vote ' +
     'because the far server’s log is behind. Here it denies the pre-vote only because it hears from the leader, and ' +

@@ -40,7 +40,8 @@ export const lateRefusal: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/late-refusal',
   summary:
-    'A snapshot from term 1 is rejected in term 3. Its sender, now leader again, is partitioned and receives a read.',
+    'A leader’s snapshot from term 1 is rejected in term 3. By then the sender leads again; it is partitioned and ' +
+    'receives a read.',
   teaches:
     'n3 rejects the delayed snapshot with a reply from term 3, just as it rejects a delayed heartbeat in ' +
     'raft/bug-late-heartbeat. Neither rejection shows that n3 follows the leader of term 3, so neither may confirm a ' +
@@ -49,7 +50,8 @@ export const lateRefusal: ScenarioDefinition = {
   until: '4s',
   script: [
     ...fourteenWrites,
-    // Starts the first heartbeat round of term 1. Snapshots sent later in the term carry that round number.
+    // This read starts the first heartbeat round of term 1. Snapshots sent later in the term carry the number of that
+    // round.
     read('690ms', 'c1', 'n1'),
     write('2700ms', 'c2', 'n2', 20),
     read('2800ms', 'c3', 'n1'),
@@ -63,9 +65,9 @@ export const clockSkewLease: ScenarioDefinition = {
   summary:
     'A leader that serves reads under a lease is partitioned. Clocks drift by up to 4%, and the lease allows for 5%.',
   teaches:
-    'A lease saves a round trip on each read, because no other leader can be elected before it expires. This is safe ' +
-    'as long as clock drift stays within the assumed bound. raft/clock-skew-lease-broken shows what happens ' +
-    'otherwise.',
+    'A lease saves a round trip on each read, because no other leader can be elected before the lease expires. ' +
+    'This is safe as long as clock drift stays within the assumed bound. raft/clock-skew-lease-broken shows what ' +
+    'happens otherwise.',
   nodes: 3,
   options: { readMode: 'lease', leaseDriftMax: 0.05 },
   until: '6s',
@@ -122,7 +124,8 @@ export const leaseRestart = {
     'overwrite x while n1 still serves reads locally.',
   script: [write('1s', 'c1', 'n1', 1), write('1850ms', 'c2', 'n3', 2), read('1950ms', 'c3', 'n1')],
   faults: [
-    // n3's log must be complete, or n2 would deny its vote for that reason instead.
+    // n3's log must be up to date. Otherwise n2 would refuse to vote for n3 because of its log, and the lease would not
+    // be tested.
     { do: 'partition', shape: { groups: ['n1', 'n3'] }, at: '1200ms', for: '1500ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '1700ms', for: '1s' },
     { do: 'crash', whom: 'n2', at: '1700ms', for: '1ms' },
@@ -229,7 +232,8 @@ export const bugLateHeartbeat: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/bug-late-heartbeat',
   summary:
-    'A heartbeat from term 1 reaches n3 in term 3. Its sender, now leader again, is partitioned and receives a read.',
+    'A heartbeat from term 1 reaches n3 in term 3. By then the sender leads again; it is partitioned and receives ' +
+    'a read.',
   teaches:
     'Only replies to heartbeats from the leader’s current term may confirm a read. n3 rejects the delayed heartbeat, ' +
     'but its rejection carries term 3. With --bug counts-outdated-heartbeats, the rejection confirms a read, and n1 ' +

@@ -39,7 +39,7 @@ export const snapshotBehindLog: ScenarioDefinition = {
   teaches:
     'n3’s replies are delayed, so n1 believes that n3 lacks both entries, and it has already compacted entry 2. n3 ' +
     'must keep the entries after the snapshot (Figure 13, step 6), because its delayed reply commits entry 3. n2 ' +
-    'never received that entry, so it would otherwise be lost when n1 crashes.',
+    'never received entry 3, so if n3 dropped it, the entry would be lost when n1 crashes.',
   nodes: 3,
   options: { checkQuorum: false, snapshotAfter: 1, pipelineMax: 2 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400, n3: 600 }),
@@ -48,7 +48,7 @@ export const snapshotBehindLog: ScenarioDefinition = {
   script: [
     write('500ms', 'c1', 'n1', 1),
     write('503ms', 'c2', 'n1', 2),
-    // Makes n1 notice that n3 has not replied.
+    // This write makes n1 notice that n3 has not replied.
     write('590ms', 'c3', 'n1', 3),
     read('2s', 'c4', 'n3'),
   ],
@@ -67,7 +67,8 @@ export const bugConflictingSnapshot: ScenarioDefinition = {
   ...fixedSchedule,
   protocol: raft,
   name: 'raft/bug-conflicting-snapshot',
-  summary: 'An old leader rejoins with uncommitted entries and needs a snapshot that ends in the middle of them.',
+  summary:
+    'An old leader rejoins with uncommitted entries and is sent a snapshot that covers only some of their indexes.',
   teaches:
     'If a follower has a conflicting entry at the snapshot’s last index, it must discard its log (Figure 13, step ' +
     '7). With --bug keeps-conflicting-entry, it keeps that entry and rejects every entry after the snapshot forever.',
@@ -97,9 +98,9 @@ export const bugNewerSnapshot: ScenarioDefinition = {
     'A partitioned follower needs entries that the others have compacted. The leader crashes as the follower ' +
     'reconnects.',
   teaches:
-    'A snapshot that extends beyond a follower’s log is exactly what the follower needs, because the entries in ' +
-    'between have been compacted. With --bug refuses-newer-snapshot, the follower never catches up, which goes ' +
-    'unnoticed until the next leader needs it for a majority.',
+    'A follower must accept a snapshot that extends beyond the end of its log, because the entries in between have ' +
+    'been compacted. With --bug refuses-newer-snapshot, the follower never catches up, which goes unnoticed until ' +
+    'the next leader needs it for a majority.',
   nodes: 3,
   options: { snapshotAfter: 5, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
@@ -116,11 +117,12 @@ export const bugLateSnapshot: ScenarioDefinition = {
   ...leadingByTurns,
   name: 'raft/bug-late-snapshot',
   summary:
-    'n3 receives a snapshot from term 1 in term 3 and rejects it. The sender is leader again and later needs n3.',
+    'In term 3, n3 rejects a delayed snapshot from term 1. The sender is leader again and later needs n3 to form a ' +
+    'majority.',
   teaches:
-    'A follower that rejects a snapshot does not have its entries. With --bug credits-refused-snapshot, n1 believes ' +
-    'that n3 has them and ignores later rejections as stale. n3 never catches up, so after n2 crashes, n1 and n3 ' +
-    'cannot commit anything.',
+    'A follower that rejects a snapshot does not have the entries that the snapshot covers. With --bug ' +
+    'credits-refused-snapshot, n1 believes that n3 has them and ignores later rejections as stale. n3 never ' +
+    'catches up, so after n2 crashes, n1 and n3 cannot commit anything.',
   options: { snapshotAfter: 10, checkQuorum: false },
   until: '6s',
   clients: { count: 4, operations: [{ request: 'write' }], start: '3100ms', stop: '5500ms' },

@@ -37,7 +37,7 @@ export const stormy: ScenarioDefinition = {
     { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, for: '2ms', times: 12 },
   ],
   check: linearizableWithAdministration,
-  // In a campaign, the network may lose 20% of all messages for the whole run.
+  // The limit is generous because, during fuzzing, the network may lose 20% of all messages for the whole run.
   progress: '2500ms',
   properties: [...shortElections('raft', 'usual'), ...succeedAfterFaults('3s', 'read', 'write')],
   swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
@@ -52,8 +52,8 @@ export const stormyDisks: ScenarioDefinition = {
     'acknowledged entry or a vote, so the server stays down and the majority with intact disks continues.',
   until: '14s',
   clients: { ...damagedDisks.clients, stop: '13500ms' },
-  // With two of five disks damaged, every commit needs all three remaining servers, and in a campaign the network may
-  // lose 20% of their messages.
+  // The limit is generous because, with two of five disks damaged, every commit needs all three remaining servers, and
+  // during fuzzing the network may lose 20% of their messages.
   progress: '5s',
   check: linearizableWithAdministration,
   properties: succeedAfterFaults('5500ms', 'read', 'write'),
@@ -69,11 +69,13 @@ export const stormyDisks: ScenarioDefinition = {
 export const stormyMembership: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-membership',
-  summary: 'The raft/stormy storm with constant membership changes, learners and leadership transfers.',
+  summary:
+    'The random faults of raft/stormy, combined with constant membership changes, learners and leadership ' +
+    'transfers.',
   teaches:
-    'Any fault can hit a membership change at any point: the leader that started it crashes, its entry is ' +
-    'overwritten, or a new leader finds C_old,new in its log. There is still at most one leader per term, and one ' +
-    'log.',
+    'A fault can occur at any point in a membership change: the leader that started the change may crash, the ' +
+    'entry may be overwritten, or a new leader may find C_old,new in its log. There is still at most one leader ' +
+    'per term, and one agreed log.',
   nodes: 7,
   standby: ['n7'],
   options: {
@@ -116,7 +118,8 @@ export const stormyMembership: ScenarioDefinition = {
     { do: 'crash', whom: 'subject', when: { mark: 'appended-configuration', from: '2s' }, for: '200ms', times: 6 },
   ],
   check: linearizableWithAdministration,
-  // The cluster may shrink to two servers, and then every election message must get through.
+  // The limit is generous because the cluster may shrink to two servers, and an election then succeeds only if none of
+  // its messages is lost.
   progress: '4s',
   properties: servesAndReconfigures,
   swarm: {
@@ -135,7 +138,8 @@ export const stormySnapshots: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-snapshots',
   summary:
-    'Snapshots after every third entry and constant membership changes, with power failures in the middle of both.',
+    'Servers take a snapshot every three entries and the membership changes constantly. Power failures interrupt ' +
+    'both operations.',
   teaches:
     'If a step writes both the snapshot and the log, a crash may persist only one of them. In either case, the ' +
     'server must restart with a log that is consistent with its snapshot.',
@@ -170,7 +174,8 @@ export const stormyLateMessages: ScenarioDefinition = {
     'single key.',
   teaches:
     'With three servers, a deposed leader is often re-elected before its last heartbeats have arrived. A reply to ' +
-    'one of those could then be mistaken for a reply in the current term, without any crash or message loss.',
+    'one of those old heartbeats could then be mistaken for a reply in the current term, even though no server has ' +
+    'crashed and no message has been lost.',
   nodes: 3,
   until: '14s',
   network: { latency: sometimesVeryLate },
@@ -216,7 +221,9 @@ export const stormyReads: ScenarioDefinition = {
 export const stormyLease: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-lease',
-  summary: 'A storm for lease reads: clocks drift by up to 20%, and leaders are partitioned, paused or replaced.',
+  summary:
+    'Leaders serve reads under leases while clocks drift by up to 20% and the leaders are partitioned, paused or ' +
+    'replaced.',
   teaches:
     'A lease requires only a bound on clock drift. Here each clock runs at 80% to 120% of real time, which ' +
     '`leaseDriftMax` allows for. An old leader may keep serving reads, but never after a new leader has been ' +
@@ -244,7 +251,7 @@ const threeKeys = ['x', 'y', 'z'];
 export const stormyLocal: ScenarioDefinition = {
   protocol: raft,
   name: 'raft/stormy-local',
-  summary: 'A storm for local reads: each server replies from its own state, and all servers eventually converge.',
+  summary: 'Under random faults, each server answers reads from its own state, and all servers eventually converge.',
   teaches:
     'A server’s local state may be stale, and after a restart it may be older than before, so a client can read an ' +
     'older value after a newer one. After the last write, all servers converge to the same value for each key.',
@@ -253,7 +260,7 @@ export const stormyLocal: ScenarioDefinition = {
   until: '15s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
   clients: { ...mixedWorkload, operations: [{ request: 'read' }, { request: 'write' }], target: 'random', stop: '9s' },
-  // Write each key a few more times after the storm, and then read every key from every server.
+  // Write each key a few more times after the faults have ended, and then read every key from every server.
   script: threeKeys.flatMap((key, i) => [
     ...[9_500, 9_800, 10_100, 10_400].map((at, j) => ({
       at: `${at}ms`,
@@ -320,11 +327,11 @@ export const stormyOptions: ScenarioDefinition = {
   ...few,
   name: 'raft/stormy-options',
   summary:
-    'The raft/stormy storm on three or four servers, with pre-vote, leases, batching, pipelining and snapshots ' +
-    'varied by the seed.',
+    'The random faults of raft/stormy on three or four servers, with pre-vote, leases, batching, pipelining and ' +
+    'snapshots varied by the seed.',
   teaches:
-    'Each option is correct by itself, and this scenario tests their combinations. It is meant for fuzzing; without ' +
-    'a swarm, all options have their default values.',
+    'Each option is correct by itself, and this scenario tests their combinations. It is meant for fuzzing; ' +
+    'without swarm testing, all options have their default values.',
   options: {},
   properties: [...shortElections('raft', 'long'), ...succeedAfterFaults('3s', 'read', 'write')],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },

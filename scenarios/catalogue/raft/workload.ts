@@ -65,7 +65,9 @@ export const readersOfOneKey = {
   retry: true,
 } as const satisfies Clients;
 
-/** Leadership transfers, which can be added to any storm because they do not change the membership. */
+/**
+ * Leadership transfers. Any scenario with random faults can include them, because they do not change the membership.
+ */
 export const transfers: Requests = [{ request: 'transferLeadership', args: { to: '$node' } }];
 
 /** Checks the store's history for linearizability, ignoring administrative requests. */

@@ -14,10 +14,11 @@ const one = {
 export const happyPath: ScenarioDefinition = {
   protocol: threePhaseCommit,
   name: 'three-phase-commit/happy-path',
-  summary: 'A stream of transactions without failures. Some commit and some are voted down.',
+  summary:
+    'Clients run a series of transactions without failures. Some commit, and others abort because a node votes No.',
   teaches:
-    'There is an extra round between the votes and the decision, so that all nodes know that all have voted Yes ' +
-    'before any node commits. It costs two more messages per participant and two more message delays.',
+    'Three-phase commit adds a round between the votes and the decision, so that every node knows that all votes ' +
+    'were Yes before any node commits. It costs two more messages per participant and two more message delays.',
   nodes: 4,
   options: { repairedAfterMs: 0 },
   until: '5s',
@@ -42,7 +43,7 @@ export const uncertainTogether: ScenarioDefinition = {
   teaches:
     'Two-phase commit blocks here, because the coordinator may have committed. With three phases, that is ' +
     'impossible, because no node has received PreCommit, so the uncertain nodes may abort (rule TR3). With --bug ' +
-    'skips-pre-commit, the coordinator has committed anyway.',
+    'skips-pre-commit, the coordinator has already committed, so the nodes disagree.',
   faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Yes', nth: 3 } }],
 };
 
@@ -50,8 +51,8 @@ export const cascadingCrash: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/cascading-crash',
   summary:
-    'The coordinator crashes when one participant is committable. That participant takes over, commits, and also ' +
-    'crashes.',
+    'The coordinator crashes when only one participant has received PreCommit. That participant takes over, ' +
+    'commits, and also crashes.',
   teaches:
     'Before committing, the new coordinator makes all uncertain nodes committable (rule TR4), so the next ' +
     'coordinator also commits. With --bug commits-over-uncertain it skips this step, and the remaining nodes abort.',
@@ -80,7 +81,7 @@ export const totalFailure: ScenarioDefinition = {
   summary: 'All nodes crash one after another, and then restart one after another.',
   teaches:
     'A recovering node must not decide alone, because another node may have continued without it. Only when all ' +
-    'nodes are back can they be sure that the last one to fail is among them, and decide from its state.',
+    'nodes have restarted can they be sure that the last node to fail is among them, and use its state to decide.',
   options: { repairedAfterMs: 2500 },
   faults: [
     { do: 'crash', whom: 'n1', when: { delivered: 'PreCommit' }, for: '1s' },
@@ -92,10 +93,13 @@ export const totalFailure: ScenarioDefinition = {
 export const partition: ScenarioDefinition = {
   ...one,
   name: 'three-phase-commit/partition',
-  summary: 'The network is partitioned when one participant is committable. One side commits and the other aborts.',
+  summary:
+    'The network is partitioned just after one participant has received PreCommit. One side commits and the other ' +
+    'aborts.',
   teaches:
     'This is not a bug: three-phase commit assumes that a node that does not respond has failed. A partition ' +
-    'violates that assumption, and atomicity fails with it. Two-phase commit would have blocked but stayed safe.',
+    'violates that assumption, so atomicity is no longer guaranteed. Two-phase commit would have blocked but ' +
+    'stayed safe.',
   faults: [{ do: 'partition', shape: { isolate: ['n3', 'n4'] }, when: { delivered: 'PreCommit', node: 'n2' } }],
   network: { links: [{ from: 'n1', to: 'n2', types: ['PreCommit'], latency: '1ms' }], latency: '5ms' },
   expects: { violation: 'AC1 agreement' },
@@ -106,8 +110,9 @@ export const slowNetwork: ScenarioDefinition = {
   name: 'three-phase-commit/slow-link',
   summary: 'No node fails, but some links are slower than the failure detector’s timeout.',
   teaches:
-    'The coordinator concludes that two participants have failed and commits, while they conclude that it has failed ' +
-    'and abort. A timeout is a reliable failure detector only if message latency is bounded.',
+    'The coordinator concludes that two participants have failed, and commits. Those two participants conclude ' +
+    'that the coordinator has failed, and abort. A timeout is a reliable failure detector only if message latency ' +
+    'is bounded.',
   network: {
     latency: '5ms',
     links: [
@@ -126,7 +131,7 @@ export const stormy: ScenarioDefinition = {
     'Under its assumptions, the algorithm guarantees that all nodes reach the same decision and that a node that ' +
     'stays up never blocks.',
   nodes: 5,
-  // All swarm faults have ended by this time.
+  // Every fault that swarm testing injects has ended by this time.
   options: { repairedAfterMs: 8000 },
   until: '11s',
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9500ms' },

@@ -5,7 +5,8 @@ import { coordinatorCrash, cutOffWhenDecided, oneTransaction } from './parts.js'
 export const happyPath: ScenarioDefinition = {
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/happy-path',
-  summary: 'A stream of transactions without failures. Some commit and some are voted down.',
+  summary:
+    'Clients run a series of transactions without failures. Some commit, and others abort because a node votes No.',
   teaches:
     'One round collects the votes and another announces the decision. A transaction commits if every node votes Yes ' +
     'and aborts if any node votes No. No node may reverse its decision.',
@@ -22,9 +23,9 @@ export const coordinatorCrashes: ScenarioDefinition = {
   name: 'two-phase-commit/coordinator-crash',
   summary: 'The coordinator crashes after one participant has received Commit but before the other two have.',
   teaches:
-    'A participant that has voted Yes and has not received the decision may neither commit nor abort. It is blocked ' +
-    'until the coordinator restarts two seconds later. No node decides wrongly, so the run is ok, but blocking is ' +
-    'the cost. Look for the `blocked` mark.',
+    'A participant that has voted Yes and has not received the decision may neither commit nor abort. It is ' +
+    'blocked until the coordinator restarts two seconds later. No node makes a wrong decision, so the run passes, ' +
+    'but the participants have to wait. Look for the `blocked` mark in the trace.',
   nodes: 4,
   options: { repairedAfterMs: 3000 },
   until: '5s',
@@ -81,8 +82,9 @@ export const presumedAbortLateInquiry: ScenarioDefinition = {
   name: 'two-phase-commit/presumed-abort-late-inquiry',
   summary: 'Under presumed abort, one participant asks for the decision long after the transaction has committed.',
   teaches:
-    'Presumed abort saves log records and messages, but a commit may be forgotten only after all participants have ' +
-    'acknowledged it. With --bug forgets-before-acknowledged, the late inquiry is answered with Abort.',
+    'Presumed abort saves log records and messages, but the coordinator may forget a committed transaction only ' +
+    'after all participants have acknowledged it. With --bug forgets-before-acknowledged, the late inquiry is ' +
+    'answered with Abort.',
   nodes: 3,
   options: { presume: 'abort', repairedAfterMs: 1500 },
   until: '4s',
@@ -95,9 +97,10 @@ export const lateQuestion: ScenarioDefinition = {
   name: 'two-phase-commit/late-question',
   summary: 'A participant asks the others for the decision, and one of its requests is delayed by three seconds.',
   teaches:
-    'A node that has forgotten a commit looks as if it had never voted, and a node that has not voted may answer ' +
-    'Abort. A node may therefore forget a transaction only when no request for it can still arrive. With --bug ' +
-    'acknowledges-with-question-open, a delayed request arrives too late and is answered with Abort.',
+    'A node that has forgotten a committed transaction behaves as if it had never voted, and a node that has not ' +
+    'voted may answer Abort. A node may therefore forget a transaction only when no request for it can still ' +
+    'arrive. With --bug acknowledges-with-question-open, a delayed request arrives too late and is answered with ' +
+    'Abort.',
   nodes: 3,
   options: { cooperative: true, repairedAfterMs: 4000 },
   network: {

@@ -3,11 +3,11 @@ import type { ScenarioDefinition } from '../../schema/scenario.js';
 import type { ScenarioInput } from '../../schema/schema.js';
 import { marksOnce } from '../liveness-properties.js';
 
-/** Settings shared by all storms of this protocol. */
+/** Settings shared by all the random-fault scenarios for this protocol. */
 const storm = {
   nodes: 4,
   until: '12s',
-  // All swarm faults have ended by this time.
+  // Every fault that swarm testing injects has ended by this time.
   options: { repairedAfterMs: 8000 },
   // A client whose coordinator crashes times out and tries another node, well within the time limit of the `progress`
   // check.
@@ -45,11 +45,12 @@ export const stormySmall: ScenarioDefinition = {
   ...stormy,
   name: 'two-phase-commit/stormy-small',
   summary:
-    'The two-phase-commit/stormy storm on two to four nodes, with the presumption and termination protocol chosen by ' +
-    'the seed.',
+    'The faults of two-phase-commit/stormy on two to four nodes. The presumed outcome and termination protocol ' +
+    'vary with the seed.',
   teaches:
-    'The presumption determines which records must be forced, and each presumption works with both termination ' +
-    'protocols. This scenario is meant for fuzzing; without a swarm it behaves like two-phase-commit/stormy.',
+    'The presumed outcome determines which log records must be forced to disk. Each choice works with both ' +
+    'termination protocols. This scenario is meant for fuzzing; without swarm testing it behaves like ' +
+    'two-phase-commit/stormy.',
   options: storm.options,
   swarm: { ...storm.swarm, nodesMin: 2, options: true },
 };
@@ -58,7 +59,7 @@ export const stormyCooperative: ScenarioDefinition = {
   ...storm,
   protocol: twoPhaseCommit,
   name: 'two-phase-commit/stormy-cooperative',
-  summary: 'The two-phase-commit/stormy storm with cooperative termination and presumed commit.',
+  summary: 'The random faults of two-phase-commit/stormy, with cooperative termination and presumed commit enabled.',
   teaches:
     'Fewer participants block than without cooperative termination. In exchange, nodes must keep each decision until ' +
     'the coordinator tells them to forget it.',

@@ -44,7 +44,8 @@ export const latePrepareOk: ScenarioDefinition = {
     'n1 is the primary of views 0 and 5. One PREPAREOK from view 0 arrives on time, and another arrives in view 5.',
   teaches:
     'A PREPAREOK counts only in its own view. View 2 dropped the operations that n2 prepared, and view 5 reuses ' +
-    'their op-numbers. Counting n2 would commit a write that only two of five replicas have.',
+    'their op-numbers. If n1 counted the late PREPAREOK from n2, it would commit a write that only two of five ' +
+    'replicas have.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n4: 200 }),
   until: '2200ms',
@@ -80,7 +81,7 @@ export const lateDoViewChange: ScenarioDefinition = {
     '6.',
   teaches:
     'A DOVIEWCHANGE counts only in its own view. The messages from view 1 predate the write, so a quorum that ' +
-    'included one of them could start view 6 without it.',
+    'included one of them could start view 6 with a log that lacks the write.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 200 }),
   until: '1700ms',
@@ -89,8 +90,8 @@ export const lateDoViewChange: ScenarioDefinition = {
     // n2 hears from no primary, so it starts a view change every 200 ms. n2 and n5 miss the write.
     cutOff('n1', 'n2', null),
     cutOff('n3', ['n2', 'n5'], ['StartView', 'Prepare', 'Commit']),
-    // In view 1, n2 receives DOVIEWCHANGE only from n3. In view 6, it receives one from n5, and later all the delayed
-    // ones from n4.
+    // In view 1, n2 receives a DOVIEWCHANGE only from n3. In view 6, it receives one from n5, followed by all the
+    // delayed DOVIEWCHANGE messages from n4.
     cutOff('n3', 'n2', ['DoViewChange'], { at: '390ms' }),
     cutOff('n5', 'n2', ['DoViewChange'], { lasts: '1190ms' }),
     cutOff('n4', 'n2', ['DoViewChange'], { lasts: '1245ms', rule: HELD }),
@@ -105,8 +106,8 @@ export const startViewWithGap: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/start-view-with-gap',
   summary:
-    'n3 is missing operations that have been compacted out of STARTVIEW. Its state transfer fails, and it is the ' +
-    'next primary.',
+    'n3 lacks operations that were compacted and so are not in STARTVIEW. Its state transfer fails, and then it ' +
+    'becomes the next primary.',
   teaches:
     'A replica enters a view only once it has that view’s complete log. Otherwise n3 would report view 1 with an ' +
     'empty log, which would take precedence over n1’s log from view 0.',

@@ -11,8 +11,8 @@ export const lostMessages: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-messages',
   summary:
-    'One of two backups is down. The other misses the first of two PREPAREs, then loses a PREPAREOK, then misses a ' +
-    'lone PREPARE.',
+    'One of two backups is down. Three messages to or from the other are lost: the first of two PREPAREs, a ' +
+    'PREPAREOK, and a single PREPARE.',
   teaches:
     'One backup is enough when f = 1. The primary retransmits its last PREPARE, and the backup requests any earlier ' +
     'operations. COMMIT messages stop the backup from starting a view change while clients are idle.',
@@ -66,8 +66,8 @@ export const refusals: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/refusals',
   summary:
-    'One write overflows a one-operation window, two reconfigurations are invalid, and another write arrives as an ' +
-    'epoch ends.',
+    'The primary refuses two invalid reconfigurations, a write that overflows its window, and a write that ' +
+    'arrives as an epoch ends.',
   teaches:
     'The primary explicitly rejects requests that it cannot accept, so clients know immediately that those requests ' +
     'had no effect.',
@@ -95,9 +95,11 @@ export const catchUp: ScenarioDefinition = {
   ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/catch-up',
-  summary: 'n4 misses the last of six writes and n5 misses all of them. Both find out from a COMMIT.',
+  summary:
+    'n4 misses the last of six writes, and n5 misses all six. A COMMIT message shows both replicas that they are ' +
+    'behind.',
   teaches:
-    'A replica takes a checkpoint every checkpointAfter operations and keeps the log back to the previous ' +
+    'A replica takes a checkpoint every `checkpointAfter` operations and keeps the log back to the previous ' +
     'checkpoint. n4 is therefore sent the rest of the log, while n5 is sent a checkpoint.',
   nodes: 5,
   options: { checkpointAfter: 2 },

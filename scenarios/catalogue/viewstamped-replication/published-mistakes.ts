@@ -5,7 +5,10 @@ import { servedWithin } from '../liveness-properties.js';
 import { standingAfter, write } from '../scripted-workload.js';
 import { cutOff, fixedSchedule } from './workload.js';
 
-/** Three view changes. In each, a replica learns of a later view but never receives its state. */
+/**
+ * A schedule with three view changes, in which replicas learn that a later view exists but never receive the state of
+ * that view.
+ */
 const threeViewChanges = {
   // The correct protocol never replies to a client here, so there is no history to check.
   network: fixedSchedule.network,
@@ -105,8 +108,9 @@ export const repairedRecovery: ScenarioDefinition = {
     'The crashes of viewstamped-replication/published-recovery, but crash vectors invalidate messages sent before a ' +
     'crash.',
   teaches:
-    'Every DOVIEWCHANGE carries its sender’s count of each replica’s crashes. n3 knows that n5 has recovered, so its ' +
-    'message tells n2 that n5’s DOVIEWCHANGE is from an earlier incarnation.',
+    'Every DOVIEWCHANGE carries a crash vector: the number of times that each replica has crashed, as far as the ' +
+    'sender knows. n3 knows that n5 has recovered, so its message tells n2 that n5’s DOVIEWCHANGE is from an ' +
+    'earlier incarnation.',
 };
 
 export const promptDoViewChange: ScenarioDefinition = {
@@ -128,8 +132,9 @@ export const secondCrash: ScenarioDefinition = {
     'The crashes of viewstamped-replication/repaired-recovery, plus an earlier crash of n5 that n2 does not know ' +
     'about.',
   teaches:
-    'A recovering replica asks f + 1 others how often it has crashed. If n5 relied on the first reply, from n2, it would reuse the ' +
-    'number of its previous incarnation, and the DOVIEWCHANGE of that incarnation would count.',
+    'A recovering replica asks f + 1 others how many times it has crashed. If n5 relied on the first reply, which ' +
+    'comes from n2, it would reuse the number of its previous incarnation, and the DOVIEWCHANGE that it sent ' +
+    'before the crash would still count.',
   faults: [
     ...repliesFromBefore.faults,
     { do: 'crash', whom: 'n5', at: '100ms', for: '5ms' },

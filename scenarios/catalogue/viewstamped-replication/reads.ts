@@ -11,8 +11,8 @@ export const fastReads: ScenarioDefinition = {
     'A repeatedly partitioned primary serves reads under leases. Clocks drift by up to 4%, and the leases allow for ' +
     '5%.',
   teaches:
-    'A backup that grants a lease stays out of view changes until it expires, so the primary can serve reads ' +
-    'locally. This is safe as long as clock drift stays within the assumed bound; see ' +
+    'A backup that grants a lease takes no part in view changes until the lease expires, so the primary can serve ' +
+    'reads locally. This is safe as long as clock drift stays within the assumed bound; see ' +
     'viewstamped-replication/fast-reads-broken.',
   nodes: 3,
   options: { fastReads: true, leaseDriftMax: 0.05 },
@@ -34,8 +34,8 @@ export const fastReadsBroken: ScenarioDefinition = {
     'A primary with leases is partitioned while its clock runs at half speed, so it still serves reads after being ' +
     'replaced.',
   teaches:
-    'Leases rely on clocks. These allow for 1% drift, but the actual drift is 50%. The old primary trusts its leases ' +
-    'long after they have expired, and returns stale values.',
+    'Leases rely on clocks. The leases here allow for 1% drift, but the actual drift is 50%. The old primary ' +
+    'trusts its leases long after they have expired, and returns stale values.',
   nodes: 3,
   options: { fastReads: true, leaseDriftMax: 0.01, electionTimeoutMsMax: 180 },
   until: '6s',
@@ -73,8 +73,9 @@ export const bugForgottenLease: ScenarioDefinition = {
     'The two backups that granted the primary’s leases crash and recover, and a view change starts without the ' +
     'primary.',
   teaches:
-    'A lease is a promise, and a crash erases it, so a recovered replica must wait for the maximum length of a ' +
-    'lease. With --bug forgets-lease, view 1 starts while the primary of view 0 is still serving reads locally.',
+    'A replica that crashes forgets the leases that it has granted. Before it joins a view change, a recovered ' +
+    'replica must therefore wait for the maximum length of a lease. With --bug forgets-lease, view 1 starts while ' +
+    'the primary of view 0 is still serving reads locally.',
   nodes: 5,
   options: { fastReads: true, leaseMs: 400 },
   nodeOptions: standingAfter(5, { n4: 520 }),

@@ -10,7 +10,7 @@ export const changingGroups: ScenarioDefinition = {
   name: 'viewstamped-replication/changing-groups',
   summary: 'The group is constantly reconfigured to a random three of six nodes, under partitions and message delays.',
   teaches:
-    'Epochs follow one another like views. Each epoch has one group and one log, and the next epoch starts with ' +
+    'Each reconfiguration starts a new epoch. An epoch has one group and one log, and the next epoch starts with ' +
     'everything committed so far, even if the two groups have no replica in common.',
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], checkpointAfter: 20 },
@@ -147,7 +147,8 @@ export const orphanedEpoch: ScenarioDefinition = {
     'commit.',
   teaches:
     'STARTEPOCH identifies the view in which the reconfiguration was committed. n2 and n3 have that view’s log, so ' +
-    'they can execute the reconfiguration without a state transfer, which no replica could serve.',
+    'they can execute the reconfiguration without a state transfer. This matters because no replica is left that ' +
+    'could provide the state.',
   nodes: 4,
   options: { configuration: ['n1', 'n2', 'n3'] },
   until: '1s',
@@ -179,7 +180,7 @@ export const bugLateRequest: ScenarioDefinition = {
     cutOff('n2', 'n1', ['PrepareOk'], { lasts: '612ms' }),
     cutOff('n3', 'n1', ['PrepareOk']),
     cutOff('n1', 'n3', ['Prepare'], { at: '612ms' }),
-    // n3 learns only that the epoch has ended, from the old primary.
+    // The old primary tells n3 that the epoch has ended, but n3 receives nothing else about the new epoch.
     cutOff(['n1', 'n2'], 'n3', ['StartEpoch', 'NewState']),
   ],
   check: { ...linearizableWithAdministration, requireInput: false },

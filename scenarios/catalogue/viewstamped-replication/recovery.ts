@@ -74,7 +74,8 @@ export const bugOldResponse: ScenarioDefinition = {
   ...fixedSchedule,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-response',
-  summary: 'A replica crashes twice. During its second recovery, it receives delayed responses to the first.',
+  summary:
+    'A replica crashes twice. During its second recovery, it receives delayed responses from its first recovery.',
   teaches:
     'The nonce identifies which recovery a response belongs to. With --bug ignores-nonce, n2 recovers to a state ' +
     'from before a write that it helped to commit, and the next view loses that write.',
@@ -103,9 +104,9 @@ export const bugAnswersInViewChange: ScenarioDefinition = {
   name: 'viewstamped-replication/bug-answers-in-view-change',
   summary: 'A replica joins a view change, crashes, and recovers while the view change is still in progress.',
   teaches:
-    'A replica must not respond to RECOVERY during a view change, or the recovering replica may rejoin the view that ' +
-    'is being abandoned. With --bug answers-recovery-in-view-change, n5 rejoins view 0 and helps to commit a write ' +
-    'that view 1 then starts without.',
+    'A replica must not respond to RECOVERY during a view change, or the recovering replica may rejoin the view ' +
+    'that is being abandoned. With --bug answers-recovery-in-view-change, n5 rejoins view 0 and helps to commit a ' +
+    'write that is then missing from view 1.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n2: 500 }),
   until: '1500ms',

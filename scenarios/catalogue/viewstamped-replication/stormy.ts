@@ -9,8 +9,8 @@ import { linearizableWithAdministration } from './workload.js';
 const served = succeedAfterFaults('2500ms', 'read', 'write');
 
 /**
- * A `survivable` fault plan skips crashes while replicas are recovering, so the `progress` check alone would accept a
- * group whose replicas never recover.
+ * With `survivable` set, crashes are skipped while replicas are recovering. The `progress` check alone would therefore
+ * accept a group whose replicas never recover, so this property checks that they do.
  */
 const replicasRecover = {
   name: 'replicas recover',
@@ -50,11 +50,12 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'viewstamped-replication/stormy-small',
   summary:
-    'The viewstamped-replication/stormy storm with three or four replicas and options chosen by the seed, including ' +
-    'leases.',
+    'The faults of viewstamped-replication/stormy on three or four replicas, with options chosen by the seed, ' +
+    'including leases.',
   teaches:
-    'With three replicas, the primary and one backup form a quorum, so each crash leaves no spare. This scenario is ' +
-    'meant for fuzzing; without a swarm it behaves like viewstamped-replication/stormy.',
+    'With three replicas, the primary and one backup form a quorum, so after one crash both remaining replicas are ' +
+    'needed. This scenario is meant for fuzzing; without swarm testing it behaves like ' +
+    'viewstamped-replication/stormy.',
   options: {},
   properties: [...shortElections('viewstamped-replication', 'long'), ...served, replicasRecover],
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
@@ -77,7 +78,8 @@ export const stormyReconfiguration: ScenarioDefinition = {
       { request: 'read', weight: 50 },
       { request: 'write', weight: 40 },
       { request: 'cas', weight: 10 },
-      // Nine in ten configurations list a node twice and are rejected.
+      // The members are drawn at random, so about nine in ten of these configurations list a node twice and are
+      // rejected.
       { request: 'reconfigure', weight: 40, args: { configuration: ['$node', '$node', '$node', '$node', '$node'] } },
     ],
     stop: '11500ms',
@@ -113,8 +115,9 @@ export const stormyFastReads: ScenarioDefinition = {
     'Primaries serve lease reads while replicas crash and forget their leases, and messages are delayed, duplicated ' +
     'or lost.',
   teaches:
-    'A lease starts when the primary requests it, so delaying the grant only shortens the lease. It binds the ' +
-    'granting replica even after a crash. No new primary can therefore start while an old one may still serve reads.',
+    'The primary measures a lease from the moment it asks for one, so a delayed grant only shortens the lease. A ' +
+    'lease binds the granting replica even after a crash. No new primary can therefore start while an old one may ' +
+    'still serve reads.',
   nodes: 3,
   // Leases outlast the backups' election timeout, so view changes have to wait for them.
   options: { fastReads: true, leaseMs: 400, leaseDriftMax: 0.05, checkpointAfter: 20 },

@@ -70,8 +70,9 @@ export const partitions: ScenarioDefinition = {
     'No replica crashes, but the network is partitioned in many ways, sometimes leaving no majority. Nothing is ' +
     'lost.',
   teaches:
-    'A slow or partitioned replica keeps its state and does not count as failed, so safety holds for any number of ' +
-    'them. Only the number of crashes is limited; see viewstamped-replication/too-many-crashes.',
+    'A slow or partitioned replica keeps its state and does not count as failed, so safety holds however many ' +
+    'replicas are slow or partitioned. Only the number of crashes is limited; see ' +
+    'viewstamped-replication/too-many-crashes.',
   nodes: 5,
   options: { checkpointAfter: 20 },
   until: '10s',
@@ -113,11 +114,11 @@ export const bugDuplicatedPrepareOk: ScenarioDefinition = {
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-duplicated-prepare-ok',
   summary:
-    'A primary reaches only one of four backups, whose PREPAREOKs are duplicated, while the other three change the ' +
-    'view.',
+    'The primary can reach only one of four backups, whose PREPAREOKs arrive twice. The other three backups ' +
+    'start a new view.',
   teaches:
-    'A quorum counts replicas, not messages. With --bug counts-messages-not-senders, two replicas count as three and ' +
-    'an acknowledged write is lost.',
+    'The primary must count distinct replicas rather than messages. With --bug counts-messages-not-senders, it ' +
+    'counts the duplicate as a third replica, and an acknowledged write is lost.',
   nodes: 5,
   nodeOptions: standingAfter(5, { n3: 200 }),
   until: '1500ms',

@@ -26,8 +26,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   name: 'zab/unsynced-disk',
   summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before acknowledging.',
   teaches:
-    'The leader sends a proposal while it is still writing it to its own disk. Only ACK-E, ACK-LD and ACK make ' +
-    'promises, so only they wait for a sync.',
+    'The leader sends a proposal while it is still writing the proposal to its own disk. Only the acknowledgements ' +
+    '(ACK-E, ACK-LD and ACK) promise that data is durable, so they are the only messages that must wait for a sync.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   progress: '2s',
   swarm: {},
@@ -51,8 +51,8 @@ export const damagedDisk: ScenarioDefinition = {
   name: 'zab/damaged-disk',
   summary: 'Two of five nodes restart with corrupt disks. They halt, and the other three continue.',
   teaches:
-    'A checksum detects corruption but cannot restore the data. A node that may have lost an acknowledged write must ' +
-    'not be counted as having it, so it halts as if it had never restarted.',
+    'A checksum detects corruption but cannot restore the data. A node that may have lost an acknowledged write ' +
+    'must not be counted as having that write, so it halts and stays down.',
   nodes: 5,
   until: '7s',
   network: dataCentreConnections,

@@ -28,8 +28,9 @@ export const bugWholeHistory: ScenarioDefinition = {
     'A follower joins late and receives a proposal that only the leader has. Both are then partitioned from the ' +
     'others.',
   teaches:
-    'The history sent to a late follower may end with uncommitted proposals; COMMIT-LD says how much is committed. ' +
-    'With --bug delivers-whole-history, n1 delivers a write that is missing from the next epoch.',
+    'The history sent to a follower that joins late may end with uncommitted proposals. The COMMIT-LD message ' +
+    'tells the follower how much of that history is committed. With --bug delivers-whole-history, n1 delivers a ' +
+    'write that is missing from the next epoch.',
   nodes: 5,
   options: { syncLimit: 20 },
   until: '1500ms',
@@ -90,7 +91,7 @@ export const bugEpochBeforeHistory: ScenarioDefinition = {
   summary:
     'A follower that is missing a write crashes during synchronization, and the leader then crashes permanently.',
   teaches:
-    'currentEpoch indicates how recent a history is, so it must not reach the disk before the history does. With ' +
+    '`currentEpoch` indicates how recent a history is, so it must not reach the disk before the history does. With ' +
     '--bug updates-epoch-first, n1 restarts with the new epoch but without the write. It wins the election against ' +
     'n2, which has the write, and the write is lost.',
   nodes: 3,
@@ -133,9 +134,9 @@ export const bugEpochAgain: ScenarioDefinition = {
   name: 'zab/bug-epoch-again',
   summary: 'Two prospective leaders choose the same epoch, and a follower moves from one to the other.',
   teaches:
-    'Only a promise for a strictly higher epoch counts, or both leaders could become established in the same epoch. ' +
-    'A follower that has already accepted the epoch may join, but does not count towards the quorum of promises. ' +
-    'With --bug accepts-epoch-again, it does count.',
+    'A leader may count a promise only if it raises the follower’s accepted epoch. Otherwise both leaders could ' +
+    'become established in the same epoch. A follower that has already accepted the epoch may join, but does not ' +
+    'count towards the quorum of promises. With --bug accepts-epoch-again, it does count.',
   nodes: 5,
   until: '1s',
   script: [write('800ms', 'c1', 'n4', 1)],
@@ -174,8 +175,8 @@ export const bugRepeatedAck: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/bug-repeated-ack',
   summary:
-    'A follower acknowledges a proposal, restarts, rejoins, and acknowledges it again. The other three never receive ' +
-    'it.',
+    'A follower acknowledges a proposal, restarts, and acknowledges it again. The other three followers never ' +
+    'receive it.',
   teaches:
     'A quorum counts followers, not messages. With --bug counts-acks-not-ackers, n5 counts its own ACK and two from ' +
     'n1 as three of five and replies to the client. The write is lost when both nodes are partitioned.',

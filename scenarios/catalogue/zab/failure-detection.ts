@@ -35,8 +35,8 @@ export const silentLeader: ScenarioDefinition = {
     'All messages to and from the leader are delayed for half a second, so its last proposal arrives in the next ' +
     'epoch.',
   teaches:
-    'After syncLimit ticks of silence, the followers elect a new leader and the old one steps down. The followers ' +
-    'ignore the delayed proposal, because they accept messages only from their current leader.',
+    'After `syncLimit` ticks of silence, the followers elect a new leader and the old one steps down. The ' +
+    'followers ignore the delayed proposal, because they accept messages only from their current leader.',
   nodes: 3,
   options: { initLimit: 40 },
   until: '1500ms',
@@ -91,7 +91,8 @@ export const noQuorum: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/no-quorum',
   summary:
-    'n3 is elected but receives no ACK-LD. It gives up after initLimit ticks, and the other two continue without it.',
+    'n3 is elected but receives no ACK-LD. It gives up after `initLimit` ticks, and the other two nodes continue ' +
+    'without it.',
   teaches: 'Winning the election is not enough. A leader is established only once a quorum has stored its history.',
   nodes: 3,
   until: '1500ms',

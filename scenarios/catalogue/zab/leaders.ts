@@ -7,7 +7,7 @@ import { dataCentreConnections, fixedSchedule, read, write } from './workload.js
 export const happyPath: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/happy-path',
-  summary: 'No faults: one node is elected, synchronises its followers, and broadcasts transactions.',
+  summary: 'No faults: one node is elected, synchronizes its followers, and broadcasts transactions.',
   teaches:
     'An epoch has three phases. Discovery finds a new epoch number and the most recent history, synchronization ' +
     'copies that history to a quorum, and broadcast appends to it. Each write then costs a PROPOSE, an ACK and a ' +
@@ -45,7 +45,7 @@ export const lateFollowers: ScenarioDefinition = {
   summary:
     'Followers are down briefly or for two seconds, and leaders are partitioned with writes that no other node has.',
   teaches:
-    'ZooKeeper has three ways to synchronise a follower. DIFF sends the missing transactions. SNAP sends the whole ' +
+    'ZooKeeper has three ways to synchronize a follower. DIFF sends the missing transactions. SNAP sends the whole ' +
     'state, if the leader has compacted the history that the follower needs, or if the follower has an uncommitted ' +
     'transaction and the new epoch has already committed others. Otherwise, TRUNC removes the uncommitted ' +
     'transaction; see zab/bug-kept-uncommitted.',
@@ -94,7 +94,9 @@ export const overloaded: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/overloaded',
   summary: 'The leader allows only one outstanding proposal, and a second write arrives before the first is committed.',
-  teaches: 'A leader rejects requests beyond outstandingMax instead of queueing them, so its memory use stays bounded.',
+  teaches:
+    'Once `outstandingMax` proposals are pending, the leader rejects further requests instead of queueing them, so ' +
+    'its memory use stays bounded.',
   nodes: 3,
   options: { outstandingMax: 1 },
   disk: { syncLatency: '30ms' },
@@ -108,8 +110,8 @@ export const minority: ScenarioDefinition = {
   name: 'zab/minority',
   summary: 'Three of five nodes crash permanently, and the remaining two can never elect a leader.',
   teaches:
-    'Every consensus protocol has this limit: a minority must not proceed alone, because the majority may be doing ' +
-    'the same. Consistency comes at the cost of availability.',
+    'Every consensus protocol has this limit: a minority must not make decisions alone, because the majority may ' +
+    'still be running and making different ones. Consistency comes at the cost of availability.',
   nodes: 5,
   until: '5s',
   network: dataCentre,

@@ -48,7 +48,7 @@ export const zookeeperStormy: ScenarioDefinition = {
   ...storm,
   protocol: zab,
   name: 'zab/zookeeper/stormy',
-  summary: 'The zab/stormy storm with ZooKeeper’s follower synchronization: DIFF, TRUNC and SNAP.',
+  summary: 'The random faults of zab/stormy, with followers synchronized as in ZooKeeper, using DIFF, TRUNC and SNAP.',
   teaches:
     'Sending missing transactions and truncating extra ones is equivalent to sending whole histories, provided that ' +
     'the elected leader already has the most recent history.',
@@ -60,11 +60,11 @@ export const stormySmall: ScenarioDefinition = {
   nodes: 4,
   name: 'zab/stormy-small',
   summary:
-    'The zab/stormy storm with three or four nodes and options chosen by the seed, including both synchronization ' +
-    'methods.',
+    'The faults of zab/stormy on three or four nodes. The seed picks the options, including one of two ' +
+    'synchronization methods.',
   teaches:
     'With a snapshot after every transaction, a follower that misses even one must be sent the whole state. This ' +
-    'scenario is meant for fuzzing; without a swarm it behaves like zab/stormy.',
+    'scenario is meant for fuzzing; without swarm testing it behaves like zab/stormy.',
   options: {},
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };
@@ -82,7 +82,7 @@ export const stormySync: ScenarioDefinition = {
   // The limits are long enough that no node ever times out on a leader or follower.
   options: { reads: 'sync', snapshotAfter: 20, syncLimit: 400, initLimit: 400 },
   until: '10s',
-  // A delayed reply can then reach a follower after it has restarted and sent a new request.
+  // With very long delays, a reply can reach a follower after the follower has restarted and sent a new request.
   network: { latency: sometimesVeryLate },
   disk: { syncLatency: { uniform: ['0ms', '30ms'] }, torn: 0.5 },
   clients: {
@@ -118,8 +118,8 @@ export const stormyLocal: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/stormy-local',
   summary:
-    'The zab/stormy storm with local reads and each client pinned to one server. Reads may be stale but never go ' +
-    'back in time.',
+    'The faults of zab/stormy with local reads and each client pinned to one server. Reads may be stale but never ' +
+    'go back in time.',
   teaches:
     'ZooKeeper guarantees sequential consistency: all servers go through the same states in the same order, so a ' +
     'client that stays with one server sees the writes in that order. This holds across restarts, because a server ' +

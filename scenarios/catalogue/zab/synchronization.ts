@@ -9,8 +9,8 @@ export const refusedEpoch: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/refused-epoch',
   summary:
-    'Only n3 accepts epochs 1 and 2. It then meets a leader of epoch 1, and when n1 crashes, n2 and n3 start epoch ' +
-    '3.',
+    'Only n3 accepts epochs 1 and 2, so it later refuses another leader of epoch 1. When n1 crashes, n2 and n3 ' +
+    'start epoch 3.',
   teaches:
     'A node never follows an epoch lower than the one that it has accepted (step f.1.2), so n3 stays out until the ' +
     'next election. The next leader chooses an epoch higher than any accepted by its quorum (step ℓ.1.1).',
@@ -18,7 +18,7 @@ export const refusedEpoch: ScenarioDefinition = {
   until: '1500ms',
   script: [write('400ms', 'c1', 'n2', 1), read('1100ms', 'c2', 'n2')],
   faults: [
-    // n3 is elected twice, and each time crashes before any follower receives its NEWEPOCH.
+    // n3 is elected twice. Both times, it crashes before any follower has received its NEWEPOCH message.
     { do: 'link', from: 'n3', types: ['NEWEPOCH'], rule: { hold: true }, at: 0 },
     { do: 'crash', whom: 'n3', at: '100ms', for: '2ms' },
     { do: 'crash', whom: 'n3', at: '200ms', for: '400ms' },
@@ -69,7 +69,8 @@ export const notMostRecent: ScenarioDefinition = {
   protocol: zab,
   name: 'zab/zookeeper/not-most-recent',
   summary:
-    'The faults of zab/adopted-history with ZooKeeper’s synchronization, where the elected leader has to give up.',
+    'The faults of zab/adopted-history, but followers are synchronized as in ZooKeeper, so the elected leader has ' +
+    'to give up.',
   teaches:
     'Followers send only zxids, so a leader cannot adopt a follower’s history. It starts another election, which the ' +
     'most up-to-date node wins.',

@@ -4,8 +4,8 @@ import { dataCentre, linearizableIfRead } from '../key-value-workload.js';
 export { read, write } from '../scripted-workload.js';
 
 /**
- * Shared settings for scripted scenarios, with a fast network. When histories are equal, the highest node wins the
- * election.
+ * Shared settings for scripted scenarios, with a fast network. If all nodes have the same history, the highest-numbered
+ * node wins the election.
  */
 export const fixedSchedule = {
   network: { latency: { uniform: ['1ms', '5ms'] } },

@@ -232,6 +232,8 @@ export default tseslint.config(
   },
   {
     files: sandbox.map((module) => `${module}/**/*.ts`),
+    // Failure logs are converted before any simulation starts, and reading them requires time zones.
+    ignores: ['scenarios/import/**'],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -8,18 +8,30 @@ const testTimeout = Math.min(60_000 * Number(process.env['SOAK'] ?? 1), 2 ** 31 
 const ALL_TESTS = ['tests/**/*.test.{ts,tsx}', '*/*.test.ts'];
 
 /**
- * Simulation code keeps no state between runs, so its tests can share a process and its optimized code. This halves
- * their time, and also checks that no state leaks from one run into another.
+ * The code in these folders keeps no state between runs, so its tests can share a process and its optimized code. This
+ * halves their time, and also checks that no state leaks from one run into another.
  */
-const SIMULATION_FOLDERS = ['bench', 'checkers', 'engine', 'laws', 'protocols', 'scenarios', 'search', 'teaching'];
-const SIMULATION_TESTS = SIMULATION_FOLDERS.map((folder) => `tests/${folder}/**/*.test.ts`);
+const SHARED_FOLDERS = [
+  'bench',
+  'checkers',
+  'engine',
+  'laws',
+  'protocols',
+  'report',
+  'scenarios',
+  'search',
+  'teaching',
+  'tidy',
+  'types',
+];
+const SHARED_TESTS = SHARED_FOLDERS.map((folder) => `tests/${folder}/**/*.test.ts`);
 
-/** Simulation tests that call `vi.mock`, and so need a process of their own. */
+/** Tests in those folders that call `vi.mock`, and so need a process of their own. */
 const MOCKING_TESTS = ['tests/scenarios/**/properties-budget.test.ts'];
 
 // `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test.
 export default defineConfig(({ mode }) => {
-  const slowSimulationTests = SLOW_TESTS.filter((pattern) => SIMULATION_FOLDERS.includes(pattern.split('/')[1]!));
+  const slowSharedTests = SLOW_TESTS.filter((pattern) => SHARED_FOLDERS.includes(pattern.split('/')[1]!));
   const skipped = mode === 'quick' ? SLOW_TESTS : [];
   return {
     test: {
@@ -39,7 +51,7 @@ export default defineConfig(({ mode }) => {
           extends: true,
           test: {
             name: 'shared',
-            include: mode === 'full' ? slowSimulationTests : SIMULATION_TESTS,
+            include: mode === 'full' ? slowSharedTests : SHARED_TESTS,
             exclude: [...MOCKING_TESTS, ...skipped],
             isolate: false,
             execArgv: ['--enable-source-maps', '--import', import.meta.resolve('./tools/register-typescript.js')],
@@ -51,7 +63,7 @@ export default defineConfig(({ mode }) => {
           test: {
             name: 'isolated',
             include: mode === 'full' ? [...SLOW_TESTS] : ALL_TESTS,
-            exclude: [...SIMULATION_TESTS, ...skipped],
+            exclude: [...SHARED_TESTS, ...skipped],
           },
         },
         { extends: true, test: { name: 'mocking', include: mode === 'full' ? [] : MOCKING_TESTS } },

@@ -131,7 +131,7 @@ function checkClients({ count, operations, rate, keys, skew }: ClientsConfig): v
   if (rate !== undefined && inOrder !== undefined) {
     throw new UsageError(
       'rate',
-      `clients.rate cannot be used with the operation "${inOrder.request}": then, times, ifFailed and ifUnknown need a closed loop`,
+      `clients.rate cannot be used with the operation "${inOrder.request}": "then", "times", "ifFailed" and "ifUnknown" require closed-loop clients`,
       'use think instead of rate',
     );
   }

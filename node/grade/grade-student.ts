@@ -25,7 +25,7 @@ export async function gradeSubmission(
     const result = await gradeGoal(goal, seeds, executor);
     if ('refused' in result) return send({ kind: 'refused', why: result.refused });
     results.push(result);
-    send({ kind: 'goal', result: result });
+    send({ kind: 'goal', result });
   }
   const repro = decisiveGoal(results)?.first?.repro;
   if (repro) await explain(repro, task, send);

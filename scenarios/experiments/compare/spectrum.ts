@@ -114,9 +114,7 @@ function cell(level: string, judged: readonly Verdicts[]): string {
 /** Shows which consistency and isolation levels the histories of different stores satisfy. */
 export const spectrum = defineExperiment({
   name: 'compare/spectrum',
-  summary:
-    'Checks four key-value stores against every consistency level and four transactional stores against every isolation level, showing which levels they keep and which they ' +
-    'break.',
+  summary: 'Checks which consistency and isolation levels eight stores provide, and which they violate.',
   teaches:
     'The point at which a store’s column changes from ✗ to ✓ shows the strongest level that it provides. The levels are only partially ordered: a store with stale reads ' +
     'may still be causal, and snapshot isolation and repeatable read each allow anomalies that the other forbids.',

@@ -154,7 +154,7 @@ test.each(CORRECT.map(([model, make]) => [model.name, model, make] as const))(
         if (fault === 'the evidence is linearizable') allowed++;
       }
     }
-    // A subset exercises the omission rules only if the certificate checker accepts its omissions.
+    // Only subsets that the certificate checker accepts test the rules for leaving operations out of the evidence.
     expect(allowed).toBeGreaterThan(20 * SOAK);
   },
 );

@@ -2,7 +2,7 @@ import { METRICS, type Summed } from '../../node/study/results.js';
 import type { StudyResult } from '../../node/study/run-study.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { estimateText } from '../../report/html/estimate.js';
-import type { FigureTable } from '../../report/html/figures.js';
+import type { FigureTable } from '../../report/html/figure-table.js';
 import { aligned, roundText } from '../../report/text/layout.js';
 
 /** Formats a study's results: one line per configuration, then any experiment metrics that are out of tolerance. */

@@ -1,6 +1,6 @@
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { Estimate } from '../../report/html/estimate.js';
-import type { FigureRow, FigureTable } from '../../report/html/figures.js';
+import type { FigureRow, FigureTable } from '../../report/html/figure-table.js';
 import { csvLine } from '../../report/csv.js';
 import type { ExperimentRunReport } from '../../report/json/reports.js';
 import { groupsOf, type ExperimentFigures, type Measured } from './measured.js';

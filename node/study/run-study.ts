@@ -3,7 +3,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rename
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import { configurationText } from '../../report/html/configuration-text.js';
-import type { FigureTable } from '../../report/html/figures.js';
+import type { FigureTable } from '../../report/html/figure-table.js';
 import type { ExperimentRunReport, RunReport } from '../../report/json/reports.js';
 import { VERSION } from '../../scenarios/version.js';
 import { checkArgument, rules } from '../check-options.js';

@@ -1,28 +1,6 @@
 import type { JSX } from 'preact';
-import type { Estimate } from './estimate.js';
+import type { FigureRow, FigureTable } from './figure-table.js';
 import { scaleOf } from './scale.js';
-
-/** A published or predicted value, and the measurement that it is compared with. */
-export interface FigureRow {
-  readonly name: string;
-  readonly unit: string;
-  readonly expected: number;
-  /** Null if some run did not produce this metric. */
-  readonly estimate: Estimate | null;
-  /** The lower end of the accepted range. */
-  readonly from: number;
-  readonly to: number;
-  readonly holds: boolean;
-}
-
-export interface FigureTable {
-  /** The experiment's name and settings. */
-  readonly name: string;
-  /** The paper that the expected values come from. */
-  readonly source: string;
-  readonly notes: readonly string[];
-  readonly rows: readonly FigureRow[];
-}
 
 /** Summarizes how many measurements of each experiment are within tolerance, and lists those that are not. */
 export function FigureSummary({ tables }: { readonly tables: readonly FigureTable[] }): JSX.Element {
@@ -34,7 +12,8 @@ export function FigureSummary({ tables }: { readonly tables: readonly FigureTabl
         <strong class={holding === rows.length ? undefined : 'bad-text'}>
           {holding} of {rows.length} measurements are within tolerance.
         </strong>{' '}
-        Expected values are either published in the paper or predicted by its formula or model. The tolerance applies to a single run. Each plot shows measured ÷ published with its confidence interval, and the tolerance as a band.
+        Expected values are either published in the paper or predicted by its formula or model. The tolerance applies to
+        a single run. Each plot shows measured ÷ published with its confidence interval, and the tolerance as a band.
       </p>
       <ul>
         {tables.map((table) => (

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { configurationText } from './configuration-text.js';
 import { estimateText, type Estimate } from './estimate.js';
-import { FigureSection, FigureSummary, type FigureTable } from './figures.js';
+import type { FigureTable } from './figure-table.js';
+import { FigureSection, FigureSummary } from './figures.js';
 import { pageText } from './page.js';
 import { Plot, PlotLegend, type PlotSeries } from './plot.js';
 import style from './study-page.css?raw';

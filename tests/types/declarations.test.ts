@@ -1,0 +1,29 @@
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import ts from 'typescript';
+import { expect, it } from 'vitest';
+import packageJson from '../../package.json' with { type: 'json' };
+
+it('the published declarations import only packages that users have', () => {
+  const folder = fileURLToPath(new URL('../../dist/types/', import.meta.url));
+  const entries = readdirSync(folder, { recursive: true }).filter((file) =>
+    /^api\/[^/]+\.ts$|\/protocol\.d\.ts$/.test(file),
+  );
+  const program = ts.createProgram(
+    entries.map((file) => folder + file),
+    { module: ts.ModuleKind.NodeNext, noLib: true, types: [] },
+  );
+  const available = Object.keys({ ...packageJson.dependencies, ...packageJson.peerDependencies });
+  const missing = program
+    .getSourceFiles()
+    .filter(({ fileName }) => fileName.startsWith(folder))
+    .flatMap(({ fileName, text }) =>
+      ts
+        .preProcessFile(text)
+        .importedFiles.map((imported) => imported.fileName)
+        .filter((name) => !name.startsWith('.') && !available.includes(name.split('/')[0]))
+        .map((name) => `${fileName.slice(folder.length)}: ${name}`),
+    );
+  expect(entries.length).toBeGreaterThan(20);
+  expect(missing).toEqual([]);
+});

@@ -16,7 +16,7 @@ export interface IdleFault {
   readonly stage: 'waiting' | 'ahead' | 'nobody';
   /** The roles that a fault selector asked for but that no node had at the time. */
   readonly missing: readonly string[];
-  /** The roles that nodes did have when a selector failed to match. */
+  /** The roles that the nodes had when a selector failed to match. */
   readonly roles: readonly string[];
 }
 

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import type { Estimate } from './estimate.js';
 import type { FigureRow, FigureTable } from './figure-table.js';
 import { scaleOf } from './scale.js';
 

@@ -30,7 +30,7 @@ export const stormy: ScenarioDefinition = {
     'Registers stay atomic despite frequent restarts, minority partitions, and delayed, duplicated or lost messages.',
   teaches:
     'Safety does not depend on timing: any two majorities intersect, and tags identify the newer value. Fuzz this ' +
-    'scenario with --bug to see the planted bugs fail.',
+    'scenario with --bug to find the planted bugs.',
 };
 
 export const stormySingleWriter: ScenarioDefinition = {

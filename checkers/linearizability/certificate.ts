@@ -9,10 +9,7 @@ import { partsOf } from './parts.js';
 
 type Fault = string | undefined;
 
-/**
- * Verifies the proof contained in a result, which is either a linearization or a counterexample. Returns a description
- * of what is wrong with the proof, or undefined if it is valid.
- */
+/** Verifies a result's linearization or counterexample. Returns a description of the flaw, or undefined if valid. */
 export function certificateFault(history: History, model: AnyModel, { verdict, keys }: LinearizabilityResult): Fault {
   const parts = partsOf(operationsOf(history), (one) => counts(model, one));
   const sameKeys = keys.length === parts.length && keys.every(({ key }, i) => sameValue(key, parts[i]!.key));
@@ -22,10 +19,7 @@ export function certificateFault(history: History, model: AnyModel, { verdict, k
   return keys.flatMap((key, i) => (key.verdict === verdict && confirm(model, parts[i]!.operations, key)) || [])[0];
 }
 
-/**
- * Verifies that the order contains each completed operation exactly once, respects real time and is legal for the
- * model.
- */
+/** Verifies that the order has each completed operation exactly once, respects real time and is legal for the model. */
 function orderFault(model: AnyModel, own: readonly Operation[], { linearisation = [] }: KeyVerdict): Fault {
   const [rules, left] = [stepwise(model), new Map<number, Operation[]>()];
   for (const one of stepsOf(model, own)) left.set(one.id, [...(left.get(one.id) ?? []), one]);
@@ -42,10 +36,7 @@ function orderFault(model: AnyModel, own: readonly Operation[], { linearisation 
   return lost && `operation ${lost.id} returned, but is not in the order`;
 }
 
-/**
- * Verifies a counterexample by exhaustive search. It is valid if no legal order includes all the operations that
- * returned by history position `evidence.cut`.
- */
+/** Verifies by exhaustive search that no legal order includes all operations that returned by index `evidence.cut`. */
 export function partFault(model: AnyModel, own: readonly Operation[], { evidence }: Claimed, most = 100_000): Fault {
   if (evidence === undefined) return 'no certificate';
   const part = withOnly(model, own, evidence);

@@ -36,7 +36,9 @@ export async function executeVerify(
     same: difference === null && finding === undefined,
     ...(finding === undefined ? {} : { rule: finding.property }),
     difference:
-      finding === undefined ? describeDifference(difference) : `${finding.message} (at ${formatDuration(finding.time ?? 0)})`,
+      finding === undefined
+        ? describeDifference(difference)
+        : `${finding.message} (at ${formatDuration(finding.time ?? 0)})`,
   };
 }
 

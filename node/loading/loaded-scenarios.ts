@@ -16,7 +16,10 @@ export async function loadOnce(target: string, settings: Settings, load: LoadSce
   if (known !== undefined) return known;
   const found = await load(target);
   if (found.kind === 'experiment')
-    throw new UsageError('experiment-seeds', `${target} is an experiment, which already runs many seeds; use \`run\` without --seeds`);
+    throw new UsageError(
+      'experiment-seeds',
+      `${target} is an experiment, which already runs many seeds; use \`run\` without --seeds`,
+    );
   const scenario = withSettings(found, settings);
   loaded.set(key, scenario);
   return scenario;

@@ -13,7 +13,11 @@ const experiment = z.union([
 const studySchema = z.strictObject({
   name: z.string().min(1),
   scenarios: z.array(z.string()).min(1).optional().describe('Catalogue names or files'),
-  experiments: z.array(experiment).min(1).optional().describe('Experiment names, or { name, set } to override settings'),
+  experiments: z
+    .array(experiment)
+    .min(1)
+    .optional()
+    .describe('Experiment names, or { name, set } to override settings'),
   set: z
     .record(z.string(), z.union([z.array(scalar).min(1), scalar.transform((one) => [one])]))
     .optional()
@@ -57,7 +61,10 @@ export function readStudy(text: string, file: string): Study {
   if (scenarios.length + experiments.length === 0)
     wrong('scenarios', 'missing; a study needs a list of scenarios or experiments');
   if (scenarios.length === 0 && parsed.data.set !== undefined)
-    wrong('set', 'this applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }');
+    wrong(
+      'set',
+      'this applies only to scenarios; for an experiment, write { name: quorum/pbs, set: { writes: 2000 } }',
+    );
   let settings: readonly Configuration['settings'][] = [{}];
   for (const [setting, values] of Object.entries(set))
     settings = settings.flatMap((before) => values.map((value) => ({ ...before, [setting]: value })));

@@ -36,7 +36,10 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     ),
   );
   if (!control)
-    lines.push('', `  ${paint('red', '✗')} no violation was found in the control store, so this workload is too weak to classify the others`);
+    lines.push(
+      '',
+      `  ${paint('red', '✗')} no violation was found in the control store, so this workload is too weak to classify the others`,
+    );
   if (rows.length <= 2) for (const row of rows) lines.push('', ...details(row, terminal));
   return lines.join('\n');
 }
@@ -57,7 +60,17 @@ function details(row: CapRow, terminal: Terminal): string[] {
   const lines = [
     `  ${paint('bold', row.store)}   ${row.configuration}`,
     ...table(
-      ['', 'partition', 'connected', 'first side', 'second', 'all (1×, 2×, 4× bound)', 'converged', 'operations', 'contended'],
+      [
+        '',
+        'partition',
+        'connected',
+        'first side',
+        'second',
+        'all (1×, 2×, 4× bound)',
+        'converged',
+        'operations',
+        'contended',
+      ],
       cuts,
       terminal,
     ),

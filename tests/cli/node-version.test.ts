@@ -22,7 +22,9 @@ it.each(['18.20.8', '20.18.3', '21.0.0', '21.6.2'])('Node %s is rejected with a 
   ]),
 );
 
-it.each(['20.19.0', '21.7.0', '22.0.0'])('Node %s is accepted', (version) => expect(startedBy(version)).toEqual([0, '']));
+it.each(['20.19.0', '21.7.0', '22.0.0'])('Node %s is accepted', (version) =>
+  expect(startedBy(version)).toEqual([0, '']),
+);
 
 it('package.json declares the same versions', () => {
   const { engines } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {

@@ -15,8 +15,7 @@ describe('seeds', () => {
     expect(status).toBe(0);
     return (JSON.parse(stdout) as { readonly digest: string }).digest;
   };
-  it('can be negative numbers', async () =>
-    expect(await digest('--seed', '-5')).toBe(await digest('--seed=-5')));
+  it('can be negative numbers', async () => expect(await digest('--seed', '-5')).toBe(await digest('--seed=-5')));
   it('are equal if they differ only in Unicode normalisation', async () =>
     expect(await digest('--seed', 'caf\u00e9')).toBe(await digest('--seed', 'cafe\u0301')));
 });

@@ -58,8 +58,6 @@ describe('reasons for rejection', () => {
       }
     }
     expect([...said]).toContain('not yet leader: needs votes from a majority, received from n# so far');
-    expect([...said]).toContain(
-      'entry # is not committed: needs to be stored on a majority, confirmed on n# so far',
-    );
+    expect([...said]).toContain('entry # is not committed: needs to be stored on a majority, confirmed on n# so far');
   });
 });

@@ -56,7 +56,8 @@ export function Help(): JSX.Element {
       </dl>
       <p>
         In the diagrams, scroll to zoom, drag to pan, and drag along the top to move the cursor. Click an event or a
-        message to jump to it. The events that caused it are drawn in the cursor’s colour and listed under <em>Causal chain</em>.
+        message to jump to it. The events that caused it are drawn in the cursor’s colour and listed under{' '}
+        <em>Causal chain</em>.
       </p>
       <p>
         A slanted line is a message, from send to delivery, and ✕ shows where a message was lost. A thick band shows a

@@ -30,7 +30,7 @@ export const stormy: ScenarioDefinition = {
   summary: 'No committed record is lost despite frequent restarts, leader crashes, partitions and delayed messages.',
   teaches:
     'Only an in-sync replica may be elected, and changes to the in-sync replicas take effect only after the ' +
-    'controller has recorded them. Fuzz this scenario with --bug to see the planted bugs fail.',
+    'controller has recorded them. Fuzz this scenario with --bug to find the planted bugs.',
 };
 
 export const stormySmall: ScenarioDefinition = {

@@ -38,7 +38,7 @@ export const stormy: ScenarioDefinition = {
   teaches:
     'A write is acknowledged only when all in-sync backups have it. A majority records which backups are in sync, ' +
     'and only those backups may take over. This configuration guarantees linearizability. Fuzz this scenario with ' +
-    '--bug to see the planted bugs fail.',
+    '--bug to find the planted bugs.',
   clients: { ...mixedWorkload, stop: '11500ms' },
   check: linearizableStore,
 };

@@ -35,7 +35,7 @@ export const stormy: ScenarioDefinition = {
   teaches:
     'This scenario checks the guarantees of an eventually consistent store: intersecting quorums see acknowledged ' +
     'writes, siblings are concurrent, no acknowledged write is lost, and replicas converge after the faults end. ' +
-    'Fuzz it with --bug to see the planted bugs fail.',
+    'Fuzz it with --bug to find the planted bugs.',
   options: { ...inStorm, versions: 'dotted' },
   clients: { ...contextualWorkload, stop: '22s' },
   swarm: { late: true },

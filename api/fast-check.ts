@@ -10,7 +10,8 @@ import type { FaultFamily, Micros } from '../engine/index.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import type { Scenario, ScenarioInput } from '../scenarios/index.js';
 import { nodesOf } from '../scenarios/schema/scenario.js';
-import { planSchema, swarmFamilies } from '../scenarios/schema/schema.js';
+import { planSchema } from '../scenarios/schema/schema.js';
+import { allowedFaults } from '../scenarios/swarm/allowed-faults.js';
 import type { OneRun } from './test-support/one-run.js';
 
 type Operation = NonNullable<ScenarioInput['script']>[number];
@@ -112,8 +113,8 @@ function hasWorkload({ clients }: Scenario): boolean {
  * Every fault has a limited duration.
  */
 export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}): fc.Arbitrary<Fault[]> {
-  const { until, protocol, swarm } = scenario;
-  const families = swarmFamilies(swarm ?? {});
+  const { until, protocol } = scenario;
+  const { families } = allowedFaults(scenario);
   if (families.length === 0) return fc.constant([]);
   const few = nodesOf(scenario).slice(0, SMALL_CLUSTER_SIZE);
   const leader = protocol.roles?.includes('leader') === true ? ['leader'] : [];
@@ -147,13 +148,14 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
  */
 export function runs(scenario: Scenario, parts: RunParts = {}): fc.Arbitrary<OneRun> {
   const { nodes = clusters(scenario), script = workloads(scenario), faults = faultPlans(scenario) } = parts;
-  const { input, swarm } = scenario;
+  const { input } = scenario;
   const own = Object.fromEntries(
     Object.entries(input).filter(([field]) => field in planSchema.shape),
   ) as unknown as Plan;
   // Disable the scenario's own workload, so that clients only follow the script.
   const clients = own.clients && { clients: { ...own.clients, count: 0, operations: [] } };
-  const mayDuplicate = swarm?.duplicates !== false && swarmFamilies(swarm ?? {}).includes('link');
+  const allowed = allowedFaults(scenario);
+  const mayDuplicate = allowed.duplicates && allowed.families.includes('link');
   const duplicatePercent = fc.integer({ min: 0, max: mayDuplicate ? 20 : 0 });
   return fc
     .record({ seed: fc.integer({ min: 1, max: 1_000 }), nodes, script, faults, duplicatePercent })

@@ -68,6 +68,7 @@ export type { Distribution } from './random/distribution.js';
 export type { LinkRule } from './network/links.js';
 export type { DiskConfig } from './nodes/disk.js';
 export { TRUE_CLOCKS, type ClockConfig } from './nodes/clock.js';
+export type { FaultModel } from './faults/fault-model.js';
 export type { Action, Fault, FaultFamily, PartitionShape, Trigger, Whom } from './faults/fault.js';
 export type { IdleFault } from './faults/idle-fault.js';
 export type { Statistics } from './kernel/kernel.js';

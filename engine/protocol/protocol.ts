@@ -1,3 +1,4 @@
+import type { FaultModel } from '../faults/fault-model.js';
 import type { Node, NodeView, Start, World } from './node.js';
 import { NOTHING } from './nothing.js';
 import type { RequestKinds } from './request-kinds.js';
@@ -211,6 +212,8 @@ interface ProtocolCore<P> {
    * durable state, the hook should return true once a restarted node has rebuilt its state.
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
+  /** The faults that the protocol is designed to tolerate. Fuzzing stays within them by default. */
+  readonly faultModel?: FaultModel;
   /** The invariants to check after every step. */
   readonly invariants?: readonly Invariant<P>[];
   /**

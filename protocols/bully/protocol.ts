@@ -12,6 +12,8 @@ export type { Bully } from './shape.js';
 /** Garcia-Molina's bully election, with a textbook variant and a partition-tolerant quorum variant. */
 export const bully = defineProtocol<Bully>({
   name: 'bully',
+  // The paper assumes that messages arrive and are answered in bounded time, and that writes are atomic.
+  faultModel: { families: ['crash'], disk: false },
   source: 'Garcia-Molina 1982',
   summary: 'Leader election in which the highest-priority live node halts all lower nodes and becomes coordinator.',
   options: {

@@ -11,6 +11,8 @@ type Process = Node<ChangRoberts>;
 /** The Chang–Roberts leader election on an asynchronous, unidirectional ring. */
 export const changRoberts = defineProtocol<ChangRoberts>({
   name: 'chang-roberts',
+  // Processes may be slow, but they do not fail and every message arrives.
+  faultModel: { families: ['pause', 'clock'], disk: false },
   source: 'Chang, Roberts 1979',
   summary:
     'Ring election in which each process forwards only numbers larger than its own, so only the largest number completes the circuit.',

@@ -12,6 +12,8 @@ type Process = Node<FloodMax>;
 /** FloodMax leader election on any connected synchronous network (Lynch 1996, section 4.1). */
 export const floodMax = defineProtocol<FloodMax>({
   name: 'flood-max',
+  // The synchronous model has no failures.
+  faultModel: { families: [], disk: false },
   source: 'Lynch 1996, section 4.1',
   summary:
     'Leader election on any synchronous network. Nodes flood the largest UID for a number of rounds equal to the network diameter.',

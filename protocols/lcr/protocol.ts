@@ -12,6 +12,8 @@ type Process = Node<Lcr>;
 /** The Le Lann–Chang–Roberts leader election on a synchronous ring (Lynch 1996, section 3.3). */
 export const lcr = defineProtocol<Lcr>({
   name: 'lcr',
+  // The synchronous model has no failures.
+  faultModel: { families: [], disk: false },
   source: 'Lynch 1996, section 3.3, after Le Lann 1977 and Chang, Roberts 1979',
   summary:
     'Leader election on a synchronous ring. Each UID advances one hop per round until it reaches a process with a ' +

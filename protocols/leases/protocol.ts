@@ -25,6 +25,8 @@ export type { Lease, Leases, Section, Token } from './shape.js';
 /** A lock service that grants leases, and a storage node that checks fencing tokens. */
 export const leases = defineProtocol<Leases>({
   name: 'leases',
+  // Leases are safe only while clocks stay within `driftPpmMax`, which clock faults would exceed.
+  faultModel: { families: ['crash', 'pause', 'partition', 'link'] },
   source: 'Gray and Cheriton 1989; Burrows 2006; Kleppmann 2016',
   summary:
     'A lease-based lock that tolerates bounded clock drift, with fencing tokens that let the storage reject late ' +

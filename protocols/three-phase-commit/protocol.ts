@@ -25,6 +25,8 @@ export type { ThreePhaseCommit, Transaction } from './shape.js';
 /** Skeen's three-phase commit. It does not block on crashes, but is unsafe under partitions. */
 export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
   name: 'three-phase-commit',
+  // Timeouts must detect failures reliably, so messages may be neither lost nor late.
+  faultModel: { families: ['crash'], permanent: false },
   source: 'Skeen 1981; Bernstein, Hadzilacos, Goodman 1987, section 7.5',
   summary: 'Atomic commitment that is non-blocking if failure detection is perfect, and unsafe if it is not.',
   transport: 'connection',

@@ -11,6 +11,8 @@ type Site = Node<TwoPhaseCommit>;
 /** Two-phase commit, with optional presumed abort, presumed commit and cooperative termination. */
 export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   name: 'two-phase-commit',
+  // Participants block for as long as their coordinator is down.
+  faultModel: { permanent: false },
   source: 'Bernstein, Hadzilacos, Goodman 1987, chapter 7; Gray 1978; Mohan, Lindsay, Obermarck 1986',
   summary: 'Atomic commitment: either all nodes commit or none does, but a node that has voted Yes may block.',
   // Presumed abort and presumed commit rely on connections: messages stay in order, and no message arrives after its

@@ -219,6 +219,12 @@ const swarm = z
       .describe(
         'Allows delayed syncs, so that crashes can lose or tear writes. Default: true unless families is set. Ignored if the scenario sets disk',
       ),
+    permanent: z
+      .boolean()
+      .optional()
+      .describe(
+        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number and families is not set",
+      ),
     late: z
       .boolean()
       .optional()

@@ -17,7 +17,7 @@ import { drawEnvironment } from './swarm-environment.js';
 import { powerCuts, tearingDisk } from '../run/power-cuts.js';
 import { clientsOf } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
-import { swarmFamilies } from '../schema/schema.js';
+import { allowedFaults } from './allowed-faults.js';
 
 /** The faults and settings that the fuzzer adds to a scenario for one seed. */
 export interface Swarm {
@@ -50,7 +50,7 @@ export function drawSwarm(scenario: Scenario, seed: string): Swarm {
   if (profile === undefined) return { allowed: [], families: [], drawn: [], added: {} };
   const { until } = scenario;
   const dice = new Dice(seed);
-  const allowed = swarmFamilies(profile);
+  const { families: allowed, duplicates, disk } = allowedFaults(scenario);
   const families = allowed.filter((family) => dice.chance(`family ${family}`, 0.5));
   const planner = new Planner(dice, until);
   const count = families.length === 0 ? 0 : dice.integer('faults', 1, profile.faultsMax ?? FAULTS_MAX);
@@ -67,11 +67,8 @@ export function drawSwarm(scenario: Scenario, seed: string): Swarm {
     added: addedBy({
       ...drawEnvironment(dice, scenario),
       faults: all,
-      network: planner.network(families.includes('link'), profile.duplicates ?? true),
-      disk:
-        perfect && cuts.length > 0
-          ? tearingDisk(dice)
-          : planner.disk(perfect && (profile.disk ?? profile.families === undefined)),
+      network: planner.network(families.includes('link'), duplicates),
+      disk: perfect && cuts.length > 0 ? tearingDisk(dice) : planner.disk(disk),
       script: administratorRequests(
         dice,
         profile.requests ?? [],

@@ -1,0 +1,24 @@
+import type { FaultFamily } from '../../engine/index.js';
+import type { Scenario } from '../schema/scenario.js';
+import { swarmFamilies } from '../schema/schema.js';
+
+/** The faults that fuzzing may add to a scenario. */
+export interface AllowedFaults {
+  readonly families: readonly FaultFamily[];
+  readonly duplicates: boolean;
+  /** True if disk syncs may be delayed, so that a crash can lose or tear writes. */
+  readonly disk: boolean;
+  /** True if a minority of the nodes may stay down until the end of a run. */
+  readonly permanent: boolean;
+}
+
+/** Combines a scenario's `swarm` field with its protocol's fault model. The scenario takes precedence. */
+export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): AllowedFaults {
+  const model = protocol.faultModel ?? {};
+  return {
+    families: swarmFamilies({ families: swarm.families ?? model.families }),
+    duplicates: swarm.duplicates ?? model.duplicates ?? true,
+    disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
+    permanent: swarm.permanent ?? model.permanent ?? (typeof nodes === 'number' && swarm.families === undefined),
+  };
+}

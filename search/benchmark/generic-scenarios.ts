@@ -1,0 +1,114 @@
+import { protocolNamed, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
+import { linearizableStore } from '../../scenarios/catalogue/key-value-workload.js';
+import { mixed, skewed } from '../../scenarios/catalogue/transactions/workload.js';
+import { makeScenario } from '../../scenarios/schema/scenario.js';
+
+/*
+ * A generic scenario is what a user writes on the first day: nodes, a plain workload, a consistency check, a progress
+ * limit and `swarm: {}`. It has no faults, and no network or disk settings. It sets a protocol option only to tell a
+ * liveness invariant when the faults have ended, or if the default gives up the guarantee that is checked.
+ */
+
+type Fields = Omit<ScenarioInput, 'name' | 'summary' | 'swarm'>;
+type Clients = NonNullable<ScenarioInput['clients']>;
+
+function clients(operations: Clients['operations'], more: Partial<Clients> = {}): Clients {
+  return { count: 3, keys: 3, operations, ...more };
+}
+
+const readWrite = [{ request: 'read' }, { request: 'write' }];
+const add = [{ request: 'add', args: {} }];
+const cluster = { nodes: 5, until: '10s', progress: '2s' } as const;
+const store: Fields = { ...cluster, clients: clients(readWrite, { retry: true }), check: linearizableStore };
+const atomicCommitment: Fields = {
+  ...cluster,
+  until: '12s',
+  options: { repairedAfterMs: 9_600 },
+  clients: clients([{ request: 'begin', args: {} }], { timeout: '500ms' }),
+};
+
+const GENERIC: Readonly<Record<string, Fields>> = {
+  raft: store,
+  paxos: {
+    ...cluster,
+    clients: clients([{ request: 'propose', args: { value: '$unique' } }], { target: 'random', retry: true }),
+  },
+  'multi-paxos': store,
+  'primary-backup': store,
+  abd: { ...store, clients: clients(readWrite, { target: 'random' }) },
+  quorum: {
+    ...cluster,
+    until: '30s',
+    // The default, last writer wins, loses acknowledged writes by design when clocks differ.
+    options: { versions: 'dotted', settledAfterMs: 24_000 },
+    clients: clients(
+      [
+        { request: 'get' },
+        { request: 'put' },
+        { request: 'put', args: { key: '$key', context: '$context', value: null } },
+      ],
+      { target: 'random', stop: '22s' },
+    ),
+  },
+  'viewstamped-replication': { ...store, survivable: true },
+  zab: store,
+  'two-phase-commit': atomicCommitment,
+  'three-phase-commit': atomicCommitment,
+  transactions: {
+    ...cluster,
+    nodes: 1,
+    clients: clients([...mixed, ...skewed].map((steps) => ({ request: 'txn', args: steps.map((step) => [...step]) }))),
+    check: { isolation: 'strict-serializable' },
+  },
+  'message-queue': {
+    ...cluster,
+    nodes: ['queue', 'a', 'b'],
+    until: '20s',
+    clients: clients([{ request: 'send', args: { value: '$unique' } }], {
+      target: { nodes: 'queue' },
+      retry: true,
+      stop: '12s',
+    }),
+  },
+  'partitioned-log': {
+    ...cluster,
+    nodes: ['ctrl', 'n1', 'n2', 'n3', 'a', 'b'],
+    clients: clients([{ request: 'send' }], { retry: true }),
+  },
+  caching: {
+    ...store,
+    nodes: ['cache', 'store', 'a', 'b'],
+    clients: clients(readWrite, { target: { nodes: ['a', 'b'] }, retry: true }),
+  },
+  sagas: {
+    ...cluster,
+    nodes: ['orders', 'payment', 'stock', 'view'],
+    until: '15s',
+    clients: clients(
+      ['order', 'read'].map((request) => ({ request, args: { item: '$key' } })),
+      { target: { nodes: ['orders', 'view'] }, retry: true, stop: '10s' },
+    ),
+  },
+  leases: {
+    nodes: ['lock', 'storage', 'a', 'b', 'c'],
+    until: '20s',
+    progress: '5s',
+    clients: clients(add, { target: { nodes: ['a', 'b', 'c'] } }),
+  },
+  'split-brain': { ...cluster, nodes: ['n1', 'n2', 'n3', 'n4', 'storage'], progress: '4s', clients: clients(add) },
+  bully: { nodes: 5, until: '10s', options: { repairedAfterMs: 8_000 } },
+  'chang-roberts': { nodes: 5, until: '10s' },
+  lcr: { nodes: 5, until: '10s' },
+  'flood-max': { nodes: 5, until: '10s' },
+};
+
+/**
+ * Returns the generic scenario of a built-in protocol, or null if the protocol has none because it has no planted bugs.
+ *
+ * @param swarm replaces `swarm: {}`, for example to select a planner version
+ */
+export function genericScenario(protocol: string, swarm: ScenarioInput['swarm'] = {}): Scenario | null {
+  if (!Object.hasOwn(GENERIC, protocol)) return null;
+  const about = { name: `${protocol}/generic`, summary: 'A plain workload with the default swarm.' };
+  return makeScenario({ ...about, ...GENERIC[protocol]!, swarm }, { protocol: protocolNamed(protocol) });
+}

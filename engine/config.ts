@@ -149,6 +149,16 @@ export interface ClientsConfig {
   readonly stop?: Micros;
   /** The maximum number of operations across all clients. */
   readonly operationsMax?: number;
+  /** A first phase of the run, in which the clients behave differently. */
+  readonly opening?: OpeningPhase;
+}
+
+/** Client settings that apply from the start of a run until a given time. Omitted settings keep their usual values. */
+export interface OpeningPhase extends Pick<ClientsConfig, 'keys' | 'think' | 'target' | 'timeout'> {
+  /** The time at which the phase ends. */
+  readonly until: Micros;
+  /** The number of additional closed-loop clients, which start no operation after the phase. Default 0. */
+  readonly extraClients?: number;
 }
 
 /** An operation issued at a fixed time, in addition to or instead of the generated ones. */

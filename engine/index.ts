@@ -55,6 +55,7 @@ export type {
   HostServices,
   LinkException,
   NetworkConfig,
+  OpeningPhase,
   NextRequest,
   ObservedEvent,
   Observer,

@@ -1,4 +1,5 @@
 import type { Endpoint, EventId, PendingIndex } from './kernel/numbers.js';
+import { workloadClients } from './clients/client-phase.js';
 import { Clients } from './clients/clients.js';
 import { checkConfig } from './config-check.js';
 import type { ClientsConfig, SimulationConfig } from './config.js';
@@ -188,5 +189,5 @@ function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
 
 function clientCount(config: SimulationConfig): number {
   const scripted = (config.script ?? []).map(({ client }) => Number(/^c(\d+)$/.exec(client)?.[1] ?? 0));
-  return scripted.reduce((most, number) => Math.max(most, number), config.clients?.count ?? 0);
+  return scripted.reduce((most, number) => Math.max(most, number), workloadClients(config.clients));
 }

@@ -2,9 +2,8 @@ import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import { withArgumentErrors } from '../argument-errors.js';
 import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
 import { ClientHistory } from './client-history.js';
-import { ClientTargets } from './client-targets.js';
+import { clientPhase, type ClientPhase } from './client-phase.js';
 import type { ClientsConfig, ScriptedOperation } from '../config.js';
-import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { assert, UsageError } from '../errors.js';
 import type { HistoryEvent, Value } from '../history.js';
 import { CALL } from '../kernel/events.js';
@@ -20,9 +19,6 @@ import { NONE } from '../trace/log.js';
 import { MISMATCH } from './is-served.js';
 import { Workload, type Operation } from './workload.js';
 
-/** The think time of closed-loop clients whose configuration gives none. */
-export const DEFAULT_THINK: Distribution = { exponential: { mean: 50_000 } };
-const TIMEOUT: Micros = US_PER_SECOND;
 const ATTEMPT_TIMEOUT: Micros = 200_000;
 /** Bounds of the backoff between a redirect and the next attempt. */
 const PAUSE_MIN: Micros = 2_000;
@@ -38,8 +34,10 @@ export class Clients {
   readonly seen: ClientHistory;
   private readonly clients: Client[];
   private readonly workload: Workload;
-  private readonly targets: ClientTargets;
-  private readonly think: Sampler;
+  private readonly usual: ClientPhase;
+  private readonly opening: ClientPhase;
+  /** The time at which the opening phase ends; 0 if there is none. */
+  private readonly openingEnd: Micros;
   private processes: number;
   private issued = 0;
 
@@ -52,10 +50,12 @@ export class Clients {
     zones: Readonly<Record<string, readonly string[]>>,
   ) {
     this.seen = new ClientHistory(kernel);
-    this.targets = new ClientTargets(kernel, config.target ?? 'leader', zones);
+    const { opening } = config;
+    this.usual = clientPhase(kernel, config, zones);
+    this.opening = opening === undefined ? this.usual : clientPhase(kernel, config, zones, opening);
+    this.openingEnd = opening?.until ?? 0;
     const isOpen = kernel.config.live === true || (kernel.config.interventions ?? []).length > 0;
     this.workload = new Workload(config, kernel.nodes, kernel.choices, kernel.config.protocol, script, isOpen);
-    this.think = compileDistribution(config.think ?? DEFAULT_THINK);
     this.processes = kernel.clientNames.length;
     this.clients = kernel.clientNames.map(newClient);
     for (const operation of script) this.schedule(operation);
@@ -64,6 +64,10 @@ export class Clients {
 
   get history(): readonly HistoryEvent[] {
     return this.seen.toArray();
+  }
+
+  private get phase(): ClientPhase {
+    return this.kernel.now < this.openingEnd ? this.opening : this.usual;
   }
 
   /** Handles a reply that has reached a client. */
@@ -198,13 +202,13 @@ export class Clients {
       this.later(start + this.untilArrival(), 0, CALL.clientAsks, NONE, (event) => this.arrive(event));
       return;
     }
-    for (let i = 0; i < this.config.count; i++) this.plan(i, start, 0);
+    for (let i = 0; i < this.phase.count; i++) this.plan(i, start, 0);
   }
 
   /** Schedules a client's next closed-loop operation. Does nothing for clients that appear only in the script. */
   private plan(index: ClientIndex, from: Micros, cause: EventId): void {
     const client = this.clients[index]!;
-    if (client.thinking || index >= this.config.count) return;
+    if (client.thinking || index >= this.phase.count) return;
     client.thinking = true;
     this.later(from + this.thinkTime(client), cause, CALL.clientAsks, index, (event) => this.generate(index, event));
   }
@@ -221,8 +225,9 @@ export class Clients {
   private generate(index: ClientIndex, event: EventId): void {
     const client = this.clients[index]!;
     client.thinking = false;
-    if (!this.mayIssue() || client.open.size > 0) return;
-    const next = this.workload.next(client.name);
+    const { count, keys } = this.phase;
+    if (!this.mayIssue() || client.open.size > 0 || index >= count) return;
+    const next = this.workload.next(client.name, keys);
     if (next !== null) this.invoke(index, client.process, next, BY_POLICY, event);
   }
 
@@ -235,7 +240,7 @@ export class Clients {
     const index = this.issued % this.config.count;
     const client = this.clients[index]!;
     const process = client.open.size === 0 ? client.process : this.processes++;
-    this.invoke(index, process, this.workload.next(client.name)!, BY_POLICY, event);
+    this.invoke(index, process, this.workload.next(client.name, this.phase.keys)!, BY_POLICY, event);
     this.later(this.kernel.now + this.untilArrival(), event, CALL.clientAsks, NONE, (next) => this.arrive(next));
   }
 
@@ -257,7 +262,7 @@ export class Clients {
       value: valueOf(args),
       key: keyOf(args),
       sequence: ++client.sequence,
-      deadline: this.kernel.now + (this.config.timeout ?? TIMEOUT),
+      deadline: this.kernel.now + this.phase.timeout,
       targets,
       beside: process !== client.process,
       attempt: 0,
@@ -272,7 +277,7 @@ export class Clients {
     this.ask(open, event);
     // A client that follows redirects to the leader picks its first node arbitrarily, so there is no need to record
     // which node it picked.
-    this.seen.recordIssued(open, targets !== BY_POLICY || (this.config.target ?? 'leader') !== 'leader');
+    this.seen.recordIssued(open, targets !== BY_POLICY || !this.phase.followsLeader);
   }
 
   private ask(open: OpenOperation, cause: EventId): void {
@@ -328,7 +333,7 @@ export class Clients {
 
   private target({ client, attempt, asked }: OpenOperation, leader: number): number {
     const draw = (): number => this.draw('client.target', this.clients[client]!.name);
-    return this.targets.target({ client, attempt, asked, leader }, draw);
+    return this.phase.targets.target({ client, attempt, asked, leader }, draw);
   }
 
   private succeed(open: OpenOperation, result: Plain, from: Endpoint, event: EventId): void {
@@ -395,7 +400,7 @@ export class Clients {
   }
 
   private thinkTime(client: Client): Micros {
-    const think = this.workload.pause(client.name) ?? this.think;
+    const think = this.workload.pause(client.name) ?? this.phase.think;
     return think.sample(this.draw('client.think', client.name));
   }
 

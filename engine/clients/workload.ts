@@ -98,14 +98,17 @@ export class Workload {
     this.kept = new KeptResults(new Set(allRequests.flatMap(({ keep }) => keep ?? [])));
   }
 
-  /** Returns the client's next operation, or null if the client has reached the `times` limit of every operation. */
-  next(client: string): Operation | null {
+  /**
+   * Returns the client's next operation, or null if the client has reached the `times` limit of every operation.
+   * @param keys the number of keys that are currently in use
+   */
+  next(client: string, keys = this.config.keys ?? 1): Operation | null {
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);
     if (left.length === 0) return null;
     const course = this.choose(left, client);
-    const key = this.keyOf(client, this.whichKey(this.draw('workload.key', client)));
+    const key = this.keyOf(client, this.whichKey(this.draw('workload.key', client), keys));
     return this.request(
       course,
       0,
@@ -115,8 +118,8 @@ export class Workload {
     );
   }
 
-  private whichKey(u: number): number {
-    return this.popular?.at(u) ?? toInteger(u, 0, (this.config.keys ?? 1) - 1);
+  private whichKey(u: number, keys: number): number {
+    return this.popular === null ? toInteger(u, 0, keys - 1) : this.popular.at(u) % keys;
   }
 
   /** Returns the think time before the client's next request, if that request overrides the default. */

@@ -1,5 +1,5 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
-import { familyOf, type Fault, type Trigger } from './fault.js';
+import { familyOf, type Fault } from './fault.js';
 import { describeFault, describeLinkRule } from './fault-sentence.js';
 import type { FaultNote } from '../trace/record.js';
 import { CALL } from '../kernel/events.js';
@@ -15,34 +15,11 @@ import type { World } from '../protocol/node.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Micros } from '../time.js';
-import { KIND, NONE } from '../trace/log.js';
+import { NONE } from '../trace/log.js';
 import { namesOf, struckFault } from './injected-fault.js';
 import { Survival } from './survival.js';
+import { Triggers } from './triggers.js';
 import { ascending, resolveWhom, type WhomContext } from './resolve-target.js';
-
-interface ArmedTrigger {
-  readonly fault: Fault;
-  readonly number: number;
-  /**
-   * The mark and message types that trigger the fault, copied from the trigger for speed. They are read on every event,
-   * and reading them from the trigger is slow because trigger objects vary in shape.
-   */
-  readonly mark: string | undefined;
-  readonly sent: string | undefined;
-  readonly delivered: string | undefined;
-  /** The number of matching events at any node. */
-  came: number;
-  seen: number;
-  left: number;
-}
-
-interface Triggered {
-  readonly fault: Fault;
-  readonly number: number;
-  readonly subject: Endpoint;
-  readonly peer: Endpoint;
-  readonly event: EventId;
-}
 
 /** A fault that has been injected. */
 interface Injection {
@@ -63,8 +40,7 @@ export interface FaultDriverOptions {
 
 /** Executes a fault plan: injects each fault at its time or trigger event, and ends it when its duration has passed. */
 export class FaultDriver {
-  private readonly waiting: ArmedTrigger[] = [];
-  private noticed: Triggered[] = [];
+  private readonly triggers: Triggers;
   private readonly partitions: Partition[] = [];
   private readonly survival: Survival;
   private readonly nodeFaults: NodeFaults;
@@ -95,16 +71,14 @@ export class FaultDriver {
     this.survival = new Survival(kernel, world);
     this.nodeFaults = new NodeFaults(kernel, lifecycle, timers, this.survival, options.versions);
     this.injectionCounts = options.faults.map(() => 0);
+    this.triggers = new Triggers(kernel, options.faults, (node, peer) => this.context('trigger', node, peer));
     options.faults.forEach((fault, number) => this.plan(fault, number));
-    if (this.waiting.length > 0) {
-      kernel.recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
-    }
   }
 
   /** Returns the faults that were never injected. */
   idle(): IdleFault[] {
     return this.options.faults.flatMap((fault, number) => {
-      const waited = this.waiting.find((waiting) => waiting.number === number);
+      const waited = this.triggers.of(number);
       if (this.struck.has(number) || (waited === undefined && (fault.at ?? 0) + (fault.after ?? 0) > this.kernel.now))
         return [];
       const stage = this.tried.has(number) ? 'nobody' : waited?.left === (fault.times ?? 1) ? 'waiting' : 'ahead';
@@ -114,14 +88,13 @@ export class FaultDriver {
 
   /** Injects the faults triggered by the step that just ended. */
   flush(): void {
-    if (this.noticed.length > 0) this.injectTriggered();
+    if (this.triggers.fired.length > 0) this.injectTriggered();
   }
 
   private injectTriggered(): void {
-    while (this.noticed.length > 0) {
-      const noticed = this.noticed;
-      this.noticed = [];
-      for (const { fault, number, subject, peer, event } of noticed) {
+    const { fired } = this.triggers;
+    while (fired.length > 0) {
+      for (const { fault, number, subject, peer, event } of fired.splice(0)) {
         const after = fault.after ?? 0;
         if (after === 0) this.inject(fault, number, event, subject, peer);
         else this.begins(this.kernel.now + after, event, () => this.inject(fault, number, event, subject, peer));
@@ -130,12 +103,8 @@ export class FaultDriver {
   }
 
   private plan(fault: Fault, number: number): void {
+    if (fault.when !== undefined) return;
     const times = fault.times ?? 1;
-    if (fault.when !== undefined) {
-      const { mark, sent, delivered } = fault.when;
-      this.waiting.push({ fault, number, mark, sent, delivered, came: 0, seen: 0, left: times });
-      return;
-    }
     const first = (fault.at ?? 0) + (fault.after ?? 0);
     for (let i = 0; i < times; i++) {
       this.begins(first + i * (fault.every ?? 0), 0, () => this.inject(fault, number, 0, NONE, NONE));
@@ -144,27 +113,6 @@ export class FaultDriver {
 
   private begins(at: Micros, cause: EventId, injection: () => void): void {
     this.kernel.call(at, cause, CALL.faultBegins, NONE, injection);
-  }
-
-  private notice(kind: number, node: Endpoint, peer: Endpoint, name: number, event: EventId): void {
-    for (const waiting of this.waiting) {
-      const wanted = nameAwaited(waiting, kind);
-      if (wanted === undefined || waiting.left === 0 || this.kernel.types.text(name) !== wanted) continue;
-      const when = waiting.fault.when!;
-      waiting.came++;
-      if (!this.isAbout(when, node, peer)) continue;
-      waiting.seen++;
-      if (waiting.seen < (when.nth ?? 1)) continue;
-      waiting.left--;
-      this.noticed.push({ fault: waiting.fault, number: waiting.number, subject: node, peer, event });
-    }
-  }
-
-  private isAbout(when: Trigger, node: Endpoint, peer: Endpoint): boolean {
-    if (this.kernel.now < (when.from ?? 0)) return false;
-    const context = this.context('trigger', node, peer);
-    if (when.node !== undefined && !resolveWhom(when.node, context).includes(node)) return false;
-    return when.peer === undefined || resolveWhom(when.peer, context).includes(peer);
   }
 
   /**
@@ -367,12 +315,6 @@ export class FaultDriver {
       nobody: this.missing.note,
     };
   }
-}
-
-function nameAwaited(waiting: ArmedTrigger, kind: number): string | undefined {
-  if (kind === KIND.mark) return waiting.mark;
-  if (kind === KIND.send) return waiting.sent;
-  return kind === KIND.deliver ? waiting.delivered : undefined;
 }
 
 function scope(from: ReadonlySet<number> | undefined, to: ReadonlySet<number> | undefined): Partial<ScopedRule> {

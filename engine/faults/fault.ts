@@ -95,7 +95,7 @@ export type Action =
 
 /** Triggers a fault on a protocol event: a mark, a send or a delivery. */
 export interface Trigger {
-  /** The name of a mark. The fault triggers when a node records this mark with `node.mark`. */
+  /** The name of a mark. The fault triggers when a node records this mark with `node.mark`. `*` matches any mark. */
   readonly mark?: string;
   /** A message type. The fault triggers when such a message is sent. */
   readonly sent?: string;
@@ -109,6 +109,9 @@ export interface Trigger {
   readonly nth?: number;
   /** Ignores events before this time. */
   readonly from?: Micros;
+  /** Ignores events after this time. */
+  readonly until?: Micros;
+  readonly firstIn?: Micros;
 }
 
 /**

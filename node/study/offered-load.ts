@@ -1,4 +1,4 @@
-import { DEFAULT_THINK } from '../../engine/clients/clients.js';
+import { DEFAULT_THINK } from '../../engine/clients/client-phase.js';
 import { meanOf } from '../../engine/random/distribution-mean.js';
 import { US_PER_DAY, type Micros } from '../../engine/time.js';
 import type { Scenario } from '../../scenarios/schema/scenario.js';

@@ -17,6 +17,8 @@ export type { Fencing, Mode, PrimaryBackup, PrimaryBackupBug, PrimaryBackupOptio
 /** A primary-backup key-value store with configurable replication, failover and fencing. */
 export const primaryBackup = defineProtocol<PrimaryBackup>({
   name: 'primary-backup',
+  // Only an in-sync node may take over, so the loss of the last one stops the system.
+  faultModel: { permanent: false },
   source: 'Alsberg and Day 1976; Budhiraja, Marzullo, Schneider, Toueg 1993; Lin et al., PacificA, 2008',
   summary: 'A primary replicates updates to backups; the options select the replication mode, failover and fencing.',
   options: {

@@ -26,6 +26,7 @@ const THINK_FRACTION_MAX = 0.1;
  *
  * @param added the faults that were added to the scenario's own.
  * @param recoveryFrom the start of the recovery period; Infinity if there is none.
+ * @param isComplete true if the run finished, or was ended because the system had recovered.
  * @returns null if the scenario has no `progress` requirement.
  */
 export function checkProgress(
@@ -33,10 +34,11 @@ export function checkProgress(
   added: readonly Fault[],
   result: RunResult,
   recoveryFrom: Micros,
+  isComplete: boolean,
 ): Progress | null {
   const { progress, clients, until } = scenario;
   if (progress === undefined) return null;
-  if (result.ending !== 'finished') return { unjudged: 'the run stopped early' };
+  if (!isComplete) return { unjudged: 'the run stopped early' };
   if (recoveryFrom === Infinity) return { unjudged: 'added message loss lasted until the end of the run' };
   const { history } = result;
   const asked = askingSince(history, recoveryFrom, clients?.retry ?? false);

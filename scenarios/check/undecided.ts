@@ -15,9 +15,11 @@ function lacksLateReads(judgement: Judgement | null): boolean {
 
 /**
  * Explains why the run or one of its checkers stopped before reaching a result. A checker that had no input is ignored.
+ *
+ * @param isComplete true if the run finished, or was ended because the system had recovered
  */
-export function whyUnfinished({ result, judgement, properties }: CheckResults): string | null {
-  if (result.ending !== 'finished') return result.endingMessage;
+export function whyUnfinished({ result, judgement, properties }: CheckResults, isComplete: boolean): string | null {
+  if (!isComplete) return result.endingMessage;
   const lacksInput = judgement?.isUnanswered === true || lacksLateReads(judgement);
   if (judgement !== null && judgement.open !== null && !lacksInput) return judgement.open;
   const stopped = properties.find(({ exhausted }) => exhausted !== undefined);

@@ -2,6 +2,7 @@ import { OnlineLinearizability, OnlineReads, READ_LEVELS, type OnlineAnswer } fr
 import type { HistoryEvent, Micros, ObservedEvent, Observer, Violation } from '../../engine/index.js';
 import { namesOfChecks } from './coverage.js';
 import { OnlineProperties } from './online-properties.js';
+import { Recovery } from './recovery.js';
 import { modelOf, nodesOf, stalenessOf, type Scenario } from '../schema/scenario.js';
 
 /** The results of the checks made during a run. */
@@ -21,7 +22,8 @@ export interface OnlineFindings {
 
 /**
  * Observes a run and collects the events needed to check properties. In online mode, it also stops the run as soon as
- * the history violates the consistency level or a property fails.
+ * the history violates the consistency level or a property fails. It can also end a run once the system has recovered
+ * from its faults.
  */
 export class Watch {
   readonly events: ObservedEvent[] = [];
@@ -31,11 +33,14 @@ export class Watch {
   private readonly leftOut: ReadonlySet<string>;
   private refuted: OnlineFindings['refuted'] = null;
   private gaveUp = false;
+  private readonly recovery: Recovery | null;
 
   constructor(
     private readonly scenario: Scenario,
     private readonly online: boolean,
+    endOnRecoveryFrom?: Micros,
   ) {
+    this.recovery = endOnRecoveryFrom === undefined ? null : new Recovery(endOnRecoveryFrom);
     const { check, properties } = scenario;
     this.keeps = properties !== undefined;
     this.check = online ? checkOf(scenario) : null;
@@ -45,7 +50,12 @@ export class Watch {
 
   /** The callback to pass to the simulation, or undefined if no check needs to observe events. */
   get observer(): Observer | undefined {
-    return this.keeps || this.check !== null ? (event) => this.see(event) : undefined;
+    return this.keeps || this.check !== null || this.recovery !== null ? (event) => this.see(event) : undefined;
+  }
+
+  /** True if the run was ended early because the system had recovered from its faults. */
+  get hasRecovered(): boolean {
+    return this.recovery?.isComplete === true;
   }
 
   /**
@@ -72,7 +82,8 @@ export class Watch {
   private see(event: ObservedEvent): 'stop' | undefined {
     if (this.keeps) this.events.push(event);
     const property = this.properties?.see(event) ?? (this.refutesHistory(event) ? this.check?.level : undefined);
-    if (property === undefined) return undefined;
+    if (property === undefined)
+      return HISTORY.has(event.kind) ? this.recovery?.see(event.body as unknown as HistoryEvent) : undefined;
     this.refuted ??= { property, event: event.id, time: event.time };
     return 'stop';
   }

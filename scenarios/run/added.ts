@@ -1,4 +1,13 @@
-import type { DiskConfig, Fault, Intervention, NetworkConfig, Plain, ScriptedOperation } from '../../engine/index.js';
+import type {
+  ClientsConfig,
+  ClockConfig,
+  DiskConfig,
+  Fault,
+  Intervention,
+  NetworkConfig,
+  Plain,
+  ScriptedOperation,
+} from '../../engine/index.js';
 
 /** Faults, operations and settings that are added to a scenario for one run, for example by the fuzzer. */
 export interface Added {
@@ -16,10 +25,24 @@ export interface Added {
   readonly network?: NetworkConfig;
   /** Overrides the scenario's disk settings, field by field. */
   readonly disk?: DiskConfig;
+  /** Overrides these fields of the scenario's clients. Ignored if the scenario has no clients. */
+  readonly clients?: Pick<ClientsConfig, 'target' | 'opening'>;
+  /** Overrides the scenario's clock settings, field by field. */
+  readonly clocks?: ClockConfig;
 }
 
 /** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
-export function addedBy({ nodes, options, faults, script, interventions, network, disk }: Added): Added {
+export function addedBy({
+  nodes,
+  options,
+  faults,
+  script,
+  interventions,
+  network,
+  disk,
+  clients,
+  clocks,
+}: Added): Added {
   return {
     ...(nodes === undefined ? {} : { nodes }),
     ...(options === undefined || Object.keys(options).length === 0 ? {} : { options }),
@@ -28,5 +51,7 @@ export function addedBy({ nodes, options, faults, script, interventions, network
     ...(interventions === undefined || interventions.length === 0 ? {} : { interventions }),
     ...(network === undefined || Object.keys(network).length === 0 ? {} : { network }),
     ...(disk === undefined || Object.keys(disk).length === 0 ? {} : { disk }),
+    ...(clients === undefined || Object.keys(clients).length === 0 ? {} : { clients }),
+    ...(clocks === undefined || Object.keys(clocks).length === 0 ? {} : { clocks }),
   };
 }

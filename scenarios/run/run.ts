@@ -12,6 +12,7 @@ import {
   UsageError,
   type ChoicesOptions,
   type HostServices,
+  type Micros,
   type Observer,
   type RunResult,
   type SimulationConfig,
@@ -20,6 +21,7 @@ import {
   type TraceLevel,
   type Violation,
 } from '../../engine/index.js';
+import { workloadClients } from '../../engine/clients/client-phase.js';
 import type { ProcessId } from '../../engine/history.js';
 import { addedBy, type Added } from './added.js';
 import { coverageOf, notCheckedIn, type CheckCoverage } from '../check/coverage.js';
@@ -74,6 +76,11 @@ export interface RunOptions extends Added {
    * the nodes is reachable at the end of the run, the default is always true.
    */
   readonly requireChecks?: boolean;
+  /**
+   * Ends the run early, as soon as a few operations that began after this time have succeeded. No fault may be active
+   * after this time unless it is permanent. The checks that need a complete run are then reported as not checked.
+   */
+  readonly endOnRecoveryFrom?: Micros;
 }
 
 /** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
@@ -220,7 +227,11 @@ function watched(
   scenario: Scenario,
   options: RunOptions,
 ): { readonly watch: Watch; readonly config: SimulationConfig } {
-  const watch = new Watch(withEnvironment(scenario, options), options.online ?? onlineOf(scenario));
+  const watch = new Watch(
+    withEnvironment(scenario, options),
+    options.online ?? onlineOf(scenario),
+    options.endOnRecoveryFrom,
+  );
   const observer = bothObservers(options.observer, watch.observer);
   return { watch, config: { ...simulationConfig(scenario, options), ...given({ observer }) } };
 }
@@ -253,7 +264,7 @@ export function judge(
   general: Scenario,
   options: RunOptions,
   result: RunResult,
-  watch?: Pick<Watch, 'events' | 'findings'>,
+  watch?: Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>,
 ): ScenarioRun {
   const scenario = withEnvironment(general, options);
   const violations = [...result.violations];
@@ -274,7 +285,8 @@ export function judge(
     livenessWaived: whyLivenessWaived(scenario, options, result),
   });
   violations.push(...properties.filter(({ verdict }) => verdict === 'violation').map(brokenProperty));
-  const progress = checkProgress(scenario, options.faults ?? [], result, recoveryFrom);
+  const isComplete = result.ending === 'finished' || watch?.hasRecovered === true;
+  const progress = checkProgress(scenario, options.faults ?? [], result, recoveryFrom, isComplete);
   const online = watch?.findings(result.violations, progress !== null && progress.unjudged === null) ?? null;
   violations.push(...onlineViolations(online, violations));
   if (progress?.unjudged === null && progress.broken !== null && violations.length === 0)
@@ -284,7 +296,9 @@ export function judge(
   const isAsWritten = scenario.plan === undefined && Object.keys(addedBy(options)).length === 0;
   const { requireChecks = isAsWritten || !result.hasMajority } = options;
   const undecided =
-    violations.length > 0 ? null : (whyUnfinished(results) ?? (requireChecks ? whyUnchecked(coverage) : null));
+    violations.length > 0
+      ? null
+      : (whyUnfinished(results, isComplete) ?? (requireChecks ? whyUnchecked(coverage) : null));
   const verdict = violations.length > 0 ? 'violation' : undecided === null ? 'ok' : 'undecided';
   return {
     scenario,
@@ -411,7 +425,8 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
 export function clientsOf({ clients, script }: Scenario, added: Added = {}): string[] {
   const manual = (added.interventions ?? []).filter((one) => one.do === 'request');
   const scripted = [...(script ?? []), ...(added.script ?? []), ...manual].map(({ client }) => Number(client.slice(1)));
-  const count = scripted.reduce((most, number) => Math.max(most, number), clients?.count ?? 0);
+  const generated = workloadClients(clients && { ...clients, ...added.clients });
+  const count = scripted.reduce((most, number) => Math.max(most, number), generated);
   return Array.from({ length: count }, (_, i) => `c${i + 1}`);
 }
 

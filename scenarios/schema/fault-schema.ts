@@ -22,13 +22,15 @@ const shape: z.ZodType<PartitionShape> = z.union([
 ]) as unknown as z.ZodType<PartitionShape>;
 
 const trigger = z.strictObject({
-  mark: name.optional().describe('Triggers when protocol code emits this mark'),
+  mark: name.optional().describe('Triggers when protocol code emits this mark; * matches any mark'),
   sent: name.optional().describe('Triggers when a message of this type is sent'),
   delivered: name.optional().describe('Triggers when a message of this type is handled'),
   node: whom.optional(),
   peer: whom.optional(),
   nth: count.optional().describe('Triggers on the nth matching event, counting from 1. Default: 1'),
   from: duration.optional(),
+  until: duration.optional(),
+  firstIn: duration.optional(),
 });
 
 const timing = {

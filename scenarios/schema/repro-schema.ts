@@ -3,7 +3,7 @@ import { fault, intervention } from './fault-schema.js';
 import type { WithTarget } from './fault-target.js';
 import { plain } from './schema-parts.js';
 import { network } from './network-schema.js';
-import { disk, nodeCount, planSchema, scripted, type ScenarioInput } from './schema.js';
+import { clients, clocks, disk, nodeCount, planSchema, scripted, type ScenarioInput } from './schema.js';
 import { RECOVERY_SEED } from '../recovery-seed.js';
 
 /** The value of `format` in a repro file. */
@@ -42,6 +42,11 @@ export const reproSchema = z.strictObject({
     .describe('Manual actions, applied in order, each after a given event or at a given time'),
   network: network.optional().describe("Overrides individual fields of the scenario's network"),
   disk: disk.optional().describe("Overrides individual fields of the scenario's disk"),
+  clients: clients
+    .pick({ target: true, opening: true })
+    .optional()
+    .describe("Overrides these fields of the scenario's clients"),
+  clocks: clocks.optional().describe("Overrides individual fields of the scenario's clocks"),
   overrides: z
     .record(name, z.union([z.number().min(0).lt(1), z.enum(['default', 'dull']).transform(() => 'dull' as const)]))
     .optional()

@@ -36,7 +36,7 @@ const CLIENTS_MAX = 100_000;
 
 export const nodeCount = count.max(NODES_MAX);
 
-const clocks = z.strictObject({
+export const clocks = z.strictObject({
   offsetMax: duration.optional(),
   driftPpmMax: z
     .number()
@@ -96,7 +96,13 @@ const request = {
     .describe('Like ifFailed, for a request that got no reply and may have taken effect. Default: restart'),
 };
 
-const clients = z.strictObject({
+const keys = count.optional().describe('The number of distinct keys. Default: 1');
+const target = z
+  .union([z.enum(['leader', 'random', 'sticky', 'pinned']), z.strictObject({ nodes: whom })])
+  .optional()
+  .describe('How clients choose the node to send a request to');
+
+export const clients = z.strictObject({
   count: z.int().min(0).max(CLIENTS_MAX).describe('The number of clients'),
   operations: z
     .array(
@@ -115,7 +121,7 @@ const clients = z.strictObject({
       }),
     )
     .describe('The operations that clients choose from at random'),
-  keys: count.optional().describe('The number of distinct keys. Default: 1'),
+  keys,
   skew: z
     .number()
     .min(0)
@@ -128,16 +134,24 @@ const clients = z.strictObject({
     .optional()
     .describe('Operations per second across all clients (open loop), as an alternative to think'),
   think: distribution.optional(),
-  target: z
-    .union([z.enum(['leader', 'random', 'sticky', 'pinned']), z.strictObject({ nodes: whom })])
-    .optional()
-    .describe('How clients choose the node to send a request to'),
+  target,
   timeout: duration.optional(),
   retry: z.boolean().optional().describe('Whether clients retry a request that gets no reply'),
   attemptTimeout: duration.optional(),
   start: duration.optional(),
   stop: duration.optional(),
   operationsMax: z.int().min(0).optional().describe('The maximum number of operations'),
+  opening: z
+    .strictObject({
+      until: duration.describe('The time at which the phase ends'),
+      extraClients: z.int().min(0).max(CLIENTS_MAX).optional().describe('Clients that take part only in this phase'),
+      keys,
+      think: distribution.optional(),
+      target,
+      timeout: duration.optional(),
+    })
+    .optional()
+    .describe('A first phase of the run, in which these settings replace the usual ones'),
 });
 
 export const scripted = z.strictObject({
@@ -210,6 +224,10 @@ const expectation = z.union([
 
 const swarm = z
   .strictObject({
+    planner: z
+      .literal([1, 2])
+      .optional()
+      .describe('The version of the planner that turns a seed into faults. Default: 2'),
     families: z.array(z.enum(FAULT_FAMILIES)).optional(),
     faultsMax: count.optional(),
     duplicates: z.boolean().optional(),

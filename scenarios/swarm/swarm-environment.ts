@@ -5,16 +5,16 @@ import { optionProblems } from '../schema/option-problems.js';
 import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
 type Options = Readonly<Record<string, Plain>>;
-type Environment = Pick<Added, 'nodes' | 'options'>;
+type Environment = Pick<Added, 'nodes' | 'options' | 'clients' | 'clocks'>;
 
 /**
  * Picks a node count and protocol options for a seed, and returns the values that differ from the scenario's. Most bugs
  * appear sooner in small configurations. For example, in a three-node cluster two votes are enough to elect a leader,
  * and if a snapshot is taken after every two entries, every fault coincides with a snapshot.
  */
-export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
-  const { nodes, swarm = {}, options = {}, protocol } = scenario;
-  const count = typeof nodes === 'number' ? drawCount(dice, swarm.nodesMin ?? nodes, nodes) : undefined;
+export function drawEnvironment(dice: Dice, scenario: Scenario, nodesMin = scenario.swarm?.nodesMin): Environment {
+  const { nodes, options = {}, protocol } = scenario;
+  const count = typeof nodes === 'number' ? drawCount(dice, nodesMin ?? nodes, nodes) : undefined;
   const usual = { ...(protocol.options as Options), ...options };
   const drawn = optionsToTry(dice, scenario)
     .flatMap((together) => Object.entries(together))
@@ -46,17 +46,19 @@ function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): 
 }
 
 /**
- * Returns the scenario with a seed's node count and options applied.
+ * Returns the scenario with a seed's node count, options, clients and clocks applied.
  *
  * @throws ScenarioError if an option is unknown or invalid.
  */
-export function withEnvironment(scenario: Scenario, { nodes, options }: Environment): Scenario {
-  if (nodes === undefined && options === undefined) return scenario;
+export function withEnvironment(scenario: Scenario, { nodes, options, clients, clocks }: Environment): Scenario {
+  if ((nodes ?? options ?? clients ?? clocks) === undefined) return scenario;
   const problems = optionProblems(options ?? {}, ['options'], scenario.protocol, scenario.options);
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
   return {
     ...scenario,
     ...(nodes === undefined ? {} : { nodes }),
     ...(options === undefined ? {} : { options: { ...scenario.options, ...options } }),
+    ...(clients && scenario.clients && { clients: { ...scenario.clients, ...clients } }),
+    ...(clocks && { clocks: { ...scenario.clocks, ...clocks } }),
   };
 }

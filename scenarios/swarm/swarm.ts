@@ -1,23 +1,9 @@
-import type {
-  DiskConfig,
-  Fault,
-  FaultFamily,
-  Micros,
-  NetworkConfig,
-  PartitionShape,
-  Whom,
-} from '../../engine/index.js';
-import { familyOf } from '../../engine/faults/fault.js';
-import { US_PER_MS } from '../../engine/time.js';
-import { addedBy, type Added } from '../run/added.js';
-import { administratorRequests } from '../run/administrators.js';
-import { Dice } from './seeded-draws.js';
-import { lateMessages } from '../run/late-messages.js';
-import { drawEnvironment } from './swarm-environment.js';
-import { powerCuts, tearingDisk } from '../run/power-cuts.js';
-import { clientsOf } from '../run/run.js';
+import type { FaultFamily, Micros } from '../../engine/index.js';
+import type { Added } from '../run/added.js';
 import type { Scenario } from '../schema/scenario.js';
-import { allowedFaults } from './allowed-faults.js';
+import { densePlan } from './dense-plan.js';
+import { plannerOf } from './planner-version.js';
+import { uniformPlan } from './uniform-plan.js';
 
 /** The faults and settings that the fuzzer adds to a scenario for one seed. */
 export interface Swarm {
@@ -28,171 +14,23 @@ export interface Swarm {
   /** The family of each fault that was generated for this seed. */
   readonly drawn: readonly FaultFamily[];
   readonly added: Added;
+  /** If set, a passing run ends once the system has recovered. See `RunOptions.endOnRecoveryFrom`. */
+  readonly endOnRecoveryFrom?: Micros;
 }
-
-const FAULTS_MAX = 12;
-/**
- * The fraction of the run, measured from its start, during which faults are injected. The rest of the run is left for
- * recovery.
- */
-const FAULT_PERIOD = 0.6;
-const LONGEST_OUTAGE = 0.2;
 
 /**
  * Generates the faults for a seed using swarm testing (Groce et al., ISSTA 2012). Each run enables only a random subset
- * of the fault families, because if all of them are enabled, one fault can mask a bug that another would expose.
+ * of the possible faults, because if all of them are enabled, one fault can mask a bug that another would expose.
  *
  * @param scenario the scenario, whose `swarm` field lists the faults that may be added. Nothing is added if that field
  *   is missing.
  */
 export function drawSwarm(scenario: Scenario, seed: string): Swarm {
-  const profile = scenario.swarm;
-  if (profile === undefined) return { allowed: [], families: [], drawn: [], added: {} };
-  const { until } = scenario;
-  const dice = new Dice(seed);
-  const { families: allowed, duplicates, disk } = allowedFaults(scenario);
-  const families = allowed.filter((family) => dice.chance(`family ${family}`, 0.5));
-  const planner = new Planner(dice, until);
-  const count = families.length === 0 ? 0 : dice.integer('faults', 1, profile.faultsMax ?? FAULTS_MAX);
-  const drawn = Array.from({ length: count }, (_, i) => dice.pick(`fault ${i}`, families));
-  const faults = drawn.map((family, i) => planner.fault(family, i));
-  const late = profile.late === true && dice.chance('late', 0.5) ? lateMessages(dice, scenario, allowed) : [];
-  const cuts = powerCuts(dice, profile.powerCutsAfter ?? [], until);
-  const all = [...faults, ...late, ...cuts];
-  const perfect = scenario.disk === undefined;
-  return {
-    allowed,
-    families,
-    drawn: [...drawn, ...[...late, ...cuts].map(familyOf)],
-    added: addedBy({
-      ...drawEnvironment(dice, scenario),
-      faults: all,
-      network: planner.network(families.includes('link'), duplicates),
-      disk: perfect && cuts.length > 0 ? tearingDisk(dice) : planner.disk(disk),
-      script: administratorRequests(
-        dice,
-        profile.requests ?? [],
-        all,
-        clientsOf(scenario).length,
-        FAULT_PERIOD * until,
-      ),
-    }),
-  };
+  if (scenario.swarm === undefined) return { allowed: [], families: [], drawn: [], added: {} };
+  return plannerOf(scenario) === 1 ? uniformPlan(scenario, seed) : densePlan(scenario, seed);
 }
 
-class Planner {
-  constructor(
-    private readonly dice: Dice,
-    private readonly until: Micros,
-  ) {}
-
-  fault(family: FaultFamily, number: number): Fault {
-    const at = (label: string): string => `${label} ${number}`;
-    const times = this.times(number);
-    const whom = this.whom(number);
-    switch (family) {
-      case 'crash':
-        return { do: 'crash', whom, ...times };
-      case 'pause':
-        return this.dice.chance(at('slow'), 0.3)
-          ? {
-              do: 'slow',
-              whom,
-              processing: { exponential: { mean: this.dice.integer(at('processing'), 1, 20) * US_PER_MS } },
-              ...times,
-            }
-          : { do: 'pause', whom, ...times };
-      case 'partition':
-        return { do: 'partition', shape: this.shape(number), ...times };
-      case 'link':
-        return { do: 'link', ...this.linkScope(number), rule: this.linkRule(number), ...times };
-      case 'clock':
-        return this.dice.chance(at('jump'), 0.4)
-          ? { do: 'clock', whom, jump: this.dice.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
-          : { do: 'clock', whom, driftPpm: this.dice.integer(at('drift'), -200_000, 200_000), ...times };
-      case 'disk':
-        return this.diskFault(number, whom, times);
-      case 'membership':
-        return { do: 'restart', whom, ...withoutFor(times) };
-    }
-  }
-
-  network(links: boolean, duplicates: boolean): NetworkConfig {
-    if (!links) return {};
-    return {
-      ...(this.dice.chance('loss on', 0.5) ? { loss: this.dice.integer('loss', 1, 20) / 100 } : {}),
-      ...(duplicates && this.dice.chance('duplicate on', 0.5)
-        ? { duplicate: this.dice.integer('duplicate', 1, 20) / 100 }
-        : {}),
-    };
-  }
-
-  /** Delays disk syncs, so that a crash can lose or tear unsynced writes. */
-  disk(draws: boolean): DiskConfig {
-    const { dice } = this;
-    if (!draws || !dice.chance('disk on', 0.4)) return {};
-    const longest = dice.pick('sync latency', [200, 2 * US_PER_MS, 10 * US_PER_MS]);
-    return { syncLatency: { uniform: [0, longest] }, torn: dice.pick('torn', [0, 0.3, 1]) };
-  }
-
-  private times(number: number): Pick<Fault, 'at' | 'when' | 'after' | 'for'> {
-    const { dice, until } = this;
-    const at = Math.floor(dice.unit(`at ${number}`) * FAULT_PERIOD * until);
-    // Vary the order of magnitude: an outage of milliseconds finds bugs that an outage of seconds does not.
-    const scale = dice.pick(`scale ${number}`, [0.01, 0.1, 1]);
-    const lasts = Math.max(1, Math.floor(dice.unit(`for ${number}`) * LONGEST_OUTAGE * scale * until));
-    return { at, for: lasts };
-  }
-
-  private whom(number: number): Whom {
-    return this.dice.chance(`leader ${number}`, 0.4)
-      ? 'leader'
-      : { random: this.dice.chance(`two ${number}`, 0.25) ? 2 : 1 };
-  }
-
-  private shape(number: number): PartitionShape {
-    const shapes: readonly PartitionShape[] = [
-      { halves: true },
-      { isolate: 'leader' },
-      { isolate: { random: 1 } },
-      { isolate: { random: 2 } },
-      { from: 'leader', to: { not: 'leader' } },
-      { from: { not: 'leader' }, to: 'leader' },
-      { ring: 'majorities' },
-      { bridge: { random: 1 } },
-      { hub: { random: 1 } },
-      { constrained: { leader: 'leader', hub: { random: 1 } } },
-      { chain: true },
-    ];
-    return this.dice.pick(`shape ${number}`, shapes);
-  }
-
-  private linkScope(number: number): { from?: Whom; bothWays?: boolean } {
-    return this.dice.chance(`everywhere ${number}`, 0.4)
-      ? {}
-      : { from: { random: 1 }, bothWays: this.dice.chance(`both ${number}`, 0.5) };
-  }
-
-  private linkRule(number: number): Extract<Fault, { do: 'link' }>['rule'] {
-    const { dice } = this;
-    switch (dice.integer(`rule ${number}`, 0, 3)) {
-      case 0:
-        return { loss: dice.integer(`bad loss ${number}`, 5, 60) / 100 };
-      case 1:
-        return { latency: { exponential: { mean: dice.integer(`slow ${number}`, 10, 300) * US_PER_MS } } };
-      case 2:
-        return { hold: true };
-      default:
-        return { corrupt: dice.integer(`corrupt ${number}`, 1, 20) / 100 };
-    }
-  }
-
-  private diskFault(number: number, whom: Whom, times: Pick<Fault, 'at' | 'for'>): Fault {
-    const how = this.dice.pick(`disk ${number}`, ['slow', 'corrupt', 'full', 'unreadable', 'misdirected'] as const);
-    return { do: 'disk', whom, how, ...times };
-  }
-}
-
-function withoutFor(times: Pick<Fault, 'at' | 'for'>): Pick<Fault, 'at'> {
-  return times.at === undefined ? {} : { at: times.at };
+/** Returns the same plan without its early end. */
+export function atFullLength({ endOnRecoveryFrom: _, ...swarm }: Swarm): Swarm {
+  return swarm;
 }

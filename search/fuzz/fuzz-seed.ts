@@ -1,7 +1,7 @@
 import type { HostServices, StackFrame } from '../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
 import { areCheckedOnline } from '../../scenarios/check/online-properties.js';
-import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
+import { atFullLength, drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';
@@ -53,23 +53,25 @@ export interface FuzzOptions {
  * Runs one seed, with the random faults and settings that swarm testing generates from that seed.
  *
  * Nearly all runs pass, and checking a history once at the end is faster than checking it online, so the first run is
- * checked only at the end. If the verdict is not `ok`, the run is repeated with online checking, which stops the run at
- * the violation. A failing run is then repeated in recorded mode. If the digests from the two modes differ, the
+ * checked only at the end. If the verdict is not `ok`, the run is repeated at full length with online checking, which
+ * stops the run at the violation. A failing run is then repeated in recorded mode. If the digests from the two modes differ, the
  * protocol is nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
   const options = { ...given, host: notes.host };
   const swarm = drawSwarm(scenario, seed);
-  const whole = runSwarm(scenario, seed, swarm, options, 'direct', false);
-  const run = whole.verdict === 'ok' ? whole : runSwarm(scenario, seed, swarm, options, 'direct');
+  const first = runOnce(scenario, seed, swarm, options, 'direct', false);
+  const plan = first.verdict === 'ok' ? swarm : atFullLength(swarm);
+  const run = first.verdict === 'ok' ? first : runSwarm(scenario, seed, plan, options, 'direct');
   if (run.verdict !== 'violation' && options.both !== true) return outcome(run, swarm, options.settings, notes);
-  const compared = comparedSpeeds(run, runSwarm(scenario, seed, swarm, options, 'recorded'));
+  const compared = comparedSpeeds(run, runSwarm(scenario, seed, plan, options, 'recorded'));
   return outcome(compared, swarm, options.settings, notes);
 }
 
 /**
- * Runs a scenario with the extra faults and settings that swarm testing chose for it.
+ * Runs a scenario with the extra faults and settings that swarm testing chose for it. The plan may end a passing
+ * run early. Any other run is repeated at full length, so a failure never depends on the early end.
  *
  * @param online whether to stop the run as soon as a history check or a property fails
  */
@@ -81,6 +83,20 @@ export function runSwarm(
   speed: 'direct' | 'recorded',
   online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
+  const run = runOnce(scenario, seed, swarm, options, speed, online);
+  const isFinal = run.verdict === 'ok' || swarm.endOnRecoveryFrom === undefined;
+  return isFinal ? run : runOnce(scenario, seed, atFullLength(swarm), options, speed, online);
+}
+
+function runOnce(
+  scenario: Scenario,
+  seed: string,
+  swarm: Swarm,
+  options: Pick<FuzzOptions, 'bug' | 'host'>,
+  speed: 'direct' | 'recorded',
+  online: boolean,
+): ScenarioRun {
+  const { endOnRecoveryFrom } = swarm;
   return runScenario(scenario, {
     seed,
     speed,
@@ -90,6 +106,7 @@ export function runSwarm(
     // to examine.
     requireChecks: false,
     online,
+    ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
     ...(options.bug === undefined ? {} : { bug: options.bug }),
     ...(options.host === undefined ? {} : { host: options.host }),
   });

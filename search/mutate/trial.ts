@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import { runSwarm } from '../fuzz/fuzz-seed.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { atFullLength, drawSwarm } from '../../scenarios/swarm/swarm.js';
 
 /**
  * One run of a scenario with one seed. The limits are many times higher than the unmutated protocol needs, so a mutant
@@ -38,7 +38,7 @@ export function attempt(
   { seed, eventsMax, both }: Trial,
   host: HostServices,
 ): Omit<TrialOutcome, 'steps' | 'seen'> {
-  const swarm = drawSwarm(scenario, seed);
+  const swarm = atFullLength(drawSwarm(scenario, seed));
   const within = { ...scenario, budget: { ...scenario.budget, events: eventsMax } };
   const run = runSwarm(within, seed, swarm, { host }, 'direct', false);
   const { digest, events, ending } = run.result;

@@ -19,7 +19,7 @@ const storm = {
   check: linearizableStore,
   progress: '2s',
   properties: succeedAfterFaults('2500ms', 'read', 'write'),
-  swarm: { late: true, powerCutsAfter: ['kept-newer'] },
+  swarm: { planner: 1, late: true, powerCutsAfter: ['kept-newer'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {

@@ -221,7 +221,7 @@ const stormy: ScenarioDefinition = {
     { do: 'crash', whom: { random: 2 }, at: '500ms', for: '330ms', times: 8, every: '510ms' },
     { do: 'crash', whom: 'leader', at: '700ms', for: '90ms', times: 6, every: '770ms' },
   ],
-  swarm: { families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
+  swarm: { planner: 1, families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
 };
 
 const stormyQuorum: ScenarioDefinition = {
@@ -248,7 +248,7 @@ const stormyQuorum: ScenarioDefinition = {
   ],
   // Partitions continue until 400 ms before the end, so the nodes are not required to settle.
   properties: [marksOnce('a coordinator is elected', 'became-coordinator', '350ms')],
-  swarm: { families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
 };
 
 export const bullyScenarios: readonly ScenarioDefinition[] = [

@@ -55,7 +55,7 @@ const stormy: ScenarioDefinition = {
     { do: 'pause', whom: { random: 2 }, at: '100ms', for: '700ms', times: 3, every: '500ms' },
     { do: 'link', rule: { hold: true }, from: { random: 1 }, at: '300ms', for: '1s' },
   ],
-  swarm: { families: ['pause', 'clock'], disk: false },
+  swarm: { planner: 1, families: ['pause', 'clock'], disk: false },
 };
 
 const stormySmall: ScenarioDefinition = {

@@ -119,7 +119,7 @@ const stormy: ScenarioDefinition = {
   network: { latency: { uniform: ['0ms', '18ms'] }, duplicate: 0.2 },
   clocks: { offsetMax: '5s', driftPpmMax: 2000 },
   until: '1s',
-  swarm: { families: [], disk: false },
+  swarm: { planner: 1, families: [], disk: false },
 };
 
 const stormySmall: ScenarioDefinition = {

@@ -75,7 +75,7 @@ export const withoutFencing: ScenarioDefinition = {
     { do: 'crash', whom: 'lock', at: '2500ms', for: '200ms', times: 2, every: '3s' },
   ],
   progress: '5s',
-  swarm: { families: ['crash'], disk: true },
+  swarm: { planner: 1, families: ['crash'], disk: true },
 };
 
 export const lateWriterMeetsReader: ScenarioDefinition = {

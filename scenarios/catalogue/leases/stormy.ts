@@ -29,7 +29,12 @@ export const stormy: ScenarioDefinition = {
   ],
   progress: '8s',
   properties: [marksOnce('a lease is granted', 'granted', '3s')],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, powerCutsAfter: ['granted'] },
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['granted'],
+  },
 };
 
 export const stormyClocks: ScenarioDefinition = {

@@ -35,7 +35,12 @@ const storm = {
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 4, every: '2500ms' },
     { do: 'link', rule: { loss: 0.1 }, at: '3s', for: '3s' },
   ],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, powerCutsAfter: ['sent', 'effect'] },
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['sent', 'effect'],
+  },
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof messageQueue };
 
 export const stormy: ScenarioDefinition = {

@@ -26,7 +26,7 @@ export const grow: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const shrink: ScenarioDefinition = {
@@ -47,7 +47,7 @@ export const shrink: ScenarioDefinition = {
   faults: [{ do: 'stop', whom: 'subject', when: { mark: 'retired' }, times: 2 }],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const replaceOneByOne: ScenarioDefinition = {
@@ -74,7 +74,7 @@ export const replaceOneByOne: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const reconfigurationLeaderCrash: ScenarioDefinition = {
@@ -96,7 +96,7 @@ export const reconfigurationLeaderCrash: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const laggingReconfiguration: ScenarioDefinition = {

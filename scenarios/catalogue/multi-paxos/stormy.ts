@@ -28,7 +28,7 @@ export const stormy: ScenarioDefinition = {
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('multi-paxos', 'usual'), ...served],
-  swarm: { late: true, powerCutsAfter: ['became-leader', 'took-snapshot', 'installed-snapshot'] },
+  swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'took-snapshot', 'installed-snapshot'] },
 };
 
 export const stormySmall: ScenarioDefinition = {
@@ -108,6 +108,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
     marksOnce('the configuration changes', 'placed-configuration', '3s'),
   ],
   swarm: {
+    planner: 1,
     late: true,
     requests: [
       { request: 'reconfigure', args: { configuration: ['$node', '$node', '$node'] } },

@@ -20,7 +20,7 @@ export const storm = {
     },
   ],
   progress: '2500ms',
-  swarm: { late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
+  swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
 } as const satisfies Partial<ScenarioInput>;
 
 export const stormy: ScenarioDefinition = {

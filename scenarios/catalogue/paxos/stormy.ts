@@ -31,7 +31,7 @@ export const stormy: ScenarioDefinition = {
   ],
   progress: '1500ms',
   properties: [marksOnce('a value is chosen', 'learned', '1500ms')],
-  swarm: { late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },
+  swarm: { planner: 1, late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },
 };
 
 export const stormyOptions: ScenarioDefinition = {

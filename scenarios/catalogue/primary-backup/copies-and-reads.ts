@@ -25,7 +25,7 @@ export const semiSynchronous: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '2s',
-  swarm: { late: true, powerCutsAfter: ['took-over'] },
+  swarm: { planner: 1, late: true, powerCutsAfter: ['took-over'] },
 };
 
 export const lostAcknowledgedWrites: ScenarioDefinition = {

@@ -38,7 +38,7 @@ export const stormy: ScenarioDefinition = {
     'Fuzz it with --bug to find the planted bugs.',
   options: { ...inStorm, versions: 'dotted' },
   clients: { ...contextualWorkload, stop: '22s' },
-  swarm: { late: true },
+  swarm: { planner: 1, late: true },
 };
 
 export const alwaysWriteable: ScenarioDefinition = {
@@ -53,7 +53,7 @@ export const alwaysWriteable: ScenarioDefinition = {
     'replica eventually. Until then, reads may be stale.',
   options: { ...inStorm, versions: 'dotted', sloppy: true, r: 1, w: 1 },
   clients: { ...contextualWorkload, stop: '22s' },
-  swarm: { late: true },
+  swarm: { planner: 1, late: true },
 };
 
 export const stormyMembers: ScenarioDefinition = {
@@ -69,6 +69,7 @@ export const stormyMembers: ScenarioDefinition = {
   options: { ...inStorm, versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'] },
   clients: { ...contextualWorkload, stop: '22s' },
   swarm: {
+    planner: 1,
     late: true,
     requests: [
       { request: 'join', args: { node: '$node' } },
@@ -86,7 +87,7 @@ const registers = {
   clients: { ...registerWorkload, stop: '22s' },
   check: regularStore,
   properties: succeedAtAll('4s', 'read', 'write'),
-  swarm: { families: ['crash', 'pause', 'partition', 'link'], disk: true, late: true },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true, late: true },
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof quorum };
 
 export const lastWriterWins: ScenarioDefinition = {
@@ -143,7 +144,7 @@ export const unsyncedDisk: ScenarioDefinition = {
     'A replica syncs a version before acknowledging it, and a coordinator syncs its counter before sending a ' +
     'version. A crash therefore loses nothing that another node has seen, and no counter value is used twice.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
-  swarm: {},
+  swarm: { planner: 1 },
 };
 
 export const unsyncedDiskCareless: ScenarioDefinition = {

@@ -235,7 +235,7 @@ export const rollingUpgrade: ScenarioDefinition = {
   })),
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { families: ['partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['partition', 'link', 'pause'], disk: true },
 };
 
 export const bugOldVote: ScenarioDefinition = {

@@ -33,7 +33,7 @@ export const membershipChange: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: { families: ['crash', 'partition', 'link', 'pause'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const jointConsensus: ScenarioDefinition = {

@@ -77,7 +77,7 @@ export const clockSkewLease: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'leader' }, at: '1s', for: '700ms', times: 3, every: '1500ms' }],
   check: linearizableStore,
   progress: '1s',
-  swarm: { families: ['crash', 'pause', 'partition', 'link'], disk: true },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true },
 };
 
 export const clockSkewLeaseBroken: ScenarioDefinition = {

@@ -40,7 +40,7 @@ export const stormy: ScenarioDefinition = {
   // The limit is generous because, during fuzzing, the network may lose 20% of all messages for the whole run.
   progress: '2500ms',
   properties: [...shortElections('raft', 'usual'), ...succeedAfterFaults('3s', 'read', 'write')],
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
+  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
 };
 
 export const stormyDisks: ScenarioDefinition = {
@@ -123,6 +123,7 @@ export const stormyMembership: ScenarioDefinition = {
   progress: '4s',
   properties: servesAndReconfigures,
   swarm: {
+    planner: 1,
     late: true,
     requests: [
       { request: 'addServer', args: { server: '$node' } },
@@ -163,7 +164,7 @@ export const stormySnapshots: ScenarioDefinition = {
   check: linearizableWithAdministration,
   progress: '4s',
   properties: servesAndReconfigures,
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['installed-snapshot', 'compacted-log'] },
+  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['installed-snapshot', 'compacted-log'] },
 };
 
 export const stormyLateMessages: ScenarioDefinition = {
@@ -184,7 +185,7 @@ export const stormyLateMessages: ScenarioDefinition = {
   check: linearizableWithAdministration,
   progress: '2500ms',
   properties: succeedAfterFaults('3s', 'read', 'write'),
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader'] },
+  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader'] },
 };
 
 export const stormyReads: ScenarioDefinition = {
@@ -215,7 +216,7 @@ export const stormyReads: ScenarioDefinition = {
   check: linearizableWithAdministration,
   progress: '4s',
   properties: succeedAfterFaults('4500ms', 'read', 'write'),
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot'] },
+  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot'] },
 };
 
 export const stormyLease: ScenarioDefinition = {
@@ -242,7 +243,7 @@ export const stormyLease: ScenarioDefinition = {
   check: linearizableWithAdministration,
   progress: '3s',
   properties: succeedAfterFaults('3500ms', 'read', 'write'),
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'lease-read-served'] },
+  swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'lease-read-served'] },
 };
 
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -286,7 +287,12 @@ export const stormyLocal: ScenarioDefinition = {
     ...succeedAtAll('3s', 'write'),
   ],
   check: { ...linearizableWithAdministration, consistency: 'eventual', settle: '2500ms' },
-  swarm: { late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot', 'truncated-log'] },
+  swarm: {
+    planner: 1,
+    late: true,
+    requests: transfers,
+    powerCutsAfter: ['became-leader', 'installed-snapshot', 'truncated-log'],
+  },
 };
 
 /** Three or four servers, depending on the seed. */

@@ -136,7 +136,12 @@ export const stormy: ScenarioDefinition = {
   ],
   progress: '4s',
   properties: [marksOnce('a leader is elected', 'became-leader', '4s')],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, powerCutsAfter: ['became-leader'] },
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['became-leader'],
+  },
 };
 
 export const stormySmall: ScenarioDefinition = {

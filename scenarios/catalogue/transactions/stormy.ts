@@ -20,7 +20,12 @@ const storm = {
   // Read-only transactions alone would satisfy `progress`, so also require a checkpoint, which shows that
   // `checkpointEvery` updates have committed.
   properties: [marksOnce('updates reach a checkpoint', 'checkpoint', '4s')],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true, powerCutsAfter: ['checkpoint'] },
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['checkpoint'],
+  },
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof transactions };
 
 export const stormy: ScenarioDefinition = {

@@ -24,7 +24,7 @@ export const fastReads: ScenarioDefinition = {
   survivable: true,
   check: linearizableStore,
   progress: '1s',
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'] },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'membership'] },
 };
 
 export const fastReadsBroken: ScenarioDefinition = {

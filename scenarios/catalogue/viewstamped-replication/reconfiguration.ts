@@ -32,7 +32,7 @@ export const changingGroups: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   progress: '2s',
-  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const reconfiguration: ScenarioDefinition = {

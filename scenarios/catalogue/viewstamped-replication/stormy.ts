@@ -42,7 +42,7 @@ export const stormy: ScenarioDefinition = {
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('viewstamped-replication', 'usual'), ...served, replicasRecover],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
 };
 
 export const stormySmall: ScenarioDefinition = {
@@ -98,6 +98,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
     happens('replicas recover', { mark: 'recovered' }, '2s'),
   ],
   swarm: {
+    planner: 1,
     families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'],
     late: true,
     // Always use five members. Two of the six nodes may be down at a time, which a smaller group would not survive.
@@ -138,5 +139,5 @@ export const stormyFastReads: ScenarioDefinition = {
     replicasRecover,
     { name: 'leases serve reads', property: 'eventually', holds: { mark: 'fast-read' }, within: '2500ms' },
   ],
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'membership'], late: true },
 };

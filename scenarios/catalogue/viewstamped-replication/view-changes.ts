@@ -40,7 +40,7 @@ export const primaryCrash: ScenarioDefinition = {
   survivable: true,
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'] },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'] },
 };
 
 export const laggingReplica: ScenarioDefinition = {
@@ -60,7 +60,7 @@ export const laggingReplica: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '1s', for: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const partitions: ScenarioDefinition = {
@@ -84,7 +84,7 @@ export const partitions: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '2s',
-  swarm: { families: ['pause', 'partition', 'link', 'clock'] },
+  swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
 export const bugLongestLog: ScenarioDefinition = {

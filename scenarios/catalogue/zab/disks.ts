@@ -65,5 +65,5 @@ export const damagedDisk: ScenarioDefinition = {
   survivable: true,
   check: linearizableStore,
   progress: '3s',
-  swarm: { families: ['crash', 'pause', 'partition', 'link', 'disk', 'membership'] },
+  swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'disk', 'membership'] },
 };

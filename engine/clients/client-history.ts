@@ -93,8 +93,15 @@ export class ClientHistory {
     if (this.measured !== null) return;
     const { kernel } = this;
     const { request, args, keep } = operation;
-    const scripted = { at: kernel.now, client: kernel.clientNames[client]!, request, args, ...(keep && { keep }) };
-    this.asked.push(isTargeted ? { ...scripted, target: kernel.endpointName(asked) } : scripted);
+    const scripted: Writable<ScriptedOperation> = {
+      at: kernel.now,
+      client: kernel.clientNames[client]!,
+      request,
+      args,
+    };
+    if (keep) scripted.keep = keep;
+    if (isTargeted) scripted.target = kernel.endpointName(asked);
+    this.asked.push(scripted);
   }
 
   /** History formats and checkers have no byte arrays, so a history holds each as a string such as `0x01ff`. */

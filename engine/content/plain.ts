@@ -183,7 +183,11 @@ export class ContentWalker {
     site: number,
   ): Plain {
     const digest = this.digest;
-    const fields = copying ? cloned(value, site) : value;
+    // Cloning is faster than copying field by field only for objects of a few fixed shapes, such as messages. Nested
+    // objects are often dictionaries or copies of copies, whose many hidden classes would slow down `cloned` for all.
+    const isCloned = copying && depth === 0;
+    const fields = isCloned ? cloned(value, site) : value;
+    const built: Record<string, Plain> | null = copying && !isCloned ? {} : null;
     const shape = keyCacheAt(site);
     const begin = tape === null ? 0 : tape.beginObject();
     let keys = 0;
@@ -195,12 +199,14 @@ export class ContentWalker {
         bytes += 9;
         digest.pair(known.hash, item);
         if (tape !== null) tape.integerAt(known, item);
+        if (built !== null) put(built, key, item);
         continue;
       }
       bytes += 1;
       if (typeof item === 'string') {
         bytes += item.length;
         if (tape !== null) tape.stringAt(known, item);
+        if (built !== null) put(built, key, item);
         if (depth === 0 && site >= 0 && key === 'type') continue;
         // Invert the key's hash. Otherwise a string field would hash the same as an integer field whose value happens
         // to equal `TAG_STRING`.
@@ -211,12 +217,13 @@ export class ContentWalker {
       if (tape !== null) tape.key(known);
       digest.pair(known.hash, TAG_KEY);
       const walked = this.walk(item, depth + 1, tape, copying, site + key.length);
-      if (walked !== item) put(fields as Record<string, Plain>, key, walked);
+      if (built !== null) put(built, key, walked);
+      else if (walked !== item) put(fields as Record<string, Plain>, key, walked);
     }
     this.bytes += bytes;
     digest.pair(TAG_OBJECT, keys);
     if (tape !== null) tape.endObject(begin, keys);
-    return fields as Plain;
+    return built ?? (fields as Plain);
   }
 
   private map(

@@ -26,7 +26,7 @@ import { partOf, PRINTED, printed, type AnyPart, type Step } from './part.js';
 
 /** Creates the draft of `state` for one step. */
 export function createDraft<T extends object>(state: T): T {
-  return draftOf(state, null, { over: false, byteCopies: null, draftOf }) as T;
+  return draftOf(state, null, { over: false, byteCopies: null, visited: null, draftOf }) as T;
 }
 
 /** Ends the step and returns the new state, or the original if nothing changed. */

@@ -6,6 +6,8 @@ export interface Step {
   over: boolean;
   /** The copies of byte arrays that the handler has been given, each with its original and its container. */
   byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyPart }> | null;
+  /** The objects that `resultOf` has visited since it started to guard against cycles, or null before then. */
+  visited: Set<object> | null;
   /** Creates a draft for an object nested in `parent`. */
   readonly draftOf: (value: object, parent: AnyPart | null, step: Step) => object;
 }
@@ -151,8 +153,7 @@ export abstract class Part<Container extends object, Key> implements AnyPart {
     for (const key of places ?? []) {
       const value = this.read(copy, key);
       if (!isObject(value)) continue;
-      const part = partOf(value);
-      const result = part === undefined ? resultOf(value, this.step, new Set()) : part.result();
+      const result = resultOf(value, this.step, 0);
       if (result !== value) this.write(copy, key, result);
     }
     return copy;
@@ -160,25 +161,39 @@ export abstract class Part<Container extends object, Key> implements AnyPart {
 }
 
 /**
- * Replaces the drafts nested in a newly stored object with their final values.
- * @param visited the objects already visited, to guard against cycles
+ * The nesting depth from which `resultOf` guards against cycles. Ordinary values are shallower, and the guard would
+ * take most of their time.
  */
-function resultOf(value: object, step: Step, visited: Set<object>): object {
+const UNGUARDED_DEPTH_MAX = 8;
+
+/** Replaces the drafts nested in a newly stored object with their final values. */
+function resultOf(value: object, step: Step, depth: number): object {
   const part = partOf(value);
   if (part !== undefined) return part.result();
+  if (depth > UNGUARDED_DEPTH_MAX) step.visited ??= new Set();
+  if (step.visited?.has(value) === true) return value;
   if (isBytes(value)) return step.byteCopies?.get(value)?.original ?? value;
-  if (visited.has(value)) return value;
-  visited.add(value);
-  if (value instanceof Map) {
+  step.visited?.add(value);
+  if (Array.isArray(value)) {
+    const items = value as unknown[];
+    for (let i = 0; i < items.length; i++) {
+      const item = items[i];
+      if (!isObject(item)) continue;
+      const result = resultOf(item, step, depth + 1);
+      if (result !== item) items[i] = result;
+    }
+  } else if (value instanceof Map) {
     for (const [key, member] of value as Map<unknown, unknown>) {
-      const result = isObject(member) ? resultOf(member, step, visited) : member;
+      if (!isObject(member)) continue;
+      const result = resultOf(member, step, depth + 1);
       if (result !== member) value.set(key, result);
     }
   } else {
     const fields = value as Record<string, unknown>;
     for (const key in fields) {
       const member = fields[key];
-      const result = isObject(member) ? resultOf(member, step, visited) : member;
+      if (!isObject(member)) continue;
+      const result = resultOf(member, step, depth + 1);
       if (result !== member) fields[key] = result;
     }
   }

@@ -24,13 +24,20 @@ export function includes(context: CausalContext, { actor, counter }: Dot): boole
 }
 
 export function withDot(context: CausalContext, { actor, counter }: Dot): CausalContext {
-  return { ...context, [actor]: joinIntervals(context[actor] ?? [], [counter, counter]) };
+  const joined = copyOf(context);
+  joined[actor] = joinIntervals(context[actor] ?? [], [counter, counter]);
+  return joined;
 }
 
 export function union(a: CausalContext, b: CausalContext): CausalContext {
-  const joined: Record<string, readonly number[]> = { ...a };
-  for (const [actor, intervals] of Object.entries(b)) joined[actor] = joinIntervals(joined[actor] ?? [], intervals);
+  const joined = copyOf(a);
+  for (const actor in b) joined[actor] = joinIntervals(joined[actor] ?? [], b[actor]!);
   return joined;
+}
+
+/** In V8, a copy made with spread syntax gets a hidden class of its own when a key is added, which slows its readers. */
+function copyOf(context: CausalContext): Record<string, readonly number[]> {
+  return Object.assign({}, context);
 }
 
 function joinIntervals(a: readonly number[], b: readonly number[]): readonly number[] {

@@ -54,10 +54,10 @@ export function differing(tree: MerkleTree, level: number, remote: readonly Node
 
 /** Returns the indexes and hashes of the children of `parents`, which are nodes one level above `level`. */
 export function childrenOf(tree: MerkleTree, level: number, parents: readonly number[]): NodeHash[] {
-  return parents.flatMap((parent) =>
-    Array.from({ length: FAN_OUT }, (_, i): NodeHash => {
-      const index = parent * FAN_OUT + i;
-      return [index, hashOf(tree, level, index)];
-    }),
-  );
+  const children: NodeHash[] = [];
+  for (const parent of parents) {
+    const first = parent * FAN_OUT;
+    for (let index = first; index < first + FAN_OUT; index++) children.push([index, hashOf(tree, level, index)]);
+  }
+  return children;
 }

@@ -6,8 +6,7 @@ import { childrenOf, differing, hashOf, leafAt, merkleTree, type MerkleTree } fr
 import { ringName, sendMembership } from './membership.js';
 import { ownersOf } from './placement.js';
 import { keep } from './replica.js';
-import type { Entry, Quorum, QuorumNode, Versions } from './shape.js';
-import { copyVersion } from './versions.js';
+import type { Quorum, QuorumNode } from './shape.js';
 
 // Anti-entropy (Dynamo, section 4.7). Two nodes compare Merkle trees over the keys that they both replicate, from the
 // root down to the leaves that differ. The exchange is stateless, so a lost message never leaves a node waiting.
@@ -30,21 +29,27 @@ export function onAntiEntropyTimer(node: QuorumNode): void {
   node.send(other, { type: 'Compare', ring: ringName(node), level: 0, nodes });
 }
 
-/** Yields the stored keys, with their versions, that both this node and `other` replicate. */
-function* shared(node: QuorumNode, other: NodeId): Generator<readonly [string, Versions]> {
-  for (const entry of node.durable.store) {
-    const owners = ownersOf(node, entry[0]);
-    if (owners.includes(other) && owners.includes(node.id)) yield entry;
+/** Returns the stored keys that both this node and `other` replicate. */
+function sharedKeys(node: QuorumNode, other: NodeId): string[] {
+  const keys: string[] = [];
+  for (const key of node.durable.store.keys()) {
+    const owners = ownersOf(node, key);
+    if (owners.includes(other) && owners.includes(node.id)) keys.push(key);
   }
+  return keys;
 }
 
 function treeWith(node: QuorumNode, other: NodeId): MerkleTree {
-  const items: (readonly [number, number])[] = [];
-  for (const [key, versions] of shared(node, other)) {
-    const content = node.bug('hashes-keys-only') ? key : [key, ...versions.map(({ dot }) => showDot(dot))].join(' ');
-    items.push([positionOf(key), hash32(content)]);
-  }
+  const items = sharedKeys(node, other).map((key) => [positionOf(key), hashOfKey(node, key)] as const);
   return merkleTree(items, DEPTH);
+}
+
+/** Hashes a key and the dots of its versions, as in `x n1:4 n3:2`. A dot identifies its version's value. */
+function hashOfKey(node: QuorumNode, key: string): number {
+  if (node.bug('hashes-keys-only')) return hash32(key);
+  let content = key;
+  node.durable.store.get(key)!.forEach(({ dot }) => (content += ` ${showDot(dot)}`));
+  return hash32(content);
 }
 
 export function onCompare(node: QuorumNode, message: MessageOfType<Quorum, 'Compare'>, from: NodeId): void {
@@ -57,7 +62,9 @@ export function onCompare(node: QuorumNode, message: MessageOfType<Quorum, 'Comp
   if (followed.length === 0) return;
   if (level < DEPTH) {
     return node.send(from, {
-      ...{ type: 'Compare', ring, level: level + 1 },
+      type: 'Compare',
+      ring,
+      level: level + 1,
       nodes: childrenOf(tree, level + 1, followed),
     });
   }
@@ -66,10 +73,9 @@ export function onCompare(node: QuorumNode, message: MessageOfType<Quorum, 'Comp
 }
 
 function sendLeaves(node: QuorumNode, to: NodeId, leaves: readonly number[], reply: boolean): void {
-  const entries: Entry[] = [];
-  for (const [key, versions] of shared(node, to)) {
-    if (leaves.includes(leafAt(positionOf(key), DEPTH))) entries.push({ key, versions: versions.map(copyVersion) });
-  }
+  const entries = sharedKeys(node, to)
+    .filter((key) => leaves.includes(leafAt(positionOf(key), DEPTH)))
+    .map((key) => ({ key, versions: node.durable.store.get(key)! }));
   node.send(to, { type: 'Exchange', ring: ringName(node), leaves, entries, reply });
 }
 

@@ -13,7 +13,7 @@ import type {
   Versions,
   WriteOperation,
 } from './shape.js';
-import { clockOf, contextOf, copyContext, copyVersion, merge, sameVersions } from './versions.js';
+import { clockOf, contextOf, merge, sameVersions } from './versions.js';
 
 /**
  * Returns the number of replies required for a consistency level, or the default `usual` if the request specifies no
@@ -48,8 +48,7 @@ export interface WriteRequest {
  * the key's replicas. The write succeeds after W acknowledgements.
  */
 export function beginWrite(node: QuorumNode, request: WriteRequest): void {
-  const { kind, ref, key, value, consistency } = request;
-  const context = request.context === null ? null : copyContext(request.context);
+  const { kind, ref, key, value, context, consistency } = request;
   const version: Version = {
     value,
     dot: { actor: node.durable.actor!, counter: nextCounter(node, key) },
@@ -70,7 +69,7 @@ export function beginWrite(node: QuorumNode, request: WriteRequest): void {
     stored: [],
     standIns: new Map(),
   };
-  node.volatile.begun = { ref, key, needed, version: copyVersion(version), context: context && copyContext(context) };
+  node.volatile.begun = { ref, key, needed, version, context };
   begin(node, operation);
 }
 
@@ -196,7 +195,7 @@ export function onReplicated(node: QuorumNode, { ref }: MessageOfType<Quorum, 'R
 function answerWrite(node: QuorumNode, operation: WriteOperation): void {
   const { ref, key, needed, version } = operation;
   operation.answered = true;
-  node.volatile.answered = { ref, key, needed, versions: [copyVersion(version)] };
+  node.volatile.answered = { ref, key, needed, versions: [version] };
   if (operation.kind === 'write') node.reply(ref as RequestRef<Quorum, 'write'>, null);
   else node.reply(ref as RequestRef<Quorum, 'put'>, { context: seenAfter(version) });
 }
@@ -209,7 +208,7 @@ function seenAfter(version: Version): CausalContext {
 export function onFetched(node: QuorumNode, message: MessageOfType<Quorum, 'Fetched'>, from: NodeId): void {
   const operation = node.volatile.operations.get(message.ref);
   if (operation === undefined || !isRead(operation)) return;
-  operation.replies.set(from, message.versions.map(copyVersion));
+  operation.replies.set(from, message.versions);
   const needed = node.bug('answers-with-first-reply') ? 1 : operation.needed;
   if (!operation.answered && operation.replies.size >= needed) answerRead(node, operation);
   if (!operation.answered || !operation.owners.every((owner) => operation.replies.has(owner))) return;
@@ -231,7 +230,7 @@ function answerRead(node: QuorumNode, operation: ReadOperation): void {
   const { ref, key, needed } = operation;
   const versions = mergeReplies(node, operation);
   operation.answered = true;
-  node.volatile.answered = { ref, key, needed, versions: versions.map(copyVersion) };
+  node.volatile.answered = { ref, key, needed, versions };
   if (operation.kind === 'get') {
     const values = versions.map(({ value }) => value).filter((value) => value !== null);
     return node.reply(ref as RequestRef<Quorum, 'get'>, { values, context: contextOf(versions) });

@@ -2,7 +2,7 @@ import { ms, type MessageOfType, type NodeId } from '../../engine/index.js';
 import { ringName, sendMembership } from './membership.js';
 import { collectTombstones, dropHint, keep } from './replica.js';
 import type { Entry, Quorum, QuorumNode } from './shape.js';
-import { copyVersion, dotsOf } from './versions.js';
+import { dotsOf } from './versions.js';
 
 /** Dynamo, 4.6: a node periodically tries to deliver its hints. */
 export function onHandoffTimer(node: QuorumNode): void {
@@ -20,7 +20,7 @@ function offer(node: QuorumNode, to: NodeId): void {
   const entries: Entry[] = [];
   for (const [key, versions] of kept) {
     if (entries.length === node.options.batchMax) break;
-    entries.push({ key, versions: versions.map(copyVersion) });
+    entries.push({ key, versions });
   }
   node.send(to, { type: 'Handoff', ring: ringName(node), entries });
   if (node.bug('forgets-hint-at-once')) dropAll(node, to, entries);

@@ -3,29 +3,12 @@ import { includes, sameDot, showDot, type CausalContext } from '../parts/causal-
 import { forgetOldest } from '../parts/forget-oldest.js';
 import { hashRing, nodesFrom, positionOf } from '../parts/hash-ring.js';
 import { ringName } from './membership.js';
-import { newest, replicaInvariants, showVersion, Touched, type View } from './replica-invariants.js';
+import { newest, replicaInvariants, showVersion, type View } from './replica-invariants.js';
 import type { Answered, Begun, Quorum, Version, Versions } from './shape.js';
+import { StepChanges } from './step-changes.js';
 import { isTombstone, merge, replaces, sameVersions } from './versions.js';
 
 // Invariants for the guarantees that clients can observe.
-
-/** Detects when a coordinator starts a request and when it replies, and reports each of these events once. */
-class Requests {
-  private readonly begun = new Map<string, string>();
-  private readonly answered = new Map<string, string>();
-
-  hasBegun({ id, volatile: { begun } }: View): Begun | null {
-    if (begun === null || this.begun.get(id) === begun.ref) return null;
-    this.begun.set(id, begun.ref);
-    return begun;
-  }
-
-  hasAnswered({ id, volatile: { answered } }: View): Answered | null {
-    if (answered === null || this.answered.get(id) === answered.ref) return null;
-    this.answered.set(id, answered.ref);
-    return answered;
-  }
-}
 
 /**
  * Tracks the newest tombstones that any replica has stored, by key. A version that one of these tombstones replaces is
@@ -33,10 +16,9 @@ class Requests {
  */
 class Deletes {
   private readonly byKey = new Map<string, Versions>();
-  private readonly touched = new Touched();
 
-  note(node: View): void {
-    for (const key of this.touched.by(node)) {
+  note(node: View, touched: readonly string[]): void {
+    for (const key of touched) {
       for (const version of node.durable.store.get(key) ?? []) {
         if (isTombstone(version)) this.byKey.set(key, newest(node.options.versions, this.of(key), version));
       }
@@ -56,7 +38,7 @@ interface Acknowledged {
 }
 
 interface FreshMemory {
-  requests: Requests;
+  changes: StepChanges;
   deletes: Deletes;
   /** For each key, the acknowledged writes that have not been replaced by another acknowledged write. */
   acknowledged: Map<string, Acknowledged[]>;
@@ -79,17 +61,22 @@ export const freshReads: Invariant<Quorum> = invariant({
     'it.',
   source: 'Gifford, SOSP 1979; Dynamo, 4.5: R + W > N yields a quorum-like system',
   memory: (): FreshMemory => ({
-    ...{ requests: new Requests(), deletes: new Deletes(), acknowledged: new Map() },
-    ...{ reads: new Map(), writes: new Set(), compared: false },
+    changes: new StepChanges(),
+    deletes: new Deletes(),
+    acknowledged: new Map(),
+    reads: new Map(),
+    writes: new Set(),
+    compared: false,
   }),
   vacuous: ({ compared }) =>
     compared ? null : 'no read followed an acknowledged write of its key with R + W > N in an unchanged ring',
   afterStep(memory, node) {
     if (node.durable.membership !== null && node.durable.membership.number > 1) return null;
-    memory.deletes.note(node);
-    const begun = memory.requests.hasBegun(node);
+    const change = memory.changes.of(node);
+    if (change === null) return null;
+    const { touched, begun, answered } = change;
+    memory.deletes.note(node, touched);
     if (begun !== null) noteBegun(memory, node, begun);
-    const answered = memory.requests.hasAnswered(node);
     if (answered === null) return null;
     if (memory.writes.delete(answered.ref)) noteAcknowledged(memory, node, answered);
     const must = memory.reads.get(answered.ref);
@@ -141,7 +128,7 @@ interface Written {
 }
 
 interface LostMemory {
-  requests: Requests;
+  changes: StepChanges;
   deletes: Deletes;
   /** The most recently started writes, by key and dot. */
   writes: Map<string, Written>;
@@ -164,13 +151,18 @@ export const noLostWrite: Invariant<Quorum> = invariant({
     'replace it.',
   source: 'Dynamo, 1 and 4.4: an “add to cart” operation is never lost',
   memory: (): LostMemory => ({
-    ...{ requests: new Requests(), deletes: new Deletes(), writes: new Map() },
-    ...{ byRef: new Map(), acknowledged: new Map() },
+    changes: new StepChanges(),
+    deletes: new Deletes(),
+    writes: new Map(),
+    byRef: new Map(),
+    acknowledged: new Map(),
   }),
   vacuous: ({ acknowledged }) => (acknowledged.size > 0 ? null : 'no write was acknowledged'),
   afterStep(memory, node, world) {
-    memory.deletes.note(node);
-    const begun = memory.requests.hasBegun(node);
+    const change = memory.changes.of(node);
+    if (change === null) return null;
+    const { touched, begun, answered } = change;
+    memory.deletes.note(node, touched);
     if (begun?.version) {
       const name = `${begun.key} ${showDot(begun.version.dot)}`;
       const blind = begun.version.context === null;
@@ -184,7 +176,6 @@ export const noLostWrite: Invariant<Quorum> = invariant({
       forgetOldest(memory.writes, REMEMBERED_WRITES_MAX);
       forgetOldest(memory.byRef, IN_PROGRESS_MAX);
     }
-    const answered = memory.requests.hasAnswered(node);
     const written = answered === null ? undefined : memory.writes.get(memory.byRef.get(answered.ref) ?? '');
     if (answered === null || written === undefined) return null;
     memory.byRef.delete(answered.ref);

@@ -12,16 +12,16 @@
   code: node.volatile.touched = []
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.begun = { ref, key, needed, version: copyVersion(version), context: context && copyContext(context) }"
+  code: "node.volatile.begun = { ref, key, needed, version, context }"
   why: Only invariants read this field.
 - file: coordinator.ts
   code: "node.volatile.begun = { ref, key, needed, version: null, context: null }"
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.answered = { ref, key, needed, versions: [copyVersion(version)] }"
+  code: "node.volatile.answered = { ref, key, needed, versions: [version] }"
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.answered = { ref, key, needed, versions: versions.map(copyVersion) }"
+  code: "node.volatile.answered = { ref, key, needed, versions }"
   why: Only invariants read this field.
 - file: coordinator.ts
   code: operation === undefined

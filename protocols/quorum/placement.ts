@@ -1,3 +1,4 @@
+import { forgetOldest } from '../parts/forget-oldest.js';
 import { hashRing, nodesFrom, positionOf, type HashRing } from '../parts/hash-ring.js';
 import type { NodeId } from '../../engine/index.js';
 import type { Membership, QuorumNode } from './shape.js';
@@ -11,8 +12,19 @@ export function ownersOf(node: Pick<QuorumNode, 'volatile' | 'durable' | 'option
   return nodesFrom(node.volatile.ring, positionOf(key), node.options.n);
 }
 
+const RINGS_MAX = 32;
+/**
+ * Recently built rings. Building a ring takes most of the time of a restart. A ring is immutable and depends only on
+ * its key in this map, so nodes and runs can share it without affecting each other.
+ */
+const rings = new Map<string, HashRing>();
+
 export function ringOf({ members }: Membership, virtualNodes: number): HashRing {
-  return hashRing(members, virtualNodes);
+  const key = JSON.stringify([virtualNodes, ...members]);
+  const ring = rings.get(key) ?? hashRing(members, virtualNodes);
+  rings.set(key, ring);
+  forgetOldest(rings, RINGS_MAX);
+  return ring;
 }
 
 /**

@@ -2,7 +2,8 @@ import { invariant, type Invariant, type Micros, type NodeId, type NodeView } fr
 import { includes, sameDot, showDot, type CausalContext, type Dot } from '../parts/causal-context.js';
 import { forgetOldest } from '../parts/forget-oldest.js';
 import { nodesFrom, positionOf } from '../parts/hash-ring.js';
-import type { Quorum, Version, Versions } from './shape.js';
+import type { Answered, Begun, Quorum, Version, Versions } from './shape.js';
+import { StepChanges, type StepChange } from './step-changes.js';
 import { isTombstone, replaces } from './versions.js';
 
 // Invariants that hold on each replica individually, regardless of network faults.
@@ -32,41 +33,22 @@ class PerIncarnation<T> {
 }
 
 const NONE: Versions = [];
-const NO_KEYS: readonly string[] = [];
-
-/**
- * Returns the keys that a node has changed since the previous call. The node's `touched` list stays the same until a
- * later step changes keys, so each list is reported only once.
- */
-export class Touched {
-  private readonly seen = new Map<string, { keys: readonly string[]; count: number }>();
-
-  by({ id, volatile: { touched } }: View): readonly string[] {
-    const seen = this.seen.get(id);
-    if (seen?.keys === touched && seen.count === touched.length) return NO_KEYS;
-    if (seen === undefined) this.seen.set(id, { keys: touched, count: touched.length });
-    else {
-      seen.keys = touched;
-      seen.count = touched.length;
-    }
-    return touched;
-  }
-}
 
 export const monotonicReplicas: Invariant<Quorum> = invariant({
   name: 'Monotonic Replicas',
   says: 'A replica discards a version only when it stores a version that replaces it.',
   source: 'Dynamo, 4.4: only causally older versions can be discarded',
   memory: () => ({
-    touched: new Touched(),
+    changes: new StepChanges(),
     lives: new PerIncarnation((node: View) => new Map<string, Versions>(node.durable.store)),
     compared: false,
   }),
   vacuous: ({ compared }) => (compared ? null : 'no replica changed a key that it held'),
   afterStep(memory, node) {
-    const { touched, lives } = memory;
-    const held = lives.of(node);
-    for (const key of touched.by(node)) {
+    const held = memory.lives.of(node);
+    const change = memory.changes.of(node);
+    if (change === null) return null;
+    for (const key of change.touched) {
       const before = held.get(key) ?? NONE;
       const now = node.durable.store.get(key) ?? NONE;
       if (before === now) continue;
@@ -97,16 +79,17 @@ export const noResurrection: Invariant<Quorum> = invariant({
   says: 'A value never reappears on a replica that has seen it deleted.',
   source: 'Demers et al., PODC 1987, section 2: tombstones (death certificates)',
   memory: () => ({
-    touched: new Touched(),
+    changes: new StepChanges(),
     lives: new PerIncarnation(() => new Map<string, Versions>()),
     sawDelete: false,
   }),
   vacuous: ({ sawDelete }) => (sawDelete ? null : 'no replica stored a delete'),
   afterStep(memory, node) {
-    const { touched, lives } = memory;
-    const deletes = lives.of(node);
+    const deletes = memory.lives.of(node);
+    const change = memory.changes.of(node);
+    if (change === null) return null;
     const { versions: ordering } = node.options;
-    for (const key of touched.by(node)) {
+    for (const key of change.touched) {
       for (const version of node.durable.store.get(key) ?? NONE) {
         const known = deletes.get(key) ?? NONE;
         if (isTombstone(version)) {
@@ -145,32 +128,40 @@ interface Origin {
   told: boolean;
 }
 
+/** The memory that One Version Per Dot and Siblings Are Concurrent share. */
 interface Origins {
+  readonly changes: StepChanges;
   /** The originating write of each version, indexed by key and dot. */
-  dots: Map<string, Origin>;
-  /** The last write recorded for each node. */
-  latest: Map<string, string>;
-  touched: Touched;
+  readonly dots: Map<string, Origin>;
+  /** The changes of the current step. */
+  change: StepChange | null;
+  /** If the current step started a write with a dot that is in use, the earlier write with that dot. */
+  reused: Origin | null;
+  sawSiblings: boolean;
 }
 
 function newOrigins(): Origins {
-  return { dots: new Map(), latest: new Map(), touched: new Touched() };
+  return { changes: new StepChanges(), dots: new Map(), change: null, reused: null, sawSiblings: false };
+}
+
+function noteOrigins(origins: Origins, node: View): void {
+  const change = (origins.change = origins.changes.of(node));
+  origins.reused = null;
+  if (change === null) return;
+  noteReplicated(origins, node, change.touched);
+  if (change.answered !== null) noteAnswered(origins, change.answered);
+  if (change.begun !== null) origins.reused = noteBegun(origins, node, change.begun);
 }
 
 /** Records the write that this node has just started. Returns the earlier write that had the same dot, or null. */
-function noteOrigin(origins: Origins, node: View, touched: readonly string[]): Origin | null {
-  noteReplicated(origins, node, touched);
-  noteAnswered(origins, node);
-  const { begun } = node.volatile;
-  if (begun === null || begun.version === null || origins.latest.get(node.id) === begun.ref) return null;
-  const { ref, key, context, version } = begun;
+function noteBegun({ dots }: Origins, node: View, { ref, key, context, version }: Begun): Origin | null {
+  if (version === null) return null;
   const name = `${key} ${showDot(version.dot)}`;
-  const known = origins.dots.get(name);
-  if (known !== undefined && known.ref !== ref && (known.told || holds(node, key, known, version.dot))) return known;
-  origins.latest.set(node.id, ref);
+  const known = dots.get(name);
   if (known?.ref === ref) return null;
-  origins.dots.set(name, { ref, coordinator: node.id, timestamp: version.timestamp, context, told: false });
-  forgetOldest(origins.dots, REMEMBERED_DOTS_MAX);
+  if (known !== undefined && (known.told || holds(node, key, known, version.dot))) return known;
+  dots.set(name, { ref, coordinator: node.id, timestamp: version.timestamp, context, told: false });
+  forgetOldest(dots, REMEMBERED_DOTS_MAX);
   return null;
 }
 
@@ -183,8 +174,7 @@ function noteReplicated({ dots }: Origins, { id, durable }: View, touched: reado
   }
 }
 
-function noteAnswered({ dots }: Origins, { volatile: { answered } }: View): void {
-  if (answered === null) return;
+function noteAnswered({ dots }: Origins, answered: Answered): void {
   for (const { dot, timestamp } of answered.versions) {
     const origin = dots.get(`${answered.key} ${showDot(dot)}`);
     if (origin !== undefined && origin.timestamp === timestamp) origin.told = true;
@@ -201,12 +191,12 @@ export const oneVersionPerDot: Invariant<Quorum> = invariant({
   says: 'No two writes of a key get the same actor and counter.',
   source: 'Dynamo, 4.4 and Figure 3: the node that handles a write increments its counter',
   memory: newOrigins,
+  note: noteOrigins,
   vacuous: ({ dots }) => (dots.size > 1 ? null : 'there were fewer than two writes'),
-  afterStep(origins, node) {
-    const twice = noteOrigin(origins, node, origins.touched.by(node));
-    if (twice === null) return null;
+  afterStep({ reused }, node) {
+    if (reused === null) return null;
     const { ref, key, version } = node.volatile.begun!;
-    return `${node.id} assigned dot ${showDot(version!.dot)} of ${key} to ${ref}, but it was already assigned to ${twice.ref}`;
+    return `${node.id} assigned dot ${showDot(version!.dot)} of ${key} to ${ref}, but it was already assigned to ${reused.ref}`;
   },
 });
 
@@ -214,16 +204,15 @@ export const siblingsAreConcurrent: Invariant<Quorum> = invariant({
   name: 'Siblings Are Concurrent',
   says: 'If two versions are siblings, neither writer had seen the other version.',
   source: 'Dynamo, 4.4: versions that are causally related need no reconciliation',
-  memory: () => ({ origins: newOrigins(), compared: false }),
-  vacuous: ({ compared }) => (compared ? null : 'no replica held siblings'),
-  afterStep(memory, node) {
-    const { origins } = memory;
-    const touched = origins.touched.by(node);
-    noteOrigin(origins, node, touched);
-    for (const key of touched) {
+  memory: newOrigins,
+  note: noteOrigins,
+  vacuous: ({ sawSiblings }) => (sawSiblings ? null : 'no replica held siblings'),
+  afterStep(origins, node) {
+    if (origins.change === null) return null;
+    for (const key of origins.change.touched) {
       const versions = node.durable.store.get(key) ?? NONE;
       if (versions.length < 2) continue;
-      memory.compared = true;
+      origins.sawSiblings = true;
       for (const newer of versions) {
         const seen = origins.dots.get(`${key} ${showDot(newer.dot)}`)?.context ?? null;
         const older = seen === null ? undefined : versions.find(({ dot }) => includes(seen, dot));

@@ -2,7 +2,7 @@ import type { MessageOfType, NodeId } from '../../engine/index.js';
 import { sameDot, type Dot } from '../parts/causal-context.js';
 import { ownersOf } from './placement.js';
 import type { Copied, Quorum, QuorumNode, Version, Versions } from './shape.js';
-import { copyVersion, dotsOf, isTombstone, merge } from './versions.js';
+import { dotsOf, isTombstone, merge } from './versions.js';
 
 const NONE: Versions = [];
 
@@ -18,7 +18,7 @@ export function keep(node: QuorumNode, key: string, versions: Versions): void {
   const merged = mergeHere(node, held, versions);
   if (merged === held) return;
   if (held.length > 0 && merged.length > 1) node.mark('siblings', { key, count: merged.length });
-  durable.store.set(key, merged.map(copyVersion));
+  durable.store.set(key, merged);
   volatile.touched.push(key);
 }
 
@@ -119,7 +119,7 @@ export function keepHint(node: QuorumNode, to: NodeId, key: string, versions: Ve
   const held = kept.get(key) ?? NONE;
   const merged = merge(node.options.versions, held, versions);
   if (merged === held) return;
-  kept.set(key, merged.map(copyVersion));
+  kept.set(key, merged);
   node.mark('kept-hint', { to, key });
 }
 
@@ -148,7 +148,7 @@ function versionsHere(node: QuorumNode, key: string): Versions {
 export function onRepair(node: QuorumNode, { key, versions }: MessageOfType<Quorum, 'Repair'>): void {
   node.volatile.touched = [];
   if (node.bug('repairs-blindly')) {
-    node.durable.store.set(key, versions.map(copyVersion));
+    node.durable.store.set(key, versions);
     node.volatile.touched.push(key);
   } else keep(node, key, versions);
 }

@@ -4,7 +4,10 @@ import type { HashRing } from '../parts/hash-ring.js';
 import type { KeyValueRequests, KeyValueDatum } from '../parts/key-value.js';
 import type { NodeHash } from '../parts/merkle-tree.js';
 
-/** One value of a key with its causal metadata. The coordinator of the write sets all fields. */
+/**
+ * One value of a key with its causal metadata. The coordinator of the write sets all fields. A version and a list of
+ * versions are never modified, so a node can store those that it receives without copying them.
+ */
 export interface Version {
   /** Null for a tombstone, which records a delete. */
   readonly value: KeyValueDatum;

@@ -8,7 +8,6 @@ import {
   type CausalContext,
   type Dot,
 } from '../parts/causal-context.js';
-import { copyValue } from '../parts/values.js';
 import type { QuorumOptions, Version, Versions } from './shape.js';
 
 export type Ordering = QuorumOptions['versions'];
@@ -85,18 +84,4 @@ export function dotsOf(versions: Versions): Dot[] {
 
 export function isTombstone({ value }: Version): boolean {
   return value === null;
-}
-
-/** Returns a deep copy, so that a node's state never shares an object with a message. */
-export function copyVersion({ value, dot, context, timestamp }: Version): Version {
-  return {
-    value: copyValue(value),
-    dot: { ...dot },
-    context: context === null ? null : copyContext(context),
-    timestamp,
-  };
-}
-
-export function copyContext(context: CausalContext): CausalContext {
-  return Object.fromEntries(Object.entries(context).map(([actor, intervals]) => [actor, [...intervals]]));
 }

@@ -173,7 +173,8 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
   const trace: ObservedTrace<number> = { states, end };
   const holds = (condition: Condition): ((state: number) => boolean) => {
     const truth = new ConditionEvaluator(condition);
-    const at = [truth.now, ...events.flatMap((event) => [truth.at(event), truth.now])];
+    const at = [truth.now];
+    for (const event of events) at.push(truth.at(event), truth.now);
     return (state) => at[state]!;
   };
   const judged = (): PropertyVerdict => {

@@ -14,7 +14,7 @@ const PING_PONG = 'ping-pong';
 /** The maximum cost of an event in each storm, in ping-pong events; null if there is no goal. */
 const STORMS: Readonly<Record<string, number | null>> = {
   'raft/stormy': 13,
-  'quorum/stormy': null,
+  'quorum/stormy': 16,
   'paxos/stormy': null,
   'zab/stormy': null,
   'two-phase-commit/stormy': null,

@@ -225,18 +225,19 @@ class Check {
   }
 
   private verdictOf({ part, cells }: Task): KeyVerdict {
-    const common = { key: part.key, operations: part.operations.length };
+    const { key } = part;
+    const operations = part.operations.length;
     const bad = cells.find((unit) => unit.violation !== undefined);
     if (bad !== undefined) {
       const evidence = this.options.evidence === true && { evidence: this.evidenceOf(bad) };
-      return { ...common, verdict: 'violation', ...(bad.by !== undefined && { by: bad.by }), ...evidence };
+      return { key, operations, verdict: 'violation', ...(bad.by !== undefined && { by: bad.by }), ...evidence };
     }
     const open = cells.find((unit) => unit.order === undefined);
-    if (open !== undefined) return { ...common, ...this.undecided(open) };
+    if (open !== undefined) return { key, operations, ...this.undecided(open) };
     const by = cells[0]?.by;
     const alone = cells.length === 1 ? cells[0]?.linearisation : undefined;
     const linearisation = alone ?? idsOf(merged(cells.map((unit) => unit.order ?? [])));
-    return { ...common, verdict: 'ok', linearisation, ...(by !== undefined && { by }) };
+    return { key, operations, verdict: 'ok', linearisation, ...(by !== undefined && { by }) };
   }
 
   private undecided({ operations, race, outOfMemory }: WorkUnit): Omit<KeyVerdict, 'key' | 'operations'> {

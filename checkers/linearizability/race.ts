@@ -44,7 +44,8 @@ export class Race {
   private readonly deadlineSearch: Runner<Search>;
   private readonly frontierScan: Runner<Frontier>;
   private readonly registerWalk: Runner<RegisterWalk>;
-  private orderFound: (() => readonly Operation[]) | undefined;
+  /** The algorithm that found a linearization. */
+  private finder: { readonly part: Part | undefined } | undefined;
   private kept: FrontierSummary | undefined;
   /** The algorithm that produced the verdict. */
   winner: 'search' | 'frontier' = 'search';
@@ -128,7 +129,7 @@ export class Race {
       if (runner === undefined) return 'memory';
       const outcome = runner.run(Math.min(TURN_STEPS, until - this.steps));
       this.winner = runner === this.frontierScan ? 'frontier' : 'search';
-      if (outcome === 'ok') this.orderFound = () => runner.part?.order().operations ?? [];
+      if (outcome === 'ok') this.finder = runner;
       if (outcome === 'ok' || outcome === 'violation') return outcome;
     }
     return 'running';
@@ -136,7 +137,7 @@ export class Race {
 
   /** Returns a linearization, once `run` has returned `ok`. */
   order(): readonly Operation[] {
-    return this.orderFound?.() ?? [];
+    return this.finder?.part?.order().operations ?? [];
   }
 
   release(): void {

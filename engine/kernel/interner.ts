@@ -4,8 +4,7 @@ import type { InternedString } from './numbers.js';
 export class Interner {
   private readonly indices = new Map<string, number>();
   private readonly strings: string[] = [];
-  /** Called once for each new string. */
-  onNew: ((text: string) => void) | null = null;
+  private onNew: ((text: string) => void) | null = null;
 
   private latest = '';
   private latestIndex = -1;
@@ -22,6 +21,16 @@ export class Interner {
     this.latest = text;
     this.latestIndex = index;
     return index;
+  }
+
+  /**
+   * Calls `onNew` once for each string that is added from now on.
+   *
+   * This is a method because V8 allocates a function literal in the old generation if it is assigned directly to a
+   * property. That function would keep its whole run alive until the next full garbage collection.
+   */
+  watch(onNew: (text: string) => void): void {
+    this.onNew = onNew;
   }
 
   text(index: InternedString): string {

@@ -94,7 +94,7 @@ export class Kernel {
     // When an event is hashed, only the index of its name goes into the digest. The text of each name is therefore
     // hashed separately, once, when the name is first interned.
     for (let i = 0; i < types.size; i++) this.digest.text(types.text(i));
-    types.onNew = (text) => this.digest.text(text);
+    types.watch((text) => this.digest.text(text));
     this.pending = new PendingEvents(isTraced || config.live === true);
   }
 

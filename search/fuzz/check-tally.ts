@@ -11,7 +11,12 @@ export interface CheckTotal {
 }
 
 export function totalsOfRun(coverage: readonly CheckCoverage[]): CheckTotal[] {
-  return coverage.map((one) => ({ ...one, runs: one.reason === null ? 1 : 0 }));
+  return coverage.map(({ check, reason, isRequired }) => ({
+    check,
+    reason,
+    isRequired,
+    runs: reason === null ? 1 : 0,
+  }));
 }
 
 /**

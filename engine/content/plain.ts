@@ -184,7 +184,7 @@ export class ContentWalker {
   ): Plain {
     const digest = this.digest;
     // Cloning is faster than copying field by field only for objects of a few fixed shapes, such as messages. Nested
-    // objects are often dictionaries or copies of copies, whose many hidden classes would slow down `cloned` for all.
+    // objects are often dictionaries or copies of copies, whose many hidden classes would slow down every clone.
     const isCloned = copying && depth === 0;
     const fields = isCloned ? cloned(value, site) : value;
     const built: Record<string, Plain> | null = copying && !isCloned ? {} : null;

@@ -35,7 +35,7 @@ export function union(a: CausalContext, b: CausalContext): CausalContext {
   return joined;
 }
 
-/** In V8, a copy made with spread syntax gets a hidden class of its own when a key is added, which slows its readers. */
+/** Spread syntax would give each copy that gains a key its own V8 hidden class, which makes contexts slow to read. */
 function copyOf(context: CausalContext): Record<string, readonly number[]> {
   return Object.assign({}, context);
 }

@@ -48,7 +48,8 @@ export interface WriteRequest {
  * the key's replicas. The write succeeds after W acknowledgements.
  */
 export function beginWrite(node: QuorumNode, request: WriteRequest): void {
-  const { kind, ref, key, value, context, consistency } = request;
+  const { kind, ref, key, value, consistency } = request;
+  const context = request.context === null ? null : asContext(request.context);
   const version: Version = {
     value,
     dot: { actor: node.durable.actor!, counter: nextCounter(node, key) },
@@ -71,6 +72,11 @@ export function beginWrite(node: QuorumNode, request: WriteRequest): void {
   };
   node.volatile.begun = { ref, key, needed, version, context };
   begin(node, operation);
+}
+
+/** Converts a client's `context` argument, which the engine does not validate, to a record of arrays. */
+function asContext(given: CausalContext): CausalContext {
+  return Object.fromEntries(Object.entries(given).map(([actor, intervals]) => [actor, [...intervals]]));
 }
 
 /**

@@ -10,7 +10,7 @@ type Changes = Membership['changes'];
 
 interface Ringed {
   readonly members: readonly NodeId[];
-  readonly durable: { readonly membership: Pick<Membership, 'number' | 'changes'> | null };
+  readonly durable: { readonly membership: Pick<Membership, 'changes'> | null };
 }
 
 type Nodes = Pick<QuorumNode, 'members' | 'options'>;
@@ -45,12 +45,10 @@ export function membershipAfter(node: Nodes, changes: Changes): Membership {
 
 /**
  * Returns a string that identifies a ring by the number of joins and leaves of each node, such as `n5:1 n6:2`. It does
- * not depend on which nodes received those requests. The initial ring's name is empty.
+ * not depend on which nodes received those requests.
  */
 export function ringName({ durable, members }: Ringed): string {
-  const { membership } = durable;
-  if (membership === null || membership.number === 1) return '';
-  const { changes } = membership;
+  const changes = durable.membership?.changes ?? {};
   const changed = members.filter((id) => changes[id] !== undefined);
   return changed.map((id) => `${id}:${changes[id]}`).join(' ');
 }

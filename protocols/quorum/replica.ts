@@ -148,7 +148,7 @@ function versionsHere(node: QuorumNode, key: string): Versions {
 export function onRepair(node: QuorumNode, { key, versions }: MessageOfType<Quorum, 'Repair'>): void {
   node.volatile.touched = [];
   if (node.bug('repairs-blindly')) {
-    node.durable.store.set(key, versions);
+    node.durable.store.set(key, [...versions]);
     node.volatile.touched.push(key);
   } else keep(node, key, versions);
 }

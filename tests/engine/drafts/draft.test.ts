@@ -130,3 +130,17 @@ describe('a draft', () => {
     },
   );
 });
+
+it('resolves drafts at any depth of a new value, even if the value has a cycle', () => {
+  interface Link {
+    readonly item: object;
+    readonly next: Link[];
+  }
+  const before: { item: object; chain?: Link } = { item: { x: 1 } };
+  const draft = createDraft(before);
+  const links = Array.from({ length: 20 }, (): Link => ({ item: draft.item, next: [] }));
+  links.forEach((link, i) => link.next.push(links[(i + 1) % links.length]!, links[0]!));
+  draft.chain = links[0]!;
+  expect(finishDraft(draft).chain).toBe(links[0]);
+  expect(links.filter(({ item }) => item !== before.item)).toHaveLength(0);
+});

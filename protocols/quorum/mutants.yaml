@@ -47,6 +47,9 @@
   code: node.monotonic() < until
   becomes: node.monotonic() <= until
   why: The mutant differs from the original only at the exact microsecond of the time limit.
+- file: placement.ts
+  code: rings.set(key, ring)
+  why: The map is only a cache, and the mutant builds the same ring again.
 - file: protocol.ts
   code: suspects.size > 0
   becomes: suspects.size >= 0

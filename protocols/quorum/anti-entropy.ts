@@ -48,7 +48,7 @@ function treeWith(node: QuorumNode, other: NodeId): MerkleTree {
 function hashOfKey(node: QuorumNode, key: string): number {
   if (node.bug('hashes-keys-only')) return hash32(key);
   let content = key;
-  for (const { dot } of node.durable.store.get(key)!) content += ` ${showDot(dot)}`;
+  node.durable.store.get(key)!.forEach(({ dot }) => (content += ` ${showDot(dot)}`));
   return hash32(content);
 }
 

@@ -76,7 +76,9 @@ export function beginWrite(node: QuorumNode, request: WriteRequest): void {
 
 /** Converts a client's `context` argument, which the engine does not validate, to a record of arrays. */
 function asContext(given: CausalContext): CausalContext {
-  return Object.fromEntries(Object.entries(given).map(([actor, intervals]) => [actor, [...intervals]]));
+  const context: Record<string, readonly number[]> = {};
+  for (const actor in given) context[actor] = [...given[actor]!];
+  return context;
 }
 
 /**

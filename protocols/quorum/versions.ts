@@ -61,7 +61,7 @@ export function merge(ordering: Ordering, held: Versions, others: Versions): Ver
   );
   if (missing.length === 0) return held;
   const all = [...held, ...missing];
-  return all.filter((one) => !all.some((other) => replaces(ordering, other, one))).sort(compareDots);
+  return all.filter((one) => !all.some((other) => other !== one && replaces(ordering, other, one))).sort(compareDots);
 }
 
 /** A fast path of `merge` for the common case without siblings. */

@@ -144,6 +144,6 @@ export function numbered<T>(numbers: Map<T, number>, item: T): number {
 }
 
 /** Formats a count with its noun: `1 operation`, `2 operations`. */
-export function countOf(count: number, noun: string): string {
+export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

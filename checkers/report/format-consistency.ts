@@ -4,7 +4,7 @@ import type { LevelEvidence } from '../consistency/evidence.js';
 import { consistencyLevels, currentName, type ConsistencyLevel } from '../consistency/levels.js';
 import { formatMillis } from '../format-time.js';
 import { describeImplication } from '../lattice.js';
-import { countOf } from '../values.js';
+import { counted } from '../values.js';
 import { drawBars } from './bars.js';
 import { formatVerdict, type FormatOptions } from './format-verdict.js';
 import { mark, painter, type Painter } from './paint.js';
@@ -24,12 +24,12 @@ export function formatConsistency(all: ConsistencyResult, options: FormatOptions
   // If a level was requested under an alias and is also listed under its current name, omit the row for the alias.
   const result = { ...all, levels: all.levels.filter(({ level, follows }) => follows !== currentName(level)) };
   const paint = painter(options.colour === true);
-  const counted = paint.dim(`${countOf(result.operations, 'operation')}, model ${result.model}`);
+  const totals = paint.dim(`${counted(result.operations, 'operation')}, model ${result.model}`);
   const lines: string[] = [];
   const [only] = result.levels;
   if (result.levels.length > 1) {
     lines.push(
-      `${mark(result.verdict, paint)} ${headline(result)}   ${counted}`,
+      `${mark(result.verdict, paint)} ${headline(result)}   ${totals}`,
       ...result.levels.filter(({ unjudged }) => unjudged !== 'operations').map((one) => row(one, paint)),
       ...ofOtherOperations(result, paint, options.columnsMax ?? COLUMNS_MAX),
       ...measured(result, paint),
@@ -37,7 +37,7 @@ export function formatConsistency(all: ConsistencyResult, options: FormatOptions
   } else if (only !== undefined && only.verdict !== 'violation') {
     const open = only.unjudged === undefined ? '' : ` undecided: ${whyUndecided(only.unjudged, only)}`;
     lines.push(
-      `${mark(only.verdict, paint)} ${only.level}${open}   ${counted}`,
+      `${mark(only.verdict, paint)} ${only.level}${open}   ${totals}`,
       ...(isMeasured(only.level) ? measured(result, paint) : []),
     );
   }
@@ -45,7 +45,7 @@ export function formatConsistency(all: ConsistencyResult, options: FormatOptions
     if (one.verdict !== 'violation' || one.follows !== undefined) continue;
     if (one.level === 'linearizable' && result.linearizability !== undefined)
       lines.push(formatVerdict(result.linearizability, options));
-    else lines.push(...violation(one, paint, counted, options.columnsMax ?? COLUMNS_MAX));
+    else lines.push(...violation(one, paint, totals, options.columnsMax ?? COLUMNS_MAX));
   }
   return lines.join('\n');
 }
@@ -130,8 +130,8 @@ function measured({ staleness, convergence }: ConsistencyResult, paint: Painter)
   return lines;
 }
 
-function violation(one: LevelVerdict, paint: Painter, counted: string, columnsMax: number): string[] {
-  const head = `${paint.bad('✗')} not ${one.level}   ${counted}`;
+function violation(one: LevelVerdict, paint: Painter, totals: string, columnsMax: number): string[] {
+  const head = `${paint.bad('✗')} not ${one.level}   ${totals}`;
   const { evidence } = one;
   if (evidence === undefined) return [head];
   const drawn = { part: evidence.operations, cut: Infinity, fitsNowhere: -1, why: '' };
@@ -140,7 +140,7 @@ function violation(one: LevelVerdict, paint: Painter, counted: string, columnsMa
 
 function because({ pattern, says, steps, operations, minimal }: LevelEvidence, paint: Painter): string[] {
   const size = paint.dim(
-    `  ${countOf(operations.length, 'operation')}${minimal ? ', none of which can be removed' : ''}`,
+    `  ${counted(operations.length, 'operation')}${minimal ? ', none of which can be removed' : ''}`,
   );
   if (steps.length === 0) return [`  ${paint.bad(pattern)}: ${says}`, size];
   const texts = new Map(operations.map((operation) => [operation.id, operation.text]));

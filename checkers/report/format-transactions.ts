@@ -3,7 +3,7 @@ import { describeImplication } from '../lattice.js';
 import type { FormatOptions } from './format-verdict.js';
 import { mark, painter, type Painter } from './paint.js';
 import { describeExhaustion } from './exhaustion.js';
-import { countOf, shorten } from '../values.js';
+import { counted, shorten } from '../values.js';
 import type { Anomaly, CycleStep, ShownTransaction } from '../transactions/anomaly.js';
 import type { IsolationVerdict } from '../transactions/isolation-verdicts.js';
 import { isolationLevels, LEVELS, type AnomalyName } from '../transactions/levels.js';
@@ -28,9 +28,9 @@ const ARROWS: Readonly<Record<CycleStep['type'], string>> = {
 export function formatTransactions(result: TransactionsResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
   const columns = options.columnsMax ?? COLUMNS_MAX;
-  const counted = paint.dim(`${countOf(result.transactions, 'transaction')}, ${result.kind}`);
-  if (result.consistency === 'all') return lattice(result, paint, counted, columns).join('\n');
-  const lines = [`${head(result, paint)}   ${counted}`, ...openLevels(result, paint)];
+  const totals = paint.dim(`${counted(result.transactions, 'transaction')}, ${result.kind}`);
+  if (result.consistency === 'all') return lattice(result, paint, totals, columns).join('\n');
+  const lines = [`${head(result, paint)}   ${totals}`, ...openLevels(result, paint)];
   // List the anomalies that violate the requested level first, followed by the other anomalies in the order in which
   // they were found.
   const rank = (anomaly: Anomaly): number => (breaks(anomaly, result.consistency) ? 0 : 1);
@@ -57,12 +57,12 @@ export function formatWeakIsolation(result: WeakIsolationResult, options: Format
   const paint = painter(options.colour === true);
   const { verdict, consistency, exhausted = 'steps' } = result;
   const level = consistency.replaceAll('-', ' ');
-  const counted = paint.dim(`${countOf(result.transactions, 'transaction')}, ${result.kind}`);
+  const totals = paint.dim(`${counted(result.transactions, 'transaction')}, ${result.kind}`);
   if (verdict === 'undecided')
-    return `${paint.unsure('?')} ${level} undecided: ${describeExhaustion(exhausted, result)}   ${counted}`;
+    return `${paint.unsure('?')} ${level} undecided: ${describeExhaustion(exhausted, result)}   ${totals}`;
   const head = verdict === 'ok' ? `${paint.good('✓')} ${level}` : `${paint.bad('✗')} not ${level}`;
   const found = result.anomalies.flatMap((one) => described(one, paint, options.columnsMax ?? COLUMNS_MAX));
-  return [`${head}   ${counted}`, ...found].join('\n');
+  return [`${head}   ${totals}`, ...found].join('\n');
 }
 
 function head(result: TransactionsResult, paint: Painter): string {
@@ -93,11 +93,11 @@ function openLevels({ levels, graph }: TransactionsResult, paint: Painter): stri
  * Formats a table of all isolation levels, followed by the SQL phenomena that were found and the smallest
  * counterexample for each violated level.
  */
-function lattice(result: TransactionsResult, paint: Painter, counted: string, columns: number): string[] {
+function lattice(result: TransactionsResult, paint: Painter, totals: string, columns: number): string[] {
   const { strongest, verdict, levels, counts } = result;
   const left = strongest.length === 0 ? 'every level is violated' : `strongest not ruled out: ${strongest.join(', ')}`;
   const lines = [
-    `${mark(verdict, paint)} ${left}   ${counted}`,
+    `${mark(verdict, paint)} ${left}   ${totals}`,
     ...levels.map((one) => row(one, result, paint, columns)),
     ...openLevels(result, paint).slice(0, 1),
     ...phenomenaSeen(result, paint),
@@ -135,9 +135,9 @@ function row(
 function phenomenaSeen({ phenomena }: TransactionsResult, paint: Painter): string[] {
   const seen = PHENOMENA.filter((one) => phenomena[one] > 0);
   const unseen = PHENOMENA.filter((one) => phenomena[one] === 0);
-  const counted = seen.map((one) => `${describePhenomena([one])} ${phenomena[one]}`).join(', ');
+  const listed = seen.map((one) => `${describePhenomena([one])} ${phenomena[one]}`).join(', ');
   return [
-    `  SQL phenomena: ${counted === '' ? 'none' : counted}${unseen.length === 0 ? '' : paint.dim(`; not seen: ${unseen.join(', ')}`)}`,
+    `  SQL phenomena: ${listed === '' ? 'none' : listed}${unseen.length === 0 ? '' : paint.dim(`; not seen: ${unseen.join(', ')}`)}`,
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { Evidence, KeyVerdict, LinearizabilityResult } from '../linearizability/verdict.js';
-import { countOf, showValue } from '../values.js';
+import { counted, showValue } from '../values.js';
 import { drawBars } from './bars.js';
 import { painter, type Painter } from './paint.js';
 import { describeExhaustion } from './exhaustion.js';
@@ -21,16 +21,16 @@ const COLUMNS_MAX = 120;
  */
 export function formatVerdict(result: LinearizabilityResult, options: FormatOptions = {}): string {
   const paint = painter(options.colour === true);
-  const counted = `${countOf(result.operations, 'operation')}, model ${result.model}`;
+  const totals = `${counted(result.operations, 'operation')}, model ${result.model}`;
   if (result.verdict === 'ok') {
     const keys = result.keys.length === 1 ? '' : `, ${result.keys.length} keys`;
-    return `${paint.good('✓')} linearizable   ${paint.dim(counted + keys)}`;
+    return `${paint.good('✓')} linearizable   ${paint.dim(totals + keys)}`;
   }
-  if (result.verdict === 'undecided') return undecided(result, paint, counted);
+  if (result.verdict === 'undecided') return undecided(result, paint, totals);
   const violated = result.keys.filter((key) => key.verdict === 'violation');
   const parts = violated
     .slice(0, KEYS_SHOWN)
-    .map((key) => violation(key, paint, counted, options.columnsMax ?? COLUMNS_MAX));
+    .map((key) => violation(key, paint, totals, options.columnsMax ?? COLUMNS_MAX));
   if (violated.length > KEYS_SHOWN) parts.push(`  and ${violated.length - KEYS_SHOWN} more keys`);
   // If no evidence was requested, the check deliberately stops at the first violation, so there is no need to list the
   // unchecked keys.
@@ -52,12 +52,12 @@ function leftOpen(keys: readonly KeyVerdict[], paint: Painter): string[] {
   ];
 }
 
-function undecided(result: LinearizabilityResult, paint: Painter, counted: string): string {
+function undecided(result: LinearizabilityResult, paint: Painter, totals: string): string {
   const open = result.keys.filter((key) => key.verdict === 'undecided');
   const lines = open.slice(0, KEYS_SHOWN).map((key) => {
     return `    ${named(key)}the first ${key.returnedBefore ?? 0} of ${key.operations} operations to return are linearizable; the rest are undecided${describeFrontier(key)}`;
   });
-  const head = `${paint.unsure('?')} undecided: ${describeExhaustion(result.exhausted ?? 'steps', result)}   ${paint.dim(counted)}`;
+  const head = `${paint.unsure('?')} undecided: ${describeExhaustion(result.exhausted ?? 'steps', result)}   ${paint.dim(totals)}`;
   return [head, ...lines].join('\n');
 }
 
@@ -74,9 +74,9 @@ function named(key: KeyVerdict): string {
   return key.key === undefined ? '' : `key ${showValue(key.key)}: `;
 }
 
-function violation(key: KeyVerdict, paint: Painter, counted: string, columnsMax: number): string {
+function violation(key: KeyVerdict, paint: Painter, totals: string, columnsMax: number): string {
   const where = key.key === undefined ? '' : ` (key ${showValue(key.key)})`;
-  const head = `${paint.bad('✗')} not linearizable${where}   ${paint.dim(counted)}`;
+  const head = `${paint.bad('✗')} not linearizable${where}   ${paint.dim(totals)}`;
   if (key.evidence === undefined) return head;
   const { evidence } = key;
   return [

@@ -1,7 +1,7 @@
 import type { ConsistencyResult, LevelVerdict } from '../consistency/consistency.js';
 import { formatConsistency, whyUndecided } from '../report/format-consistency.js';
 import { pictureOfLevels } from '../report/pictures.js';
-import { countOf } from '../values.js';
+import { counted } from '../values.js';
 import type { Breach, Judged } from './judgement.js';
 import { ordersOfKeys } from './of-linearizability.js';
 
@@ -15,7 +15,7 @@ export function ofLevels(result: ConsistencyResult, asked: string): Judged<'leve
     kind: 'levels',
     result,
     verdict,
-    judged: levels.map(({ level }) => `${level} (${model}, ${countOf(operations, 'operation')})`),
+    judged: levels.map(({ level }) => `${level} (${model}, ${counted(operations, 'operation')})`),
     breaches: broken.map(violationOf),
     open:
       verdict !== 'undecided' || open === undefined

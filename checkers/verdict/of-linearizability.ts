@@ -2,7 +2,7 @@ import type { LinearizabilityResult } from '../linearizability/verdict.js';
 import { formatVerdict } from '../report/format-verdict.js';
 import { pictureOfKeys } from '../report/pictures.js';
 import { ranOut } from '../report/exhaustion.js';
-import { countOf, showValue } from '../values.js';
+import { counted, showValue } from '../values.js';
 import type { Breach, FoundOrder, Judged } from './judgement.js';
 
 /** Wraps a linearizability result as a `Judgement`. */
@@ -13,7 +13,7 @@ export function ofLinearizability(result: LinearizabilityResult): Judged<'linear
     kind: 'linearizability',
     result,
     verdict,
-    judged: [`linearizable (${model}, ${countOf(operations, 'operation')})`],
+    judged: [`linearizable (${model}, ${counted(operations, 'operation')})`],
     breaches: broken.map(violationOf),
     open:
       verdict === 'undecided'

@@ -2,7 +2,7 @@ import { pictureOfTransactions } from '../report/pictures.js';
 import { ranOut } from '../report/exhaustion.js';
 import { formatTransactions } from '../report/format-transactions.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
-import { countOf } from '../values.js';
+import { counted } from '../values.js';
 import type { Breach, Judged } from './judgement.js';
 
 /** Wraps a transaction result as a `Judgement`. */
@@ -12,7 +12,7 @@ export function ofTransactions(result: TransactionsResult): Judged<'transactions
     kind: 'transactions',
     result,
     verdict,
-    judged: [`${consistency} (${kind}, ${countOf(transactions, 'transaction')})`],
+    judged: [`${consistency} (${kind}, ${counted(transactions, 'transaction')})`],
     breaches: verdict === 'violation' ? [violationOf(result)] : [],
     open: verdict === 'undecided' ? `${consistency} is undecided: ${ranOut(exhausted ?? 'steps')}` : null,
     orders: () => (certificate === undefined ? [] : [{ of: '', operations: certificate.order }]),

@@ -2,7 +2,7 @@ import { painter } from '../report/paint.js';
 import { describeExhaustion } from '../report/exhaustion.js';
 import type { WorkloadResult } from '../workloads/workload.js';
 import type { FormatOptions } from '../report/format-verdict.js';
-import { countOf } from '../values.js';
+import { counted } from '../values.js';
 import type { Judged } from './judgement.js';
 
 /** Wraps a workload result as a `Judgement`. */
@@ -12,7 +12,7 @@ export function ofWorkload(result: WorkloadResult): Judged<'workload', WorkloadR
     kind: 'workload',
     result,
     verdict,
-    judged: [`${workload} (${countOf(operations, 'operation')})`],
+    judged: [`${workload} (${counted(operations, 'operation')})`],
     breaches: findings.map(({ anomaly, says, operations: shown }) => ({
       property: anomaly,
       message: `${anomaly}: ${says}`,
@@ -63,13 +63,13 @@ function whyOpen(result: WorkloadResult): string {
 function textOf(result: WorkloadResult, { colour = false }: FormatOptions = {}): string {
   const { workload, verdict, operations, findings, counts, notes } = result;
   const paint = painter(colour);
-  const counted = paint.dim(countOf(operations, 'operation'));
+  const totals = paint.dim(counted(operations, 'operation'));
   const heads = {
     ok: `${paint.good('✓')} ${workload}`,
     violation: `${paint.bad('✗')} ${workload}: ${Object.keys(counts).join(', ')}`,
     undecided: `${paint.unsure('?')} ${workload} undecided: ${whyOpen(result)}`,
   };
-  const lines = [`${heads[verdict]}   ${counted}`];
+  const lines = [`${heads[verdict]}   ${totals}`];
   for (const [anomaly, count] of Object.entries(counts)) {
     const shown = findings.filter((one) => one.anomaly === anomaly);
     lines.push(...shown.map(({ says }) => `  ${anomaly}: ${says}`));

@@ -1,5 +1,5 @@
 import { painter } from '../report/paint.js';
-import { countOf } from '../values.js';
+import { counted } from '../values.js';
 import type { Judgement, JudgementReport } from './judgement.js';
 
 /** Turns the result of a vacuous check, such as a check of a history without reads, into `undecided`. */
@@ -24,7 +24,7 @@ export function asUndecided<J extends Judgement>(judgement: J, title: string, re
     orders: () => [],
     text: ({ colour = false } = {}) => {
       const paint = painter(colour);
-      return `${paint.unsure('?')} ${title}: ${reason}   ${paint.dim(countOf(operations, 'operation'))}`;
+      return `${paint.unsure('?')} ${title}: ${reason}   ${paint.dim(counted(operations, 'operation'))}`;
     },
     report: () => withoutClaims(judgement.report(), code),
     picture: () => ({ ...judgement.picture(), verdict: 'undecided', title: `${title}: ${reason}` }),

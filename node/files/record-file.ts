@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import type { ReadOptions } from '../../scenarios/import/read-options.js';
 import { RecordReader } from '../../scenarios/import/read-record.js';
 import type { FailureRecord } from '../../scenarios/import/record.js';
-import { SecondPass } from '../../scenarios/import/second-pass.js';
+import { secondPassOptions } from '../../scenarios/import/second-pass.js';
 import { shown } from './files.js';
 import { textStream } from './text-stream.js';
 
@@ -29,9 +29,11 @@ export async function readRecordStreams(
     }
     return reader.finish();
   } catch (error) {
-    const isRegular = (file: string): boolean =>
-      file !== '-' && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
-    if (!(error instanceof SecondPass) || !files.every(isRegular)) throw error;
-    return readRecordStreams(files, open, { ...options, ...error.options });
+    const changed = secondPassOptions(error, options, () => files.every(isRegular));
+    return readRecordStreams(files, open, changed);
   }
+}
+
+function isRegular(file: string): boolean {
+  return file !== '-' && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 }

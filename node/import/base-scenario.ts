@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, type Micros } from '../../engine/time.js';
-import { printable } from '../../report/text/record-screen.js';
+import { onOneLine } from '../../report/text/record-screen.js';
 import { catalogue, scenarioNamed, type Experiment, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
 import { withTargetKey } from '../../scenarios/schema/fault-target.js';
 
@@ -108,7 +108,7 @@ export function scenarioText(base: Scenario, comment: readonly string[], changes
     ...clientForEachGroup(input),
     ...(faults && { faults: faults.map(withTargetKey) }),
   };
-  return comment.map((line) => `# ${printable(line)}\n`).join('') + stringify(text);
+  return comment.map((line) => `# ${onOneLine(line)}\n`).join('') + stringify(text);
 }
 
 /** Raises the number of clients if necessary, so that each group of nodes has its own client. */

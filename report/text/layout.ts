@@ -1,6 +1,8 @@
 import { formatLongDuration } from '../../engine/time.js';
 import type { Terminal } from './terminal.js';
 
+export { counted } from '../../checkers/values.js';
+
 const COLOUR_CODE = new RegExp(`${'\u001b'}\\[\\d+m`, 'g');
 
 const LABEL_WIDTH = 13;
@@ -107,11 +109,6 @@ export function spanText(seconds: number): string {
 
 export function roundText(value: number): string {
   return Number.isInteger(value) ? String(value) : String(Number(value.toPrecision(4)));
-}
-
-/** Formats a count with its noun: `1 operation`, `2 operations`. */
-export function counted(count: number, one: string): string {
-  return `${count} ${one}${count === 1 ? '' : 's'}`;
 }
 
 /** Formats a table. Columns fit their content, and numeric columns are right-aligned. */

@@ -14,16 +14,16 @@ const SHADES = '·░▒▓█';
 /** A labelled line of the screen. */
 type Entry = readonly [label: string, text: string];
 
-/** Replaces line breaks and other control characters in text from an input file. */
-export function printable(text: string): string {
+/** Replaces control characters with spaces, so that a table cell with line breaks reads as one phrase. */
+export function onOneLine(text: string): string {
   return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, ' ');
 }
 
 /** Formats the entries that have any text. */
 function screenOf(title: string, entries: readonly Entry[], terminal: Terminal): string[] {
   return [
-    printable(title),
-    ...entries.flatMap(([name, text]) => (text === '' ? [] : flowed(name, printable(text), terminal))),
+    onOneLine(title),
+    ...entries.flatMap(([name, text]) => (text === '' ? [] : flowed(name, onOneLine(text), terminal))),
   ];
 }
 
@@ -94,7 +94,7 @@ function picture(record: FailureRecord, columns: number): string[] {
     const shades = rows[row]!.map(
       (share) => SHADES[Math.min(SHADES.length - 1, Math.ceil(share * (SHADES.length - 1)))],
     );
-    return `  ${printable(nodes[node]!).slice(0, width).padEnd(width)}  ${shades.join('')}`;
+    return `  ${onOneLine(nodes[node]!).slice(0, width).padEnd(width)}  ${shades.join('')}`;
   });
 }
 

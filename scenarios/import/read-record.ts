@@ -5,7 +5,7 @@ import type { TraceFormat } from './formats/format.js';
 import { TRACE_FORMATS } from './formats/formats.js';
 import type { ReadOptions } from './read-options.js';
 import type { FailureRecord } from './record.js';
-import { SecondPass } from './second-pass.js';
+import { secondPassOptions } from './second-pass.js';
 import { quoted, type Cells } from './table/cells.js';
 import type { Reading } from './table/reading.js';
 import { TableReader } from './table/table-reader.js';
@@ -27,9 +27,8 @@ export function readRecord(text: string | Iterable<string>, name: string, option
     for (const piece of pieces) reader.take(piece);
     return reader.finish();
   } catch (error) {
-    if (error instanceof SecondPass && Array.isArray(pieces))
-      return readRecord(text, name, { ...options, ...error.options });
-    throw error;
+    const changed = secondPassOptions(error, options, () => Array.isArray(pieces));
+    return readRecord(text, name, changed);
   }
 }
 

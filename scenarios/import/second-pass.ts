@@ -1,4 +1,5 @@
 import { UsageError } from '../../engine/index.js';
+import type { ReadOptions } from './read-options.js';
 
 /**
  * Thrown when a late row shows that the earlier rows must be read differently. The caller reads the input again with
@@ -12,4 +13,14 @@ export class SecondPass extends UsageError {
   ) {
     super('record', message, hint);
   }
+}
+
+/**
+ * Returns the options with which to read the input again after `error`.
+ *
+ * @throws the error, if it does not ask for a second pass or the input cannot be read again
+ */
+export function secondPassOptions(error: unknown, options: ReadOptions, canReadAgain: () => boolean): ReadOptions {
+  if (!(error instanceof SecondPass) || !canReadAgain()) throw error;
+  return { ...options, ...error.options };
 }

@@ -1,3 +1,4 @@
+import { counted } from '../../checkers/values.js';
 import { ms, seconds, UsageError, type Micros } from '../../engine/index.js';
 import { nearest } from '../nearest.js';
 import { nodeCount, type NormalizedInput } from '../schema/schema.js';
@@ -258,7 +259,7 @@ function isOneZone({ zones }: FailureRecord, nodes: readonly string[]): boolean 
 
 /** Returns a remark such as `3 outages omitted: …`, or an empty string if the count is 0. */
 function countRemark(count: number, says: string): string {
-  return count === 0 ? '' : `${count} outage${count === 1 ? '' : 's'} ${says}`;
+  return count === 0 ? '' : `${counted(count, 'outage')} ${says}`;
 }
 
 function msText(time: Micros): string {

@@ -1,3 +1,4 @@
+import { counted } from '../../../checkers/values.js';
 import { copyOf, isMissing, numberIn, quoted } from '../table/cells.js';
 import { InputLog, type Noun } from '../table/input-log.js';
 import type { TableTarget } from '../table/open-table.js';
@@ -71,9 +72,8 @@ export class LatencyBuilder implements TableTarget {
         return meanOf(to, from);
       }),
     );
-    const pairs = (count: number): string => `${count} ${PAIRS[count === 1 ? 0 : 1]}`;
-    if (mirrored > 0) this.log.note(`${pairs(mirrored)}: only one direction is given; it is used for both`);
-    if (missing > 0) this.log.note(`${pairs(missing)}: no latency is given`);
+    if (mirrored > 0) this.log.note(`${counted(mirrored, 'pair')}: only one direction is given; it is used for both`);
+    if (missing > 0) this.log.note(`${counted(missing, 'pair')}: no latency is given`);
     return matrix;
   }
 }

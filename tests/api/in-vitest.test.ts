@@ -36,6 +36,12 @@ function vitest(env: Readonly<Record<string, string>> = {}): {
 beforeAll(async () => {
   place.write('vitest.config.mjs', 'export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };\n');
   expect((await place.run(['new', 'my-register'])).status).toBe(0);
+  // Short runs and few seeds keep the three test runs quick. tests/docs/examples.test.ts runs the files unchanged.
+  const shorten = (file: string, change: (text: string) => string): string => place.write(file, change(read(file)));
+  shorten('my-register/scenario.ts', (text) =>
+    text.replace("until: '10s'", "until: '5s'").replace("stop: '9s'", "stop: '4s'"),
+  );
+  shorten('my-register/my-register.test.ts', (text) => text.replace('(scenario)', '(scenario, { seeds: 10 })'));
   const careless = original()
     .replace('durable: {', 'volatile: {')
     .replace('durable: () =>', 'volatile: () =>')
@@ -56,12 +62,20 @@ it(
     expect(inCi.output).not.toMatch(/dist\/|api\/test-support/);
     expect(existsSync(place.path('store/store.test.seeds'))).toBe(false);
 
-    expect((await place.run(['fuzz', 'store/scenario.ts', '--runs', '1'])).status).toBe(1);
-    const write = ['shrink', '.splitbrain/store-scenario-ts-1-small.json', '--test', 'store/crash.test.ts'];
+    expect((await place.run(['fuzz', 'store/scenario.ts', '--runs', '1', '--json'])).status).toBe(1);
+    // The repro is already minimized, and `--json` skips the slow explanation.
+    const small = '.splitbrain/store-scenario-ts-1-small.json';
+    const write = ['shrink', small, '--runs', '20', '--json', '--test', 'store/crash.test.ts'];
     expect((await place.run(write)).status).toBe(0);
     expect((await place.run(write)).status).toBe(0);
     const test = read('store/crash.test.ts');
     expect(test).toContain(`import { scenario } from './scenario.js';`);
+
+    place.write('store/crash.test.ts', `${test}// Mine.\n`);
+    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists with different content/);
+    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(
+      /vitest will not recognise crash\.ts as a test/,
+    );
 
     const { status, output } = vitest();
     expect([status, output]).toEqual([1, expect.stringMatching(/Tests {2}2 failed \| 1 passed/)]);
@@ -70,11 +84,5 @@ it(
     place.write('store/protocol.ts', original());
     const fixed = vitest();
     expect([fixed.status, fixed.output]).toEqual([0, expect.stringMatching(/Tests {2}3 passed/)]);
-
-    place.write('store/crash.test.ts', `${test}// Mine.\n`);
-    expect(await place.refusal(write)).toMatch(/store\/crash\.test\.ts already exists with different content/);
-    expect(await place.refusal([...write.slice(0, -1), 'crash.ts'])).toMatch(
-      /vitest will not recognise crash\.ts as a test/,
-    );
   },
 );

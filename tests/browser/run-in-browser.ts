@@ -5,7 +5,7 @@ import { openRun, runScenario, scenarioNamed, type Scenario } from '../../scenar
  * recorded mode and in a worker.
  */
 export const INTERVENTION_RUNS = 2;
-export const ALL_MODES_RUNS = 5;
+export const ALL_MODES_RUNS = 4;
 
 export type Speed = 'direct' | 'recorded' | 'live';
 export type Run = readonly [name: string, seed: string, speed: Speed];

@@ -11,9 +11,9 @@ import { digestOf, INTERVENTION_RUNS, ALL_MODES_RUNS } from './run-in-browser.js
 const CHOSEN: readonly (readonly [name: string, seed: string])[] = [
   ['raft/leader-crash', '42'],
   ['raft/unsynced-disk', '7'],
-  ['raft/clock-skew-lease', '3'],
   ['two-phase-commit/coordinator-crash', '1'],
   ['two-generals/last-messenger', '1'],
+  ['raft/clock-skew-lease', '3'],
 ];
 
 /** The first scenario of each protocol, or every scenario with `SOAK=2`. */
@@ -32,6 +32,7 @@ interface Report {
   readonly error?: string;
 }
 
+let expected: string[][];
 let server: Server;
 let address = '';
 let reported: (report: Report) => void = () => {};
@@ -52,7 +53,18 @@ async function bundle(): Promise<string> {
   return output[0].code;
 }
 
+/** Returns the results that a browser must report for the run at this index. */
+function resultsInNode([name, seed]: (typeof RUNS)[number], index: number): string[] {
+  const direct = digestOf(name, seed, 'direct');
+  return [
+    direct,
+    ...(index < ALL_MODES_RUNS ? [direct, direct] : []),
+    ...(index < INTERVENTION_RUNS ? [digestOf(name, seed, 'live')] : []),
+  ];
+}
+
 beforeAll(async () => {
+  expected = RUNS.map(resultsInNode);
   const code = await bundle();
   const html = `<!doctype html><title>run</title><script>RUNS = ${JSON.stringify(RUNS)}</script><script type="module" src="/run.js"></script>`;
   server = createServer((request, response) => {
@@ -67,7 +79,7 @@ beforeAll(async () => {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-}, 120_000);
+}, 120_000 * SOAK);
 
 afterAll(() => server?.close());
 
@@ -91,17 +103,11 @@ describe.each(BROWSERS)('$name and Node', (browser) => {
     async () => {
       const { error, digests } = await reportOf(browser);
       expect(error).toBe(undefined);
-      RUNS.forEach(([name, seed], i) => {
-        const expected = digestOf(name, seed, 'direct');
-        const changed = i < INTERVENTION_RUNS ? [digestOf(name, seed, 'live')] : [];
-        const whole = i < ALL_MODES_RUNS ? [expected, expected] : [];
-        expect([name, ...digests![i]!]).toEqual([name, expected, ...whole, ...changed]);
-      });
+      RUNS.forEach(([name], i) => expect(digests![i], name).toEqual(expected[i]));
     },
   );
 });
 
 test('a different seed gives a different digest, so the comparison is meaningful', () => {
-  for (const [name, seed] of CHOSEN)
-    expect(digestOf(name, `${seed}0`, 'direct')).not.toBe(digestOf(name, seed, 'direct'));
+  CHOSEN.forEach(([name, seed], i) => expect(digestOf(name, `${seed}0`, 'direct')).not.toBe(expected[i]![0]));
 });

@@ -165,9 +165,12 @@ it('a campaign continues, with one warning, if its folder becomes unwritable', a
   const done = ended(child);
   while (!existsSync(place.path('lost')) && child.exitCode === null)
     await new Promise((resolve) => setTimeout(resolve, 5));
-  // Replacing the folder with a file makes writes fail even for root.
-  rmSync(place.path('lost'), { recursive: true, force: true });
+  // Replacing the folder with a file makes writes fail even for root. The campaign is suspended meanwhile, because it
+  // would otherwise fill or recreate the folder.
+  child.kill('SIGSTOP');
+  rmSync(place.path('lost'), { recursive: true, force: true, maxRetries: 3 });
   writeFileSync(place.path('lost'), '');
+  child.kill('SIGCONT');
   const { status, stdout, stderr } = await done;
   const { runs, failures } = JSON.parse(stdout) as FuzzReport;
   expect([status, runs]).toEqual([1, 500]);

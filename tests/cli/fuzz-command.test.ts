@@ -13,7 +13,7 @@ describe('fuzz', () => {
     const line = 'fuzz raft/bug-stale-read --bug reads-local --set until=1s --seed a --runs 40 --keep-going --json';
     const outputs: object[] = [];
     for (const workers of ['1', '2']) {
-      const { stdout } = await place.run([...line.split(' '), '--workers', workers, '--out', 'same']);
+      const { stdout } = await place.run([...line.split(' '), '--workers', workers, '--no-shrink', '--out', 'same']);
       outputs.push({ ...(JSON.parse(stdout) as object), seconds: 0 });
     }
     expect(outputs[0]).toEqual(outputs[1]);

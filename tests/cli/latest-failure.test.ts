@@ -26,8 +26,8 @@ it('a failing run becomes the latest failure, and a passing run does not replace
 });
 
 it('fuzz and shrink each update the latest failure, regardless of --out', async () => {
-  await place.run(['fuzz', STALE_READ, '--no-shrink', '--out', 'found']);
-  const found = 'found/raft-bug-stale-read-reads-local-1';
+  await place.run(['fuzz', 'lcr/random-placement', '--bug', 'relays-smaller', '--no-shrink', '--out', 'found']);
+  const found = 'found/lcr-random-placement-relays-smaller-1';
   const shrunk = await place.run(['shrink', '--runs', '50', '--json']);
   expect([shrunk.status, shrunk.stderr]).toEqual([0, `using the latest failure: ${found}.json\n`]);
   const explained = await place.run(['explain', '--json']);

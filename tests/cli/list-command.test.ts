@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
+import { catalogue, protocols } from '../../scenarios/index.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -61,12 +61,8 @@ describe('list bug', () => {
       // Without --bug, the command enables the first bug that refers to the scenario.
       const bugs = Object.entries(protocols.find((protocol) => protocol.name === of)!.bugs);
       expect(bug ?? bugs.find(([, { scenario }]) => scenario === scenarioName)?.[0]).toBe(name);
-      const scenario = catalogue.find((one) => one.name === scenarioName) as Scenario;
-      const { violations } = runScenario(scenario, { seed: '1', bug: name, evidence: false });
-      expect([name, violations.map(({ property }) => property)]).toEqual([
-        name,
-        expect.arrayContaining([Object.fromEntries(bugs)[name]!.property]),
-      ]);
+      // tests/scenarios/catalogue-bugs.test.ts checks that this scenario exposes the bug with the default seed.
+      expect(scenarioName).toBe(Object.fromEntries(bugs)[name]!.scenario);
     }
   });
 });

@@ -26,7 +26,7 @@ describe('new', () => {
       .replaceAll('node.durable.', 'node.volatile.')
       .replaceAll('node.synced', 'node.volatile');
     writeFileSync(place.path('careless/protocol.ts'), careless);
-    const fuzzed = await place.run(['fuzz', 'careless/scenario.ts', '--runs', '20', '--workers', '1']);
+    const fuzzed = await place.run(['fuzz', 'careless/scenario.ts', '--runs', '20', '--workers', '1', '--no-shrink']);
     expect([fuzzed.status, fuzzed.stdout]).toEqual([
       1,
       expect.stringMatching(/violation: (Versions Grow|not linearizable)/),

@@ -1,14 +1,16 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type * as Main from '../../cli/main.js';
+import { sharedPool } from './shared-pool.js';
 
 const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 const built = new URL('../../dist/cli/main.js', import.meta.url);
-const { execute, report, terminalOf, WorkerPool } = (await import(built.href)) as typeof Main;
+const { execute, report, terminalOf } = (await import(built.href)) as typeof Main;
 
 export interface Done {
   readonly status: number | null;
@@ -29,25 +31,16 @@ interface Surroundings {
  */
 export class Workplace {
   readonly folder: string;
-  /** The output of the running command so far. */
-  private done = { stdout: '', stderr: '' };
-  private readonly pool = this.newPool();
 
   constructor(within = tmpdir()) {
     mkdirSync(within, { recursive: true });
     this.folder = mkdtempSync(join(within, 'splitbrain-'));
   }
 
-  private newPool(): InstanceType<typeof WorkerPool> {
-    return new WorkerPool({ onLog: (text) => (this.done.stderr += text) });
-  }
-
   /** Runs the command to completion, in this process unless it reads standard input. */
   async run(argv: readonly string[], options: Surroundings = {}): Promise<Done> {
     if (argv.includes('-')) return this.spawn(argv, options);
-    // Workers cache the scenario of a multi-seed job, and a test may have rewritten the file since it was cached.
-    const pool = argv[0] === 'fuzz' || argv.includes('--seeds') ? this.newPool() : this.pool;
-    const done = (this.done = { stdout: '', stderr: '' });
+    const done = { stdout: '', stderr: '' };
     const tty = options.columns === undefined ? {} : { isTTY: true, columns: options.columns };
     const terminal = terminalOf({
       stdout: { write: (text) => void (done.stdout += text) },
@@ -57,12 +50,12 @@ export class Workplace {
     const before = process.cwd();
     process.chdir(this.folder);
     try {
+      const pool = await sharedPool((text) => (done.stderr += text));
       const context = { terminal, pool, signal: new AbortController().signal };
       const status = await execute(argv, context).catch((error: unknown) => report(error, terminal));
       return { status, ...done };
     } finally {
       process.chdir(before);
-      if (pool !== this.pool) await pool.close();
     }
   }
 
@@ -119,9 +112,8 @@ export class Workplace {
     return file;
   }
 
-  async remove(): Promise<void> {
-    await this.pool.close();
-    rmSync(this.folder, { recursive: true, force: true });
+  remove(): Promise<void> {
+    return rm(this.folder, { recursive: true, force: true });
   }
 }
 

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { createVitest } from 'vitest/node';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
-import { commandsOf, itMatchesShownOutput, splitbrain, writeFilesOf } from './shown-output.js';
+import { commandsOf, itMatchesShownOutput, splitbrain } from './shown-output.js';
 
 /* Follows docs/guides/tutorial.md in order: writes the files, runs the commands and compares their output. */
 
@@ -38,14 +38,15 @@ describe(page, () => {
     const { text } = protocols[1]!;
     expect(text).toMatch(line);
     place.write('notebook/protocol.ts', text.replace(line, instead));
-    const { output, status } = await splitbrain('fuzz notebook/scenario.ts --runs 40', place);
+    const { output, status } = await splitbrain('fuzz notebook/scenario.ts --runs 40 --no-shrink', place);
     place.write('notebook/protocol.ts', text);
     expect(output.split('\n')[0]).toMatch(new RegExp(`violation: ${property}`));
     expect(status).toBe(1);
   });
 });
 
-describe("the tutorial's test file", async () => {
+// examples.test.ts runs this file.
+describe("the tutorial's test file", () => {
   it.each(['notebook/notebook.test.ts', 'my-register/my-register.test.ts'])(
     'vitest finds %s in a clone',
     async (file) => {
@@ -55,9 +56,4 @@ describe("the tutorial's test file", async () => {
       expect(projects).toHaveLength(1);
     },
   );
-
-  const own = fences.find((fence) => fileName(fence) === 'notebook/notebook.test.ts')!;
-  writeFilesOf(fences, place);
-  // Importing the file registers its tests here.
-  await import(/* @vite-ignore */ place.path(fileName(own)!));
 });

@@ -77,7 +77,7 @@ export function measureState(config: SimulationConfig): Measured {
     },
   });
   const result = simulation.run();
-  const paths = [...new Set([...early.sums.keys(), ...late.sums.keys()])];
+  const paths = [...new Set([...early.parts.keys(), ...late.parts.keys()])];
   const growths = paths.map((path) => ({ path, early: early.mean(path), late: late.mean(path) }));
   return { result, growths };
 }
@@ -86,39 +86,54 @@ function injectionTimes({ at, every = 0, times = 1 }: Fault): Micros[] {
   return at === undefined ? [] : Array.from({ length: times }, (_, i) => at + i * every);
 }
 
+/** One part of the state, with the sum of its sizes over all samples. */
+interface Part {
+  readonly path: string;
+  sum: number;
+  /** The parts inside this one, by key. Looking them up is much faster than building a path for every value. */
+  readonly children: Map<string, Part>;
+}
+
 class Tally {
-  readonly sums = new Map<string, number>();
+  readonly parts = new Map<string, Part>();
   private looks = 0;
 
   look({ world }: Simulation, pending: number): void {
     this.looks++;
-    this.add('pending', pending);
+    this.part('pending').sum += pending;
     for (const node of world.nodes) {
-      this.measure('durable', node.durable);
-      this.measure('volatile', node.volatile);
+      this.measure(this.part('durable'), node.durable);
+      this.measure(this.part('volatile'), node.volatile);
     }
   }
 
   mean(path: string): number {
-    return (this.sums.get(path) ?? 0) / Math.max(1, this.looks);
+    return (this.parts.get(path)?.sum ?? 0) / Math.max(1, this.looks);
   }
 
-  private add(path: string, size: number): void {
-    this.sums.set(path, (this.sums.get(path) ?? 0) + size);
+  private part(path: string): Part {
+    if (!this.parts.has(path)) this.parts.set(path, { path, sum: 0, children: new Map() });
+    return this.parts.get(path)!;
   }
 
-  /** Counts a value and its contents, and adds each count to the corresponding path. */
-  private measure(path: string, value: unknown): number {
+  private child({ path, children }: Part, key: string): Part {
+    let child = children.get(key);
+    if (child === undefined) children.set(key, (child = this.part(`${path}.${FIELD.test(key) ? key : '*'}`)));
+    return child;
+  }
+
+  /** Counts a value and its contents, and adds each count to the corresponding part. */
+  private measure(part: Part, value: unknown): number {
     let size = 1;
     if (typeof value === 'string') size += Math.floor(value.length / 64);
-    else if (Array.isArray(value)) for (const item of value) size += this.measure(`${path}.*`, item);
+    else if (Array.isArray(value)) for (const item of value) size += this.measure(this.child(part, '*'), item);
     else if (value instanceof Set) size += value.size;
-    else if (value instanceof Map) for (const item of value.values()) size += 1 + this.measure(`${path}.*`, item);
+    else if (value instanceof Map)
+      for (const item of value.values()) size += 1 + this.measure(this.child(part, '*'), item);
     else if (typeof value === 'object' && value !== null) {
-      for (const [key, item] of Object.entries(value))
-        size += this.measure(`${path}.${FIELD.test(key) ? key : '*'}`, item);
+      for (const key of Object.keys(value)) size += this.measure(this.child(part, key), value[key as keyof object]);
     }
-    this.add(path, size);
+    part.sum += size;
     return size;
   }
 }

@@ -50,25 +50,25 @@ describe('the lists of mutants', { timeout: 400_000 }, () => {
 describe('npm run mutants', { timeout: 180_000 }, () => {
   it('reports surviving, stale and unloadable mutants and exits with status 1', () => {
     const lists = mkdtempSync(path.join(os.tmpdir(), 'splitbrain-lists-'));
-    const file = 'checkers/properties/finding.ts';
-    const tests = ['tests/checkers/properties/properties.test.ts'];
-    const find = "verdict: complete ? 'violation' : 'undecided'";
+    const file = 'visualizer/state/log-columns.ts';
+    const tests = ['tests/visualizer/log-columns.test.ts'];
+    const find = 'isBehind = endsBefore(row, first)';
     const planted: Mutant[] = [
       { name: 'kept', file, find, replace: `${find} `, tests },
       { name: 'gone', file, find: 'no such text', replace: '', tests },
       { name: 'torn', file, find: 'return', replace: 'retrun', tests },
       { name: 'unloadable', file, find, replace: '(', tests },
-      { name: 'killed', file, find, replace: "verdict: 'violation'", tests },
+      { name: 'killed', file, find, replace: 'isBehind = false', tests },
     ];
     writeFileSync(path.join(lists, 'planted.ts'), `export const mutants = ${JSON.stringify(planted)};\n`);
     const { status, lines } = run('--lists', lists);
     rmSync(lists, { recursive: true });
     expect(lines.map((line) => line.replace(/ +[\d.]+ s +/, ' ').replace(/ +› .*/, ''))).toEqual([
       'SURVIVED planted/kept',
-      'stale planted/gone        its text occurs 0 times in checkers/properties/finding.ts',
-      expect.stringMatching(/^stale planted\/torn +its text occurs [2-9] times in checkers\/properties\/finding.ts$/),
-      expect.stringMatching(/^broken planted\/unloadable +properties.test.ts/),
-      expect.stringMatching(/^killed planted\/killed +properties.test.ts/),
+      'stale planted/gone        its text occurs 0 times in visualizer/state/log-columns.ts',
+      expect.stringMatching(/^stale planted\/torn +its text occurs [2-9] times in visualizer\/state\/log-columns.ts$/),
+      expect.stringMatching(/^broken planted\/unloadable +log-columns.test.ts/),
+      expect.stringMatching(/^killed planted\/killed +log-columns.test.ts/),
       '5 mutants: 4 not killed',
     ]);
     expect(status).toBe(1);

@@ -64,7 +64,8 @@ async function expectSameResults(work: (out: string, options: TaskOptions) => Pr
 
 it('a campaign, with shrinking and explaining, gives the same results when jobs finish out of order', async () => {
   const kinds = await expectSameResults(async (out, options) => {
-    const report = await node.fuzz('raft/bug-stale-read', {
+    const report = await node.fuzz('lcr/random-placement', {
+      bug: 'relays-smaller',
       runs: 24,
       keepGoing: true,
       shrink: false,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue, runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
 
 function fuzz(scenario: Scenario, seed: number, bug?: string): ScenarioRun {
@@ -28,7 +29,8 @@ describe('swarms', () => {
   it.each(targets.map((scenario) => [scenario.name, scenario] as const))(
     'find no violation in the correct %s',
     (_, scenario) => {
-      for (let seed = 1; seed <= 3; seed++) {
+      // The tests of each protocol run its main storms with more seeds.
+      for (let seed = 1; seed <= SOAK; seed++) {
         const { verdict, violations, undecided } = fuzz(scenario, seed);
         expect(verdict, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe('ok');
       }

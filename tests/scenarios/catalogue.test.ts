@@ -2,22 +2,36 @@ import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../engine/index.js';
 import {
   catalogue,
+  protocols,
   runScenario,
   simulationConfig,
   withSettings,
   type Scenario,
   type ScenarioRun,
 } from '../../scenarios/index.js';
-import { named, runs } from './catalogue-runs.js';
+import { SOAK } from '../checkers/soak.js';
+import { named, runs, SEEDS } from './catalogue-runs.js';
 
 const scenarios = catalogue.filter((entry): entry is Scenario => entry.kind === 'scenario');
-const judgedBefore = new Map<string, readonly ScenarioRun[]>();
+const bugScenarios = new Set(protocols.flatMap(({ bugs }) => Object.values(bugs).map(({ scenario }) => scenario)));
+const knownRuns = new Map<string, ScenarioRun>();
 
-/** Returns the memoized runs of a built-in scenario. */
-function runsOf(name: string): readonly ScenarioRun[] {
-  const judged = judgedBefore.get(name) ?? runs(named(name));
-  judgedBefore.set(name, judged);
-  return judged;
+/** Returns the memoized run of a built-in scenario. */
+function runOf(name: string, seed: string): ScenarioRun {
+  const key = `${name} ${seed}`;
+  if (!knownRuns.has(key)) knownRuns.set(key, runScenario(named(name), { seed, evidence: false }));
+  return knownRuns.get(key)!;
+}
+
+const LONG_RUN_EVENTS = 5_000;
+
+/**
+ * A scenario with long runs gets only the first seed, except with `SOAK=2`. The scenario of a planted bug always gets
+ * all seeds, because catalogue-bugs.test.ts relies on them passing without the bug.
+ */
+function seedsOf(name: string): readonly string[] {
+  const isLong = runOf(name, SEEDS[0]).result.events > LONG_RUN_EVENTS;
+  return isLong && SOAK === 1 && !bugScenarios.has(name) ? [SEEDS[0]] : SEEDS;
 }
 
 function average(judged: readonly ScenarioRun[], mark: string): number {
@@ -47,15 +61,16 @@ const BY_CHANCE = 'two-generals/lossy-messengers';
 describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('%s', (name, scenario) => {
   if (name !== BY_CHANCE) {
     it('has its expected outcome with every seed', () => {
-      for (const { seed, expected, violations, undecided } of runsOf(name)) {
+      for (const seed of seedsOf(name)) {
+        const { expected, violations, undecided } = runOf(name, seed);
         expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
       }
     });
   }
   it('gives the same run in both execution modes', () => {
-    const [direct] = runsOf(name);
-    const recorded = new Simulation({ ...simulationConfig(scenario, { seed: direct!.seed }), speed: 'recorded' }).run();
-    expect(recorded.digest).toBe(direct!.result.digest);
+    const direct = runOf(name, SEEDS[0]);
+    const recorded = new Simulation({ ...simulationConfig(scenario, { seed: direct.seed }), speed: 'recorded' }).run();
+    expect(recorded.digest).toBe(direct.result.digest);
   });
 });
 
@@ -81,7 +96,10 @@ describe('scenarios demonstrate what they describe', () => {
     ['two-phase-commit/uncertain-together', 'blocked', 2, 2],
     ['two-phase-commit/stormy', 'blocked', 1, Infinity],
   ])('%s: %s', (name, mark, least, most) => {
-    const times = average(runsOf(name), mark);
+    const times = average(
+      SEEDS.map((seed) => runOf(name, seed)),
+      mark,
+    );
     expect(times).toBeGreaterThanOrEqual(least);
     expect(times).toBeLessThanOrEqual(most);
   });

@@ -5,10 +5,10 @@ import { isLinearizable, lossesOf, outageOf } from '../../scenarios/experiments/
 import { comparedStores, type ComparedStore } from '../../scenarios/experiments/compare/stores.js';
 import { scenarioNamed, type ExperimentReport, type Table } from '../../scenarios/index.js';
 
-function report(seeds: number, seed = '1'): ExperimentReport {
+function report(seeds: number): ExperimentReport {
   const experiment = scenarioNamed('compare/leader-crash');
   if (experiment.kind !== 'experiment') throw new Error('compare/leader-crash is a scenario');
-  return experiment.run({ seed, settings: { seeds }, progress: () => undefined });
+  return experiment.run({ seed: '1', settings: { seeds }, progress: () => undefined });
 }
 
 function storeNamed(name: string): ComparedStore {
@@ -48,8 +48,8 @@ describe('compare/leader-crash', () => {
     expect(parseFloat(pause.get('abd')!)).toBeLessThan(100);
   });
 
-  it('gives the same result for the same seed', () => {
-    expect(report(1, '2').digest).toBe(report(1, '2').digest);
+  it('gives the recorded result for its seed', () => {
+    expect(measured.digest).toBe('d781bf1f21285120');
   });
 });
 

@@ -146,17 +146,16 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await close();
   });
 
-  it.each([
-    ['f', 'pause n2'],
-    ['x', 'partition {n2} | {n1 n3}'],
-    ['j', 'clock'],
-    ['w', 'crash n2'],
-  ])('key %s applies its action to the selected node', async (key, says) => {
+  it('applies the action of each fault key to the selected node', async () => {
     const { page, close } = await openPage(browser, pageOfRun(html, '2'));
+    const actions = { f: 'pause n2', x: 'partition {n2} | {n1 n3}', j: 'clock', w: 'crash n2' };
     await page.keyboard.press('2');
-    await page.keyboard.press(key);
-    await changed(page, 2);
-    expect((await branches(page))[1]).toContain(says);
+    for (const [i, [key, says]] of Object.entries(actions).entries()) {
+      await page.keyboard.press(key);
+      await changed(page, i + 2);
+      expect((await branches(page))[i + 1], key).toContain(says);
+      await page.getByRole('button', { name: 'original run' }).click();
+    }
     await close();
   });
 

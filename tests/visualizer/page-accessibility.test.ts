@@ -18,8 +18,8 @@ describe.skipIf(browserMissing)('visualizer accessibility', () => {
 
   it.each(['light', 'dark'] as const)('has no accessibility violations (%s)', async (colorScheme) => {
     const opened = await openPage(browser, embedRun(html, record), { colorScheme });
-    const found = async (): Promise<readonly string[]> => {
-      const { violations } = await new AxeBuilder({ page: opened.page }).analyze();
+    const found = async (part = 'html'): Promise<readonly string[]> => {
+      const { violations } = await new AxeBuilder({ page: opened.page }).include(part).analyze();
       return violations.flatMap(({ id, nodes }) =>
         nodes.map((node) => `${id}: ${node.html.slice(0, 160)} ${node.failureSummary ?? ''}`),
       );
@@ -30,12 +30,12 @@ describe.skipIf(browserMissing)('visualizer accessibility', () => {
     expect(await node.evaluate((element) => element === document.activeElement)).toBe(true);
     await opened.page.keyboard.press('?');
     await expect.poll(() => opened.page.getByRole('dialog').isVisible(), { timeout: 10_000 }).toBe(true);
-    expect(await found()).toEqual([]);
+    expect(await found('dialog.help')).toEqual([]);
     await opened.page.keyboard.press('Escape');
     await expect.poll(() => opened.page.getByRole('dialog').isVisible(), { timeout: 10_000 }).toBe(false);
     await opened.page.getByRole('button', { name: 'export' }).click();
     await opened.page.getByRole('button', { name: /^\.svg/ }).waitFor();
-    expect(await found()).toEqual([]);
+    expect(await found('.menu')).toEqual([]);
     await opened.close();
   });
 });

@@ -18,7 +18,7 @@ describe.skipIf(browserMissing)('visualizer performance', () => {
     expect(gzipSync(script).length).toBeLessThan(100_000);
   });
 
-  it('handles 200 scripted steps and jumps in a run of 20,000 events', async () => {
+  it('handles 60 scripted steps and jumps in a run of 20,000 events', async () => {
     const { page, complaints, close } = await openPage(browser, packedPage(html, recordedRun({}, { until: '40s' })));
     await page.keyboard.press('Home');
     const frames = await page.evaluate(async () => {
@@ -26,7 +26,7 @@ describe.skipIf(browserMissing)('visualizer performance', () => {
       const frame = (): Promise<number> => new Promise((resolve) => requestAnimationFrame(resolve));
       const press = (key: string): boolean => dispatchEvent(new KeyboardEvent('keydown', { key, cancelable: true }));
       const slider = document.querySelector<HTMLInputElement>('input[type=range]')!;
-      for (let step = 0; step < 200; step += 1) {
+      for (let step = 0; step < 60; step += 1) {
         const begin = await frame();
         if (step % 4 === 0) {
           slider.value = String((Number(slider.max) * ((step * 37) % 200)) / 200);

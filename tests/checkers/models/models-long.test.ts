@@ -7,8 +7,8 @@ import { worlds, type World } from '../worlds.js';
 // With duplicate values, the results constrain the order of the container too little, so the search may not finish.
 const HARD = new Set(['queue', 'stack', 'priority-queue']);
 
-function judged(world: World, history: HistoryEvent[]): LinearizabilityResult {
-  const result = linearizable(history, world.model, { evidence: true, budget: { steps: 3_000_000 } });
+function judged(world: World, history: HistoryEvent[], steps = 3_000_000): LinearizabilityResult {
+  const result = linearizable(history, world.model, { evidence: true, budget: { steps } });
   if (result.verdict !== 'undecided') expect(certificateFault(history, world.model, result)).toBeUndefined();
   return result;
 }
@@ -29,7 +29,8 @@ describe.each(Object.entries(worlds))('%s', (name, world) => {
     let found = 0;
     for (let seed = 0; seed < 40 && found < 2; seed++) {
       const history = crowdHistory(world, { operations: 60, clients: 3, lieAt: 25 + seed }, seed);
-      if (judged(world, history).verdict === 'violation') found++;
+      // Minimizing the counterexample uses the whole budget for some models, so keep it small.
+      if (judged(world, history, 20_000).verdict === 'violation') found++;
     }
     expect(found).toBe(2);
   });

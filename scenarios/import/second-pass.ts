@@ -1,5 +1,4 @@
 import { UsageError } from '../../engine/index.js';
-import type { ReadOptions } from './read-options.js';
 
 /**
  * Thrown when a late row shows that the earlier rows must be read differently. The caller reads the input again with
@@ -20,7 +19,7 @@ export class SecondPass extends UsageError {
  *
  * @throws the error, if it does not ask for a second pass or the input cannot be read again
  */
-export function secondPassOptions(error: unknown, options: ReadOptions, canReadAgain: () => boolean): ReadOptions {
+export function secondPassOptions<Options>(error: unknown, options: Options, canReadAgain: () => boolean): Options {
   if (!(error instanceof SecondPass) || !canReadAgain()) throw error;
   return { ...options, ...error.options };
 }

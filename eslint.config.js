@@ -275,6 +275,12 @@ export default tseslint.config(
     rules: { 'max-lines-per-function': 'off', ...syntax(unseededProperty) },
   },
   {
+    // These modules are synchronous, and the two rules need the type of nearly every expression, which is slow.
+    files: ['{,tests/}{engine,protocols,checkers,scenarios}/**/*.ts'],
+    ignores: ['scenarios/manifest.ts'],
+    rules: { '@typescript-eslint/no-floating-promises': 'off', '@typescript-eslint/no-misused-promises': 'off' },
+  },
+  {
     // Tools load their configuration from a default export.
     files: ['**/*.config.ts'],
     rules: { 'no-restricted-syntax': 'off' },

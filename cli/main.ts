@@ -55,10 +55,9 @@ export async function main(argv: readonly string[]): Promise<number> {
         : ['fuzz', 'shrink', 'zoo', 'mutate', 'grade'].includes(argv[0]!) && signal === 'SIGINT';
     if (again || signal === 'SIGHUP' || !isGraceful) end();
   };
-  // A listener cannot run while this thread is busy or paused, so in these cases the signal itself ends the process.
-  // `import` parses on this thread, and a debugger can pause it.
-  const canBlock = argv[0] === 'import' || isDebugged() || argv.some((word) => word.startsWith('--break-at'));
-  for (const signal of canBlock ? [] : SIGNALS) process.on(signal, onInterrupt);
+  // A listener cannot run while a debugger has paused this thread, so leave Ctrl-C to end the process.
+  const canPause = isDebugged() || argv.some((word) => word.startsWith('--break-at'));
+  for (const signal of canPause ? [] : SIGNALS) process.on(signal, onInterrupt);
   let status: ExitCode;
   try {
     status = await execute(argv, { terminal, pool, signal: interrupt.signal });

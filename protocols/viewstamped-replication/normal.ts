@@ -45,10 +45,13 @@ export function commitPrepared(replica: Replica): void {
 /** The highest op-number that f backups have prepared. */
 function preparedBy(prepared: readonly { readonly n: number }[], f: number): number {
   let highest = 0;
-  for (const { n } of prepared) {
+  // Start with the latest entry, so that most others can be skipped. With a planted bug, the list grows without limit.
+  for (let i = prepared.length - 1; i >= 0; i--) {
+    const { n } = prepared[i]!;
+    if (n <= highest) continue;
     let backups = 0;
     for (const other of prepared) if (other.n >= n) backups += 1;
-    if (backups >= f && n > highest) highest = n;
+    if (backups >= f) highest = n;
   }
   return highest;
 }

@@ -66,17 +66,6 @@ describe('a check that is interrupted', () => {
   });
 });
 
-it('`kill` ends an import that is parsing its input, and no scenario is written', async () => {
-  const child = place.start(['import', '-', '-o', 'never.yaml']);
-  const done = ended(child);
-  const operation = ['invoke', 'ok'].map((type) => `{:type :${type}, :f :write, :value 1, :process 0}\n`).join('');
-  // The input is larger than a pipe's buffer, so the command has started to read by the time that it is written.
-  await new Promise<void>((resolve) => child.stdin!.end(operation.repeat(50_000), resolve));
-  child.kill('SIGTERM');
-  expect([(await done).stdout, child.signalCode]).toEqual(['', 'SIGTERM']);
-  expect(readdirSync(place.folder)).toEqual([]);
-});
-
 describe('closing the terminal', () => {
   it('stops a run with output files, and leaves nothing behind', async () => {
     const argv = ['run', 'raft/leader-crash', ...HOURS, '--trace', 'a.jsonl'];

@@ -33,10 +33,10 @@ export function densePlan(scenario, seed): Swarm {
     tags.add(prefix + k);
     return k;
   };
-  const small = typeof scenario.nodes === 'number' && scenario.nodes > 3 && on('few', 0.7);
+  const small = typeof scenario.nodes === 'number' && scenario.nodes > 3 && on('few', 0.6);
   const env = small ? { nodes: 3 } : {};
   const names = nodeNames(env.nodes ?? scenario.nodes);
-  const length = w('len.', { micro: 2, short: 4, medium: 3, long: 1 });
+  const length = w('len.', { micro: 2.5, short: 3, medium: 4, long: 0.7 });
   const W = Math.min(
     end,
     length === 'long'
@@ -54,12 +54,12 @@ export function densePlan(scenario, seed): Swarm {
   const isDatagram = (scenario.network?.transport ?? protocol.transport) !== 'connection';
   const trigger = () => {
     const kind = w('on.', {
-      timed: 3,
-      sent: types.length && 1.5,
-      delivered: types.length && 1.5,
+      timed: 2.5,
+      sent: types.length && 2.5,
+      delivered: types.length && 2.5,
       mark: 1.5,
-      client: requests.length && 0.7,
-      edge: types.length && 3,
+      client: requests.length && 1,
+      edge: 0,
     });
     if (kind === 'timed') return null;
     if (kind === 'edge') return { [r.pick(['sent', 'delivered', 'mark'])]: '*', firstIn: r.logUniform(S / 20, S / 4) };
@@ -155,7 +155,7 @@ export function densePlan(scenario, seed): Swarm {
     }
   };
   if (allowed.families.length > 0) {
-    const rules = +w('rules.', { 1: 1, 2: 2, 3: 2, 5: 2, 8: 1 });
+    const rules = +w('rules.', { 1: 0.7, 2: 1.3, 4: 3, 7: 3, 12: 1.5 });
     for (let i = 0; i < rules; i++) {
       const when = trigger();
       const acts = [action(when)];
@@ -193,9 +193,41 @@ export function densePlan(scenario, seed): Swarm {
         t = next;
       }
     }
+    if (has('partition') && names.length > 2 && on('churn', 0.3)) {
+      const step = r.logUniform(S / 10, S / 3);
+      for (let t = Math.floor(step * r.unit()); t < W;) {
+        const lasts = Math.min(W - t, 1 + Math.floor(step * (0.3 + 1.4 * r.unit())));
+        const order = names
+          .map((n) => [r.unit(), n])
+          .sort((a, b) => a[0] - b[0])
+          .map((e) => e[1]);
+        const k = r.chance(0.7) ? Math.floor(names.length / 2) : r.integer(1, Math.floor(names.length / 2));
+        const groups = [order.slice(0, k), order.slice(k)];
+        if (r.chance(0.3)) groups[0].push(order[k]);
+        if (r.chance(0.9)) faults.push({ do: 'partition', shape: { groups }, at: t, for: lasts });
+        t += lasts;
+      }
+    }
+    if (has('link') && types.length && on('selective', 0.35)) {
+      const n = r.logUniform(types.length / 3, 3 * types.length);
+      for (let i = 0; i < n; i++) {
+        const lasts = Math.floor(Math.min(W, S) * (0.1 + 0.5 * r.unit()));
+        const from = r.chance(0.7) ? r.pick(names) : 'all',
+          to = r.chance(0.6) ? (r.pick(names.filter((o) => o !== from)) ?? 'all') : 'all';
+        faults.push({
+          do: 'link',
+          from,
+          to,
+          types: [r.pick(types)],
+          rule: isDatagram && r.chance(0.4) ? { loss: 1 } : { hold: true },
+          at: Math.max(0, Math.floor((W - lasts) * (1.2 * r.unit() - 0.2))),
+          for: lasts,
+        });
+      }
+    }
     if (has('link')) {
       const rule = {};
-      if (on('loss', 0.3)) rule.loss = r.logUniform(3, isDatagram ? 40 : 10) / 100;
+      if (on('loss', 0.1)) rule.loss = r.logUniform(3, isDatagram ? 40 : 10) / 100;
       if (allowed.duplicates && isDatagram && on('dup', 0.4)) rule.duplicate = r.logUniform(10, 80) / 100;
       const tail = (p) => ({
         mixture: [
@@ -227,10 +259,10 @@ export function densePlan(scenario, seed): Swarm {
   if (clients) {
     const opening = { until: W };
     if (on('oneKey', 0.6)) opening.keys = 1;
-    if (on('extra', 0.35)) opening.extraClients = r.integer(1, 5);
+    if (on('extra', 0.25)) opening.extraClients = r.integer(1, 5);
     const think = w('think.', {
-      own: 3,
-      fast: length === 'micro' ? 6 : length === 'long' ? 0.7 : 2,
+      own: 2,
+      fast: length === 'micro' ? 8 : length === 'long' ? 0.5 : 1.5,
       slow: length === 'micro' ? 0 : 3,
     });
     if (think !== 'own')
@@ -238,8 +270,14 @@ export function densePlan(scenario, seed): Swarm {
         exponential: { mean: think === 'fast' ? r.logUniform(rtt / 5, 2 * rtt) : r.logUniform(S / 25, S / 5) },
       };
     if (on('timeout', 0.7)) opening.timeout = r.logUniform(4 * rtt, Math.min(S / 2, (clients.timeout ?? 1e6) / 2));
+    if (length === 'medium' && on('flood', 0.1)) {
+      opening.extraClients = r.integer(10, 30);
+      opening.think = { exponential: { mean: rtt / 4 } };
+      delete opening.keys;
+      opening.timeout = r.logUniform(4 * rtt, 15 * rtt);
+    }
     const policy = clients.target ?? 'leader';
-    if (policy === 'leader' && on('random', 0.2)) opening.target = 'random';
+    if (policy === 'leader' && on('random', 0.3)) opening.target = 'random';
     added.clients = { opening };
     if (
       allowed.permanent &&

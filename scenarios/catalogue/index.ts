@@ -3,6 +3,9 @@ import type { Experiment } from '../experiments/experiment.js';
 import { definitions } from '../generated/catalogue.js';
 import { nearest } from '../nearest.js';
 import { defineScenario, type Scenario } from '../schema/scenario.js';
+import { genericScenario } from './generic-scenarios.js';
+
+const GENERIC = '/generic';
 
 /**
  * All built-in scenarios and experiments. Validating every scenario would take as long as a few hundred runs, so each
@@ -26,13 +29,17 @@ function lazyMap<From, To>(from: readonly From[], make: (item: From) => To): rea
 }
 
 /**
- * Returns the built-in scenario or experiment with this name. The result's `kind` says which of the two it is.
+ * Returns the built-in scenario or experiment with this name. The result's `kind` says which of the two it is. A
+ * name such as `raft/generic` gives the protocol's scenario for `splitbrain zoo --generic`, which is not in
+ * {@link catalogue}.
  *
  * @throws UsageError if the name is unknown. The hint suggests the closest name.
  */
 export function scenarioNamed(name: string): Scenario | Experiment {
   const found = catalogue[definitions.findIndex((definition) => definition.name === name)];
   if (found !== undefined) return found;
+  const generic = name.endsWith(GENERIC) ? genericScenario(name.slice(0, -GENERIC.length)) : null;
+  if (generic !== null) return generic;
   const names = definitions.map((definition) => definition.name);
   throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, nearest(name, names));
 }

@@ -1,7 +1,8 @@
-import { protocolNamed, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
-import { linearizableStore } from '../../scenarios/catalogue/key-value-workload.js';
-import { mixed, skewed } from '../../scenarios/catalogue/transactions/workload.js';
-import { makeScenario } from '../../scenarios/schema/scenario.js';
+import { protocolNamed } from '../registry.js';
+import { makeScenario, type Scenario } from '../schema/scenario.js';
+import type { ScenarioInput } from '../schema/schema.js';
+import { linearizableStore } from './key-value-workload.js';
+import { mixed, skewed } from './transactions/workload.js';
 
 /*
  * A generic scenario is what a user writes on the first day: nodes, a plain workload, a consistency check, a progress

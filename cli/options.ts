@@ -29,6 +29,11 @@ export function countOption(text: string): number {
   return value;
 }
 
+export function countOrZeroOption(text: string): number {
+  if (/^\d{1,15}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError(`expected 0 or a positive integer, got ${JSON.stringify(text)}`);
+}
+
 const THOUSANDS: Readonly<Record<string, number>> = { '': 1, k: 1e3, M: 1e6, G: 1e9 };
 
 /** Parses an integer with an optional suffix k, M or G. */

@@ -10,10 +10,18 @@ import {
 } from '../../search/index.js';
 import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario, Settings } from '../../scenarios/index.js';
+
+export interface SeedRun {
+  readonly seed: string;
+  readonly scenario: Scenario;
+  /** The settings that have been applied to the test's scenario to give `scenario`. */
+  readonly settings: Settings;
+}
 
 /** A failing or undecided seed, with its minimized counterexample. */
 export interface FoundFailure {
+  readonly run: SeedRun;
   readonly outcome: SeedOutcome;
   /** Null if the run could not be shrunk. */
   readonly small: ShrinkState | null;
@@ -34,20 +42,20 @@ const SHRINK_MS = 10_000;
  *   of each check.
  */
 export async function findFailure(
-  scenario: Scenario,
-  seeds: readonly string[],
+  runs: readonly SeedRun[],
   bug: string | undefined,
 ): Promise<FoundFailure | { readonly checks: readonly CheckTotal[] }> {
   let checks: readonly CheckTotal[] = [];
-  let undecided: SeedOutcome | null = null;
-  for (const seed of seeds) {
-    const outcome = fuzzSeed(scenario, seed, { settings: {}, ...(bug === undefined ? {} : { bug }) });
+  let undecided: FoundFailure | null = null;
+  for (const run of runs) {
+    const { seed, scenario, settings } = run;
+    const outcome = fuzzSeed(scenario, seed, { settings, ...(bug === undefined ? {} : { bug }) });
     if (outcome.verdict === 'violation' && !isExpected(scenario, outcome.property))
-      return { outcome, small: await shrunk(scenario, outcome.repro!) };
-    if (outcome.verdict === 'undecided') undecided ??= outcome;
+      return { run, outcome, small: await shrunk(scenario, outcome.repro!) };
+    if (outcome.verdict === 'undecided') undecided ??= { run, outcome, small: null };
     checks = addedTotals(checks, outcome.checks ?? []);
   }
-  return undecided === null ? { checks } : { outcome: undecided, small: null };
+  return undecided ?? { checks };
 }
 
 function isExpected({ expects }: Scenario, property: string | null): boolean {

@@ -1,22 +1,27 @@
 import { quoted } from '../../search/repro/typescript-text.js';
-import { wrapped } from '../../report/text/layout.js';
+import { flowed, wrapped } from '../../report/text/layout.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
 import { shown } from '../../node/files/files.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
 import { reproOf } from '../../search/repro/repro.js';
-import type { Scenario } from '../../scenarios/index.js';
+import { withSettings, type Scenario } from '../../scenarios/index.js';
+import { earlierPlanners, PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
+import { plannerOf } from '../../scenarios/swarm/planner-version.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { expectChecked } from './expect-coverage.js';
 import { failureText } from './failure-text.js';
-import { findFailure, type FoundFailure } from './find-failure.js';
+import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
-  /** The number of seeds, or a list of seeds. Default: 100. */
+  /**
+   * The number of seeds, or a list of seeds. Default: 100. Listed seeds, like those in `seedsFile`, also run with each
+   * earlier version of the swarm planner.
+   */
   readonly seeds?: number | readonly string[];
   /** The first seed. A number counts up (`7`, `8`, …); `storm` gives `storm-1`, `storm-2`, …. Default: `1`. */
   readonly first?: string;
@@ -44,11 +49,12 @@ const SEEDS = 100;
 export async function testSeeds(scenario: Scenario, options: SeedOptions, call: string): Promise<void> {
   const { bug, seedsFile, keepSeeds = !isCi(), page } = options;
   const file = seedsFile === undefined ? null : new SeedsFile(seedsFile);
-  const seeds = seedsOf(options, file);
-  const found = await findFailure(scenario, seeds, bug);
+  const runs = runsOf(scenario, options, file);
+  const found = await findFailure(runs, bug);
   if ('checks' in found) {
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
-    if (typeof options.seeds !== 'object') expectChecked(scenario, seeds.length, found.checks);
+    if (typeof options.seeds !== 'object')
+      expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
     return;
   }
   const { seed, property, verdict } = found.outcome;
@@ -57,15 +63,21 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const look = page ?? `${call}, { ${again}, page: 'run.html' })`;
   const isKept = file !== null && keepSeeds && verdict === 'violation';
   const kept = isKept ? saveSeed(file, seedsFile!, seed, `${scenario.name}: ${property}`) : null;
-  throw new ScenarioFailure(
-    textOf(scenario, found, { reproduce, look, ...(page === undefined ? {} : { page }) }, bug, kept),
-  );
+  throw new ScenarioFailure(textOf(found, { reproduce, look, ...(page === undefined ? {} : { page }) }, bug, kept));
 }
 
-function seedsOf({ seeds = SEEDS, first = '1' }: SeedOptions, file: SeedsFile | null): readonly string[] {
+/** A saved or listed seed may have failed with an earlier planner, so it runs with those planners too. */
+function runsOf(scenario: Scenario, { seeds = SEEDS, first = '1' }: SeedOptions, file: SeedsFile | null): SeedRun[] {
   const chosen = typeof seeds === 'number' ? seedsFrom(first, seeds) : seeds;
   if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
-  return typeof seeds === 'number' && file !== null ? [...new Set([...file.seeds(), ...chosen])] : chosen;
+  const kept = new Set(typeof seeds === 'number' ? file?.seeds() : seeds);
+  const current = { scenario, settings: {} };
+  const earlier = (scenario.swarm === undefined || kept.size === 0 ? [] : earlierPlanners(plannerOf(scenario))).map(
+    (settings) => ({ scenario: withSettings(scenario, settings), settings }),
+  );
+  return [...new Set([...kept, ...chosen])].flatMap((seed) =>
+    [current, ...(kept.has(seed) ? earlier : [])].map((variant) => ({ seed, ...variant })),
+  );
 }
 
 /** Detects CI the same way as vitest and jest. */
@@ -87,8 +99,7 @@ function saveSeed(file: SeedsFile, path: string, seed: string, why: string): str
 }
 
 function textOf(
-  scenario: Scenario,
-  { outcome, small }: FoundFailure,
+  { run: { scenario, settings }, outcome, small }: FoundFailure,
   advice: Parameters<typeof failureText>[2],
   bug: string | undefined,
   kept: string | null,
@@ -96,9 +107,16 @@ function textOf(
   const { seed } = outcome;
   const more = (terminal: Terminal): string[] => [
     ...(small === null ? [] : [shrunkLine(small, `seed ${seed}`, terminal)]),
+    ...(PLANNER_SETTING in settings
+      ? flowed(
+          'planner',
+          `the faults come from an earlier planner; for fuzz, add --set ${PLANNER_SETTING}=${plannerOf(scenario)}`,
+          terminal,
+        )
+      : []),
     ...(kept === null ? [] : wrapped('kept', kept.split(' '), terminal, ' ')),
   ];
   const runIdentity = { scenario, seed, bug, property: undefined, digest: null };
-  const repro = small?.repro ?? outcome.repro ?? reproOf(runIdentity, {}, drawSwarm(scenario, seed).added);
+  const repro = small?.repro ?? outcome.repro ?? reproOf(runIdentity, settings, drawSwarm(scenario, seed).added);
   return failureText(scenario, repro, advice, more);
 }

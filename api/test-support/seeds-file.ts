@@ -13,7 +13,7 @@ const MERGE_MARK = /^(<{7}|\|{7}|={7}|>{7})( |$)/;
 /**
  * A file that lists previously failing seeds, one per line, with the violated property as a comment. Seeds are not tied
  * to a scenario, so scenarios can be renamed freely. Every test in a test file runs all the seeds, which costs only one
- * run per seed.
+ * run per seed and planner.
  */
 export class SeedsFile {
   constructor(private readonly path: string) {}

@@ -1,10 +1,11 @@
 import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
+import { UsageError } from '../../engine/errors.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { countOption, seedOption, workersOption } from '../options.js';
+import { countOption, countOrZeroOption, seedOption, workersOption } from '../options.js';
 
 interface ZooFlags {
   readonly budget: number;
@@ -12,12 +13,19 @@ interface ZooFlags {
   readonly seed: string;
   readonly workers: number;
   readonly shrink: boolean;
+  readonly generic?: boolean;
+  readonly baseline?: boolean;
+  readonly seconds: number;
+  readonly controls: number;
   readonly markdown?: boolean;
   readonly json?: boolean;
 }
 
 const BUDGET = 40;
 const CAMPAIGNS = 5;
+const SECONDS = 60;
+const CONTROLS = 2_000;
+const GENERIC_ONLY = ['baseline', 'seconds', 'controls'];
 
 export function addZoo(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -25,22 +33,45 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
     .summary('measure how quickly fuzzing finds each planted bug')
     .description(
       "Fuzzes each planted bug with its protocol's storms, and each protocol without bugs as a control. Reports how many seeds it takes " +
-        'to find a failure, which property is violated, and how far the failure shrinks.',
+        'to find a failure, which property is violated, and how far the failure shrinks. With --generic, it instead reports the CPU time ' +
+        'to find each bug from a plain scenario with the default swarm, in which nothing is tuned to the bug.',
     )
     .argument('[name...]', 'protocols or planted bugs to test (default: all, which is slow)')
     .option('-n, --budget <seeds>', 'seeds per campaign', countOption, BUDGET)
-    .option('-c, --campaigns <n>', 'campaigns per bug; the median is reported', countOption, CAMPAIGNS)
+    .option(
+      '-c, --campaigns <n>',
+      'campaigns per bug; the median is reported (with --generic: failures per bug)',
+      countOption,
+      CAMPAIGNS,
+    )
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--no-shrink', 'do not shrink failures')
+    .addOption(
+      new Option('--generic', "fuzz each protocol's generic scenario, and measure CPU time").conflicts([
+        'budget',
+        'shrink',
+      ]),
+    )
+    .option('--baseline', 'with --generic: also measure planner 1, and compare')
+    .option('--seconds <n>', 'with --generic: CPU seconds after which a bug counts as missed', countOption, SECONDS)
+    .option(
+      '--controls <seeds>',
+      'with --generic: seeds for each protocol without bugs; 0 skips them',
+      countOrZeroOption,
+      CONTROLS,
+    )
     .option('--markdown', 'print a Markdown table')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink',
+      '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink\n  splitbrain zoo --generic raft --baseline',
     )
-    .action(async (names: string[], flags: ZooFlags) => {
-      done(await zoo(names, flags, context));
+    .action(async (names: string[], flags: ZooFlags, command: Command) => {
+      const misplaced = GENERIC_ONLY.find((name) => command.getOptionValueSource(name) === 'cli');
+      if (flags.generic !== true && misplaced !== undefined)
+        throw new UsageError('option', `--${misplaced} applies only to the generic benchmark`, 'add --generic');
+      done(await (flags.generic === true ? genericZoo : zoo)(names, flags, context));
     });
 }
 
@@ -54,4 +85,18 @@ async function zoo(names: readonly string[], flags: ZooFlags, context: CommandCo
   if (report.interrupted) return EXIT.interrupted;
   if (report.rows.some(isWrong)) return EXIT.violation;
   return report.rows.some(({ bug, undecided }) => bug === null && undecided > 0) ? EXIT.undecided : EXIT.ok;
+}
+
+async function genericZoo(names: readonly string[], flags: ZooFlags, context: CommandContext): Promise<ExitCode> {
+  const { terminal } = context;
+  const { zooSpecimens } = await import('../../node/catalogue/zoo.js');
+  const { runGenericZoo } = await import('../../node/catalogue/generic-zoo.js');
+  const { genericZooMarkdown, genericZooScreen } = await import('../../report/text/generic-zoo-screen.js');
+  const plan = { ...flags, baseline: flags.baseline === true };
+  const report = await runGenericZoo(await zooSpecimens(names), plan, taskOptions(context, flags.workers));
+  if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
+  else terminal.out(flags.markdown === true ? genericZooMarkdown(report) : genericZooScreen(report, terminal));
+  if (report.interrupted) return EXIT.interrupted;
+  if (report.controls.some(({ falseAlarms }) => falseAlarms.length > 0)) return EXIT.violation;
+  return report.controls.some(({ undecided }) => undecided > 0) ? EXIT.undecided : EXIT.ok;
 }

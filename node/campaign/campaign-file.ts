@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { CampaignState } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
-import { campaignName, differenceFrom, type CampaignKey } from './campaign-key.js';
+import { campaignName, differenceFrom, plannerFlagFor, type CampaignKey } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 import { removeAbandoned, writeDurably } from '../files/files.js';
 import { namePart } from './repro-files.js';
@@ -11,6 +11,7 @@ import { namePart } from './repro-files.js';
 const EXTENSION = '.campaign';
 /** The interval between checkpoints. If the machine crashes, at most this much work is lost. */
 const SAVE_EVERY_MS = 2_000;
+const START_AGAIN = 'omit --resume to start a new campaign';
 
 /** The checkpoint file of a running campaign. */
 export class CampaignFile {
@@ -39,21 +40,30 @@ export class CampaignFile {
   async earlier(): Promise<StoredCampaign> {
     const { readCampaign } = await import('./read-campaign.js');
     const { path: folder } = this.folder;
-    const hint = 'omit --resume to start a new campaign';
     const names = namesIn(folder).filter((name) => name.endsWith(EXTENSION));
     const files = names.map((name) => join(folder, name));
     if (files.includes(this.path)) {
       const found = readCampaign(this.path);
       const difference = differenceFrom(this.key, found.key);
       if (difference === null) return found;
-      throw new UsageError('resume', `cannot resume: ${this.path} ${difference}`, hint);
+      throw new UsageError('resume', `cannot resume: ${this.path} ${difference}`, this.hintFor(found.key));
     }
     const others = files.flatMap((file) => {
       const key = peek(file)?.key;
-      return key?.scenario === this.key.scenario ? [`${file} ${differenceFrom(this.key, key)}`] : [];
+      return key?.scenario === this.key.scenario ? [{ file, key, difference: differenceFrom(this.key, key) }] : [];
     });
+    // File names include the settings, so a campaign that is continued with `--set swarm.planner=1` has another name.
+    const same = others.find(({ difference }) => difference === null);
+    if (same !== undefined) return readCampaign(same.file);
+    const closest = others.find(({ key }) => plannerFlagFor(this.key, key) !== null) ?? others[0];
     const none = `cannot resume: no matching campaign in ${folder}`;
-    throw new UsageError('resume', others[0] === undefined ? none : `${none}; ${others[0]}`, hint);
+    if (closest === undefined) throw new UsageError('resume', none, START_AGAIN);
+    throw new UsageError('resume', `${none}; ${closest.file} ${closest.difference}`, this.hintFor(closest.key));
+  }
+
+  private hintFor(found: CampaignKey): string {
+    const flag = plannerFlagFor(this.key, found);
+    return flag === null ? START_AGAIN : `use ${flag} to continue it, or ${START_AGAIN}`;
   }
 
   /** Returns the failing seeds of the saved campaign, even if the code has changed since. */

@@ -1,4 +1,5 @@
 import { extname } from 'node:path';
+import { PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
 import { VERSION } from '../../scenarios/version.js';
 import { codeVersion } from '../loading/code-version.js';
 import type { Settings } from '../../scenarios/index.js';
@@ -12,6 +13,11 @@ export interface CampaignKey {
   readonly scenario: string;
   /** A hash of the scenario's source files, if it is not from the catalogue. See `codeVersion`. */
   readonly code?: string;
+  /**
+   * The version of the planner that generates each seed's faults. It is absent if the scenario has no `swarm`, and in
+   * version 1 of the campaign file, when only planner 1 existed. Both cases compare as planner 1.
+   */
+  readonly planner?: number;
   readonly bug?: string;
   readonly settings: Settings;
   /** The first seed. */
@@ -58,26 +64,42 @@ export function shardText({ shard, of }: Shard): string {
  * 1". Returns null if the keys match.
  */
 export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string | null {
-  const { scenario, version, code, bug, settings, seed, shard } = found;
+  const { scenario, version, code, bug, seed, shard } = found;
   const isSameCode = code !== undefined && code === wanted.code;
   if (scenario !== wanted.scenario && !isSameCode) return `is a campaign for ${scenario}, not ${wanted.scenario}`;
   if (version !== wanted.version) return `was written by splitbrain ${version}, but this is ${wanted.version}`;
   if (code !== wanted.code) return `was written before a change to ${wanted.scenario} or a file that it imports`;
   if (bug !== wanted.bug) return `has ${bugText(bug)}, but ${bugText(wanted.bug)} was expected`;
-  if (settingsText(settings) !== settingsText(wanted.settings))
-    return `has ${settingsText(settings)} instead of ${settingsText(wanted.settings)}`;
+  if (settingsText(found) !== settingsText(wanted))
+    return `has ${settingsText(found)} instead of ${settingsText(wanted)}`;
   if (seed !== wanted.seed) return `starts at seed ${seed}, not ${wanted.seed}`;
   if (shardDescription(shard) !== shardDescription(wanted.shard))
     return `is ${shardDescription(shard)}, not ${shardDescription(wanted.shard)}`;
+  if (plannerIn(found) !== plannerIn(wanted))
+    return `ran with planner ${plannerIn(found)}, not planner ${plannerIn(wanted)}, so its seeds have different faults`;
   return null;
+}
+
+/** Returns the flag that makes `wanted` match `found`, or null if the planner is not their only difference. */
+export function plannerFlagFor(wanted: CampaignKey, found: CampaignKey): string | null {
+  const planner = plannerIn(found);
+  const isOnlyDifference = planner !== plannerIn(wanted) && differenceFrom({ ...wanted, planner }, found) === null;
+  return isOnlyDifference ? `--set ${PLANNER_SETTING}=${planner}` : null;
+}
+
+function plannerIn({ planner = 1 }: CampaignKey): number {
+  return planner;
 }
 
 function bugText(bug: string | undefined): string {
   return bug === undefined ? 'no planted bug' : `the bug ${bug}`;
 }
 
-function settingsText(settings: Settings): string {
-  const each = Object.entries(settings).map(([key, value]) => `--set ${key}=${value}`);
+/** Omits the planner setting if the key records the planner, because it does not matter how that was selected. */
+function settingsText({ settings, planner }: CampaignKey): string {
+  const each = Object.entries(settings)
+    .filter(([key]) => planner === undefined || key !== PLANNER_SETTING)
+    .map(([key, value]) => `--set ${key}=${value}`);
   return each.length === 0 ? 'the default settings' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
 }
 

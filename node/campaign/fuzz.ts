@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { fuzzProgress } from '../../report/text/fuzz-screen.js';
+import { earlierPlanners } from '../../scenarios/swarm/earlier-planners.js';
 import { runCampaign, type CampaignState } from '../../search/fuzz/campaign.js';
 import { withCurrentMessages } from '../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -97,24 +98,33 @@ export function fuzzKnownFirst(
 ): Promise<FuzzResult> {
   return runTask(options, RULES, async (task) => {
     const { out = CAMPAIGN_FOLDER } = options;
-    const key = await keyOf(scenario, options);
+    const key = await keyOf(scenario, options, task);
     checkFolder(out);
     const folder = new CampaignFolder(out, task.log);
     const file = new CampaignFile(folder, key);
     const repros = new ReproFiles(folder, campaignName(key), options.yaml === true ? '.yaml' : '.json');
 
     const failing = known === null ? null : await stillFailing([...known, ...file.failedSeeds()], key, options, task);
-    const state = failing ?? (await search(key, options, file, repros, task));
+    const state = failing?.state ?? (await search(key, options, file, repros, task));
     const interrupted = task.signal.aborted;
     if (failing === null) file.save(state, !interrupted);
     const failures = state.failures.map((failure) => repros.save(failure));
     const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
     const { writeErrors } = folder;
-    return { ...fuzzReport(key, state, failures, small), interrupted, campaign: file.path, writeErrors };
+    return {
+      ...fuzzReport(failing?.key ?? key, state, failures, small),
+      interrupted,
+      campaign: file.path,
+      writeErrors,
+    };
   });
 }
 
-async function keyOf(scenario: string, { seed = '1', bug, set = {}, shard }: FuzzOptions): Promise<CampaignKey> {
+async function keyOf(
+  scenario: string,
+  { seed = '1', bug, set = {}, shard }: FuzzOptions,
+  { executor }: Task,
+): Promise<CampaignKey> {
   checkArgument('scenario', scenario, rules.string);
   if (scenario === '-')
     throw new UsageError(
@@ -127,19 +137,38 @@ async function keyOf(scenario: string, { seed = '1', bug, set = {}, shard }: Fuz
     ...(bug !== undefined && { bug }),
     ...(shard !== undefined && { shard: { shard: shard.index - 1, of: shard.count } }),
   };
-  return campaignKey(scenario, await withPlantedBug(scenario, given));
+  const key = campaignKey(scenario, await withPlantedBug(scenario, given));
+  // A worker loads the scenario, because its code may hang, and this thread could not reload it after a change.
+  const planner = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
+  return planner === null ? key : { ...key, planner };
 }
 
-/** Runs the given seeds, and returns their results if any of them fails. */
+/**
+ * Runs the given seeds with the campaign's planner and then with each earlier one. Returns the results for the first
+ * planner with which a seed fails.
+ */
 async function stillFailing(
   known: readonly string[],
+  current: CampaignKey,
+  options: FuzzOptions,
+  task: Task,
+): Promise<{ readonly key: CampaignKey; readonly state: CampaignState } | null> {
+  for (const settings of [{}, ...earlierPlanners(current.planner ?? 1)]) {
+    const key = { ...current, settings: { ...current.settings, ...settings } };
+    const state = await runListed([...new Set(known)], key, options, task);
+    if (state.failed > 0) return { key, state };
+  }
+  return null;
+}
+
+function runListed(
+  seeds: readonly string[],
   key: CampaignKey,
   { keepGoing }: FuzzOptions,
   task: Task,
-): Promise<CampaignState | null> {
-  const seeds = [...new Set(known)];
+): Promise<CampaignState> {
   const runner = new SeedRunner(key, task);
-  const state = await runCampaign(
+  return runCampaign(
     {
       workers: Math.min(task.workers, seeds.length),
       now: () => performance.now(),
@@ -157,7 +186,6 @@ async function stillFailing(
       failuresMax: keepGoing === true ? Infinity : 1,
     },
   );
-  return state.failed > 0 ? state : null;
 }
 
 async function search(

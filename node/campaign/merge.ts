@@ -6,7 +6,7 @@ import { checkArgument, checkOptions, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
 import { checkFolder } from '../files/files.js';
 import { CampaignFolder } from './campaign-folder.js';
-import { campaignName, differenceFrom, shardText, type Shard } from './campaign-key.js';
+import { campaignName, differenceFrom, plannerFlagFor, shardText, type Shard } from './campaign-key.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
@@ -80,7 +80,11 @@ function checkSameCampaign(shards: readonly ShardFile[]): void {
     const { shard: _, ...wanted } = first.key;
     const { shard: __, ...found } = key;
     const difference = differenceFrom(wanted, found);
-    if (difference !== null) throw new UsageError('merge', `cannot merge ${file} with ${first.file}: it ${difference}`);
+    if (difference !== null) {
+      const flag = plannerFlagFor(found, wanted);
+      const hint = flag === null ? undefined : `run shard ${shardText(place)} again with ${flag}`;
+      throw new UsageError('merge', `cannot merge ${file} with ${first.file}: it ${difference}`, hint);
+    }
     if (place.of !== first.place.of)
       throw new UsageError(
         'merge',

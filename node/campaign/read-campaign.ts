@@ -35,11 +35,12 @@ const failure = z.object({
 
 const campaign = z.object({
   format: z.literal(CAMPAIGN_FORMAT),
-  version: z.literal(CAMPAIGN_VERSION),
+  version: z.literal([1, CAMPAIGN_VERSION]),
   key: z.object({
     version: z.string(),
     scenario: z.string(),
     code: z.string().optional(),
+    planner: z.int().min(1).optional(),
     bug: z.string().optional(),
     settings: z.record(z.string(), z.string()),
     seed: z.string(),

@@ -8,7 +8,7 @@ import { SHRINK_RUNS } from '../defaults.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 
 /** A test subject: a protocol with one planted bug enabled, or with no bug as a control. */
-type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
+export type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
 
 interface ZooPlan {
   /** The number of seeds in each campaign. */
@@ -67,7 +67,7 @@ export function runZoo(
   });
 }
 
-function nameOf({ protocol, bug }: Specimen): string {
+export function nameOf({ protocol, bug }: Specimen): string {
   return bug === null ? `${protocol} without bugs` : `${protocol} ${bug}`;
 }
 

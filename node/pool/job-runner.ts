@@ -68,6 +68,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/verify-job.js')).executeVerify(job, load, host);
     case 'seeds':
       return (await import('../jobs/seeds-job.js')).executeSeeds(job, load, host, progress);
+    case 'planner':
+      return (await import('../jobs/planner-job.js')).executePlanner(job, load);
     case 'repros':
       return (await import('../jobs/repros-job.js')).runRepros(job.repros, load, host);
     case 'write-out':
@@ -87,6 +89,12 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) =>
         post({ type: 'progress', done }),
       );
+    case 'generic-bug':
+    case 'generic-control': {
+      const { executeGenericBug, executeGenericControl } = await import('../jobs/generic-zoo-job.js');
+      const services = { host, shared: progress, onSeeds: (done: number) => post({ type: 'progress', done }) };
+      return job.kind === 'generic-bug' ? executeGenericBug(job, services) : executeGenericControl(job, services);
+    }
     case 'script':
       return (await import('../jobs/script-job.js')).executeScript(job, load, host);
     case 'follow':

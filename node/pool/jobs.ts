@@ -10,6 +10,7 @@ import type {
 } from '../../report/json/reports.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import type { CapReport, Settings } from '../../scenarios/index.js';
+import type { ControlResult, Limits, TimeToFailure } from '../../search/benchmark/time-to-failure.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
 import type { MutantList } from '../../search/mutate/mutant.js';
@@ -77,6 +78,8 @@ export type Job =
       /** Stop each run at the first violation. Runs always stop there if `swarm` is true. */
       readonly online?: boolean;
     }
+  /** Finds out which version of the swarm planner a scenario uses. */
+  | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
   | { readonly kind: 'write-out'; readonly repro: Repro }
   | { readonly kind: 'chain'; readonly repro: Repro }
@@ -116,6 +119,18 @@ export type Job =
       readonly campaigns: readonly (readonly string[])[];
       readonly shrinkRuns: number;
     }
+  /** Measures the CPU time to find a planted bug from the generic scenario, with each planner in turn. */
+  | {
+      readonly kind: 'generic-bug';
+      readonly protocol: string;
+      readonly bug: string;
+      /** The first seed. */
+      readonly seed: string;
+      readonly planners: readonly (1 | 2)[];
+      readonly limits: Limits;
+    }
+  /** Fuzzes the generic scenario with no bug enabled. */
+  | { readonly kind: 'generic-control'; readonly protocol: string; readonly seed: string; readonly seeds: number }
   | { readonly kind: 'script'; readonly file: string; readonly traceFile?: string; readonly htmlFile?: string }
   /** Drives a protocol through the steps of a model. */
   | { readonly kind: 'follow'; readonly trace: string; readonly mapping: string; readonly bug?: string }
@@ -168,6 +183,8 @@ export interface JobResults {
   run: (RunReport & { readonly repro?: Repro }) | ExperimentRunReport;
   replay: ReplayReport;
   seeds: readonly SeedOutcome[];
+  /** Null if the scenario has no `swarm`. */
+  planner: number | null;
   repros: readonly Outcome[];
   'write-out': WrittenOut;
   chain: CausalChain;
@@ -178,6 +195,9 @@ export interface JobResults {
   check: CheckedHistory;
   cap: CapReport;
   zoo: ZooFinding;
+  /** One result per planner, or null if the job was cancelled. */
+  'generic-bug': readonly TimeToFailure[] | null;
+  'generic-control': ControlResult;
   /** The reason why the file cannot be graded, worded to be printed after the file name. Null if the file is valid. */
   submission: string | null;
   /** Null if the job was cancelled. */

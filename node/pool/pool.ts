@@ -41,7 +41,14 @@ function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: nu
 /**
  * The kinds of job that return a partial result when cancelled. Any other job is cancelled by terminating its thread.
  */
-const STOPS_EARLY: ReadonlySet<Job['kind']> = new Set(['seeds', 'trials', 'zoo', 'check']);
+const STOPS_EARLY: ReadonlySet<Job['kind']> = new Set([
+  'seeds',
+  'trials',
+  'zoo',
+  'generic-bug',
+  'generic-control',
+  'check',
+]);
 
 /** The state that a pool shares with its workers. */
 interface PoolState {

@@ -38,6 +38,28 @@ export function threadUsage(thread: number): ThreadUsage | null {
   }
 }
 
+const nap = new Int32Array(new SharedArrayBuffer(4));
+
+/**
+ * Returns the calling thread's CPU time in nanoseconds. Call it only if `hasThreadClock` is true.
+ *
+ * The kernel updates a thread's CPU time at scheduler ticks (up to 4 ms apart) and whenever the thread is descheduled.
+ * Sleeping for a millisecond before reading makes the value exact.
+ */
+export function threadCpuNs(): number {
+  Atomics.wait(nap, 0, 0, 1);
+  return Number(readFileSync('/proc/thread-self/schedstat', 'utf8').split(' ', 1)[0]);
+}
+
+export function hasThreadClock(): boolean {
+  try {
+    // Kernels without CONFIG_SCHED_INFO, and some sandboxes, provide the file but report zeros.
+    return threadCpuNs() > 0;
+  } catch {
+    return false;
+  }
+}
+
 /**
  * A fallback for `threadUsage` that estimates a thread's CPU usage as a fraction of the usage of the whole process. The
  * estimate is deliberately low, because garbage collection and compiler threads also use CPU time.

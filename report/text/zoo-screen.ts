@@ -94,7 +94,13 @@ export function zooMarkdown({ rows, budget }: ZooReport): string {
       foundText(row),
       seedsText(row, budget),
       `\`${row.scenario ?? '–'}\``,
-      (row.says ?? '–').replaceAll('|', '\\|'),
+      row.says ?? '–',
     ]);
-  return [titles, titles.map(() => '---'), ...cells].map((line) => `| ${line.join(' | ')} |`).join('\n');
+  return markdownTable(titles, cells);
+}
+
+export function markdownTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [titles, titles.map(() => '---'), ...rows]
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`)
+    .join('\n');
 }

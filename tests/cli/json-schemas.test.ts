@@ -5,6 +5,7 @@ import { fuzzShape, mergeShape } from '../../report/json/campaign-reports.js';
 import { explainShape } from '../../report/json/explain-report.js';
 import { capShape } from '../../report/json/cap-report.js';
 import { followShape } from '../../report/json/follow-report.js';
+import { genericZooShape } from '../../report/json/generic-zoo-report.js';
 import { gradeShape } from '../../report/json/grade-report.js';
 import { mutateShape } from '../../report/json/mutate-report.js';
 import {
@@ -32,6 +33,7 @@ const shapes = {
   verify: verifyShape,
   cap: capShape,
   zoo: zooShape,
+  'zoo --generic': genericZooShape,
   mutate: mutateShape,
   grade: gradeShape,
   script: scriptShape,
@@ -52,7 +54,7 @@ function schemaOf(name: keyof typeof shapes): string {
 
 describe.each(Object.keys(shapes) as (keyof typeof shapes)[])('the JSON Schema of %s', (name) => {
   it('matches docs/json (update with: npx vitest run tests/cli/json-schemas.test.ts -u)', async () => {
-    await expect(schemaOf(name)).toMatchFileSnapshot(`../../docs/json/${name}.schema.json`);
+    await expect(schemaOf(name)).toMatchFileSnapshot(`../../docs/json/${name.replace(' --', '-')}.schema.json`);
   });
 });
 

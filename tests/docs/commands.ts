@@ -73,7 +73,8 @@ interface Flags {
 /** File names and placeholders are not checked. */
 function wrongName(target: string, { set = {}, bug }: Flags): string | null {
   if (target === '-' || /\.\w+$|[A-Z<]/.test(target)) return null;
-  if (!catalogue.some(({ name }) => name === target)) return `unknown scenario ${target}`;
+  if (!target.endsWith('/generic') && !catalogue.some(({ name }) => name === target))
+    return `unknown scenario ${target}`;
   const found = scenarioNamed(target);
   if (bug !== undefined && bug !== 'NAME' && bug !== 'none' && !(bug in found.protocol.bugs))
     return `${found.protocol.name} has no bug ${bug}`;

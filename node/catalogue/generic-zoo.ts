@@ -1,0 +1,96 @@
+import type { GenericZooControl, GenericZooReport, GenericZooRow } from '../../report/json/generic-zoo-report.js';
+import { genericZooSummary } from '../../report/json/generic-zoo-summary.js';
+import { counted } from '../../report/text/layout.js';
+import { PLANNER_VERSION } from '../../scenarios/swarm/planner-version.js';
+import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
+import type { SubmitOptions } from '../pool/executor.js';
+import { hasThreadClock } from '../pool/thread-time.js';
+import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
+import { nameOf, type Specimen } from './zoo.js';
+
+interface GenericZooPlan {
+  readonly seed: string;
+  /** The CPU seconds after which a bug counts as missed. */
+  readonly seconds: number;
+  /** The number of failures after which a measurement stops. */
+  readonly campaigns: number;
+  /** The number of seeds for each protocol without bugs. */
+  readonly controls: number;
+  /** Whether to measure planner 1 too. */
+  readonly baseline: boolean;
+}
+
+/** Measures the CPU time to find each reachable bug from its protocol's generic scenario, and runs the controls. */
+export function runGenericZoo(
+  specimens: readonly Specimen[],
+  plan: GenericZooPlan,
+  options: TaskOptions,
+): Promise<GenericZooReport> {
+  const begun = performance.now();
+  const unreachable = specimens.flatMap((one) => {
+    const needs = needsOf(one);
+    return needs === undefined ? [] : [{ protocol: one.protocol, bug: one.bug!, needs }];
+  });
+  const jobs = specimens.filter((one) => (one.bug === null ? plan.controls > 0 : needsOf(one) === undefined));
+  return runTask(options, {}, async (task) => {
+    const results = await measureAll(jobs, plan, task);
+    const rows = results.filter((result) => 'bug' in result);
+    const controls = results.filter((result) => 'falseAlarms' in result);
+    return {
+      rows,
+      controls,
+      unreachable,
+      summary: genericZooSummary(rows, { secondsMax: plan.seconds, hasBaseline: plan.baseline }),
+      planner: PLANNER_VERSION,
+      clock: hasThreadClock() ? 'thread' : 'elapsed',
+      seed: plan.seed,
+      secondsMax: plan.seconds,
+      failuresMax: plan.campaigns,
+      seconds: (performance.now() - begun) / 1_000,
+      unfinished: jobs.length - rows.length - controls.filter(({ runs }) => runs === plan.controls).length,
+      interrupted: task.signal.aborted,
+    };
+  });
+}
+
+function needsOf({ protocol, bug }: Specimen): string | undefined {
+  return bug === null ? undefined : UNREACHABLE_BUGS[protocol]?.[bug];
+}
+
+function measureAll(
+  specimens: readonly Specimen[],
+  plan: GenericZooPlan,
+  task: Task,
+): Promise<(GenericZooRow | GenericZooControl)[]> {
+  const total = specimens.length;
+  let done = 0;
+  return mapInParallel(specimens, task, async (specimen) => {
+    const onProgress = (seedsRun: number | null): void => {
+      const text = `zoo   ${done} of ${total}   ${nameOf(specimen)}, ${counted(seedsRun ?? 0, 'seed')}`;
+      task.progress({ stage: 'zoo', done, total, text });
+    };
+    const result = await measure(specimen, plan, task, { signal: task.signal, onProgress });
+    done++;
+    return result;
+  });
+}
+
+/** @returns undefined if the job was cancelled before it had a result */
+async function measure(
+  { protocol, bug }: Specimen,
+  { seed, seconds, campaigns, controls, baseline }: GenericZooPlan,
+  { executor }: Task,
+  options: SubmitOptions,
+): Promise<GenericZooRow | GenericZooControl | undefined> {
+  if (bug === null) {
+    const control = await executor.submit({ kind: 'generic-control', protocol, seed, seeds: controls }, options);
+    return control.runs === 0 ? undefined : { protocol, ...control };
+  }
+  // The baseline runs second, so that compiling the code of the bug itself cannot count against it.
+  const planners = baseline ? ([PLANNER_VERSION, 1] as const) : ([PLANNER_VERSION] as const);
+  const limits = { seconds, failures: campaigns };
+  const results = await executor.submit({ kind: 'generic-bug', protocol, bug, seed, planners, limits }, options);
+  if (results === null) return undefined;
+  const [current, before = null] = results.map((result, i) => ({ planner: planners[i]!, ...result }));
+  return { protocol, bug, current: current!, baseline: before };
+}

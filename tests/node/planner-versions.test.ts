@@ -4,15 +4,13 @@ import { expectNoFailure } from '../../api/testing.js';
 import { fuzzKnownFirst, type FuzzOptions } from '../../node/campaign/fuzz.js';
 import { mergeCampaigns } from '../../node/campaign/merge.js';
 import type { StoredCampaign } from '../../node/campaign/stored-campaign.js';
-import type * as Built from '../../node/index.js';
 import { scenarioNamed, withSettings, type Scenario } from '../../scenarios/index.js';
 import { fuzzSeed } from '../../search/index.js';
 import { counter } from '../api/stores.js';
 import { Workplace } from '../cli/workplace.js';
+import { node } from './built.js';
 
-// Worker threads need the bundle.
-const { WorkerPool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Built;
-const executor = new WorkerPool();
+const executor = new node.WorkerPool();
 const place = new Workplace();
 afterAll(() => Promise.all([place.remove(), executor.close()]));
 

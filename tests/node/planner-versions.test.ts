@@ -74,7 +74,7 @@ describe('a campaign from before planner 2', () => {
 
 describe('a seed that failed with planner 1', () => {
   it('still fails under fuzz --watch', async () => {
-    const [scenario, bug] = ['paxos/generic', 'forgets-promise'];
+    const [scenario, bug] = ['paxos/generic', 'accepts-below-promise'];
     const seed = seedOfPlanner1(scenarioNamed(scenario) as Scenario, bug);
     const { failures } = await campaign(scenario, 'd', { bug, runs: 1, seed }, [seed]);
     expect(JSON.parse(readFileSync(failures[0]!.repro, 'utf8'))).toMatchObject({ seed, settings: PLANNER_1 });

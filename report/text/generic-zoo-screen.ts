@@ -17,8 +17,9 @@ export function genericZooScreen(report: GenericZooReport, terminal: Terminal): 
     const isHere = ({ protocol }: { readonly protocol: string }): boolean => protocol === name;
     const control = controls.find(isHere);
     const cells = rows.filter(isHere).map((row) => [row.bug, ...cellsOf(row, report)]);
+    const note = control === undefined ? '' : paint('dim', `   without planted bugs: ${controlText(control)}`);
     lines.push(
-      `  ${paint('bold', name)}${control === undefined ? '' : `   ${paint('dim', `without planted bugs: ${controlText(control)}`)}`}`,
+      `  ${paint('bold', name)}${note}`,
       ...(control?.falseAlarms ?? []).flatMap(({ seed, message }) => [
         `    ${paint('red', '✗')} seed ${legible(seed)}: ${legible(message)}`,
         `      ${commandLine('fuzz', `${name}/generic`, seed, {})}`,

@@ -36,16 +36,16 @@ export function densePlan(scenario, seed): Swarm {
   const small = typeof scenario.nodes === 'number' && scenario.nodes > 3 && on('few', 0.6);
   const env = small ? { nodes: 3 } : {};
   const names = nodeNames(env.nodes ?? scenario.nodes);
-  const length = w('len.', { micro: 2.5, short: 3, medium: 4, long: 0.7 });
+  const length = w('len.', { micro: 3, medium: 6, long: 0.6, flood: clients ? 0.25 : 0 });
   const W = Math.min(
     end,
     length === 'long'
       ? end
-      : length === 'micro'
-        ? r.logUniform(4 * rtt, L / 5)
-        : length === 'short'
-          ? r.logUniform(L / 5, L * 0.7)
-          : r.logUniform(L * 0.7, L * 2),
+      : length === 'flood'
+        ? r.logUniform(L / 2, L)
+        : length === 'micro'
+          ? r.logUniform(6 * rtt, L * 0.4)
+          : r.logUniform(L * 0.4, L * 2),
   );
   const S = Math.min(L, 2 * W);
   const faults = [];
@@ -139,7 +139,7 @@ export function densePlan(scenario, seed): Swarm {
           {
             do: 'link',
             ...scope,
-            ...(types.length && on('linkTyped', 0.2) ? { types: [r.pick(types)] } : {}),
+            ...(types.length && on('linkTyped', 0.3) ? { types: [r.pick(types)] } : {}),
             rule: on('hold', 0.7) ? { hold: true } : { loss: 1 },
           },
           long(),
@@ -155,7 +155,10 @@ export function densePlan(scenario, seed): Swarm {
     }
   };
   if (allowed.families.length > 0) {
-    const rules = +w('rules.', { 1: 0.7, 2: 1.3, 4: 3, 7: 3, 12: 1.5 });
+    const rules = Math.min(
+      length === 'flood' ? 2 : length === 'long' ? 4 : 9,
+      +w('rules.', { 1: 0.7, 2: 1.5, 4: 4, 7: 3 }),
+    );
     for (let i = 0; i < rules; i++) {
       const when = trigger();
       const acts = [action(when)];
@@ -164,7 +167,7 @@ export function densePlan(scenario, seed): Swarm {
       const gap = Math.max(
         d * (x('gmin', 0.7) + 2 * r.unit()),
         r.logUniform(S / x('gapmin', 50), S / x('gapmax', 4)),
-        W / 40,
+        W / 20,
       );
       const delay = when ? { 0: 0, rtt, far: S / 10 }[w('after.', { 0: 3, rtt: 2, far: 0.6 })] : 0;
       const times = !when ? 1 : when.firstIn ? (on('edgeTwice', 0.2) ? 2 : 1) : +w('times.', { 1: 3, 3: 1, 8: 1 });
@@ -193,7 +196,7 @@ export function densePlan(scenario, seed): Swarm {
         t = next;
       }
     }
-    if (has('partition') && names.length > 2 && on('churn', 0.3)) {
+    if (has('partition') && names.length > 2 && on('churn', 0.4)) {
       const step = r.logUniform(S / 10, S / 3);
       for (let t = Math.floor(step * r.unit()); t < W;) {
         const lasts = Math.min(W - t, 1 + Math.floor(step * (0.3 + 1.4 * r.unit())));
@@ -235,7 +238,7 @@ export function densePlan(scenario, seed): Swarm {
           { weight: p, of: { uniform: [0, r.logUniform(Math.max(3 * rtt, S / 20), S / 2)] } },
         ],
       });
-      const lat = w('lat.', { none: 4, tail: 4, slow: 2 });
+      const lat = w('lat.', { none: 3, tail: 3, slow: length === 'flood' ? 0 : 4 });
       if (lat === 'tail') rule.latency = tail(r.logUniform(3, isDatagram ? 50 : 15));
       if (lat === 'slow') rule.latency = { uniform: [0, r.logUniform(2 * rtt, Math.max(3 * rtt, S / 12))] };
       if (Object.keys(rule).length) faults.push({ do: 'link', rule, at: 0, for: W });
@@ -262,22 +265,23 @@ export function densePlan(scenario, seed): Swarm {
     if (on('extra', 0.25)) opening.extraClients = r.integer(1, 5);
     const think = w('think.', {
       own: 2,
-      fast: length === 'micro' ? 8 : length === 'long' ? 0.5 : 1.5,
-      slow: length === 'micro' ? 0 : 3,
+      fast: length === 'micro' ? 4 : length === 'long' ? 0.2 : 1,
+      slow: length === 'micro' ? 1 : 3,
     });
     if (think !== 'own')
       opening.think = {
         exponential: { mean: think === 'fast' ? r.logUniform(rtt / 5, 2 * rtt) : r.logUniform(S / 25, S / 5) },
       };
     if (on('timeout', 0.7)) opening.timeout = r.logUniform(4 * rtt, Math.min(S / 2, (clients.timeout ?? 1e6) / 2));
-    if (length === 'medium' && on('flood', 0.1)) {
+    if (length === 'flood') {
       opening.extraClients = r.integer(10, 30);
+      delete opening.target;
       opening.think = { exponential: { mean: rtt / 4 } };
       delete opening.keys;
-      opening.timeout = r.logUniform(4 * rtt, 15 * rtt);
+      opening.timeout = r.logUniform(4 * rtt, 20 * rtt);
     }
     const policy = clients.target ?? 'leader';
-    if (policy === 'leader' && on('random', 0.3)) opening.target = 'random';
+    if (policy === 'leader' && length !== 'flood' && on('random', 0.2)) opening.target = 'random';
     added.clients = { opening };
     if (
       allowed.permanent &&
@@ -285,7 +289,7 @@ export function densePlan(scenario, seed): Swarm {
       scenario.progress &&
       names.length > 2 &&
       (policy === 'leader' || policy === 'random') &&
-      on('permanent', 0.12)
+      on('permanent', length === 'flood' ? 0.6 : 0.12)
     ) {
       faults.push({ do: 'crash', whom: { random: r.integer(1, Math.floor((names.length - 1) / 2)) }, at: W + 1 });
       opening.target ??= policy;

@@ -20,6 +20,7 @@ export function copyValue<T extends Plain>(value: T): T {
 
 function copyParts(value: object): Plain {
   if (Array.isArray(value)) return [...(value as Plain[])].map(copyValue);
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value as Uint8Array);
   if (value instanceof Map)
     return new Map([...(value as Map<string, Plain>)].map(([key, item]) => [key, copyValue(item)]));
   if (value instanceof Set) return new Set(value as Set<string>);

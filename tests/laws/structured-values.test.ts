@@ -144,6 +144,13 @@ describe('lists and maps as values', () => {
     ]).toEqual([false, false, false]);
   });
 
+  it('keep their byte arrays when copied', () => {
+    const bytes = Uint8Array.of(1, 2);
+    const [copy] = copyValue([bytes]);
+    expect(copy).toEqual(bytes);
+    expect(copy).not.toBe(bytes);
+  });
+
   it('are compared and shown by content', () => {
     const [ones, others] = [structuredValues(), structuredValues()];
     ones.forEach((one, i) =>

@@ -42,14 +42,18 @@ export function onHeartbeat(
   const { sessions } = node.volatile;
   const before = cluster.version;
   if (life < cluster.lives[from]!) return;
-  const isKnown = sessions.has(from);
   sessions.set(from, node.monotonic());
   if (life > cluster.lives[from]!) {
     // The broker has restarted and no longer knows its followers' progress, so its partitions need a new leader epoch
     // even if it remains their leader.
     change(node, { lives: { ...cluster.lives, [from]: life } });
     elect(node, ({ leader }) => leader === from || leader === null);
-  } else if (!isKnown) elect(node, ({ leader }) => leader === null);
+  } else {
+    // Check on every heartbeat, not only when a session begins: a restarted controller starts with a session for each
+    // broker, and may have stored a partition without a leader.
+    const { uncleanElection } = node.options;
+    elect(node, ({ leader, inSync }) => leader === null && (uncleanElection || inSync.includes(from)));
+  }
   const now = node.durable.cluster!.version;
   if (now !== before) informAll(node);
   else if (version !== now) inform(node, from);

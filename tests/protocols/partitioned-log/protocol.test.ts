@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
+import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
 import { acknowledgements } from '../../../scenarios/experiments/partitioned-log/acknowledgements.js';
 import { runScenario, simulationConfig } from '../../../scenarios/index.js';
 import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { makeScenario } from '../../../scenarios/schema/scenario.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 
@@ -55,4 +57,38 @@ it('a consumer crashes after offset 3, and another consumer resumes at offset 4'
   expect(offsets).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   const commits = events.filter(({ kind, name }) => kind === 'send' && name === 'Commit').map(({ node }) => node);
   expect([commits.indexOf('b'), commits.lastIndexOf('a')]).toEqual([4, 3]);
+});
+
+describe('a controller that restarts while a partition has no leader', () => {
+  // The brokers are isolated until the controller has fenced them all. The last one, n3, stays in the ISR.
+  it.each([
+    ['elects the last in-sync replica', 'n3', {}, []],
+    [
+      'holds an unclean election if that replica is down',
+      'n1',
+      { uncleanElection: true },
+      [{ do: 'crash', whom: 'n3', at: '500ms' }],
+    ],
+  ] as const)('%s', (_, target, options, more) => {
+    const scenario = makeScenario(
+      {
+        name: 'leaderless',
+        summary: 'The controller restarts after it has fenced every broker.',
+        nodes: ['ctrl', 'n1', 'n2', 'n3', 'a'],
+        until: '2500ms',
+        options: { partitions: 1, ...options },
+        script: [{ at: '2s', client: 'c1', request: 'send', args: { key: 'x', value: 1 }, target }],
+        faults: [
+          { do: 'partition', shape: { isolate: ['n1', 'n2'] }, at: '100ms', for: '900ms' },
+          { do: 'partition', shape: { isolate: 'n3' }, at: '300ms', for: '700ms' },
+          { do: 'crash', whom: 'ctrl', at: '900ms', for: '50ms' },
+          ...more,
+        ],
+      },
+      { protocol: partitionedLog },
+    );
+    const { result } = runScenario(scenario, { seed: '1', requireChecks: false });
+    expect(result.marks.get('without-leader')).toBe(1);
+    expect(result.history.map(({ type }) => type)).toEqual(['invoke', 'ok']);
+  });
 });

@@ -73,6 +73,8 @@ const GENERIC: Readonly<Record<string, Fields>> = {
   'partitioned-log': {
     ...cluster,
     nodes: ['ctrl', 'n1', 'n2', 'n3', 'a', 'b'],
+    // Retention deletes records that a lagging consumer has not read, by design.
+    options: { retainedMax: 100_000 },
     clients: clients([{ request: 'send' }], { retry: true }),
   },
   caching: {

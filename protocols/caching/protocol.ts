@@ -1,5 +1,6 @@
 import { defineProtocol, emptyLine } from '../../engine/index.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { countReboot, monotonicAcrossReboots } from '../parts/reboot-clock.js';
 import {
   retryOrFailRequests,
   onDone,
@@ -71,8 +72,9 @@ export const caching = defineProtocol<Caching>({
     connections: emptyLine(),
   }),
 
-  onStart(node) {
-    node.volatile.lastNumber = node.bug('leases-begin-anew') ? 0 : node.monotonic();
+  onStart(node, start) {
+    countReboot(node, start);
+    node.volatile.lastNumber = node.bug('leases-begin-anew') ? 0 : monotonicAcrossReboots(node);
   },
   onConnection: {
     open(node, peer) {

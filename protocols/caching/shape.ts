@@ -162,6 +162,8 @@ export interface Caching {
     machine: KeyValueMachine;
     /** The number of writes that the store has executed. */
     writes: number;
+    /** The number of times that this node has rebooted, if any. It keeps `lastNumber` increasing. */
+    reboots?: number;
   };
   volatile: {
     /**

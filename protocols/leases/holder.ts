@@ -1,4 +1,5 @@
 import { ms, type MessageOfType, type NodeId, type Request } from '../../engine/index.js';
+import { monotonicAcrossReboots } from '../parts/reboot-clock.js';
 import { clock, termAtHolder, type Site } from './lease-clock.js';
 import { compareTokens, showToken, type Leases, type Section } from './shape.js';
 
@@ -117,7 +118,7 @@ function proceed(node: Site): void {
   if (holder.section !== null) return;
   if (holder.waiting.length === 0) return releaseLease(node);
   if (holder.lease === null || !hasEnoughTimeLeft(node)) return holder.isAsking ? undefined : ask(node);
-  holder.lastSection = Math.max(node.monotonic(), holder.lastSection + 1);
+  holder.lastSection = Math.max(monotonicAcrossReboots(node), holder.lastSection + 1);
   const section = { id: holder.lastSection, ref: holder.waiting.shift()!, token: holder.lease.token };
   holder.section = { ...section, value: null, wrote: false };
   node.send(storageOf(node), { type: 'Read', section: section.id, token: section.token });

@@ -1,4 +1,5 @@
 import { ms, type Micros, type Node } from '../../engine/index.js';
+import { monotonicAcrossReboots } from '../parts/reboot-clock.js';
 import type { Leases } from './shape.js';
 
 export type Site = Node<Leases>;
@@ -7,7 +8,7 @@ const MILLION = 1_000_000;
 
 /** Reads the clock that this node uses to measure leases. */
 export function clock(node: Site): Micros {
-  return node.options.clock === 'wall' ? node.wall() : node.monotonic();
+  return node.options.clock === 'wall' ? node.wall() : monotonicAcrossReboots(node);
 }
 
 /** Returns how long the lock service must wait to be sure that a term has expired, even if its clock runs fast. */

@@ -1,6 +1,7 @@
 import { defineProtocol } from '../../engine/index.js';
 import { emptyStorage } from '../parts/fenced-storage.js';
 import { NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
+import { countReboot } from '../parts/reboot-clock.js';
 import { bugs } from './bugs.js';
 import {
   startHolder,
@@ -58,7 +59,8 @@ export const leases = defineProtocol<Leases>({
     holder: { lease: null, isAsking: false, notBefore: 0, section: null, lastSection: 0, waiting: [] },
   }),
 
-  onStart(node) {
+  onStart(node, start) {
+    countReboot(node, start);
     if (node.id === node.members[0]) startLockService(node);
     else if (node.id === node.members[1]) openStorage(node);
     else startHolder(node);

@@ -67,6 +67,8 @@ export interface Leases {
     longestTermMs: number;
     /** The state of the storage node. */
     storage: FencedStorage<Token>;
+    /** The number of times that this node has rebooted, if any. It keeps the lease clock from going back. */
+    reboots?: number;
   };
   volatile: {
     service: {

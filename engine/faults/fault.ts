@@ -111,7 +111,6 @@ export interface Trigger {
   readonly from?: Micros;
   /** Ignores events after this time. */
   readonly until?: Micros;
-  readonly firstIn?: Micros;
 }
 
 /**

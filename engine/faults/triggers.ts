@@ -15,7 +15,6 @@ interface Armed {
   /** The trigger's period, copied for speed: reading it from triggers is slow, because they vary in shape. */
   readonly from: number;
   readonly until: number;
-  readonly firstIn: number;
   /** The number of events of the awaited kind, at any node and time. */
   came: number;
   /** The number of those events that met the trigger's other conditions. */
@@ -33,20 +32,13 @@ interface Fired {
   readonly event: EventId;
 }
 
-/** The faults that wait for events of one kind and name. */
-interface Waiting {
-  readonly faults: readonly Armed[];
-  /** The time of the last such event, by endpoint. */
-  readonly lastAt: (number | undefined)[];
-}
-
 /** Matches the events of a run against the triggers of its faults. */
 export class Triggers {
   /** The faults that are ready to be injected. The fault driver empties this list. */
   readonly fired: Fired[] = [];
   private readonly armed: Armed[] = [];
   /** For each kind of event, the faults that wait for it, indexed by the event's name. Filled in on first use. */
-  private readonly byName: Readonly<Record<'mark' | 'sent' | 'delivered', (Waiting | undefined)[]>> = {
+  private readonly byName: Readonly<Record<'mark' | 'sent' | 'delivered', (Armed[] | undefined)[]>> = {
     mark: [],
     sent: [],
     delivered: [],
@@ -59,8 +51,8 @@ export class Triggers {
   ) {
     faults.forEach((fault, number) => {
       if (fault.when === undefined) return;
-      const { from = 0, until = Infinity, firstIn = 0 } = fault.when;
-      this.armed.push({ fault, number, from, until, firstIn, came: 0, seen: 0, left: fault.times ?? 1 });
+      const { from = 0, until = Infinity } = fault.when;
+      this.armed.push({ fault, number, from, until, came: 0, seen: 0, left: fault.times ?? 1 });
     });
     if (this.armed.length > 0)
       kernel.recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
@@ -72,19 +64,16 @@ export class Triggers {
   }
 
   private notice(kind: number, node: Endpoint, peer: Endpoint, name: InternedString, event: EventId): void {
-    let waiting: Waiting;
+    let waiting: Armed[];
     if (kind === KIND.send) waiting = this.byName.sent[name] ??= this.waitingFor('sent', name);
     else if (kind === KIND.deliver) waiting = this.byName.delivered[name] ??= this.waitingFor('delivered', name);
     else if (kind === KIND.mark) waiting = this.byName.mark[name] ??= this.waitingFor('mark', name);
     else return;
-    if (waiting.faults.length === 0) return;
     const { now } = this.kernel;
-    const gap = now - (waiting.lastAt[node] ?? -Infinity);
-    waiting.lastAt[node] = now;
-    for (const armed of waiting.faults) {
+    for (const armed of waiting) {
       if (armed.left === 0) continue;
       armed.came++;
-      if (now < armed.from || now > armed.until || gap < armed.firstIn) continue;
+      if (now < armed.from || now > armed.until) continue;
       const when = armed.fault.when!;
       if (!this.isAbout(when, node, peer) || ++armed.seen < (when.nth ?? 1)) continue;
       armed.left--;
@@ -92,14 +81,12 @@ export class Triggers {
     }
   }
 
-  private waitingFor(kind: 'mark' | 'sent' | 'delivered', name: InternedString): Waiting {
+  private waitingFor(kind: 'mark' | 'sent' | 'delivered', name: InternedString): Armed[] {
     const text = this.kernel.types.text(name);
-    const isOfNodes = !text.includes(':');
-    const faults = this.armed.filter(({ fault }) => {
+    return this.armed.filter(({ fault }) => {
       const awaited = fault.when![kind];
-      return awaited === text || (awaited === ANY_MARK && (kind === 'mark' || isOfNodes));
+      return awaited === text || (kind === 'mark' && awaited === ANY_MARK);
     });
-    return { faults, lastAt: [] };
   }
 
   private isAbout(when: Trigger, node: Endpoint, peer: Endpoint): boolean {

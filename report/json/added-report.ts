@@ -1,5 +1,6 @@
 import { familyOf } from '../../engine/faults/fault.js';
-import { isLateMessages } from '../../scenarios/run/late-messages.js';
+import { isLateMessages } from '../../scenarios/swarm/late-messages.js';
+import { isEndless } from '../../scenarios/check/progress.js';
 import type { Added } from '../../scenarios/index.js';
 import type { AddedReport } from './reports.js';
 
@@ -14,6 +15,8 @@ export function addedReport({
   script = [],
   network,
   disk,
+  clients,
+  clocks,
 }: Added): AddedReport | undefined {
   const late = faults.some(isLateMessages);
   const others = faults.filter((fault) => !isLateMessages(fault));
@@ -25,6 +28,9 @@ export function addedReport({
     ...(network === undefined ? {} : { network: { ...network } }),
     ...(disk === undefined ? {} : { disk: { ...disk } }),
     ...(script.length === 0 ? {} : { requests: counted(script.map(({ request }) => request)) }),
+    ...(faults.some((fault) => fault.do === 'crash' && isEndless(fault)) && { permanentOutage: true as const }),
+    ...(clocks?.resetOnRestart === true && { clocksReset: true as const }),
+    ...(clients?.opening !== undefined && { openingUntilUs: clients.opening.until }),
   };
   return Object.keys(report).length === 0 ? undefined : report;
 }

@@ -64,6 +64,9 @@ export const added = z
       .describe('Network settings that apply until the end of the run'),
     disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
+    permanentOutage: z.literal(true).optional().describe('Present if nodes were crashed and never restarted'),
+    clocksReset: z.literal(true).optional().describe('Present if monotonic clocks start again from 0 on a restart'),
+    openingUntilUs: z.int().optional().describe('The time until which the clients had different settings'),
   })
   .describe('The faults, requests and settings that the swarm added to the scenario');
 

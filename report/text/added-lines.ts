@@ -10,10 +10,14 @@ import { wrapped } from './layout.js';
 export function addedLines(added: AddedReport | undefined, terminal: Terminal): string[] {
   if (added === undefined) return [];
   const { nodes, options = {}, faults, lateMessages, network, disk, requests } = added;
+  const { permanentOutage, clocksReset, openingUntilUs } = added;
   const parts = [
     ...(nodes === undefined ? [] : [`${nodes} nodes`]),
     ...Object.entries(options).map(([name, value]) => `${name} ${JSON.stringify(value)}`),
     ...times(faults),
+    ...(permanentOutage === true ? ['a permanent outage'] : []),
+    ...(clocksReset === true ? ['restarts reset monotonic clocks'] : []),
+    ...(openingUntilUs === undefined ? [] : [`other client settings until ${formatDuration(openingUntilUs)}`]),
     ...(lateMessages === true ? ['late messages'] : []),
     ...(network === undefined ? [] : [`network (${networkText(network)})`]),
     ...(disk === undefined ? [] : [`disks (${diskText(disk)})`]),

@@ -32,6 +32,9 @@ const GENERIC: Readonly<Record<string, Fields>> = {
   raft: store,
   paxos: {
     ...cluster,
+    // After a long outage, a proposer backs off for up to 6.4 s.
+    progress: '7s',
+    until: '21s',
     clients: clients([{ request: 'propose', args: { value: '$unique' } }], { target: 'random', retry: true }),
   },
   'multi-paxos': store,

@@ -1,3 +1,4 @@
+import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { formatDuration } from '../../engine/time.js';
 import { nearestName } from '../../checkers/values.js';
@@ -37,6 +38,7 @@ function whyIdle({ fault, came, stage, missing, roles }: IdleFault, { marks }: R
   if (when !== undefined && came === 0) {
     if (when.mark === undefined)
       return `no ${when.sent ?? when.delivered!} was ${when.sent === undefined ? 'delivered' : 'sent'}`;
+    if (when.mark === ANY_MARK) return 'no mark occurred';
     const names = [...marks.keys()];
     const like = nearestName(when.mark, names);
     const meant = like === undefined ? '' : `; did you mean ${like}?`;

@@ -30,7 +30,6 @@ const trigger = z.strictObject({
   nth: count.optional().describe('Triggers on the nth matching event, counting from 1. Default: 1'),
   from: duration.optional(),
   until: duration.optional(),
-  firstIn: duration.optional(),
 });
 
 const timing = {

@@ -22,6 +22,11 @@ export function missingNodes(data: ScenarioData): Problem[] {
   );
 }
 
+/** True if a string or key in the value names a node that a cluster of this size does not have. */
+export function namesNodeAbove(value: unknown, size: number): boolean {
+  return namesIn(value, []).some(({ name }) => Number(name.slice(1)) > size);
+}
+
 type Path = readonly (string | number)[];
 
 /** Finds the strings and keys that are node names, such as n5. */

@@ -241,7 +241,7 @@ const swarm = z
       .boolean()
       .optional()
       .describe(
-        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number and families is not set",
+        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number",
       ),
     late: z
       .boolean()

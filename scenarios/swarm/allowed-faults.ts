@@ -19,6 +19,6 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
     families: swarmFamilies({ families: swarm.families ?? model.families }),
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
     disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
-    permanent: swarm.permanent ?? model.permanent ?? (typeof nodes === 'number' && swarm.families === undefined),
+    permanent: swarm.permanent ?? model.permanent ?? typeof nodes === 'number',
   };
 }

@@ -31,8 +31,24 @@ export class PlanRandom {
     return items[this.integer(0, items.length - 1)]!;
   }
 
+  /** Returns the items in a random order. */
+  shuffled<T>(items: readonly T[]): T[] {
+    return items
+      .map((item) => ({ item, key: this.unit() }))
+      .sort((a, b) => a.key - b.key)
+      .map(({ item }) => item);
+  }
+
+  /** Returns at most `count` of the items, chosen at random, in their original order. */
+  sample<T>(items: readonly T[], count: number): readonly T[] {
+    if (items.length <= count) return items;
+    const kept = new Set(this.shuffled(items).slice(0, count));
+    return items.filter((item) => kept.has(item));
+  }
+
+  /** Picks an item with a probability proportional to its weight. At least one weight must be positive. */
   weighted<T>(items: readonly (readonly [weight: number, item: T])[]): T {
     let left = this.unit() * items.reduce((sum, [weight]) => sum + weight, 0);
-    return (items.find(([weight]) => (left -= weight) < 0) ?? items.at(-1)!)[1];
+    return (items.find(([weight]) => (left -= weight) < 0) ?? items.findLast(([weight]) => weight > 0)!)[1];
   }
 }

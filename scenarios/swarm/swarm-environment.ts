@@ -12,9 +12,9 @@ type Environment = Pick<Added, 'nodes' | 'options' | 'clients' | 'clocks'>;
  * appear sooner in small configurations. For example, in a three-node cluster two votes are enough to elect a leader,
  * and if a snapshot is taken after every two entries, every fault coincides with a snapshot.
  */
-export function drawEnvironment(dice: Dice, scenario: Scenario, nodesMin = scenario.swarm?.nodesMin): Environment {
-  const { nodes, options = {}, protocol } = scenario;
-  const count = typeof nodes === 'number' ? drawCount(dice, nodesMin ?? nodes, nodes) : undefined;
+export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
+  const { nodes, swarm = {}, options = {}, protocol } = scenario;
+  const count = typeof nodes === 'number' ? drawCount(dice, swarm.nodesMin ?? nodes, nodes) : undefined;
   const usual = { ...(protocol.options as Options), ...options };
   const drawn = optionsToTry(dice, scenario)
     .flatMap((together) => Object.entries(together))

@@ -10,12 +10,10 @@ import type {
 import { familyOf } from '../../engine/faults/fault.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { addedBy } from '../run/added.js';
-import { administratorRequests } from '../run/administrators.js';
 import { Dice } from './seeded-draws.js';
-import { lateMessages } from '../run/late-messages.js';
+import { DISK_FAULTS } from './fault-actions.js';
+import { optionalAdditions } from './optional-additions.js';
 import { drawEnvironment } from './swarm-environment.js';
-import { powerCuts, tearingDisk } from '../run/power-cuts.js';
-import { clientsOf } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { Swarm } from './swarm.js';
 import { allowedFaults } from './allowed-faults.js';
@@ -42,26 +40,17 @@ export function uniformPlan(scenario: Scenario, seed: string): Swarm {
   const count = families.length === 0 ? 0 : dice.integer('faults', 1, profile.faultsMax ?? FAULTS_MAX);
   const drawn = Array.from({ length: count }, (_, i) => dice.pick(`fault ${i}`, families));
   const faults = drawn.map((family, i) => planner.fault(family, i));
-  const late = profile.late === true && dice.chance('late', 0.5) ? lateMessages(dice, scenario, allowed) : [];
-  const cuts = powerCuts(dice, profile.powerCutsAfter ?? [], until);
-  const all = [...faults, ...late, ...cuts];
-  const perfect = scenario.disk === undefined;
+  const optional = optionalAdditions(dice, scenario, allowed, faults);
   return {
     allowed,
     families,
-    drawn: [...drawn, ...[...late, ...cuts].map(familyOf)],
+    drawn: [...drawn, ...optional.faults.map(familyOf)],
     added: addedBy({
       ...drawEnvironment(dice, scenario),
-      faults: all,
+      faults: [...faults, ...optional.faults],
       network: planner.network(families.includes('link'), duplicates),
-      disk: perfect && cuts.length > 0 ? tearingDisk(dice) : planner.disk(disk),
-      script: administratorRequests(
-        dice,
-        profile.requests ?? [],
-        all,
-        clientsOf(scenario).length,
-        FAULT_PERIOD * until,
-      ),
+      disk: optional.disk ?? planner.disk(disk),
+      script: optional.script,
     }),
   };
 }
@@ -174,7 +163,7 @@ class Planner {
   }
 
   private diskFault(number: number, whom: Whom, times: Pick<Fault, 'at' | 'for'>): Fault {
-    const how = this.dice.pick(`disk ${number}`, ['slow', 'corrupt', 'full', 'unreadable', 'misdirected'] as const);
+    const how = this.dice.pick(`disk ${number}`, DISK_FAULTS);
     return { do: 'disk', whom, how, ...times };
   }
 }

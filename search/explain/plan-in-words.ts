@@ -1,3 +1,4 @@
+import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type {
   Distribution,
   Fault,
@@ -47,7 +48,8 @@ export function operationInWords({ client, request, args, target, at }: Scripted
 
 /** Describes a trigger: `the 2nd truncated-log of n1`, `the first delivery of Prepare at n2`. */
 function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
-  const event = mark ?? (sent === undefined ? `delivery of ${delivered}` : `send of ${sent}`);
+  const event =
+    mark === ANY_MARK ? 'mark' : (mark ?? (sent === undefined ? `delivery of ${delivered}` : `send of ${sent}`));
   const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${whomInWords(node)}`;
   const since = from === 0 ? '' : ` since ${formatDuration(from)}`;
   return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
@@ -58,7 +60,7 @@ function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trig
  * exact.
  */
 export function clocksInWords(clocks: RunPlan['clocks']): string {
-  const { offsetMax = 50_000, driftPpmMax = 50, perNode = {} } = clocks ?? {};
+  const { offsetMax = 50_000, driftPpmMax = 50, perNode = {}, resetOnRestart = false } = clocks ?? {};
   const most = [
     offsetMax === 0 ? [] : `offsets of up to ${formatDuration(offsetMax)}`,
     driftPpmMax === 0 ? [] : `drift of up to ${speedInWords(driftPpmMax)}`,
@@ -68,7 +70,7 @@ export function clocksInWords(clocks: RunPlan['clocks']): string {
     const ahead = offset === 0 ? [] : `is ${formatDuration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
     return [speed, ahead].flat().length === 0 ? [] : `${name} ${[speed, ahead].flat().join(' and ')}`;
   });
-  const all = own.flat().length > 0 ? own.flat() : most;
+  const all = [...(own.flat().length > 0 ? own.flat() : most), ...(resetOnRestart ? ['reset on restart'] : [])];
   return all.length === 0 ? '' : `clocks: ${all.join(', ')}`;
 }
 

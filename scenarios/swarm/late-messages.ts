@@ -1,7 +1,7 @@
 import type { Distribution, Fault, FaultFamily, Micros, Whom } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { Dice } from '../swarm/seeded-draws.js';
+import type { Dice } from './seeded-draws.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /**
@@ -44,7 +44,7 @@ export function lateMessages(
       ...(from === undefined ? {} : { from }),
       ...(to === undefined ? {} : { to }),
       ...(types === undefined ? {} : { types }),
-      rule: { latency: withTail(latency!, percent) },
+      rule: { latency: withTail(latency!, percent, LATE) },
       at,
       for: lasts,
     };
@@ -52,16 +52,17 @@ export function lateMessages(
   return [...tails, ...disturbance(dice, at, lasts, allowed)];
 }
 
-/** True for the fault that `lateMessages` adds. No other generated fault uses a latency mixture. */
+/** True for a generated fault that makes some messages late. No other generated fault uses a latency mixture. */
 export function isLateMessages(fault: Fault): boolean {
   return fault.do === 'link' && fault.rule.latency !== undefined && 'mixture' in fault.rule.latency;
 }
 
-function withTail(usual: Distribution, percent: number): Distribution {
+/** Returns a latency that is `late` for this percentage of the messages, and `usual` for the others. */
+export function withTail(usual: Distribution, percent: number, late: Distribution): Distribution {
   return {
     mixture: [
       { weight: 100 - percent, of: usual },
-      { weight: percent, of: LATE },
+      { weight: percent, of: late },
     ],
   };
 }

@@ -1,6 +1,6 @@
 import type { DiskConfig, Fault, Micros, Whom } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { Dice } from '../swarm/seeded-draws.js';
+import type { Dice } from './seeded-draws.js';
 
 const CUTS_MAX = 4;
 /**

@@ -1,0 +1,107 @@
+import type { Action, Micros, PartitionShape, Trigger, Whom } from '../../engine/index.js';
+import { US_PER_MS } from '../../engine/time.js';
+import { ifAllowed, type PlanFrame } from './plan-frame.js';
+
+/** A fault without a time. */
+export interface TimedAction {
+  readonly action: Action;
+  /** The typical duration. Each injection lasts between half and one and a half times as long. */
+  readonly duration: Micros;
+}
+
+const ONE: Whom = { random: 1 };
+
+/**
+ * Draws an action from the allowed families. It usually aims at the node where the trigger event happened. This finds
+ * a protocol's important nodes without knowing its roles: the node that sends `AppendEntries` is a leader.
+ *
+ * @param victim a node that several of the run's faults may aim at
+ */
+export function drawAction(frame: PlanFrame, when: Trigger | null, victim: string): TimedAction {
+  const { random, roundTrip, longest } = frame;
+  const whom = when === null ? timedTarget(frame, victim) : triggeredTarget(frame, when, victim);
+  const orAll = (probability: number): Whom => (random.chance(probability) ? 'all' : whom);
+  const duration = random.chance(0.85)
+    ? random.logUniform(longest / 16, longest / 2)
+    : random.logUniform(roundTrip, longest);
+  const lasting = (action: Action): TimedAction => ({ action, duration });
+  return random.weighted<() => TimedAction>([
+    // The node is back while its messages, and the replies to them, are still in flight.
+    [
+      ifAllowed(frame, 'crash', 3),
+      () => ({ action: { do: 'crash', whom: orAll(0.12) }, duration: random.logUniform(roundTrip / 20, roundTrip) }),
+    ],
+    [ifAllowed(frame, 'crash', 1.5), () => lasting({ do: 'crash', whom: orAll(0.1) })],
+    [ifAllowed(frame, 'partition', 3), () => lasting({ do: 'partition', shape: drawShape(frame, whom) })],
+    [ifAllowed(frame, 'link', 2), () => lasting(linkAction(frame, whom))],
+    // After a pause of all nodes, their overdue timers fire together, so several of them start an election at once.
+    [ifAllowed(frame, 'pause', 0.9), () => lasting({ do: 'pause', whom: orAll(0.3) })],
+    [ifAllowed(frame, 'pause', 0.1), () => lasting(slowAction(frame, whom))],
+    [ifAllowed(frame, 'clock', 0.3), () => lasting(clockAction(frame, whom))],
+    [ifAllowed(frame, 'disk', 1), () => lasting({ do: 'disk', whom, how: random.pick(DISK_FAULTS) })],
+    [ifAllowed(frame, 'membership', 1), () => lasting({ do: 'restart', whom })],
+  ])();
+}
+
+/** The kinds of damage in the `disk` family. */
+export const DISK_FAULTS = ['slow', 'corrupt', 'full', 'unreadable', 'misdirected'] as const;
+
+function timedTarget({ random }: PlanFrame, victim: string): Whom {
+  return random.weighted<Whom>([
+    [4, ONE],
+    [2, victim],
+    [1.5, { random: 2 }],
+  ]);
+}
+
+function triggeredTarget({ random, types }: PlanFrame, { sent, delivered }: Trigger, victim: string): Whom {
+  const hasPeer = types.some((type) => type === sent || type === delivered);
+  return random.weighted<Whom>([
+    [8, 'subject'],
+    [hasPeer ? 2 : 0, 'peer'],
+    [1.5, ['subject', { random: 1, of: { not: 'subject' } }]],
+    [0.7, { not: 'subject' }],
+    [1, ONE],
+    [0.7, victim],
+    [0.7, { random: 2 }],
+  ]);
+}
+
+function drawShape({ random }: PlanFrame, whom: Whom): PartitionShape {
+  return random.weighted<PartitionShape>([
+    [6, { isolate: whom }],
+    [1.5, { from: whom, to: 'all' }],
+    [1, { from: 'all', to: whom }],
+    [1, { halves: true }],
+    [1, { bridge: ONE }],
+    [0.25, { hub: whom }],
+    [0.25, { ring: 'majorities' }],
+    [0.25, { chain: true }],
+  ]);
+}
+
+function linkAction({ random, types }: PlanFrame, whom: Whom): Action {
+  const scope = random.weighted<Pick<Extract<Action, { do: 'link' }>, 'from' | 'to' | 'bothWays'>>([
+    [2, { from: whom, to: 'all' }],
+    [2, { from: 'all', to: whom }],
+    [2, { from: whom, to: ONE }],
+    [2, { from: ONE, to: whom }],
+    [1, { from: whom, to: ONE, bothWays: true }],
+  ]);
+  return {
+    do: 'link',
+    ...scope,
+    ...(types.length > 0 && random.chance(0.3) && { types: [random.pick(types)] }),
+    rule: random.chance(0.7) ? { hold: true } : { loss: 1 },
+  };
+}
+
+function slowAction({ random, roundTrip }: PlanFrame, whom: Whom): Action {
+  return { do: 'slow', whom, processing: { exponential: { mean: random.logUniform(roundTrip / 10, 2 * roundTrip) } } };
+}
+
+function clockAction({ random }: PlanFrame, whom: Whom): Action {
+  return random.chance(0.4)
+    ? { do: 'clock', whom, jump: random.integer(-5_000, 5_000) * US_PER_MS }
+    : { do: 'clock', whom, driftPpm: random.integer(-200_000, 200_000) };
+}

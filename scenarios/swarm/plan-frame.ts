@@ -1,0 +1,96 @@
+import type { FaultFamily, Micros } from '../../engine/index.js';
+import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import { compileDistribution } from '../../engine/random/distribution.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { AllowedFaults } from './allowed-faults.js';
+import type { PlanRandom } from './plan-random.js';
+
+/**
+ * The kinds of run. `brief` and `short` runs are cheap, and find most bugs. A `long` run goes on to the end of the
+ * scenario, so it performs the checks that need a complete run. A `flood` has many clients and few faults, and reaches
+ * thresholds such as the log size at which a snapshot is taken.
+ */
+export type RunKind = 'brief' | 'short' | 'long' | 'flood';
+
+/** The period in which a run's faults are active, and the time scales from which their durations are drawn. */
+export interface FaultWindow {
+  readonly kind: RunKind;
+  readonly begin: Micros;
+  /** All temporary faults have ended by this time. */
+  readonly end: Micros;
+  /** The typical round trip time, which is the lower end of the time scales. */
+  readonly roundTrip: Micros;
+  /** The upper end of the time scales. */
+  readonly longest: Micros;
+}
+
+/** Everything that the parts of the dense planner share for one seed. */
+export interface PlanFrame extends FaultWindow {
+  readonly scenario: Scenario;
+  readonly random: PlanRandom;
+  readonly allowed: AllowedFaults;
+  /** The names of the nodes in this run. */
+  readonly nodes: readonly string[];
+  /** The types of the messages between nodes. */
+  readonly types: readonly string[];
+  readonly isDatagram: boolean;
+}
+
+/** Faults end within this fraction of a scenario's length, which leaves the rest for recovery. */
+const FAULT_PERIOD_MAX = 0.8;
+/** Faults may use this fraction even if the clients stop earlier, because there would otherwise be nothing to test. */
+const FAULT_PERIOD_MIN = 0.3;
+/** The round trip time that is assumed for a network without latency. */
+const ROUND_TRIP_MIN: Micros = 100;
+
+/** Returns `weight` if the family is allowed, and otherwise 0. */
+export function ifAllowed({ allowed }: PlanFrame, family: FaultFamily, weight: number): number {
+  return allowed.families.includes(family) ? weight : 0;
+}
+
+/**
+ * True if the scenario fixes when things happen. Such a run keeps the scenario's length and workload, because its own
+ * faults and operations were written for them.
+ */
+export function hasOwnTimeline({ faults = [], script = [], swarm = {} }: Scenario): boolean {
+  const { late, requests = [], powerCutsAfter = [] } = swarm;
+  return late === true || faults.length + script.length + requests.length + powerCutsAfter.length > 0;
+}
+
+/**
+ * Draws the fault window of a seed. The planner does not know the protocol's timeouts. It assumes that they lie between
+ * the round trip time and the progress limit, because a limit is normally a few timeouts long.
+ */
+export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow {
+  const { until, clients, progress = until / 5 } = scenario;
+  const limit = Math.min(progress, until / 3);
+  const roundTrip = roundTripOf(scenario);
+  const lastChecked = Math.min(FAULT_PERIOD_MAX * until, (clients?.stop ?? until) - limit);
+  const last = Math.floor(Math.max(FAULT_PERIOD_MIN * until, lastChecked));
+  const isOwn = hasOwnTimeline(scenario);
+  // A run that cannot end early costs the same whatever its window, so it favours long windows.
+  const kind = random.weighted<RunKind>([
+    [3, 'brief'],
+    [6, 'short'],
+    [isOwn ? 6 : 0.6, 'long'],
+    [isOwn || clients === undefined ? 0 : 0.25, 'flood'],
+  ]);
+  const lengths = {
+    brief: [6 * roundTrip, 0.4 * limit],
+    short: [0.4 * limit, 2 * limit],
+    flood: [0.5 * limit, limit],
+    long: [last, last],
+  } as const;
+  const length = Math.min(last, random.logUniform(lengths[kind][0], lengths[kind][1]));
+  const begin = isOwn ? random.integer(0, last - length) : Math.min(clients?.start ?? 0, last - length);
+  return { kind, begin, end: begin + length, roundTrip, longest: Math.min(limit, 2 * length) };
+}
+
+/** Returns twice the median latency of the slowest link. */
+function roundTripOf({ network = {} }: Scenario): Micros {
+  const latencies = [
+    network.latency ?? DEFAULT_LATENCY,
+    ...(network.links ?? []).flatMap(({ latency }) => latency ?? []),
+  ];
+  return latencies.reduce((most, one) => Math.max(most, 2 * compileDistribution(one).sample(0.5)), ROUND_TRIP_MIN);
+}

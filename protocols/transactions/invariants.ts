@@ -40,12 +40,15 @@ const noDeadlockLasts: Invariant<Transactions> = invariant({
   vacuous: ({ hasInput }) => (hasInput ? null : 'no transaction waited for a lock'),
   afterStep(memory, node) {
     const { running, locks } = node.volatile;
-    for (const [id, { waitsFor }] of running) {
-      if (waitsFor === null) continue;
-      memory.hasInput = true;
-      const cycle = deadlockThrough(locks, running, id);
-      if (cycle !== null)
-        return `unresolved deadlock: ${cycle.map((one) => `T${one}`).join(', ')} are waiting for each other`;
+    // Within one queue, transactions wait only for those ahead of them, so every cycle includes a lock holder.
+    for (const { holders, queue } of locks.values()) {
+      memory.hasInput ||= queue.length > 0;
+      for (const { id } of holders) {
+        const cycle = deadlockThrough(locks, running, id);
+        if (cycle === null) continue;
+        const names = cycle.sort((a, b) => a - b).map((one) => `T${one}`);
+        return `unresolved deadlock: ${names.join(', ')} are waiting for each other`;
+      }
     }
     return null;
   },

@@ -124,7 +124,7 @@ export class Choices {
   ) {
     this.log = options.record === true ? emptyChoiceLog() : null;
     this.replaying = options.replay ?? null;
-    this.overrides = options.overrides ?? null;
+    this.overrides = options.overrides?.size === 0 ? null : (options.overrides ?? null);
     this.missingIsDull = options.missing === 'dull';
     this.rarely = options.rarely ?? RARELY;
     this.revise = options.revise;
@@ -220,7 +220,7 @@ export class Choices {
   }
 
   private overrideOf(name: string, number: number): number | 'dull' | undefined {
-    if (this.isForked || this.overrides === null || this.overrides.size === 0) return undefined;
+    if (this.isForked || this.overrides === null) return undefined;
     const key = keyIn(name, number);
     const override = this.overrides.get(key);
     if (override !== undefined) this.used.add(key);

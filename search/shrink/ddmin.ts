@@ -9,7 +9,7 @@ export type FirstThatFails<T> = (candidates: readonly T[]) => Promise<number>;
  * Unlike the original algorithm, this version does not start over after removing a chunk, but continues with the next
  * chunk. This saves a few hundred runs on long lists.
  *
- * @param finest the smallest chunk size to try
+ * @param finest the smallest chunk size to try. Above 1, the result is not minimal anyway, so each size is tried once.
  */
 export async function ddmin<T>(
   items: readonly T[],
@@ -32,7 +32,7 @@ export async function ddmin<T>(
       at = starts[found]!;
     }
     if (size > finest) size = Math.ceil(size / 2);
-    else if (kept.length === before) return kept;
+    else if (finest > 1 || kept.length === before) return kept;
   }
   return kept;
 }

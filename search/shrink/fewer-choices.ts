@@ -33,6 +33,12 @@ const COARSE_PASSES: readonly (readonly [order: Order, parts: number])[] = [
 /** Resets every random choice to its default, except the choices that are necessary for the failure. */
 export async function fewerChoices(search: Search): Promise<void> {
   const before = search.checkpoint();
+  // A liveness failure may depend on the choices of its recovery period, which cannot be copied. If it disappears even
+  // though all other choices are kept, there is no point in trying thousands of subsets.
+  if (before.best.others !== 'dull' && before.outcome.isMissing) {
+    const extremes = [{}, await search.choices()].map((choices) => search.withChoices(choices));
+    if ((await search.take(extremes)) < 0) return;
+  }
   for (const [order, parts] of COARSE_PASSES) {
     const choices = await search.choices();
     const nonDefault = nonDefaultChoices(choices).sort(order);
@@ -53,7 +59,18 @@ async function resetChoices(
   function* candidates(lists: readonly (readonly NonDefaultChoice[])[]): Generator<Candidate> {
     for (const list of lists) yield search.withChoices(defaultsExcept(all, list));
   }
-  await search.checkingLast(() => ddmin(nonDefault, (lists) => search.take(candidates(lists)), finest));
+  await search.checkingLast(async () => {
+    // Resetting one choice can add overrides, if the run then copies another choice several times.
+    let fewest = search.best.others === 'dull' ? search.checkpoint() : null;
+    const first = async (lists: readonly (readonly NonDefaultChoice[])[]): Promise<number> => {
+      const found = await search.take(candidates(lists));
+      if (found >= 0 && (fewest === null || overrideCount(search.best) <= overrideCount(fewest.best)))
+        fewest = search.checkpoint();
+      return found;
+    };
+    await ddmin(nonDefault, first, finest);
+    if (fewest !== null) search.restore(fewest);
+  });
 }
 
 /** Round values, in ascending order. */

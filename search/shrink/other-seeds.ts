@@ -3,7 +3,9 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;
-const SEEDS_OF_SMALL_PLAN = 64;
+/** The search for an earlier failure ends after this many seeds in a row have passed. */
+const PATIENCE = 8;
+const SEEDS_OF_SMALL_PLAN = 32;
 /**
  * The shrinker switches to another seed only if the new run fails within this fraction of the time that the current run
  * takes to fail.
@@ -19,7 +21,9 @@ const EARLIER_FRACTION = 0.6;
 export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promise<void> {
   for (let first = 1; first <= SEEDS_OF_STORM;) {
     const plan = { ...drawn, until: Math.floor(EARLIER_FRACTION * search.outcome.at) };
-    const place = await search.take(range(first, SEEDS_OF_STORM).map((roll) => search.withSeed(roll, plan)));
+    const place = await search.take(
+      range(first, Math.min(first + PATIENCE - 1, SEEDS_OF_STORM)).map((roll) => search.withSeed(roll, plan)),
+    );
     if (place < 0) return;
     first += place + 1;
   }
@@ -33,7 +37,7 @@ export async function takeSeed(search: Search, untilMax: Micros): Promise<void> 
   const { best } = search;
   if (best.others !== 'dull' || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;
   const longer = { ...best.plan, until: Math.min(untilMax, 2 * best.plan.until) };
-  await search.take(range(1, SEEDS_OF_SMALL_PLAN).map((roll) => search.withSeed(roll, longer)));
+  await search.take(range(0, SEEDS_OF_SMALL_PLAN).map((roll) => search.withSeed(roll, longer)));
 }
 
 function range(first: number, last: number): number[] {

@@ -13,8 +13,8 @@ const SPACINGS = [
   { gap: US_PER_SECOND, isShort: true },
   { gap: US_PER_SECOND, isShort: false },
 ];
-/** Plans with up to this many entries are tried in every order (at most 24 permutations). */
-const REORDERED_MAX = 4;
+/** Plans with up to this many entries are tried in every order (at most 6 permutations). */
+const REORDERED_MAX = 3;
 
 /**
  * Returns plans in which operations and faults happen one at a time, with a gap between them. Suppose a read overtook a

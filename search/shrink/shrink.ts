@@ -1,11 +1,20 @@
 import type { Fault, Micros } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
+import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { ddmin } from './ddmin.js';
 import { edit } from './edit.js';
 import { fewerChoices, roundChoices } from './fewer-choices.js';
 import { planEntries, entryCount, withEntries, withOption, type PlanEntry } from './plan-entries.js';
-import { COARSE_SIMPLIFICATIONS, FINE_SIMPLIFICATIONS, roundEnd, type Simplification } from './simplify-plan.js';
+import {
+  COARSE_SIMPLIFICATIONS,
+  COSMETIC_SIMPLIFICATIONS,
+  FINE_SIMPLIFICATIONS,
+  roundEnd,
+  withDurations,
+  type Simplification,
+} from './simplify-plan.js';
 import { pauseInsteadOfWork } from './pause-instead-of-work.js';
 import { withoutIdleTimes } from './idle-times.js';
 import { asNetworkSetting, mergedLinks } from './merged-links.js';
@@ -21,8 +30,16 @@ import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkSt
 const ROUNDS_MAX = 4;
 /** A plan with at most this many faults and operations is easy to read. */
 const FEW = 12;
+/** A plan with at most this many faults and operations is worth keeping even if no seed makes it fail. */
+const FRAGILE_MAX = 5;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
+/**
+ * A candidate runs past the time of the current failure by `SLACK` plus this fraction of that time. Without slack, a
+ * candidate would pass whenever a change delays the failure, so the repro would keep every short latency.
+ */
+const SLACK_FRACTION = 0.1;
+const SLACK: Micros = 30 * US_PER_MS;
 const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 const SMALL: readonly number[] = [1, 2, 5, 10];
 /**
@@ -35,7 +52,7 @@ const SEEDS_PER_PLAN = 4;
  * tried with more seeds.
  */
 const TIMING_DEPENDENT = 8;
-const SEEDS_IF_TIMING_DEPENDENT = 16;
+const SEEDS_IF_TIMING_DEPENDENT = 8;
 /**
  * If at least this many faults and operations remain, some of them may be there only to reach a threshold in the
  * protocol or to let time pass.
@@ -77,6 +94,15 @@ async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
   return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
 }
 
+interface Removal {
+  /** The plan to remove entries from. Default: the best plan so far. */
+  readonly plan?: RunPlan;
+  /** The smallest chunk to remove is the original plan divided into this many parts. */
+  readonly parts?: number;
+  /** Gives up if the remaining entries would have to be divided into more than this many chunks. */
+  readonly chunksMax?: number;
+}
+
 class Shrinker {
   /** For a liveness violation, how long the system had to recover in the original run. */
   private readonly recovery: Micros;
@@ -98,9 +124,8 @@ class Shrinker {
     const { search } = this;
     await this.requireMajority();
     search.seedsPerPlan = SEEDS_PER_PLAN;
-    await this.coarsePass();
-    if (this.size > FEW) await this.lowerCounts();
-    if (!this.hasRandomWorkload && (this.size >= SEVERAL || this.hasRepeatingFault)) await this.pinnedTimesPass();
+    await this.removeMostEntries();
+    if (overrideCount(search.best) > OVERRIDES_MAX) await fewerChoices(search);
     if (this.size > FEW && search.best.others !== 'dull') await this.coarsePassWithTriggers();
     if (this.size > FEW) await this.lowerCountsAndRemove();
     if (this.size > FEW && !search.outcome.isMissing) await this.walk.downTo(TIMING_DEPENDENT);
@@ -110,13 +135,39 @@ class Shrinker {
     await this.sequentialPass();
     await this.finePass();
     await this.randomWalkPass();
+    await this.cosmeticPass();
     await this.restoreEndTime();
+  }
+
+  /**
+   * Reduces hundreds of faults and operations to a few. The pass with pinned times usually achieves this alone, in about
+   * 40 runs. However, it can end with a plan that fails only by a coincidence of many choices, and such a plan resists
+   * further changes. In that case, start again with a pass that uses new seeds, which favours plans that fail often.
+   */
+  private async removeMostEntries(): Promise<void> {
+    const { search } = this;
+    await this.endSooner();
+    const start = search.checkpoint();
+    if (!search.outcome.isMissing) {
+      await this.pinnedTimesPass(() => this.removeEntries({ chunksMax: 2 * FEW }));
+      if (this.size <= (search.best.others === 'dull' ? FRAGILE_MAX : FEW)) return;
+    }
+    const first = search.checkpoint();
+    search.restore(start);
+    await this.coarsePass();
+    if (this.size > FEW) await this.lowerCounts();
+    await this.pinnedTimesPass(async () => {
+      await this.removeEntries();
+      if (this.size > FEW) await this.lowerCountsAndRemove();
+    });
+    if (search.best.others === 'dull' && this.size > entryCount(first.best)) search.restore(first);
   }
 
   private async coarsePass(): Promise<void> {
     await this.endSooner();
+    await this.simplify([withDurations, oneKey]);
+    await this.removeEntries({ parts: COARSE });
     await this.simplify(COARSE_SIMPLIFICATIONS);
-    await this.removeEntries(COARSE);
   }
 
   /**
@@ -138,19 +189,19 @@ class Shrinker {
    * few candidates still fail. This pass pins each operation and each random choice to its original time, which allows
    * unrelated faults and operations to be removed.
    */
-  private async pinnedTimesPass(): Promise<void> {
+  private async pinnedTimesPass(remove: () => Promise<void>): Promise<void> {
     const { search } = this;
+    if (this.hasRandomWorkload || (this.size < SEVERAL && !this.hasRepeatingFault)) return;
     search.matchesByTime = true;
     await this.expandRepeatingFaults();
     await this.pinOperationTimes();
-    if (this.size > FEW) await this.simplify([oneKey]);
-    await this.removeEntries();
-    if (this.size > FEW) await this.lowerCountsAndRemove();
+    await this.simplify(this.size > FEW ? [withDurations, oneKey] : [withDurations]);
+    await remove();
     search.matchesByTime = false;
-    if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
-    await withoutIdleTimes(this.search);
     await this.endSooner();
-    if (overrideCount(search.best) > OVERRIDES_MAX) await fewerChoices(search);
+    await withoutIdleTimes(search);
+    if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
+    await this.endSooner();
   }
 
   private async structuralPass(): Promise<void> {
@@ -228,13 +279,37 @@ class Shrinker {
       await this.endSooner();
       if (!this.hasRandomWorkload) await fewerChoices(this.search);
       await this.removeEntries();
+      await this.removeAtActualTimes();
       await withoutIdleTimes(this.search);
       if (!this.search.outcome.isMissing) await this.simplify([asNetworkSetting]);
       await this.simplify(FINE_SIMPLIFICATIONS);
-      await roundChoices(this.search);
-      await this.restoreOptions();
     });
     await takeSeed(this.search, this.found.plan.until);
+  }
+
+  /** Makes the repro easier to read. This pass comes last, because the other passes would undo its work. */
+  private async cosmeticPass(): Promise<void> {
+    const { search } = this;
+    const { best } = search;
+    await this.simplify(COSMETIC_SIMPLIFICATIONS);
+    await this.restoreOptions();
+    if (search.best !== best) {
+      if (overrideCount(search.best) > 0) await fewerChoices(search);
+      await this.removeEntries();
+    }
+    await roundChoices(search);
+  }
+
+  /**
+   * Removes entries while each operation keeps the time at which it was really sent. A client sends one operation at a
+   * time, so an operation may be in the plan only because it delays the client's next operation.
+   */
+  private async removeAtActualTimes(): Promise<void> {
+    const { plan } = this;
+    const { script = [] } = plan;
+    if (new Set(script.map(({ client }) => client)).size === script.length || this.hasRandomWorkload) return;
+    const { script: sent = [] } = (await this.search.writeOut()).plan;
+    if (sent.some(({ at }, i) => at !== script[i]?.at)) await this.removeEntries({ plan: { ...plan, script: sent } });
   }
 
   /**
@@ -259,9 +334,9 @@ class Shrinker {
     await search.takePlans([...ended, plan, ...roundEnd(this.plan)]);
   }
 
-  /** Repeats `change` while the repro keeps getting shorter. */
+  /** Repeats `change` while it removes faults, operations, nodes or overridden choices. */
   private async repeatWhileShrinking(change: () => Promise<void>): Promise<void> {
-    const length = (): number => JSON.stringify({ ...this.search.best, plan: { ...this.plan, until: 0 } }).length;
+    const length = (): number => this.size + nodeNames(this.plan.nodes).length + overrideCount(this.search.best);
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = length();
       await change();
@@ -320,25 +395,24 @@ class Shrinker {
   private async endSooner(): Promise<void> {
     const { plan } = this;
     const { at, isMissing, peaceFrom } = this.search.outcome;
-    const end = isMissing ? peaceFrom + this.recovery + SPARE : at;
-    const ends = [end, end + 1, end + 1_000];
-    await this.search.takePlans(ends.filter((until) => until < plan.until).map((until) => ({ ...plan, until })));
+    const until = isMissing ? peaceFrom + this.recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
+    if (until < plan.until) await this.search.takePlans([{ ...plan, until }]);
   }
 
-  /**
-   * Removes operations and faults with ddmin.
-   *
-   * @param parts the number of chunks at the finest level
-   */
-  private async removeEntries(parts = Infinity): Promise<void> {
-    const { search, plan } = this;
+  /** Removes operations and faults with ddmin. */
+  private async removeEntries({
+    plan = this.plan,
+    parts = Infinity,
+    chunksMax = Infinity,
+  }: Removal = {}): Promise<void> {
+    const { search } = this;
     const faults = plan.faults ?? [];
     // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
     // would last forever.
     const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
     const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
-    const first = (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
-      search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
+    const first = async (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
+      lists.length > chunksMax ? -1 : search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
     await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
   }
 

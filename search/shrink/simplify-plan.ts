@@ -36,6 +36,10 @@ export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerRepeats,
   joinedTransactions,
   fewerSteps,
+];
+
+/** These simplifications make a plan easier to read, but no smaller. */
+export const COSMETIC_SIMPLIFICATIONS: readonly Simplification[] = [
   simpleKeys,
   withoutTypeFilter,
   roundTimes,
@@ -54,7 +58,7 @@ const UNDOES: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
  * Replaces a pair of faults, such as a crash and a restart, with a single fault that has a duration. This prevents the
  * shrinker from removing the restart while keeping the crash.
  */
-function withDurations(plan: RunPlan): RunPlan[] {
+export function withDurations(plan: RunPlan): RunPlan[] {
   const { faults: before = [] } = plan;
   const faults: Fault[] = [...before];
   for (const end of before) {

@@ -1,23 +1,52 @@
 import { UsageError } from '../../engine/index.js';
-import type { RunOptions, Scenario } from '../../scenarios/index.js';
-import { runRepro } from '../repro/run-repro.js';
+import type { RunOptions, RunPlan, Scenario } from '../../scenarios/index.js';
+import { optionProblems } from '../../scenarios/schema/option-problems.js';
+import { planSchema } from '../../scenarios/schema/schema.js';
+import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, settleOf, type Outcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, recordingInto, type Candidate } from './timed-choices.js';
 
+type Host = Pick<RunOptions, 'host'>;
+
 /** Runs a candidate repro and returns its outcome. An invalid repro counts as not failing. */
-export function tryRepro(scenario: Scenario, repro: Candidate, options: Pick<RunOptions, 'host'> = {}): Outcome {
+export function tryRepro(scenario: Scenario, repro: Candidate, options: Host = {}): Outcome {
+  const { plan, ...rest } = repro;
+  // A protocol relies on valid options, and might loop forever without them.
+  if (optionProblems(plan?.options ?? {}, [], scenario.protocol).length > 0) return NO_FAILURE;
+  // Validating a plan takes about as long as a short run, and most candidates pass, so validate only those that fail.
+  try {
+    const outcome = runCandidate(plan === undefined ? scenario : withUnvalidatedPlan(scenario, plan), rest, options);
+    return outcome.cause === null || isValid(scenario, repro) ? outcome : { ...NO_FAILURE, events: outcome.events };
+  } catch (error) {
+    if (error instanceof UsageError || !isValid(scenario, repro)) return NO_FAILURE;
+    throw error;
+  }
+}
+
+function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Outcome {
   const { like } = repro;
   const made = {};
   const choices = like === undefined ? {} : { revise: recordingInto(made, copyingByTime(like)) };
   // If the check allows replicas some time to converge, the checker's evidence is needed in order to identify the reads
   // that happened after that time had passed.
   const evidence = settleOf(scenario) !== undefined;
+  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
+  return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
+}
+
+/** Like `withPlan`, but skips validation. The fields of a `RunPlan` are already in their parsed form. */
+function withUnvalidatedPlan(scenario: Scenario, plan: RunPlan): Scenario {
+  const checks = Object.entries(scenario).filter(([key]) => key !== 'swarm' && !Object.hasOwn(planSchema.shape, key));
+  return { ...(Object.fromEntries(checks) as unknown as Scenario), ...plan, plan };
+}
+
+function isValid(scenario: Scenario, repro: Candidate): boolean {
   try {
-    const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
-    return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
+    scenarioOf(scenario, repro);
+    return true;
   } catch (error) {
-    if (error instanceof UsageError) return NO_FAILURE;
+    if (error instanceof UsageError) return false;
     throw error;
   }
 }

@@ -5,11 +5,15 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { entryCount } from './plan-entries.js';
 import { timesOf } from './idle-times.js';
 import { nearbyPlan, randomSubplan, type Constraints } from './nearby-plans.js';
-import type { Search } from './search.js';
+import { overrideCount, type Search } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
-/** A walk gives up after this many runs without finding a smaller plan. */
-const PATIENCE = 1_200;
+/**
+ * A walk gives up if it finds no smaller plan within this many runs for each fault and operation. The fewer entries a
+ * plan has, the more likely it is to be minimal already.
+ */
+const PATIENCE = 20;
+const PATIENCE_MAX = 1_200;
 /** The number of runs reserved for simplifying the result of a walk. */
 const RESERVE = 400;
 /**
@@ -44,13 +48,21 @@ export class Walk {
   async downTo(small: number): Promise<void> {
     const { search } = this;
     for (let size = entryCount(search.best); size > small; size = entryCount(search.best)) {
-      const constraints = await search.writeOut();
-      const end = Math.max(RESERVE, search.runsLeft - PATIENCE);
-      while (entryCount(search.best) === size) {
-        const place = await search.take(this.candidates(constraints, await search.choices()), search.runsLeft - end);
-        if (place < 0) return;
-        this.steps += place + 1;
-      }
+      await search.checkingLast(() => this.below(size));
+      if (entryCount(search.best) === size) return;
+    }
+  }
+
+  /** Walks until the plan has fewer than `size` faults and operations, or until the patience runs out. */
+  private async below(size: number): Promise<void> {
+    const { search } = this;
+    const constraints = await search.writeOut();
+    const patience = PATIENCE * (size * size + overrideCount(search.best));
+    const end = Math.max(RESERVE, search.runsLeft - Math.min(PATIENCE_MAX, patience));
+    while (entryCount(search.best) === size) {
+      const place = await search.take(this.candidates(constraints, await search.choices()), search.runsLeft - end);
+      if (place < 0) return;
+      this.steps += place + 1;
     }
   }
 
@@ -66,7 +78,7 @@ export class Walk {
     const until = (later: Micros): Micros => Math.min(this.found.until, (isMissing ? plan.until : at) + later);
     const whole = { ...plan, ...(network && { network }), ...(disk && { disk }), until: until(SPARE) };
     const near = isMissing ? plan : { ...plan, until: until(NEARBY_SPARE) };
-    for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE; step++) {
+    for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE_MAX; step++) {
       const seed = search.seedOf(step);
       const dice = new Dice(seed);
       const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
@@ -74,7 +86,7 @@ export class Walk {
       // the system has too little time to recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, randomSubplan(whole, constraints, seed));
-      else if (dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
+      else if (next === near || dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
       else yield { ...search.withChoices(choices), plan: next };
     }
   }

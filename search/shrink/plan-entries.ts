@@ -23,3 +23,11 @@ export function withEntries(plan: RunPlan, all: readonly PlanEntry[]): RunPlan {
 export function withOption(plan: RunPlan, name: string, value: number): RunPlan {
   return edit(plan, (draft) => ((draft.options ??= {})[name] = value));
 }
+
+/**
+ * True if clients still generate random operations. Such a run makes thousands of random choices, which cannot be
+ * eliminated by removing operations from the plan.
+ */
+export function hasRandomWorkload({ clients }: RunPlan): boolean {
+  return (clients?.operations.length ?? 0) > 0;
+}

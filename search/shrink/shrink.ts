@@ -1,17 +1,15 @@
-import type { Fault, Micros } from '../../engine/index.js';
+import type { Micros } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
-import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
-import { ddmin } from './ddmin.js';
-import { edit } from './edit.js';
+import { endSooner, restoreEndTime } from './end-time.js';
 import { fewerChoices, roundChoices } from './fewer-choices.js';
-import { planEntries, entryCount, withEntries, withOption, type PlanEntry } from './plan-entries.js';
+import { entryCount, hasRandomWorkload, withOption } from './plan-entries.js';
+import { removeAtActualTimes, removeEntries } from './remove-entries.js';
 import {
   COARSE_SIMPLIFICATIONS,
   COSMETIC_SIMPLIFICATIONS,
   FINE_SIMPLIFICATIONS,
-  roundEnd,
   withDurations,
   type Simplification,
 } from './simplify-plan.js';
@@ -22,7 +20,7 @@ import { mergedStops } from './merged-stops.js';
 import { sequentialPlans } from './sequential-plans.js';
 import { takeEarlierFailure, takeSeed } from './other-seeds.js';
 import { oneKey } from './simplify-arguments.js';
-import { SPARE, Walk } from './walk.js';
+import { Walk } from './walk.js';
 import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkState } from './search.js';
@@ -34,13 +32,6 @@ const FEW = 12;
 const FRAGILE_MAX = 5;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
-/**
- * A candidate runs past the time of the current failure by `SLACK` plus this fraction of that time. Without slack, a
- * candidate would pass whenever a change delays the failure, so the repro would keep every short latency.
- */
-const SLACK_FRACTION = 0.1;
-const SLACK: Micros = 30 * US_PER_MS;
-const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 const SMALL: readonly number[] = [1, 2, 5, 10];
 /**
  * The number of seeds to try for each plan. Removing an operation changes the latencies of later messages, so the
@@ -94,15 +85,6 @@ async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
   return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
 }
 
-interface Removal {
-  /** The plan to remove entries from. Default: the best plan so far. */
-  readonly plan?: RunPlan;
-  /** The smallest chunk to remove is the original plan divided into this many parts. */
-  readonly parts?: number;
-  /** Gives up if the remaining entries would have to be divided into more than this many chunks. */
-  readonly chunksMax?: number;
-}
-
 class Shrinker {
   /** For a liveness violation, how long the system had to recover in the original run. */
   private readonly recovery: Micros;
@@ -136,7 +118,7 @@ class Shrinker {
     await this.finePass();
     await this.randomWalkPass();
     await this.cosmeticPass();
-    await this.restoreEndTime();
+    await restoreEndTime(search, this.found.plan.until);
   }
 
   /**
@@ -149,7 +131,7 @@ class Shrinker {
     await this.endSooner();
     const start = search.checkpoint();
     if (!search.outcome.isMissing) {
-      await this.pinnedTimesPass(() => this.removeEntries({ chunksMax: 2 * FEW }));
+      await this.pinnedTimesPass(() => removeEntries(this.search, { chunksMax: 2 * FEW }));
       if (this.size <= (search.best.others === 'dull' ? FRAGILE_MAX : FEW)) return;
     }
     const first = search.checkpoint();
@@ -157,7 +139,7 @@ class Shrinker {
     await this.coarsePass();
     if (this.size > FEW) await this.lowerCounts();
     await this.pinnedTimesPass(async () => {
-      await this.removeEntries();
+      await removeEntries(this.search);
       if (this.size > FEW) await this.lowerCountsAndRemove();
     });
     if (search.best.others === 'dull' && this.size > entryCount(first.best)) search.restore(first);
@@ -166,7 +148,7 @@ class Shrinker {
   private async coarsePass(): Promise<void> {
     await this.endSooner();
     await this.simplify([withDurations, oneKey]);
-    await this.removeEntries({ parts: COARSE });
+    await removeEntries(this.search, { parts: COARSE });
     await this.simplify(COARSE_SIMPLIFICATIONS);
   }
 
@@ -191,7 +173,7 @@ class Shrinker {
    */
   private async pinnedTimesPass(remove: () => Promise<void>): Promise<void> {
     const { search } = this;
-    if (this.hasRandomWorkload || (this.size < SEVERAL && !this.hasRepeatingFault)) return;
+    if (hasRandomWorkload(this.plan) || (this.size < SEVERAL && !this.hasRepeatingFault)) return;
     search.matchesByTime = true;
     await this.expandRepeatingFaults();
     await this.pinOperationTimes();
@@ -209,7 +191,7 @@ class Shrinker {
     await this.repeatWhileShrinking(async () => {
       await this.endSooner();
       await this.simplify(COARSE_SIMPLIFICATIONS);
-      await this.removeEntries();
+      await removeEntries(this.search);
       if (!search.outcome.isMissing) await this.simplify([pauseInsteadOfWork(search.outcome.at)]);
       await this.simplify([mergedLinks, mergedStops]);
     });
@@ -225,7 +207,7 @@ class Shrinker {
     await this.walk.downTo(SEVERAL - 1);
     if (this.size < size) {
       search.seedsPerPlan = SEEDS_PER_PLAN;
-      await this.removeEntries();
+      await removeEntries(this.search);
       await this.finePass();
     }
     if (this.size >= size || (isFullyExplicit(before.best) && !isFullyExplicit(search.best))) search.restore(before);
@@ -255,14 +237,6 @@ class Shrinker {
     await search.takePlans(lists.map((faults) => ({ ...this.plan, faults })));
   }
 
-  /**
-   * True if clients still generate random operations. Such a run makes thousands of random choices, which cannot be
-   * eliminated by removing operations from the plan.
-   */
-  private get hasRandomWorkload(): boolean {
-    return (this.plan.clients?.operations.length ?? 0) > 0;
-  }
-
   private get hasRepeatingFault(): boolean {
     return this.plan.faults?.some(({ times = 1 }) => times > 1) === true;
   }
@@ -277,9 +251,9 @@ class Shrinker {
     this.search.seedsPerPlan = 1;
     await this.repeatWhileShrinking(async () => {
       await this.endSooner();
-      if (!this.hasRandomWorkload) await fewerChoices(this.search);
-      await this.removeEntries();
-      await this.removeAtActualTimes();
+      if (!hasRandomWorkload(this.plan)) await fewerChoices(this.search);
+      await removeEntries(this.search);
+      await removeAtActualTimes(this.search);
       await withoutIdleTimes(this.search);
       if (!this.search.outcome.isMissing) await this.simplify([asNetworkSetting]);
       await this.simplify(FINE_SIMPLIFICATIONS);
@@ -295,43 +269,9 @@ class Shrinker {
     await this.restoreOptions();
     if (search.best !== best) {
       if (overrideCount(search.best) > 0) await fewerChoices(search);
-      await this.removeEntries();
+      await removeEntries(this.search);
     }
     await roundChoices(search);
-  }
-
-  /**
-   * Removes entries while each operation keeps the time at which it was really sent. A client sends one operation at a
-   * time, so an operation may be in the plan only because it delays the client's next operation.
-   */
-  private async removeAtActualTimes(): Promise<void> {
-    const { plan } = this;
-    const { script = [] } = plan;
-    if (new Set(script.map(({ client }) => client)).size === script.length || this.hasRandomWorkload) return;
-    const { script: sent = [] } = (await this.search.writeOut()).plan;
-    if (sent.some(({ at }, i) => at !== script[i]?.at)) await this.removeEntries({ plan: { ...plan, script: sent } });
-  }
-
-  /**
-   * Restores the original end time, so that the repro runs for long enough to pass once the bug is fixed. This does not
-   * make the failing run any longer, because it stops at the violation. Faults are also shortened so that they end just
-   * after the violation, which gives the system a chance to recover.
-   */
-  private async restoreEndTime(): Promise<void> {
-    const { search } = this;
-    const { outcome } = search;
-    const plan = { ...this.plan, until: this.found.plan.until };
-    const units = outcome.isMissing ? [] : [100_000, 10_000, 1_000, 1];
-    const ended = units.map((unit) =>
-      edit(plan, (draft) => {
-        const end = Math.ceil(outcome.at / unit) * unit;
-        for (const fault of (draft.faults ??= [])) {
-          const { at = 0 } = fault;
-          if (fault.for !== undefined && at < end) fault.for = Math.min(fault.for, end - at);
-        }
-      }),
-    );
-    await search.takePlans([...ended, plan, ...roundEnd(this.plan)]);
   }
 
   /** Repeats `change` while it removes faults, operations, nodes or overridden choices. */
@@ -373,7 +313,7 @@ class Shrinker {
   private async lowerCountsAndRemove(): Promise<void> {
     const { best } = this.search;
     await this.lowerCounts();
-    if (this.search.best !== best) await this.removeEntries();
+    if (this.search.best !== best) await removeEntries(this.search);
   }
 
   /** Restores the original protocol options if the shrunken plan still fails with them. */
@@ -392,28 +332,8 @@ class Shrinker {
     if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
 
-  private async endSooner(): Promise<void> {
-    const { plan } = this;
-    const { at, isMissing, peaceFrom } = this.search.outcome;
-    const until = isMissing ? peaceFrom + this.recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
-    if (until < plan.until) await this.search.takePlans([{ ...plan, until }]);
-  }
-
-  /** Removes operations and faults with ddmin. */
-  private async removeEntries({
-    plan = this.plan,
-    parts = Infinity,
-    chunksMax = Infinity,
-  }: Removal = {}): Promise<void> {
-    const { search } = this;
-    const faults = plan.faults ?? [];
-    // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
-    // would last forever.
-    const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
-    const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
-    const first = async (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
-      lists.length > chunksMax ? -1 : search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
-    await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
+  private endSooner(): Promise<void> {
+    return endSooner(this.search, this.recovery);
   }
 
   /** Applies each simplification in turn, repeating it until none of its plans is accepted. */

@@ -9,8 +9,8 @@ import { overrideCount, type Search } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
 /**
- * A walk gives up if it finds no smaller plan within this many runs for each fault and operation. The fewer entries a
- * plan has, the more likely it is to be minimal already.
+ * A walk gives up after `PATIENCE` × (entries² + overridden choices) runs without finding a smaller plan, for example
+ * after 320 runs for four entries and no overrides. The smaller a repro is, the more likely it is to be minimal already.
  */
 const PATIENCE = 20;
 const PATIENCE_MAX = 1_200;

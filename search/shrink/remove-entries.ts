@@ -1,0 +1,41 @@
+import type { Fault } from '../../engine/index.js';
+import type { RunPlan } from '../../scenarios/index.js';
+import { ddmin } from './ddmin.js';
+import { hasRandomWorkload, planEntries, withEntries, type PlanEntry } from './plan-entries.js';
+import type { Search } from './search.js';
+
+const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
+
+interface Removal {
+  /** The plan to remove entries from. Default: the best plan so far. */
+  readonly plan?: RunPlan;
+  /** The number of chunks at the finest level. Default: one for each entry. */
+  readonly parts?: number;
+  /** Gives up once the remaining entries would have to be divided into more than this many chunks. */
+  readonly chunksMax?: number;
+}
+
+/** Removes operations and faults with ddmin. */
+export async function removeEntries(search: Search, removal: Removal = {}): Promise<void> {
+  const { plan = search.best.plan!, parts = Infinity, chunksMax = Infinity } = removal;
+  const faults = plan.faults ?? [];
+  // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
+  // would last forever.
+  const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
+  const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
+  const first = async (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
+    lists.length > chunksMax ? -1 : search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
+  await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
+}
+
+/**
+ * Removes entries while each operation keeps the time at which it was really sent. A client sends one operation at a
+ * time, so an operation may be in the plan only because it delays the client's next operation.
+ */
+export async function removeAtActualTimes(search: Search): Promise<void> {
+  const plan = search.best.plan!;
+  const { script = [] } = plan;
+  if (new Set(script.map(({ client }) => client)).size === script.length || hasRandomWorkload(plan)) return;
+  const { script: sent = [] } = (await search.writeOut()).plan;
+  if (sent.some(({ at }, i) => at !== script[i]?.at)) await removeEntries(search, { plan: { ...plan, script: sent } });
+}

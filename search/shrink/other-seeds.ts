@@ -3,8 +3,6 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;
-/** The search for an earlier failure ends after this many seeds in a row have passed. */
-const PATIENCE = 8;
 const SEEDS_OF_SMALL_PLAN = 32;
 /**
  * The shrinker switches to another seed only if the new run fails within this fraction of the time that the current run
@@ -17,12 +15,14 @@ const EARLIER_FRACTION = 0.6;
  * many faults and operations as a run that fails after ten seconds, and is ten times cheaper to re-run while shrinking.
  *
  * @param drawn the original plan, in which the seed still determines operations and fault targets
+ * @param patience the search ends after this many seeds in a row have passed
  */
-export async function takeEarlierFailure(search: Search, drawn: RunPlan): Promise<void> {
+export async function takeEarlierFailure(search: Search, drawn: RunPlan, patience: number): Promise<void> {
+  if (search.best.others === 'dull' || search.outcome.isMissing) return;
   for (let first = 1; first <= SEEDS_OF_STORM;) {
     const plan = { ...drawn, until: Math.floor(EARLIER_FRACTION * search.outcome.at) };
     const place = await search.take(
-      range(first, Math.min(first + PATIENCE - 1, SEEDS_OF_STORM)).map((roll) => search.withSeed(roll, plan)),
+      range(first, Math.min(first + patience - 1, SEEDS_OF_STORM)).map((roll) => search.withSeed(roll, plan)),
     );
     if (place < 0) return;
     first += place + 1;

@@ -46,7 +46,16 @@ export const OVERRIDES_MAX = 40;
  */
 const BY_INDEX_MAX = 20;
 
-const IN_PLAN: ReadonlySet<string> = new Set(['nodes', 'options', 'faults', 'script', 'network', 'disk']);
+const IN_PLAN: ReadonlySet<string> = new Set([
+  'nodes',
+  'options',
+  'faults',
+  'script',
+  'network',
+  'disk',
+  'clients',
+  'clocks',
+]);
 
 interface IndexedCandidate {
   readonly candidate: Candidate;

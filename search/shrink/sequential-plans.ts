@@ -13,8 +13,11 @@ const SPACINGS = [
   { gap: US_PER_SECOND, isShort: true },
   { gap: US_PER_SECOND, isShort: false },
 ];
-/** Plans with up to this many entries are tried in every order (at most 6 permutations). */
-const REORDERED_MAX = 3;
+/**
+ * Plans with up to this many entries are tried in every order (at most 24 permutations), but only with the first
+ * spacing. The other spacings make a run ten times as long.
+ */
+const REORDERED_MAX = 4;
 
 /**
  * Returns plans in which operations and faults happen one at a time, with a gap between them. Suppose a read overtook a
@@ -28,8 +31,8 @@ export function sequentialPlans(plan: RunPlan): RunPlan[] {
   const all = planEntries(plan);
   const inOrder = all.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const orders = all.length <= REORDERED_MAX ? permutations(inOrder) : [inOrder];
-  return SPACINGS.flatMap(({ gap, isShort }) =>
-    orders.map((order) => {
+  return SPACINGS.flatMap(({ gap, isShort }, i) =>
+    (i === 0 ? orders : [inOrder]).map((order) => {
       const at = (one: PlanEntry): Micros => (order.indexOf(one) + 1) * gap;
       const lasting = (fault: Fault): Fault => {
         const { at: begin = 0, for: lasts } = fault;

@@ -10,12 +10,13 @@ import {
   COARSE_SIMPLIFICATIONS,
   COSMETIC_SIMPLIFICATIONS,
   FINE_SIMPLIFICATIONS,
+  scaledDownTimes,
   withDurations,
   type Simplification,
 } from './simplify-plan.js';
 import { pauseInsteadOfWork } from './pause-instead-of-work.js';
 import { withoutIdleTimes } from './idle-times.js';
-import { asNetworkSetting, mergedLinks } from './merged-links.js';
+import { asNetworkSetting, mergedLinks, withoutTypeFilter } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
 import { sequentialPlans } from './sequential-plans.js';
 import { takeEarlierFailure, takeSeed } from './other-seeds.js';
@@ -30,6 +31,9 @@ const ROUNDS_MAX = 4;
 const FEW = 12;
 /** A plan with at most this many faults and operations is worth keeping even if no seed makes it fail. */
 const FRAGILE_MAX = 5;
+/** The number of seeds in a row that may pass before the search for an earlier failure ends. */
+const PATIENCE = 4;
+const PATIENCE_IF_FRAGILE = 24;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
 const SMALL: readonly number[] = [1, 2, 5, 10];
@@ -76,13 +80,17 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
  */
 async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
   const { plan, drawn } = await search.writeOut();
-  const isSeeded = search.best.others !== 'dull' && !search.outcome.isMissing;
-  if (isSeeded && entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn);
+  if (entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn, PATIENCE);
+  const found = await makeExplicit(search);
+  return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
+}
+
+async function makeExplicit(search: Search): Promise<WrittenOut> {
   const found = await search.writeOut();
   const lists = [found.plan.faults!, found.afterEvents, drawn.faults!];
   const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
   await search.take(plans.map((one) => search.withPlan(one)));
-  return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
+  return found;
 }
 
 class Shrinker {
@@ -122,20 +130,22 @@ class Shrinker {
   }
 
   /**
-   * Reduces hundreds of faults and operations to a few. The pass with pinned times usually achieves this alone, in about
-   * 40 runs. However, it can end with a plan that fails only by a coincidence of many choices, and such a plan resists
-   * further changes. In that case, start again with a pass that uses new seeds, which favours plans that fail often.
+   * Reduces hundreds of faults and operations to a few. The pass with pinned times usually achieves this in about 40
+   * runs. However, it can end with a plan that fails only by a coincidence of many choices, and such a plan resists
+   * further changes. In that case, start again with passes that use new seeds, which favour plans that fail often.
    */
   private async removeMostEntries(): Promise<void> {
     const { search } = this;
     await this.endSooner();
     const start = search.checkpoint();
     if (!search.outcome.isMissing) {
-      await this.pinnedTimesPass(() => removeEntries(this.search, { chunksMax: 2 * FEW }));
+      await this.pinnedTimesPass(() => removeEntries(this.search, { chunksMax: FEW }));
       if (this.size <= (search.best.others === 'dull' ? FRAGILE_MAX : FEW)) return;
     }
     const first = search.checkpoint();
     search.restore(start);
+    if (this.size > FEW) await takeEarlierFailure(search, this.found.drawn, PATIENCE_IF_FRAGILE);
+    if (search.best !== start.best) await makeExplicit(search);
     await this.coarsePass();
     if (this.size > FEW) await this.lowerCounts();
     await this.pinnedTimesPass(async () => {
@@ -147,7 +157,7 @@ class Shrinker {
 
   private async coarsePass(): Promise<void> {
     await this.endSooner();
-    await this.simplify([withDurations, oneKey]);
+    await this.simplify([withDurations, oneKey, scaledDownTimes]);
     await removeEntries(this.search, { parts: COARSE });
     await this.simplify(COARSE_SIMPLIFICATIONS);
   }
@@ -170,6 +180,8 @@ class Shrinker {
    * Shrinks a failure that depends on timing. Removing an operation normally shifts all later random choices, so that
    * few candidates still fail. This pass pins each operation and each random choice to its original time, which allows
    * unrelated faults and operations to be removed.
+   *
+   * @param remove removes entries while the times are pinned
    */
   private async pinnedTimesPass(remove: () => Promise<void>): Promise<void> {
     const { search } = this;
@@ -192,7 +204,8 @@ class Shrinker {
       await this.endSooner();
       await this.simplify(COARSE_SIMPLIFICATIONS);
       await removeEntries(this.search);
-      if (!search.outcome.isMissing) await this.simplify([pauseInsteadOfWork(search.outcome.at)]);
+      if (!search.outcome.isMissing)
+        await this.withSeeds(1, () => this.simplify([pauseInsteadOfWork(search.outcome.at)]));
       await this.simplify([mergedLinks, mergedStops]);
     });
   }
@@ -255,7 +268,7 @@ class Shrinker {
       await removeEntries(this.search);
       await removeAtActualTimes(this.search);
       await withoutIdleTimes(this.search);
-      if (!this.search.outcome.isMissing) await this.simplify([asNetworkSetting]);
+      await this.simplify(this.search.outcome.isMissing ? [withoutTypeFilter] : [withoutTypeFilter, asNetworkSetting]);
       await this.simplify(FINE_SIMPLIFICATIONS);
     });
     await takeSeed(this.search, this.found.plan.until);
@@ -300,13 +313,21 @@ class Shrinker {
     const { search } = this;
     // Try more seeds than usual. Changing an option alters the whole run, so few seeds will still fail, but finding one
     // that does shrinks the plan far more than removing a single operation would.
+    await this.withSeeds(SEEDS_IF_TIMING_DEPENDENT, async () => {
+      for (const [name, value] of Object.entries(this.found.counts)) {
+        const { plan } = this;
+        const smaller = SMALL.filter((number) => number < value);
+        await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
+      }
+    });
+  }
+
+  /** Runs `pass` with a different number of seeds for each plan. */
+  private async withSeeds(count: number, pass: () => Promise<void>): Promise<void> {
+    const { search } = this;
     const { seedsPerPlan } = search;
-    search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
-    for (const [name, value] of Object.entries(this.found.counts)) {
-      const { plan } = this;
-      const smaller = SMALL.filter((number) => number < value);
-      await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
-    }
+    search.seedsPerPlan = count;
+    await pass();
     search.seedsPerPlan = seedsPerPlan;
   }
 

@@ -1,9 +1,10 @@
-import type { Fault, Micros } from '../../engine/index.js';
+import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
-import { withoutTypeFilter } from './merged-links.js';
+import { timesOf } from './idle-times.js';
 import { fewerNodes } from './node-names.js';
+import { hasRandomWorkload } from './plan-entries.js';
 import { fewerSteps, joinedTransactions, oneKey, simpleKeys, smallValues } from './simplify-arguments.js';
 
 /**
@@ -15,12 +16,16 @@ export type Simplification = (plan: RunPlan, special: readonly string[]) => read
 
 const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS, US_PER_MS];
 
+/** Scaling does not shorten a run below this time, because timeouts and elections still take as long as before. */
+const SCALED_END_MIN: Micros = US_PER_SECOND;
+
 export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   withDurations,
   oneKey,
   scaledDownTimes,
   fewerNodes,
   withoutSettings,
+  simplerClients,
   exactClocks,
   fewerSettings,
 ];
@@ -29,6 +34,7 @@ export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
 export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerNodes,
   withoutSettings,
+  simplerClients,
   exactClocks,
   fewerSettings,
   fewerClients,
@@ -41,7 +47,6 @@ export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
 /** These simplifications make a plan easier to read, but no smaller. */
 export const COSMETIC_SIMPLIFICATIONS: readonly Simplification[] = [
   simpleKeys,
-  withoutTypeFilter,
   roundTimes,
   roundOperations,
   roundFaults,
@@ -84,6 +89,26 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
   return fields.filter((field) => plan[field] !== undefined).map((field) => edit(plan, (draft) => delete draft[field]));
+}
+
+/**
+ * Returns plans in which the clients have no opening phase, or may use every node. The opening phase is either removed
+ * or extended to the whole run. If it must stay, the settings that only affect generated operations are removed.
+ */
+function simplerClients(plan: RunPlan): RunPlan[] {
+  if (plan.clients === undefined) return [];
+  const { opening, ...usual } = plan.clients;
+  const { target, ...anyTarget } = plan.clients;
+  const simpler: ClientsConfig[] = typeof target === 'object' && !hasRandomWorkload(plan) ? [anyTarget] : [];
+  if (opening !== undefined) {
+    const { until, extraClients: _, keys: __, think: ___, ...settings } = opening;
+    simpler.push(usual);
+    // Clients that generate operations need their usual settings to make progress.
+    if (!hasRandomWorkload(plan)) simpler.push({ ...usual, ...settings });
+    if (Object.keys(settings).length + 1 < Object.keys(opening).length)
+      simpler.push({ ...usual, opening: { until, ...settings } });
+  }
+  return simpler.map((clients) => ({ ...plan, clients }));
 }
 
 function exactClocks(plan: RunPlan): RunPlan[] {
@@ -148,11 +173,14 @@ function fewerRepeats(plan: RunPlan): RunPlan[] {
 
 /**
  * Returns plans with all start times scaled down, since shorter runs are faster. Each factor is tried both with and
- * without scaling the fault durations.
+ * without scaling the fault durations. The run ends earlier by as much as its last fault or operation does.
  */
-function scaledDownTimes(plan: RunPlan): RunPlan[] {
+export function scaledDownTimes(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
+  const last = (of: RunPlan): Micros => Math.min(plan.until, timesOf(of).at(-1)!);
+  const endOf = (other: RunPlan): Micros =>
+    Math.min(plan.until, Math.max(SCALED_END_MIN, plan.until - last(plan) + last(other)));
   return [0.1, 0.3, 0.6].flatMap((of) => {
     const earlier = <T extends Timed>(one: T): T => (isTriggered(one) ? one : { ...one, at: part(one.at, of) });
     const shorter = (fault: Fault): Fault =>
@@ -161,7 +189,7 @@ function scaledDownTimes(plan: RunPlan): RunPlan[] {
         : { ...fault, for: Math.max(part(fault.for, of), US_PER_MS) };
     const next = { ...plan, script: script.map(earlier), faults: faults.map(earlier) };
     const both = { ...next, faults: next.faults.map(shorter) };
-    return [both, next].filter((other) => !sameTimes(plan, other));
+    return [both, next].filter((other) => !sameTimes(plan, other)).map((other) => ({ ...other, until: endOf(other) }));
   });
 }
 

@@ -10,10 +10,10 @@ import type { Candidate, TimedChoices } from './timed-choices.js';
 
 /**
  * A walk gives up after `PATIENCE` × (entries² + overridden choices) runs without finding a smaller plan, for example
- * after 320 runs for four entries and no overrides. The smaller a repro is, the more likely it is to be minimal already.
+ * after 320 runs for four entries and no overrides. A small repro is more likely to be minimal already.
  */
 const PATIENCE = 20;
-const PATIENCE_MAX = 1_200;
+const PATIENCE_MAX = 800;
 /** The number of runs reserved for simplifying the result of a walk. */
 const RESERVE = 400;
 /**
@@ -86,6 +86,7 @@ export class Walk {
       // the system has too little time to recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, randomSubplan(whole, constraints, seed));
+      // An unchanged plan would only repeat the current run, unless it gets a new seed.
       else if (next === near || dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
       else yield { ...search.withChoices(choices), plan: next };
     }

@@ -1,6 +1,8 @@
 import type { Micros } from '../../engine/index.js';
-import { US_PER_MS } from '../../engine/time.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
+import { timesOf } from './idle-times.js';
 import type { Search } from './search.js';
 import { roundEnd } from './simplify-plan.js';
 import { SPARE } from './walk.js';
@@ -11,6 +13,8 @@ import { SPARE } from './walk.js';
  */
 const SLACK: Micros = 30 * US_PER_MS;
 const SLACK_FRACTION = 0.1;
+/** Earlier faults and operations do not speed up timeouts and elections, so leave this much time for them. */
+const EARLIER_END_MIN: Micros = US_PER_SECOND;
 
 /**
  * Ends the plan soon after the failure, so that candidates that pass do not run for much longer.
@@ -22,6 +26,13 @@ export async function endSooner(search: Search, recovery: Micros): Promise<void>
   const { at, isMissing, peaceFrom } = search.outcome;
   const until = isMissing ? peaceFrom + recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
   if (until < plan.until) await search.takePlans([{ ...plan, until }]);
+}
+
+/** Ends `plan` as long after its last fault or operation as `original` ends after its own. */
+export function withEarlierEnd(plan: RunPlan, original: RunPlan): RunPlan {
+  const { until } = original;
+  const last = (of: RunPlan): Micros => Math.min(until, timesOf(of).at(-1)!);
+  return { ...plan, until: Math.min(until, Math.max(EARLIER_END_MIN, until - last(original) + last(plan))) };
 }
 
 /**

@@ -68,10 +68,13 @@ export function planWithout(plan: RunPlan, cut: Cut): RunPlan {
     for (const fault of (draft.faults ??= [])) {
       const { when, at = 0 } = fault;
       if (when?.from !== undefined) when.from = timeWithout(when.from, cut);
+      if (when?.until !== undefined) when.until = timeWithout(when.until, cut);
       if (when !== undefined) continue;
       fault.at = timeWithout(at, cut);
       if (fault.for !== undefined) fault.for = timeWithout(at + fault.for, cut) - fault.at;
     }
+    const opening = draft.clients?.opening;
+    if (opening !== undefined) opening.until = timeWithout(opening.until, cut);
     draft.until = timeWithout(plan.until, cut);
   });
 }

@@ -2,7 +2,7 @@ import type { Micros } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
-import { endSooner, restoreEndTime } from './end-time.js';
+import { endSooner, restoreEndTime, withEarlierEnd } from './end-time.js';
 import { fewerChoices, roundChoices } from './fewer-choices.js';
 import { entryCount, hasRandomWorkload, withOption } from './plan-entries.js';
 import { removeAtActualTimes, removeEntries } from './remove-entries.js';
@@ -32,7 +32,7 @@ const FEW = 12;
 /** A plan with at most this many faults and operations is worth keeping even if no seed makes it fail. */
 const FRAGILE_MAX = 5;
 /** The number of seeds in a row that may pass before the search for an earlier failure ends. */
-const PATIENCE = 4;
+const PATIENCE = 8;
 const PATIENCE_IF_FRAGILE = 24;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
@@ -87,7 +87,7 @@ async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
 
 async function makeExplicit(search: Search): Promise<WrittenOut> {
   const found = await search.writeOut();
-  const lists = [found.plan.faults!, found.afterEvents, drawn.faults!];
+  const lists = [found.plan.faults!, found.afterEvents, found.drawn.faults!];
   const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
   await search.take(plans.map((one) => search.withPlan(one)));
   return found;
@@ -157,7 +157,8 @@ class Shrinker {
 
   private async coarsePass(): Promise<void> {
     await this.endSooner();
-    await this.simplify([withDurations, oneKey, scaledDownTimes]);
+    await this.simplify([withDurations, oneKey]);
+    await this.scaleDownTimes();
     await removeEntries(this.search, { parts: COARSE });
     await this.simplify(COARSE_SIMPLIFICATIONS);
   }
@@ -202,6 +203,7 @@ class Shrinker {
     const { search } = this;
     await this.repeatWhileShrinking(async () => {
       await this.endSooner();
+      await this.scaleDownTimes();
       await this.simplify(COARSE_SIMPLIFICATIONS);
       await removeEntries(this.search);
       if (!search.outcome.isMissing)
@@ -355,6 +357,14 @@ class Shrinker {
 
   private endSooner(): Promise<void> {
     return endSooner(this.search, this.recovery);
+  }
+
+  private async scaleDownTimes(): Promise<void> {
+    // Liveness checks other than `progress` may wait for a fixed time, however early the last fault ends.
+    const keepsEnd = this.search.outcome.isMissing && !hasRandomWorkload(this.plan);
+    await this.simplify([
+      (plan) => scaledDownTimes(plan).map((next) => (keepsEnd ? next : withEarlierEnd(next, plan))),
+    ]);
   }
 
   /** Applies each simplification in turn, repeating it until none of its plans is accepted. */

@@ -2,7 +2,6 @@ import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
-import { timesOf } from './idle-times.js';
 import { fewerNodes } from './node-names.js';
 import { hasRandomWorkload } from './plan-entries.js';
 import { fewerSteps, joinedTransactions, oneKey, simpleKeys, smallValues } from './simplify-arguments.js';
@@ -16,13 +15,9 @@ export type Simplification = (plan: RunPlan, special: readonly string[]) => read
 
 const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS, US_PER_MS];
 
-/** Scaling does not shorten a run below this time, because timeouts and elections still take as long as before. */
-const SCALED_END_MIN: Micros = US_PER_SECOND;
-
 export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   withDurations,
   oneKey,
-  scaledDownTimes,
   fewerNodes,
   withoutSettings,
   simplerClients,
@@ -95,7 +90,7 @@ function withoutSettings(plan: RunPlan): RunPlan[] {
  * Returns plans in which the clients have no opening phase, or may use every node. The opening phase is either removed
  * or extended to the whole run. If it must stay, the settings that only affect generated operations are removed.
  */
-function simplerClients(plan: RunPlan): RunPlan[] {
+export function simplerClients(plan: RunPlan): RunPlan[] {
   if (plan.clients === undefined) return [];
   const { opening, ...usual } = plan.clients;
   const { target, ...anyTarget } = plan.clients;
@@ -173,14 +168,11 @@ function fewerRepeats(plan: RunPlan): RunPlan[] {
 
 /**
  * Returns plans with all start times scaled down, since shorter runs are faster. Each factor is tried both with and
- * without scaling the fault durations. The run ends earlier by as much as its last fault or operation does.
+ * without scaling the fault durations.
  */
 export function scaledDownTimes(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
-  const last = (of: RunPlan): Micros => Math.min(plan.until, timesOf(of).at(-1)!);
-  const endOf = (other: RunPlan): Micros =>
-    Math.min(plan.until, Math.max(SCALED_END_MIN, plan.until - last(plan) + last(other)));
   return [0.1, 0.3, 0.6].flatMap((of) => {
     const earlier = <T extends Timed>(one: T): T => (isTriggered(one) ? one : { ...one, at: part(one.at, of) });
     const shorter = (fault: Fault): Fault =>
@@ -189,7 +181,7 @@ export function scaledDownTimes(plan: RunPlan): RunPlan[] {
         : { ...fault, for: Math.max(part(fault.for, of), US_PER_MS) };
     const next = { ...plan, script: script.map(earlier), faults: faults.map(earlier) };
     const both = { ...next, faults: next.faults.map(shorter) };
-    return [both, next].filter((other) => !sameTimes(plan, other)).map((other) => ({ ...other, until: endOf(other) }));
+    return [both, next].filter((other) => !sameTimes(plan, other));
   });
 }
 

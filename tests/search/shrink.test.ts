@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { Fault } from '../../engine/index.js';
 import {
   fuzzSeed,
   readRepro,
@@ -145,6 +146,18 @@ it('returns null for a repro that does not fail', async () => {
   const scenario = scenarioNamed('abd/happy-path') as Scenario;
   const repro: Repro = { format: 'splitbrain-repro', version: 1, scenario: scenario.name, seed: '1' };
   expect(await shrink(repro, hostFor(scenario), { runsMax: 100 })).toBeNull();
+});
+
+it('does not count a failing candidate if its plan is invalid', () => {
+  const repro = minima.find(({ bug }) => bug === 'reads-local')!;
+  const scenario = scenarioNamed(repro.scenario) as Scenario;
+  const withFault = (fault: Fault): Repro => ({
+    ...repro,
+    plan: { ...repro.plan!, faults: [...repro.plan!.faults!, fault] },
+  });
+  const idle = { do: 'crash', whom: 'n1', when: { sent: 'InstallSnapshot' } } as const;
+  expect(tryRepro(scenario, withFault(idle)).cause).not.toBeNull();
+  expect(tryRepro(scenario, withFault({ ...idle, when: { sent: 'NoSuchMessage' } })).cause).toBeNull();
 });
 
 it('gives the same result and run count for any number of workers', async () => {

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { withEarlierEnd } from '../../search/shrink/end-time.js';
 import { idleTimes, planWithout } from '../../search/shrink/idle-times.js';
 import { asNetworkSetting } from '../../search/shrink/merged-links.js';
 import { nearbyPlan, randomSubplan, type Constraints } from '../../search/shrink/nearby-plans.js';
 import { fewerNodes } from '../../search/shrink/node-names.js';
+import { simplerClients } from '../../search/shrink/simplify-plan.js';
 import type { RunPlan } from '../../scenarios/index.js';
 
 const plan: RunPlan = {
@@ -31,6 +33,42 @@ it('cuts the longest idle period, and shortens the faults that span it', () => {
     ],
     until: 2_600_000,
   });
+});
+
+it('moves the end of a trigger and of an opening phase when it cuts an idle period', () => {
+  const later: RunPlan = {
+    ...plan,
+    clients: { count: 1, operations: [], opening: { until: 3_500_000 } },
+    faults: [{ do: 'crash', whom: 'n1', when: { mark: '*', from: 3_000_000, until: 3_200_000 } }],
+  };
+  expect(planWithout(later, { from: 300_000, length: 2_400_000 })).toMatchObject({
+    clients: { opening: { until: 1_100_000 } },
+    faults: [{ when: { from: 600_000, until: 800_000 } }],
+  });
+});
+
+it('ends a compressed plan earlier, but not within its first second', () => {
+  const endWith = (at: number): number =>
+    withEarlierEnd({ ...plan, script: [], faults: [{ do: 'crash', whom: 'n1', at }] }, plan).until;
+  expect([endWith(2_000_000), endWith(0)]).toEqual([2_900_000, 1_000_000]);
+});
+
+it('removes an opening phase, but keeps generating clients away from crashed nodes', () => {
+  const opening = { until: 1_000, extraClients: 2, timeout: 50 };
+  const target = { nodes: { random: 4 } };
+  const simpler = (operations: readonly { request: string }[]): unknown[] =>
+    simplerClients({ ...plan, clients: { count: 1, operations, target, opening } }).map(({ clients }) => clients);
+  expect(simpler([])).toEqual([
+    { count: 1, operations: [], opening },
+    { count: 1, operations: [], target },
+    { count: 1, operations: [], target, timeout: 50 },
+    { count: 1, operations: [], target, opening: { until: 1_000, timeout: 50 } },
+  ]);
+  const operations = [{ request: 'read' }];
+  expect(simpler(operations)).toEqual([
+    { count: 1, operations, target },
+    { count: 1, operations, target, opening: { until: 1_000, timeout: 50 } },
+  ]);
 });
 
 const constraints: Constraints = {

@@ -12,16 +12,16 @@
   code: node.volatile.touched = []
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.begun = { ref, key, needed, version: copyVersion(version), context: context && copyContext(context) }"
+  code: "node.volatile.begun = { ref, key, needed, version, context }"
   why: Only invariants read this field.
 - file: coordinator.ts
   code: "node.volatile.begun = { ref, key, needed, version: null, context: null }"
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.answered = { ref, key, needed, versions: [copyVersion(version)] }"
+  code: "node.volatile.answered = { ref, key, needed, versions: [version] }"
   why: Only invariants read this field.
 - file: coordinator.ts
-  code: "node.volatile.answered = { ref, key, needed, versions: versions.map(copyVersion) }"
+  code: "node.volatile.answered = { ref, key, needed, versions }"
   why: Only invariants read this field.
 - file: coordinator.ts
   code: operation === undefined
@@ -47,6 +47,9 @@
   code: node.monotonic() < until
   becomes: node.monotonic() <= until
   why: The mutant differs from the original only at the exact microsecond of the time limit.
+- file: placement.ts
+  code: rings.set(key, ring)
+  why: The map is only a cache, and the mutant builds the same ring again.
 - file: protocol.ts
   code: suspects.size > 0
   becomes: suspects.size >= 0

@@ -13,3 +13,13 @@ export class SecondPass extends UsageError {
     super('record', message, hint);
   }
 }
+
+/**
+ * Returns the options with which to read the input again after `error`.
+ *
+ * @throws the error, if it does not ask for a second pass or the input cannot be read again
+ */
+export function secondPassOptions<Options>(error: unknown, options: Options, canReadAgain: () => boolean): Options {
+  if (!(error instanceof SecondPass) || !canReadAgain()) throw error;
+  return { ...options, ...error.options };
+}

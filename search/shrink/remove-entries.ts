@@ -11,21 +11,29 @@ interface Removal {
   readonly plan?: RunPlan;
   /** The number of chunks at the finest level. Default: one for each entry. */
   readonly parts?: number;
-  /** Gives up once the remaining entries would have to be divided into more than this many chunks. */
-  readonly chunksMax?: number;
+  /** Gives up once this many chunks of one size have turned out to be necessary, one after another. */
+  readonly patience?: number;
 }
 
 /** Removes operations and faults with ddmin. */
 export async function removeEntries(search: Search, removal: Removal = {}): Promise<void> {
-  const { plan = search.best.plan!, parts = Infinity, chunksMax = Infinity } = removal;
+  const { plan = search.best.plan!, parts = Infinity, patience = Infinity } = removal;
   const faults = plan.faults ?? [];
   // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
   // would last forever.
   const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
   const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
-  const first = async (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
-    lists.length > chunksMax ? -1 : search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
-  await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
+  await search.checkingLast(() => {
+    let hasGivenUp = false;
+    const first = async (lists: readonly (readonly PlanEntry[])[]): Promise<number> => {
+      if (hasGivenUp) return -1;
+      const plans = lists.slice(0, patience).map((list) => withEntries(plan, [...needed, ...list]));
+      const found = await search.takePlans(plans);
+      hasGivenUp = found < 0 && lists.length > patience;
+      return found;
+    };
+    return ddmin(all, first, Math.max(1, Math.ceil(all.length / parts)));
+  });
 }
 
 /**

@@ -34,6 +34,8 @@ const FRAGILE_MAX = 5;
 /** The number of seeds in a row that may pass before the search for an earlier failure ends. */
 const PATIENCE = 8;
 const PATIENCE_IF_FRAGILE = 24;
+/** Starting again from a run with more events than this costs more than continuing with a fragile plan. */
+const LONG_RUN_EVENTS = 3_000;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
 const SMALL: readonly number[] = [1, 2, 5, 10];
@@ -139,13 +141,15 @@ class Shrinker {
     await this.endSooner();
     const start = search.checkpoint();
     if (!search.outcome.isMissing) {
-      await this.pinnedTimesPass(() => removeEntries(this.search, { chunksMax: FEW }));
+      await this.pinnedTimesPass(() => removeEntries(this.search, { patience: FEW }));
       if (this.size <= (search.best.others === 'dull' ? FRAGILE_MAX : FEW)) return;
     }
     const first = search.checkpoint();
     search.restore(start);
     if (this.size > FEW) await takeEarlierFailure(search, this.found.drawn, PATIENCE_IF_FRAGILE);
     if (search.best !== start.best) await makeExplicit(search);
+    else if (start.outcome.events > LONG_RUN_EVENTS && first.best !== start.best && entryCount(first.best) <= 2 * FEW)
+      return search.restore(first);
     await this.coarsePass();
     if (this.size > FEW) await this.lowerCounts();
     await this.pinnedTimesPass(async () => {

@@ -286,11 +286,10 @@ class Shrinker {
     const { best } = search;
     await this.simplify(COSMETIC_SIMPLIFICATIONS);
     await this.restoreOptions();
-    if (search.best !== best) {
-      if (overrideCount(search.best) > 0) await fewerChoices(search);
-      await removeEntries(this.search);
-    }
+    if (search.best !== best && overrideCount(search.best) > 0) await fewerChoices(search);
     await roundChoices(search);
+    // Rounder times and choices sometimes make a fault or operation unnecessary.
+    if (search.best !== best) await removeEntries(search);
   }
 
   /** Repeats `change` while it removes faults, operations, nodes or overridden choices. */

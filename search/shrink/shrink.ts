@@ -1,19 +1,27 @@
-import type { Fault, Micros } from '../../engine/index.js';
+import type { Micros } from '../../engine/index.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
-import { ddmin } from './ddmin.js';
-import { edit } from './edit.js';
+import { endSooner, restoreEndTime, withEarlierEnd } from './end-time.js';
 import { fewerChoices, roundChoices } from './fewer-choices.js';
-import { planEntries, entryCount, withEntries, withOption, type PlanEntry } from './plan-entries.js';
-import { COARSE_SIMPLIFICATIONS, FINE_SIMPLIFICATIONS, roundEnd, type Simplification } from './simplify-plan.js';
+import { entryCount, hasRandomWorkload, withOption } from './plan-entries.js';
+import { removeAtActualTimes, removeEntries } from './remove-entries.js';
+import {
+  COARSE_SIMPLIFICATIONS,
+  COSMETIC_SIMPLIFICATIONS,
+  FINE_SIMPLIFICATIONS,
+  scaledDownTimes,
+  withDurations,
+  type Simplification,
+} from './simplify-plan.js';
 import { pauseInsteadOfWork } from './pause-instead-of-work.js';
 import { withoutIdleTimes } from './idle-times.js';
-import { asNetworkSetting, mergedLinks } from './merged-links.js';
+import { asNetworkSetting, mergedLinks, withoutTypeFilter } from './merged-links.js';
 import { mergedStops } from './merged-stops.js';
 import { sequentialPlans } from './sequential-plans.js';
 import { takeEarlierFailure, takeSeed } from './other-seeds.js';
 import { oneKey } from './simplify-arguments.js';
-import { SPARE, Walk } from './walk.js';
+import { Walk } from './walk.js';
 import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
 import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkState } from './search.js';
@@ -21,9 +29,15 @@ import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkSt
 const ROUNDS_MAX = 4;
 /** A plan with at most this many faults and operations is easy to read. */
 const FEW = 12;
+/** A plan with at most this many faults and operations is worth keeping even if no seed makes it fail. */
+const FRAGILE_MAX = 5;
+/** The number of seeds in a row that may pass before the search for an earlier failure ends. */
+const PATIENCE = 8;
+const PATIENCE_IF_FRAGILE = 24;
+/** Starting again from a run with more events than this costs more than continuing with a fragile plan. */
+const LONG_RUN_EVENTS = 3_000;
 /** The number of chunks in the first, coarse ddmin pass. */
 const COARSE = 8;
-const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 const SMALL: readonly number[] = [1, 2, 5, 10];
 /**
  * The number of seeds to try for each plan. Removing an operation changes the latencies of later messages, so the
@@ -35,7 +49,7 @@ const SEEDS_PER_PLAN = 4;
  * tried with more seeds.
  */
 const TIMING_DEPENDENT = 8;
-const SEEDS_IF_TIMING_DEPENDENT = 16;
+const SEEDS_IF_TIMING_DEPENDENT = 8;
 /**
  * If at least this many faults and operations remain, some of them may be there only to reach a threshold in the
  * protocol or to let time pass.
@@ -68,13 +82,17 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
  */
 async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
   const { plan, drawn } = await search.writeOut();
-  const isSeeded = search.best.others !== 'dull' && !search.outcome.isMissing;
-  if (isSeeded && entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn);
+  if (entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn, PATIENCE);
+  const found = await makeExplicit(search);
+  return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
+}
+
+async function makeExplicit(search: Search): Promise<WrittenOut> {
   const found = await search.writeOut();
-  const lists = [found.plan.faults!, found.afterEvents, drawn.faults!];
+  const lists = [found.plan.faults!, found.afterEvents, found.drawn.faults!];
   const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
   await search.take(plans.map((one) => search.withPlan(one)));
-  return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
+  return found;
 }
 
 class Shrinker {
@@ -98,9 +116,8 @@ class Shrinker {
     const { search } = this;
     await this.requireMajority();
     search.seedsPerPlan = SEEDS_PER_PLAN;
-    await this.coarsePass();
-    if (this.size > FEW) await this.lowerCounts();
-    if (!this.hasRandomWorkload && (this.size >= SEVERAL || this.hasRepeatingFault)) await this.pinnedTimesPass();
+    await this.removeMostEntries();
+    if (overrideCount(search.best) > OVERRIDES_MAX) await fewerChoices(search);
     if (this.size > FEW && search.best.others !== 'dull') await this.coarsePassWithTriggers();
     if (this.size > FEW) await this.lowerCountsAndRemove();
     if (this.size > FEW && !search.outcome.isMissing) await this.walk.downTo(TIMING_DEPENDENT);
@@ -110,13 +127,44 @@ class Shrinker {
     await this.sequentialPass();
     await this.finePass();
     await this.randomWalkPass();
-    await this.restoreEndTime();
+    await this.cosmeticPass();
+    await restoreEndTime(search, this.found.plan.until);
+  }
+
+  /**
+   * Reduces hundreds of faults and operations to a few. The pass with pinned times usually achieves this in about 40
+   * runs. However, it can end with a plan that fails only by a coincidence of many choices, and such a plan resists
+   * further changes. In that case, start again with passes that use new seeds, which favour plans that fail often.
+   */
+  private async removeMostEntries(): Promise<void> {
+    const { search } = this;
+    await this.endSooner();
+    const start = search.checkpoint();
+    if (!search.outcome.isMissing) {
+      await this.pinnedTimesPass(() => removeEntries(this.search, { patience: FEW }));
+      if (this.size <= (search.best.others === 'dull' ? FRAGILE_MAX : FEW)) return;
+    }
+    const first = search.checkpoint();
+    search.restore(start);
+    if (this.size > FEW) await takeEarlierFailure(search, this.found.drawn, PATIENCE_IF_FRAGILE);
+    if (search.best !== start.best) await makeExplicit(search);
+    else if (start.outcome.events > LONG_RUN_EVENTS && first.best !== start.best && entryCount(first.best) <= 2 * FEW)
+      return search.restore(first);
+    await this.coarsePass();
+    if (this.size > FEW) await this.lowerCounts();
+    await this.pinnedTimesPass(async () => {
+      await removeEntries(this.search);
+      if (this.size > FEW) await this.lowerCountsAndRemove();
+    });
+    if (search.best.others === 'dull' && this.size > entryCount(first.best)) search.restore(first);
   }
 
   private async coarsePass(): Promise<void> {
     await this.endSooner();
+    await this.simplify([withDurations, oneKey]);
+    await this.scaleDownTimes();
+    await removeEntries(this.search, { parts: COARSE });
     await this.simplify(COARSE_SIMPLIFICATIONS);
-    await this.removeEntries(COARSE);
   }
 
   /**
@@ -137,29 +185,33 @@ class Shrinker {
    * Shrinks a failure that depends on timing. Removing an operation normally shifts all later random choices, so that
    * few candidates still fail. This pass pins each operation and each random choice to its original time, which allows
    * unrelated faults and operations to be removed.
+   *
+   * @param remove removes entries while the times are pinned
    */
-  private async pinnedTimesPass(): Promise<void> {
+  private async pinnedTimesPass(remove: () => Promise<void>): Promise<void> {
     const { search } = this;
+    if (hasRandomWorkload(this.plan) || (this.size < SEVERAL && !this.hasRepeatingFault)) return;
     search.matchesByTime = true;
     await this.expandRepeatingFaults();
     await this.pinOperationTimes();
-    if (this.size > FEW) await this.simplify([oneKey]);
-    await this.removeEntries();
-    if (this.size > FEW) await this.lowerCountsAndRemove();
+    await this.simplify(this.size > FEW ? [withDurations, oneKey] : [withDurations]);
+    await remove();
     search.matchesByTime = false;
-    if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
-    await withoutIdleTimes(this.search);
     await this.endSooner();
-    if (overrideCount(search.best) > OVERRIDES_MAX) await fewerChoices(search);
+    await withoutIdleTimes(search);
+    if (this.size <= FEW) await takeSeed(search, this.found.plan.until);
+    await this.endSooner();
   }
 
   private async structuralPass(): Promise<void> {
     const { search } = this;
     await this.repeatWhileShrinking(async () => {
       await this.endSooner();
+      await this.scaleDownTimes();
       await this.simplify(COARSE_SIMPLIFICATIONS);
-      await this.removeEntries();
-      if (!search.outcome.isMissing) await this.simplify([pauseInsteadOfWork(search.outcome.at)]);
+      await removeEntries(this.search);
+      if (!search.outcome.isMissing)
+        await this.withSeeds(1, () => this.simplify([pauseInsteadOfWork(search.outcome.at)]));
       await this.simplify([mergedLinks, mergedStops]);
     });
   }
@@ -174,7 +226,7 @@ class Shrinker {
     await this.walk.downTo(SEVERAL - 1);
     if (this.size < size) {
       search.seedsPerPlan = SEEDS_PER_PLAN;
-      await this.removeEntries();
+      await removeEntries(this.search);
       await this.finePass();
     }
     if (this.size >= size || (isFullyExplicit(before.best) && !isFullyExplicit(search.best))) search.restore(before);
@@ -204,14 +256,6 @@ class Shrinker {
     await search.takePlans(lists.map((faults) => ({ ...this.plan, faults })));
   }
 
-  /**
-   * True if clients still generate random operations. Such a run makes thousands of random choices, which cannot be
-   * eliminated by removing operations from the plan.
-   */
-  private get hasRandomWorkload(): boolean {
-    return (this.plan.clients?.operations.length ?? 0) > 0;
-  }
-
   private get hasRepeatingFault(): boolean {
     return this.plan.faults?.some(({ times = 1 }) => times > 1) === true;
   }
@@ -226,42 +270,31 @@ class Shrinker {
     this.search.seedsPerPlan = 1;
     await this.repeatWhileShrinking(async () => {
       await this.endSooner();
-      if (!this.hasRandomWorkload) await fewerChoices(this.search);
-      await this.removeEntries();
+      if (!hasRandomWorkload(this.plan)) await fewerChoices(this.search);
+      await removeEntries(this.search);
+      await removeAtActualTimes(this.search);
       await withoutIdleTimes(this.search);
-      if (!this.search.outcome.isMissing) await this.simplify([asNetworkSetting]);
+      await this.simplify(this.search.outcome.isMissing ? [withoutTypeFilter] : [withoutTypeFilter, asNetworkSetting]);
       await this.simplify(FINE_SIMPLIFICATIONS);
-      await roundChoices(this.search);
-      await this.restoreOptions();
     });
     await takeSeed(this.search, this.found.plan.until);
   }
 
-  /**
-   * Restores the original end time, so that the repro runs for long enough to pass once the bug is fixed. This does not
-   * make the failing run any longer, because it stops at the violation. Faults are also shortened so that they end just
-   * after the violation, which gives the system a chance to recover.
-   */
-  private async restoreEndTime(): Promise<void> {
+  /** Makes the repro easier to read. This pass comes last, because the other passes would undo its work. */
+  private async cosmeticPass(): Promise<void> {
     const { search } = this;
-    const { outcome } = search;
-    const plan = { ...this.plan, until: this.found.plan.until };
-    const units = outcome.isMissing ? [] : [100_000, 10_000, 1_000, 1];
-    const ended = units.map((unit) =>
-      edit(plan, (draft) => {
-        const end = Math.ceil(outcome.at / unit) * unit;
-        for (const fault of (draft.faults ??= [])) {
-          const { at = 0 } = fault;
-          if (fault.for !== undefined && at < end) fault.for = Math.min(fault.for, end - at);
-        }
-      }),
-    );
-    await search.takePlans([...ended, plan, ...roundEnd(this.plan)]);
+    const { best } = search;
+    await this.simplify(COSMETIC_SIMPLIFICATIONS);
+    await this.restoreOptions();
+    if (search.best !== best && overrideCount(search.best) > 0) await fewerChoices(search);
+    await roundChoices(search);
+    // Rounder times and choices sometimes make a fault or operation unnecessary.
+    if (search.best !== best) await removeEntries(search);
   }
 
-  /** Repeats `change` while the repro keeps getting shorter. */
+  /** Repeats `change` while it removes faults, operations, nodes or overridden choices. */
   private async repeatWhileShrinking(change: () => Promise<void>): Promise<void> {
-    const length = (): number => JSON.stringify({ ...this.search.best, plan: { ...this.plan, until: 0 } }).length;
+    const length = (): number => this.size + nodeNames(this.plan.nodes).length + overrideCount(this.search.best);
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const before = length();
       await change();
@@ -285,20 +318,28 @@ class Shrinker {
     const { search } = this;
     // Try more seeds than usual. Changing an option alters the whole run, so few seeds will still fail, but finding one
     // that does shrinks the plan far more than removing a single operation would.
+    await this.withSeeds(SEEDS_IF_TIMING_DEPENDENT, async () => {
+      for (const [name, value] of Object.entries(this.found.counts)) {
+        const { plan } = this;
+        const smaller = SMALL.filter((number) => number < value);
+        await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
+      }
+    });
+  }
+
+  /** Runs `pass` with a different number of seeds for each plan. */
+  private async withSeeds(count: number, pass: () => Promise<void>): Promise<void> {
+    const { search } = this;
     const { seedsPerPlan } = search;
-    search.seedsPerPlan = SEEDS_IF_TIMING_DEPENDENT;
-    for (const [name, value] of Object.entries(this.found.counts)) {
-      const { plan } = this;
-      const smaller = SMALL.filter((number) => number < value);
-      await search.takePlans(smaller.map((number) => withOption(plan, name, number)));
-    }
+    search.seedsPerPlan = count;
+    await pass();
     search.seedsPerPlan = seedsPerPlan;
   }
 
   private async lowerCountsAndRemove(): Promise<void> {
     const { best } = this.search;
     await this.lowerCounts();
-    if (this.search.best !== best) await this.removeEntries();
+    if (this.search.best !== best) await removeEntries(this.search);
   }
 
   /** Restores the original protocol options if the shrunken plan still fails with them. */
@@ -317,29 +358,16 @@ class Shrinker {
     if (this.search.outcome.isMissing) await this.search.takePlans([{ ...this.plan, survivable: true }]);
   }
 
-  private async endSooner(): Promise<void> {
-    const { plan } = this;
-    const { at, isMissing, peaceFrom } = this.search.outcome;
-    const end = isMissing ? peaceFrom + this.recovery + SPARE : at;
-    const ends = [end, end + 1, end + 1_000];
-    await this.search.takePlans(ends.filter((until) => until < plan.until).map((until) => ({ ...plan, until })));
+  private endSooner(): Promise<void> {
+    return endSooner(this.search, this.recovery);
   }
 
-  /**
-   * Removes operations and faults with ddmin.
-   *
-   * @param parts the number of chunks at the finest level
-   */
-  private async removeEntries(parts = Infinity): Promise<void> {
-    const { search, plan } = this;
-    const faults = plan.faults ?? [];
-    // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
-    // would last forever.
-    const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
-    const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
-    const first = (lists: readonly (readonly PlanEntry[])[]): Promise<number> =>
-      search.takePlans(lists.map((list) => withEntries(plan, [...needed, ...list])));
-    await search.checkingLast(() => ddmin(all, first, Math.max(1, Math.ceil(all.length / parts))));
+  private async scaleDownTimes(): Promise<void> {
+    // Liveness checks other than `progress` may wait for a fixed time, however early the last fault ends.
+    const keepsEnd = this.search.outcome.isMissing && !hasRandomWorkload(this.plan);
+    await this.simplify([
+      (plan) => scaledDownTimes(plan).map((next) => (keepsEnd ? next : withEarlierEnd(next, plan))),
+    ]);
   }
 
   /** Applies each simplification in turn, repeating it until none of its plans is accepted. */

@@ -1,9 +1,9 @@
-import type { Fault, Micros } from '../../engine/index.js';
+import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
-import { withoutTypeFilter } from './merged-links.js';
 import { fewerNodes } from './node-names.js';
+import { hasRandomWorkload } from './plan-entries.js';
 import { fewerSteps, joinedTransactions, oneKey, simpleKeys, smallValues } from './simplify-arguments.js';
 
 /**
@@ -18,9 +18,9 @@ const UNITS: readonly Micros[] = [US_PER_SECOND, 100 * US_PER_MS, 10 * US_PER_MS
 export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
   withDurations,
   oneKey,
-  scaledDownTimes,
   fewerNodes,
   withoutSettings,
+  simplerClients,
   exactClocks,
   fewerSettings,
 ];
@@ -29,6 +29,7 @@ export const COARSE_SIMPLIFICATIONS: readonly Simplification[] = [
 export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerNodes,
   withoutSettings,
+  simplerClients,
   exactClocks,
   fewerSettings,
   fewerClients,
@@ -36,8 +37,11 @@ export const FINE_SIMPLIFICATIONS: readonly Simplification[] = [
   fewerRepeats,
   joinedTransactions,
   fewerSteps,
+];
+
+/** These simplifications make a plan easier to read, but no smaller. */
+export const COSMETIC_SIMPLIFICATIONS: readonly Simplification[] = [
   simpleKeys,
-  withoutTypeFilter,
   roundTimes,
   roundOperations,
   roundFaults,
@@ -54,7 +58,7 @@ const UNDOES: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
  * Replaces a pair of faults, such as a crash and a restart, with a single fault that has a duration. This prevents the
  * shrinker from removing the restart while keeping the crash.
  */
-function withDurations(plan: RunPlan): RunPlan[] {
+export function withDurations(plan: RunPlan): RunPlan[] {
   const { faults: before = [] } = plan;
   const faults: Fault[] = [...before];
   for (const end of before) {
@@ -80,6 +84,26 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
   return fields.filter((field) => plan[field] !== undefined).map((field) => edit(plan, (draft) => delete draft[field]));
+}
+
+/**
+ * Returns plans in which the clients have no opening phase, or may use every node. The opening phase is either removed
+ * or extended to the whole run. If it must stay, the settings that only affect generated operations are removed.
+ */
+export function simplerClients(plan: RunPlan): RunPlan[] {
+  if (plan.clients === undefined) return [];
+  const { opening, ...usual } = plan.clients;
+  const { target, ...anyTarget } = plan.clients;
+  const simpler: ClientsConfig[] = typeof target === 'object' && !hasRandomWorkload(plan) ? [anyTarget] : [];
+  if (opening !== undefined) {
+    const { until, extraClients: _, keys: __, think: ___, ...settings } = opening;
+    simpler.push(usual);
+    // Clients that generate operations need their usual settings to make progress.
+    if (!hasRandomWorkload(plan)) simpler.push({ ...usual, ...settings });
+    if (Object.keys(settings).length + 1 < Object.keys(opening).length)
+      simpler.push({ ...usual, opening: { until, ...settings } });
+  }
+  return simpler.map((clients) => ({ ...plan, clients }));
 }
 
 function exactClocks(plan: RunPlan): RunPlan[] {
@@ -146,7 +170,7 @@ function fewerRepeats(plan: RunPlan): RunPlan[] {
  * Returns plans with all start times scaled down, since shorter runs are faster. Each factor is tried both with and
  * without scaling the fault durations.
  */
-function scaledDownTimes(plan: RunPlan): RunPlan[] {
+export function scaledDownTimes(plan: RunPlan): RunPlan[] {
   const { script = [], faults = [] } = plan;
   const part = (us: Micros | undefined, of: number): Micros => rounded((us ?? 0) * of, US_PER_MS);
   return [0.1, 0.3, 0.6].flatMap((of) => {

@@ -5,12 +5,12 @@ import { addedBy, type Added } from '../run/added.js';
 import { namesNodeAbove } from '../schema/missing-nodes.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { allowedFaults, type AllowedFaults } from './allowed-faults.js';
+import { recurringFaults, serialFaults } from './fault-episodes.js';
 import { networkFaults } from './network-faults.js';
 import { drawOpening } from './opening-phase.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawWindow, hasOwnTimeline, type PlanFrame } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
-import { recurringFaults } from './recurring-faults.js';
 import { Dice } from './seeded-draws.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Swarm } from './swarm.js';
@@ -41,11 +41,10 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     types: Object.keys(protocol.onMessage),
     isDatagram: (network?.transport ?? protocol.transport) !== 'connection',
   };
+  const isSerial = window.kind !== 'brief' && random.chance(0.35);
+  const temporary = isSerial ? serialFaults(frame) : [...recurringFaults(frame), ...networkFaults(frame)];
   const outage = isPermanent ? permanentOutage(frame) : [];
-  const planned = [
-    ...random.sample([...recurringFaults(frame), ...networkFaults(frame)], faultsMax - outage.length),
-    ...outage,
-  ];
+  const planned = [...random.sample(temporary, faultsMax - outage.length), ...outage];
   const optional = optionalAdditions(dice, scenario, allowed.families, planned);
   const faults = [...planned, ...optional.faults];
   const drawn = faults.map(familyOf);

@@ -74,9 +74,9 @@ function everyLinkRule(frame: PlanFrame): LinkRule {
     uniform: [0, random.logUniform(2 * roundTrip, Math.max(3 * roundTrip, longest / 12))],
   });
   const latency = random.weighted<() => Distribution | undefined>([
-    [3, () => undefined],
+    [4, () => undefined],
     [mayBeLate(frame) ? 3 : 0, () => sometimesLate(frame, random.logUniform(3, isDatagram ? 50 : 15))],
-    [kind === 'flood' ? 0 : 4, slow],
+    [kind === 'flood' ? 0 : 3, slow],
   ])();
   return {
     ...(latency !== undefined && { latency }),

@@ -3,7 +3,7 @@ import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
 import type { PlanFrame } from './plan-frame.js';
 
 /** The weights of short think times and of long ones, by kind of run. The scenario's own has a weight of 2. */
-const THINK_WEIGHTS = { brief: [4, 1], short: [1, 3], long: [0.2, 3] } as const;
+const THINK_WEIGHTS = { brief: [5, 1], short: [4, 1.5], long: [1, 2] } as const;
 /** Think times are chosen so that the phase has at most about this many operations, however long it is. */
 const OPERATIONS_MAX = { flood: 1_500, other: 600 };
 
@@ -17,7 +17,7 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
   const isFlood = kind === 'flood';
   // A client that waits for a failed node sends nothing, so a short timeout keeps the system busy. Without faults, no
   // request should be abandoned.
-  const isImpatient = allowed.families.length > 0 && (isFlood || random.chance(0.7));
+  const isImpatient = allowed.families.length > 0 && (isFlood || random.chance(0.85));
   const timeoutMax = Math.min(isFlood ? 20 * roundTrip : longest / 2, timeout / 2);
   return {
     until: end,

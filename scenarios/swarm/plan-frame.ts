@@ -70,14 +70,14 @@ export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow 
   const isOwn = hasOwnTimeline(scenario);
   // A run that cannot end early costs the same whatever its window, so it favours long windows.
   const kind = random.weighted<RunKind>([
-    [3, 'brief'],
-    [6, 'short'],
+    [2.5, 'brief'],
+    [6.5, 'short'],
     [isOwn ? 6 : 0.6, 'long'],
     [isOwn || clients === undefined ? 0 : 0.25, 'flood'],
   ]);
   const lengths = {
-    brief: [6 * roundTrip, 0.4 * limit],
-    short: [0.4 * limit, 2 * limit],
+    brief: [6 * roundTrip, 0.7 * limit],
+    short: [0.7 * limit, 2 * limit],
     flood: [0.5 * limit, limit],
     long: [last, last],
   } as const;

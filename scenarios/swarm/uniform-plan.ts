@@ -11,7 +11,7 @@ import { familyOf } from '../../engine/faults/fault.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { addedBy } from '../run/added.js';
 import { Dice } from './seeded-draws.js';
-import { DISK_FAULTS } from './fault-actions.js';
+import { DISK_FAULTS } from './disturbances.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';

@@ -1,7 +1,7 @@
 import type { Fault, Micros, Trigger } from '../../engine/index.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { drawAction, type TimedAction } from './fault-actions.js';
+import { drawDisturbance, type Disturbance } from './disturbances.js';
 import type { PlanFrame, RunKind } from './plan-frame.js';
 
 /** The largest number of rules, by kind of run. In a flood, more faults would keep requests from being served. */
@@ -13,13 +13,13 @@ const EPISODES_MAX = 20;
 interface Rule {
   /** The event that starts an episode; null if episodes start at fixed times. */
   readonly when: Trigger | null;
-  /** The actions that are injected together. */
-  readonly actions: readonly TimedAction[];
+  /** The disturbances that begin together. */
+  readonly disturbances: readonly Disturbance[];
   /** The average time between episodes. */
   readonly gap: Micros;
   /** The longest delay between the event and the injection. */
   readonly delayMax: Micros;
-  /** The number of consecutive events that inject the actions in one episode. */
+  /** The number of consecutive events that inject the disturbances in one episode. */
   readonly times: number;
 }
 
@@ -39,29 +39,47 @@ export function recurringFaults(frame: PlanFrame): Fault[] {
     [3, 7],
   ]);
   return Array.from({ length: Math.min(count, RULES_MAX[kind]) }, () =>
-    episodes(frame, drawRule(frame, victim)),
+    repeated(frame, drawRule(frame, victim)),
   ).flat();
+}
+
+/**
+ * Draws a new rule for each episode, and lets each episode end before the next begins. Some bugs show only in a system
+ * that is otherwise healthy, so overlapping faults would mask them.
+ */
+export function serialFaults(frame: PlanFrame): Fault[] {
+  const { random, allowed, nodes, begin, end, longest } = frame;
+  const faults: Fault[] = [];
+  const pause = (): Micros => random.logUniform(Math.max(longest / 30, (end - begin) / 60), longest / 6);
+  for (let at = begin + pause(); allowed.families.length > 0 && at < end;) {
+    const rule = { ...drawRule(frame, random.pick(nodes)), times: 1 };
+    const wait = pause();
+    const drawn = episode(frame, rule, at, at + wait);
+    faults.push(...drawn);
+    at += wait + Math.max(0, ...drawn.map((fault) => fault.for ?? 0));
+  }
+  return faults;
 }
 
 function drawRule(frame: PlanFrame, victim: string): Rule {
   const { random, begin, end, roundTrip, longest } = frame;
   const when = drawTrigger(frame);
-  const actions = Array.from({ length: random.chance(0.2) ? 2 : 1 }, () => drawAction(frame, when, victim));
-  const duration = Math.max(...actions.map((one) => one.duration));
+  const disturbances = Array.from({ length: random.chance(0.2) ? 2 : 1 }, () => drawDisturbance(frame, when, victim));
+  const duration = Math.max(...disturbances.map((one) => one.duration));
   // Damage to a disk accumulates, and no protocol survives it on every node.
-  const isRare = actions.some(({ action }) => action.do === 'disk');
+  const isRare = disturbances.some((one) => one.parts(1).some(({ action }) => action.do === 'disk'));
   const gap = Math.max(
     duration * (0.7 + 2 * random.unit()),
     random.logUniform(longest / 50, longest / 4),
     (end - begin) / (isRare ? 1 : EPISODES_MAX),
   );
-  if (when === null) return { when, actions, gap, delayMax: 0, times: 1 };
+  if (when === null) return { when, disturbances, gap, delayMax: 0, times: 1 };
   const delayMax = random.weighted([
     [3, 0],
     [2, roundTrip],
     [0.6, longest / 10],
   ]);
-  return { when, actions, gap, delayMax, times: isRare ? 1 : random.pick([1, 1, 1, 3, 8]) };
+  return { when, disturbances, gap, delayMax, times: isRare ? 1 : random.pick([1, 1, 1, 3, 8]) };
 }
 
 /**
@@ -82,32 +100,45 @@ function drawTrigger({ random, types, scenario: { protocol, clients } }: PlanFra
   ])();
 }
 
-function episodes(frame: PlanFrame, { when, actions, gap, delayMax, times }: Rule): Fault[] {
+function repeated(frame: PlanFrame, rule: Rule): Fault[] {
   const { random, begin, end } = frame;
+  const { when, gap } = rule;
   const faults: Fault[] = [];
   const waitsFromStart = when !== null && random.chance(0.5);
   let at = begin + (waitsFromStart ? 0 : Math.floor(Math.min(gap, (end - begin) / 2) * random.unit()));
   while (at < end) {
     const next = at + 1 + Math.floor(gap * (0.3 + 1.4 * random.unit()));
-    const after = Math.floor(delayMax * random.unit());
-    const nth = random.chance(0.5) ? 1 : random.integer(2, 4);
-    for (const { action, duration } of actions) {
-      // A triggered fault leaves half of the remaining time for its event to happen.
-      const lasts = Math.floor(Math.min(duration * (0.5 + random.unit()), (end - at) / (when === null ? 1 : 2)));
-      const until = Math.min(end - lasts - after, next + Math.floor(gap / 2));
-      if (lasts < 1 || until < at) continue;
-      const timing =
-        when === null
-          ? { at }
-          : { when: { ...when, ...(nth > 1 && { nth }), from: at, until }, ...(after > 0 && { after }) };
-      faults.push({
-        ...action,
-        ...timing,
-        ...(action.do !== 'restart' && { for: lasts }),
-        ...(times > 1 && { times }),
-      });
-    }
+    faults.push(...episode(frame, rule, at, next + Math.floor(gap / 2)));
     at = next;
   }
   return faults;
+}
+
+/**
+ * Returns the faults of one episode. They all end within the fault window.
+ *
+ * @param at the time of injection, or the time from which the rule's event is awaited
+ * @param deadline the time after which the event is no longer awaited
+ */
+function episode({ random, end }: PlanFrame, rule: Rule, at: Micros, deadline: Micros): Fault[] {
+  const { when, disturbances, delayMax, times } = rule;
+  const delay = Math.floor(delayMax * random.unit());
+  const nth = random.chance(0.5) ? 1 : random.integer(2, 4);
+  // A triggered fault leaves a third of the remaining time for its event to happen.
+  const room = (end - at) * (when === null ? 1 : 2 / 3);
+  return disturbances.flatMap((disturbance) => {
+    const length = Math.floor(Math.min(disturbance.duration * (0.5 + random.unit()), room));
+    const until = Math.min(end - length - delay, deadline);
+    if (length < 1 || until < at) return [];
+    const trigger = when && { ...when, ...(nth > 1 && { nth }), from: at, until };
+    return disturbance.parts(length).map(({ action, offset, lasts }): Fault => {
+      const after = delay + offset;
+      return {
+        ...action,
+        ...(trigger === null ? { at: at + after } : { when: trigger, ...(after > 0 && { after }) }),
+        ...(action.do !== 'restart' && { for: lasts }),
+        ...(times > 1 && { times }),
+      };
+    });
+  });
 }

@@ -41,7 +41,7 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     types: Object.keys(protocol.onMessage),
     isDatagram: (network?.transport ?? protocol.transport) !== 'connection',
   };
-  const isSerial = window.kind !== 'brief' && random.chance(0.35);
+  const isSerial = (window.kind === 'short' || window.kind === 'long') && random.chance(0.35);
   const temporary = isSerial ? serialFaults(frame) : [...recurringFaults(frame), ...networkFaults(frame)];
   const outage = isPermanent ? permanentOutage(frame) : [];
   const planned = [...random.sample(temporary, faultsMax - outage.length), ...outage];

@@ -73,7 +73,7 @@ export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow 
     [2.5, 'brief'],
     [6.5, 'short'],
     [isOwn ? 6 : 0.6, 'long'],
-    [isOwn || clients === undefined ? 0 : 0.25, 'flood'],
+    [isOwn || clients === undefined ? 0 : 0.3, 'flood'],
   ]);
   const lengths = {
     brief: [6 * roundTrip, 0.7 * limit],

@@ -1,4 +1,4 @@
-import type { AnyProtocol, Whom } from '../../engine/index.js';
+import type { AnyProtocol, TargetPolicy, Whom } from '../../engine/index.js';
 import { nearestName } from '../../checkers/values.js';
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
@@ -59,8 +59,9 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
     return fault.do === 'heal' ? trigger : [...trigger, ...inWhom(fault.whom, [...path, 'whom'])];
   });
   const links = (data.network?.links ?? []).flatMap((link, i) => inTypes(link.types, ['network', 'links', i, 'types']));
-  const target = data.clients?.target;
-  const targets = typeof target === 'object' ? inWhom(target.nodes, ['clients', 'target', 'nodes']) : [];
+  const inTarget = (target: TargetPolicy | undefined, path: Path): Problem[] =>
+    typeof target === 'object' ? inWhom(target.nodes, ['clients', ...path, 'target', 'nodes']) : [];
+  const targets = [...inTarget(data.clients?.target, []), ...inTarget(data.clients?.opening?.target, ['opening'])];
   return [...faults, ...links, ...targets];
 }
 

@@ -32,13 +32,13 @@ const everything = {
 } satisfies ScenarioInput['swarm'];
 
 function storm(swarm: ScenarioInput['swarm'], more: Partial<ScenarioInput> = {}): Scenario {
-  return defineScenario({ ...base, ...more, swarm, protocol: protocolNamed('raft')! });
+  return defineScenario({ ...base, ...more, swarm: { planner: 1, ...swarm }, protocol: protocolNamed('raft')! });
 }
 
 const SEEDS = Array.from({ length: 60 }, (_, i) => `${i + 1}`);
 const drawnBy = (scenario: Scenario): Swarm[] => SEEDS.map((seed) => drawSwarm(scenario, seed));
 
-describe('a swarm', () => {
+describe('a swarm from planner 1', () => {
   it('generates the same faults for a seed when more features are enabled', () => {
     const old = drawnBy(storm({}));
     const more = drawnBy(storm(everything));
@@ -203,7 +203,8 @@ describe('a swarm adds only what the scenario allows', () => {
         expect(scenario.disk).toBeUndefined();
         expect(disk ?? (families === undefined || powerCutsAfter !== undefined)).toBe(true);
       }
-      if (late !== true) expect(JSON.stringify(added.faults ?? [])).not.toContain('mixture');
+      if (late !== true && scenario.swarm!.planner === 1)
+        expect(JSON.stringify(added.faults ?? [])).not.toContain('mixture');
       for (const { request } of added.script ?? []) expect(requests?.map((one) => one.request)).toContain(request);
     }
   });

@@ -4,6 +4,36 @@ import type { ClientsConfig, ScriptedOperation, SimulationConfig } from '../../.
 import { eventsOf, marks, probe, runQuiet } from '../probe.js';
 import { register, usual } from '../register-probe.js';
 
+describe('an opening phase', () => {
+  it('replaces the usual settings until it ends', () => {
+    const opening = { until: ms(100), extraClients: 2, keys: 1, think: { constant: ms(1) }, target: { nodes: 'n2' } };
+    const protocol = probe({ onRequest: { read: (node, { ref }) => node.reply(ref, 1) } });
+    const clients = { count: 1, keys: 3, operations: [{ request: 'read' }], think: { constant: ms(8) }, opening };
+    const served = runQuiet({ protocol, clients: { ...clients, target: { nodes: 'n1' } } }).history.filter(
+      ({ type }) => type === 'ok',
+    );
+    const seen = (from: number, to: number) => {
+      const part = served.filter(({ time }) => time >= from && time < to);
+      const distinct = (field: 'process' | 'key' | 'node') => new Set(part.map((event) => event[field]));
+      return {
+        clients: distinct('process').size,
+        keys: distinct('key').size,
+        nodes: [...distinct('node')],
+        count: part.length,
+      };
+    };
+    expect(seen(0, ms(100))).toEqual({ clients: 3, keys: 1, nodes: ['n2'], count: 99 });
+    expect(seen(ms(200), ms(400))).toEqual({ clients: 1, keys: 3, nodes: ['n1'], count: 20 });
+  });
+
+  it('has its own timeout', () => {
+    const protocol = probe({ onRequest: { read: () => undefined } });
+    const clients = { count: 1, operations: [{ request: 'read' }], think: { constant: 0 }, timeout: ms(500) };
+    const { history } = runQuiet({ protocol, clients: { ...clients, opening: { until: ms(50), timeout: ms(30) } } });
+    expect(history.filter(({ type }) => type === 'info').map(({ time }) => time)).toEqual([ms(30), ms(60), ms(560)]);
+  });
+});
+
 describe('targets', () => {
   const asked = (target: NonNullable<ClientsConfig['target']>, extra: Partial<SimulationConfig> = {}) => {
     const everybody = probe({

@@ -74,6 +74,15 @@ describe('triggers', () => {
     expect(faultEvents([upon({ mark: 'round', nth: 3 }, { after: ms(2) })])).toEqual(['32 begin crash n3']);
   });
 
+  it('mark: * matches every mark', () => {
+    expect(faultEvents([upon({ mark: '*', nth: 2 })])).toEqual(['12 begin crash n3']);
+  });
+
+  it('until: ignores later events', () => {
+    expect(faultEvents([upon({ mark: 'round', from: ms(15), until: ms(20) })])).toEqual(['20 begin crash n3']);
+    expect(faultEvents([upon({ mark: 'round', from: ms(15), until: ms(19) })])).toEqual([]);
+  });
+
   it('sent and delivered, filtered by node and peer', () => {
     expect(faultEvents([upon({ sent: 'Pong', node: 'n2', nth: 2 })])).toEqual(['21 begin crash n3']);
     expect(faultEvents([upon({ delivered: 'Pong', peer: 'n2', nth: 2 })])).toEqual(['22 begin crash n3']);

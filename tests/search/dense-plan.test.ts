@@ -38,7 +38,7 @@ describe('the plans of planner 2', () => {
   it('stay the same, because stored seeds refer to them', () => {
     const scenario = scenarioNamed('abd/generic') as Scenario;
     const digests = seeds(8).map((seed) => fuzzSeed(scenario, seed, { settings: {} }).digest!.slice(0, 6));
-    expect(digests.join(' ')).toMatchInlineSnapshot();
+    expect(digests.join(' ')).toMatchInlineSnapshot(`"ac6711 7e7a49 9ba42a 4dc69a c69f10 d2aa93 e651b7 0cf2ea"`);
   });
 
   it('end every temporary fault before the recovery is measured', () => {

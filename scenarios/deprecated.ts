@@ -80,9 +80,11 @@ export {
 export {
   /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
   drawSwarm,
+} from './swarm/swarm.js';
+export {
   /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
   type Swarm,
-} from './swarm/swarm.js';
+} from './swarm/swarm-plan.js';
 export {
   /** @deprecated `ScenarioFileError.places` contains the positions. */
   placeOfName,

@@ -9,7 +9,10 @@ export interface FaultModel {
   readonly families?: readonly FaultFamily[];
   /** False if the network must not duplicate messages. Default true. */
   readonly duplicates?: boolean;
-  /** False if a crash must not lose or tear writes that have not been synced. Default true. */
+  /**
+   * How a crash treats the durable changes of a step that have not been synced. By default it may lose them, but only
+   * all together. With `true` it may also keep some of them (a torn write). With `false` it keeps them all.
+   */
   readonly disk?: boolean;
   /**
    * Whether the protocol keeps serving requests while a minority of its nodes stays down for good. The default is true

@@ -25,6 +25,7 @@ export type { Caching } from './shape.js';
  */
 export const caching = defineProtocol<Caching>({
   name: 'caching',
+  faultModel: { disk: true },
   source: 'Nishtala et al., Scaling Memcache at Facebook, NSDI 2013; Vattani, Chierichetti and Lowenstein 2015',
   summary: 'Application servers, a cache and a store, with six caching strategies and their consistency trade-offs.',
   // Ordered delivery ensures that the cache sees changes in the order in which the store applied them.

@@ -27,7 +27,7 @@ export type { Lease, Leases, Section, Token } from './shape.js';
 export const leases = defineProtocol<Leases>({
   name: 'leases',
   // Leases are safe only while clocks stay within `driftPpmMax`, which clock faults would exceed.
-  faultModel: { families: ['crash', 'pause', 'partition', 'link'] },
+  faultModel: { families: ['crash', 'pause', 'partition', 'link'], disk: true },
   source: 'Gray and Cheriton 1989; Burrows 2006; Kleppmann 2016',
   summary:
     'A lease-based lock that tolerates bounded clock drift, with fencing tokens that let the storage reject late ' +

@@ -10,6 +10,7 @@ export type { MessageQueue } from './shape.js';
 /** A single-node message queue with visibility timeouts, redelivery and idempotent consumers. */
 export const messageQueue = defineProtocol<MessageQueue>({
   name: 'message-queue',
+  faultModel: { disk: true },
   source: 'Gray and Reuter 1993; Helland 2012; Saltzer, Reed and Clark 1984',
   summary: 'A message queue with acknowledgements, redelivery and idempotent consumers.',
   // Consumers rely on ordered delivery to know which messages can no longer be redelivered.

@@ -32,6 +32,7 @@ export type { MultiPaxos, MultiPaxosBug, MultiPaxosOptions } from './shape.js';
  */
 export const multiPaxos = defineProtocol<MultiPaxos>({
   name: 'multi-paxos',
+  faultModel: { disk: true },
   source: 'Lamport, Paxos Made Simple, 2001, section 3; Howard, Malkhi, Spiegelman, Flexible Paxos, 2016',
   summary: 'A replicated log with one Paxos instance per slot, where a stable leader runs phase 1 once for all slots.',
   options: {

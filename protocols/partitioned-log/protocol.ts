@@ -29,6 +29,7 @@ const DELIVERIES = ['at-most-once', 'at-least-once', 'effectively-once'] as cons
 /** A Kafka-style replicated log with a controller, partition leaders, in-sync replicas and a consumer group. */
 export const partitionedLog = defineProtocol<PartitionedLog>({
   name: 'partitioned-log',
+  faultModel: { disk: true },
   source: 'Kafka’s documentation; KIP-98, KIP-101, KIP-279, KIP-497; Gustafson’s TLA+ specification',
   summary: 'A Kafka-style log with partition leaders, in-sync replicas and a consumer group.',
   transport: 'connection',

@@ -17,6 +17,7 @@ export type { Paxos, PaxosBug, PaxosOptions, Value } from './shape.js';
  */
 export const paxos = defineProtocol<Paxos>({
   name: 'paxos',
+  faultModel: { disk: true },
   source: 'Lamport, The Part-Time Parliament, 1998; Paxos Made Simple, 2001',
   summary: 'Single-decree Paxos (the Synod): nodes agree on one value using two-phase ballots.',
   options: { timeoutMs: 100, cure: 'back-off', heartbeatMs: 50, learners: 'all' },

@@ -18,7 +18,7 @@ export type { Fencing, Mode, PrimaryBackup, PrimaryBackupBug, PrimaryBackupOptio
 export const primaryBackup = defineProtocol<PrimaryBackup>({
   name: 'primary-backup',
   // Only an in-sync node may take over, so the loss of the last one stops the system.
-  faultModel: { permanent: false },
+  faultModel: { permanent: false, disk: true },
   source: 'Alsberg and Day 1976; Budhiraja, Marzullo, Schneider, Toueg 1993; Lin et al., PacificA, 2008',
   summary: 'A primary replicates updates to backups; the options select the replication mode, failover and fencing.',
   options: {

@@ -14,6 +14,7 @@ const ROLES = ['orders', 'payment', 'stock', 'view'] as const;
 /** Orchestrated or choreographed sagas with compensations, a transactional outbox and an event-sourced view. */
 export const sagas = defineProtocol<Sagas>({
   name: 'sagas',
+  faultModel: { disk: true },
   source: 'Garcia-Molina and Salem, Sagas, SIGMOD 1987; Helland 2012',
   summary: 'Orders run as sagas across a payment and a stock service, with compensations and a transactional outbox.',
   transport: 'connection',

@@ -26,6 +26,7 @@ export type { SplitBrain } from './shape.js';
 /** A minimal single-leader cluster with shared storage, which demonstrates split brain, quorums and fencing. */
 export const splitBrain = defineProtocol<SplitBrain>({
   name: 'split-brain',
+  faultModel: { disk: true },
   source: 'shared-disk clusters; Kleppmann 2016',
   summary: 'A single-leader cluster with shared storage under a partition, with or without a quorum and fencing.',
   // A leader pipelines its writes, so the storage must receive them in order.

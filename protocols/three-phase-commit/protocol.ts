@@ -26,7 +26,7 @@ export type { ThreePhaseCommit, Transaction } from './shape.js';
 export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
   name: 'three-phase-commit',
   // Timeouts must detect failures reliably, so messages may be neither lost nor late.
-  faultModel: { families: ['crash'], permanent: false },
+  faultModel: { families: ['crash'], permanent: false, disk: true },
   source: 'Skeen 1981; Bernstein, Hadzilacos, Goodman 1987, section 7.5',
   summary: 'Atomic commitment that is non-blocking if failure detection is perfect, and unsafe if it is not.',
   transport: 'connection',

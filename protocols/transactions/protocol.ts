@@ -11,6 +11,7 @@ export type { Asked, Step, Transactions } from './shape.js';
 /** A single-node transactional store with two-phase locking, snapshot isolation or optimistic concurrency control. */
 export const transactions = defineProtocol<Transactions>({
   name: 'transactions',
+  faultModel: { disk: true },
   source: 'Berenson et al. 1995; Gray et al. 1976; Kung and Robinson 1981',
   summary:
     'A single-node transactional store with locking at four isolation levels, snapshot isolation, or optimistic ' +

@@ -12,7 +12,7 @@ type Site = Node<TwoPhaseCommit>;
 export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   name: 'two-phase-commit',
   // Participants block for as long as their coordinator is down.
-  faultModel: { permanent: false },
+  faultModel: { permanent: false, disk: true },
   source: 'Bernstein, Hadzilacos, Goodman 1987, chapter 7; Gray 1978; Mohan, Lindsay, Obermarck 1986',
   summary: 'Atomic commitment: either all nodes commit or none does, but a node that has voted Yes may block.',
   // Presumed abort and presumed commit rely on connections: messages stay in order, and no message arrives after its

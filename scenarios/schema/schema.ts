@@ -235,7 +235,7 @@ const swarm = z
       .boolean()
       .optional()
       .describe(
-        'Allows delayed syncs, so that crashes can lose or tear writes. Default: true unless families is set. Ignored if the scenario sets disk',
+        'Allows delayed syncs, so that crashes can lose or tear writes. Default: crashes lose but do not tear writes, unless families is set. Ignored if the scenario sets disk',
       ),
     permanent: z
       .boolean()

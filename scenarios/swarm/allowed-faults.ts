@@ -6,8 +6,10 @@ import { swarmFamilies } from '../schema/schema.js';
 export interface AllowedFaults {
   readonly families: readonly FaultFamily[];
   readonly duplicates: boolean;
-  /** True if disk syncs may be delayed, so that a crash can lose or tear writes. */
+  /** True if disk syncs may be delayed, so that a crash can lose writes. */
   readonly disk: boolean;
+  /** True if such a crash may also tear a write. Most protocols assume that a step's writes are atomic. */
+  readonly torn: boolean;
   /** True if a minority of the nodes may stay down until the end of a run. */
   readonly permanent: boolean;
 }
@@ -19,6 +21,7 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
     families: swarmFamilies({ families: swarm.families ?? model.families }),
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
     disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
+    torn: (swarm.disk ?? model.disk) === true,
     permanent: swarm.permanent ?? model.permanent ?? typeof nodes === 'number',
   };
 }

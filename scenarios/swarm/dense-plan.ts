@@ -13,7 +13,7 @@ import { drawWindow, hasOwnTimeline, type PlanFrame } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
 import { Dice } from './seeded-draws.js';
 import { drawEnvironment } from './swarm-environment.js';
-import type { Swarm } from './swarm.js';
+import type { Swarm } from './swarm-plan.js';
 
 /** The smallest cluster in which a majority survives a failure. */
 const FEW_NODES = 3;
@@ -115,7 +115,8 @@ function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolea
 function drawDisk({ random, allowed, roundTrip }: PlanFrame): DiskConfig {
   if (!allowed.disk || !random.chance(0.35)) return {};
   const latencyMax = random.logUniform(roundTrip / 5, 2 * roundTrip);
-  return { syncLatency: { uniform: [0, latencyMax] }, torn: random.pick([0, 0.5, 1]) };
+  const torn = random.pick([0, 0.5, 1]);
+  return { syncLatency: { uniform: [0, latencyMax] }, ...(allowed.torn && { torn }) };
 }
 
 /** Turns crashes into reboots, which restart the monotonic clock. */

@@ -15,7 +15,7 @@ import { DISK_FAULTS } from './disturbances.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { Swarm } from './swarm.js';
+import type { Swarm } from './swarm-plan.js';
 import { allowedFaults } from './allowed-faults.js';
 
 const FAULTS_MAX = 12;

@@ -1,7 +1,7 @@
 import type { FaultFamily, RunResult } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import type { Scenario } from '../../scenarios/index.js';
-import type { Swarm } from '../../scenarios/swarm/swarm.js';
+import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
 import { whyNeverStruck } from '../../scenarios/run/notes.js';
 
 /** The number of faults that were injected for one seed. */

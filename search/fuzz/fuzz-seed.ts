@@ -1,7 +1,8 @@
 import type { HostServices, StackFrame } from '../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
 import { areCheckedOnline } from '../../scenarios/check/online-properties.js';
-import { atFullLength, drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { atFullLength, type Swarm } from '../../scenarios/swarm/swarm-plan.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';

@@ -1,7 +1,8 @@
 import type { HostServices } from '../../engine/index.js';
 import { runSwarm } from '../fuzz/fuzz-seed.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { atFullLength, drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { atFullLength } from '../../scenarios/swarm/swarm-plan.js';
 
 /**
  * One run of a scenario with one seed. The limits are many times higher than the unmutated protocol needs, so a mutant

@@ -23,7 +23,7 @@ describe("the summary of a swarm's additions", () => {
       nodes: 3,
       options: { snapshotAfter: 1, readMode: 'lease' },
       faults: [
-        { do: 'crash', whom: 'leader', at: 1 },
+        { do: 'crash', whom: 'leader', at: 1, for: 1 },
         { do: 'link', rule: { latency: { mixture } }, at: 1 },
         { do: 'restart', whom: 'n1', at: 1 },
         { do: 'link', rule: { loss: 0.5 }, at: 1 },
@@ -46,18 +46,29 @@ describe("the summary of a swarm's additions", () => {
     );
   });
 
+  it('lists a permanent outage, clock resets and an opening phase', () => {
+    const added: Added = {
+      faults: [{ do: 'crash', whom: 'n1', at: 1 }],
+      clocks: { resetOnRestart: true },
+      clients: { opening: { until: 500_000, keys: 1 } },
+    };
+    expect(onScreen(added)).toBe(
+      'added        crash ×1, a permanent outage, restarts reset monotonic clocks, other client settings until 500 ms',
+    );
+  });
+
   it('is empty if nothing was added', () => {
     expect(addedReport({})).toBeUndefined();
     expect(onScreen({})).toBe('');
   });
 
-  it('includes late messages only if the scenario enables them', () => {
+  it('includes the late messages of planner 1 only if the scenario enables them', () => {
     const stormy = named('raft/stormy');
     const late = (swarm: object): number =>
       Array.from({ length: 40 }, (_, seed) => addedReport(drawSwarm({ ...stormy, swarm }, `${seed}`).added)).filter(
         (added) => added?.lateMessages === true,
       ).length;
-    expect(late({})).toBe(0);
-    expect(late({ late: true })).toBeGreaterThan(10);
+    expect(late({ planner: 1 })).toBe(0);
+    expect(late({ planner: 1, late: true })).toBeGreaterThan(10);
   });
 });

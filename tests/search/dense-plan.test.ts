@@ -8,7 +8,8 @@ import {
   type Scenario,
   type ScenarioInput,
 } from '../../scenarios/index.js';
-import { atFullLength, drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { atFullLength, type Swarm } from '../../scenarios/swarm/swarm-plan.js';
 import { fuzzSeed, runSwarm, type SeedOutcome } from '../../search/fuzz/fuzz-seed.js';
 import { readRepro, runRepro } from '../../search/index.js';
 import { reproOf } from '../../search/repro/repro.js';
@@ -86,6 +87,15 @@ describe('the plans of planner 2', () => {
     expect(new Set(faultsOf(generic({}, modest)).map(familyOf))).toEqual(new Set(['crash', 'link']));
     expect(faultsOf(generic({}, modest)).some(isPermanent)).toBe(false);
     expect(faultsOf(generic({ swarm: { permanent: true } }, modest)).some(isPermanent)).toBe(true);
+  });
+
+  it('tear writes only if the protocol or the scenario asks for it', () => {
+    const disks = (swarm: ScenarioInput['swarm'], faultModel: object): string =>
+      JSON.stringify(plansOf(generic({ swarm }, { ...raft, faultModel }), 20).map(({ added }) => added.disk));
+    expect(disks({}, {})).toContain('syncLatency');
+    expect(disks({}, {})).not.toContain('torn');
+    expect(disks({ disk: true }, {})).toContain('torn');
+    expect(disks({}, { disk: true })).toContain('torn');
   });
 
   it('respect faultsMax and late: false', () => {

@@ -11,7 +11,8 @@ import {
   type ScenarioInput,
 } from '../../scenarios/index.js';
 import { addedBy } from '../../scenarios/run/added.js';
-import { drawSwarm, type Swarm } from '../../scenarios/swarm/swarm.js';
+import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
 
 const base: ScenarioInput = {
   name: 'my/swarm',

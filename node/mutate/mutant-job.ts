@@ -4,7 +4,7 @@ import { awaitLateHandlers } from '../pool/late-handlers.js';
 import { loadMutants, type Mutable } from './load-mutants.js';
 import type { MutantList } from '../../search/mutate/mutant.js';
 import { NONE } from '../../search/mutate/switches.js';
-import { attempt, type TrialOutcome } from '../../search/mutate/trial.js';
+import { attempt, exerciseRoles, type TrialOutcome } from '../../search/mutate/trial.js';
 
 type TrialsJob = Extract<Job, { kind: 'trials' }>;
 
@@ -35,6 +35,7 @@ export async function executeTrials(
     Atomics.store(progress, SHARED.seed, i);
     switches.choose(mutant, mutants.length, trial.stepsMax);
     const outcome = attemptWith(mutant, scenarios[trial.scenario]!, trial, host);
+    if (mutant === NONE) exerciseRoles(scenarios[trial.scenario]!, host);
     await awaitLateHandlers();
     outcomes.push({ ...outcome, steps: switches.steps, seen: mutant === NONE ? switches.seen : null });
     if (outcome.verdict === 'violation') break;

@@ -1,6 +1,6 @@
 import type { HostServices } from '../../engine/index.js';
 import { runSwarm } from '../fuzz/fuzz-seed.js';
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import { runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { atFullLength } from '../../scenarios/swarm/swarm-plan.js';
 
@@ -32,6 +32,14 @@ export interface TrialOutcome {
   readonly steps: number;
   /** The `SEEN` flags of each mutant, if requested. */
   readonly seen: Uint8Array | null;
+}
+
+/**
+ * Starts the nodes with tracing on, which calls the protocol's `role` function. Fuzzing may never call that function,
+ * and it would then be mistaken for handler code that no scenario reaches.
+ */
+export function exerciseRoles(scenario: Scenario, host: HostServices): void {
+  runScenario({ ...scenario, until: 1 }, { seed: '1', trace: 'states', speed: 'recorded', host });
 }
 
 export function attempt(

@@ -1,4 +1,5 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
+import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
 import { withWhomKey } from './fault-target.js';
@@ -126,6 +127,8 @@ function nameOf(input: ScenarioInput): string {
 /** The value of `bug` that turns the planted bug off. */
 export const NO_BUG = 'none';
 
+const FAMILY_NAMES = { what: 'fault family', owner: 'splitbrain', known: FAULT_FAMILIES };
+
 /** Validation that the schema cannot express, such as names that the protocol or the scenario must define. */
 function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenario['versions']): Problem[] {
   const versions = Object.values(named);
@@ -138,6 +141,8 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG) need(bugs, data.bug, ['bug'], 'planted bug');
   data.check?.leaveOut?.forEach((name, i) => need(requests, name, ['check', 'leaveOut', i], 'request'));
+  for (const family of protocol.faultModel?.families ?? [])
+    problems.push(...unknownName(family, ['protocol', 'faultModel', 'families'], FAMILY_NAMES));
   problems.push(...scenarioOptionProblems(data, protocol, named));
   if (
     data.clients !== undefined &&

@@ -17,8 +17,12 @@ export interface AllowedFaults {
 /** Combines a scenario's `swarm` field with its protocol's fault model. The scenario takes precedence. */
 export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): AllowedFaults {
   const model = protocol.faultModel ?? {};
+  const families = new Set(swarmFamilies({ families: swarm.families ?? model.families }));
+  // A scenario that asks for these additions allows their families, whatever the protocol's model says.
+  if (swarm.late === true) families.add('link');
+  if (swarm.powerCutsAfter !== undefined) families.add('crash');
   return {
-    families: swarmFamilies({ families: swarm.families ?? model.families }),
+    families: swarm.families ?? [...families],
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
     disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
     torn: (swarm.disk ?? model.disk) === true,

@@ -47,7 +47,8 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
   const planned = [...random.sample(temporary, faultsMax - outage.length), ...outage];
   const optional = optionalAdditions(dice, scenario, allowed.families, planned);
   const faults = [...planned, ...optional.faults];
-  const drawn = faults.map(familyOf);
+  // Only the `membership` family generates `restart` faults.
+  const drawn = faults.map((fault) => (fault.do === 'restart' ? 'membership' : familyOf(fault)));
   const endsEarly = clients !== undefined && !hasOwnTimeline(scenario) && (window.kind !== 'long' || isPermanent);
   return {
     allowed: allowed.families,

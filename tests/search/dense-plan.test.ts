@@ -89,6 +89,22 @@ describe('the plans of planner 2', () => {
     expect(faultsOf(generic({ swarm: { permanent: true } }, modest)).some(isPermanent)).toBe(true);
   });
 
+  it('reject a fault model with an unknown family', () => {
+    const typo = { ...raft, faultModel: { families: ['partitions'] } } as unknown as AnyProtocol;
+    expect(() => generic({}, typo)).toThrow(
+      /faultModel.families: unknown fault family "partitions".*did you mean partition/,
+    );
+  });
+
+  it.each<[ScenarioInput['swarm'], string]>([
+    [{ families: ['membership'] }, 'membership'],
+    [{ late: true }, 'link'],
+  ])('count the faults of %j under a family that is allowed', (swarm, family) => {
+    const scenario = generic({ nodes: 3, until: '2s', swarm }, { ...raft, faultModel: { families: ['crash'] } });
+    const counts = seeds(3).map((seed) => fuzzSeed(scenario, seed, { settings: {} }).faults.swarm);
+    expect(counts.some((count) => count[family as 'link']!.struck > 0)).toBe(true);
+  });
+
   it('tear writes only if the protocol or the scenario asks for it', () => {
     const disks = (swarm: ScenarioInput['swarm'], faultModel: object): string =>
       JSON.stringify(plansOf(generic({ swarm }, { ...raft, faultModel }), 20).map(({ added }) => added.disk));

@@ -21,7 +21,7 @@ const FEW_NODES = 3;
 /**
  * Version 2 of the planner. It packs many faults into a window that is usually short, ties most of them to the
  * protocol's own events, and lets the run end as soon as the system has recovered. The probabilities and ranges were
- * chosen with `zoo --generic`. Changing any of them changes the plan of every seed.
+ * chosen by measuring the generic scenarios (`zoo --generic`). Changing any of them changes the plan of every seed.
  */
 export function densePlan(scenario: Scenario, seed: string): Swarm {
   const { protocol, network, clients, swarm: { faultsMax = Infinity } = {} } = scenario;
@@ -49,7 +49,9 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
   const faults = [...planned, ...optional.faults];
   // Only the `membership` family generates `restart` faults.
   const drawn = faults.map((fault) => (fault.do === 'restart' ? 'membership' : familyOf(fault)));
-  const endsEarly = clients !== undefined && !hasOwnTimeline(scenario) && (window.kind !== 'long' || isPermanent);
+  // With a permanent outage, checks of the final state would blame the protocol for the nodes that are down.
+  const isComplete = !isPermanent && (window.kind === 'long' || checksFinalState(scenario));
+  const endsEarly = clients !== undefined && !hasOwnTimeline(scenario) && !isComplete;
   return {
     allowed: allowed.families,
     families: allowed.families.filter((family) => drawn.includes(family)),
@@ -64,6 +66,12 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     }),
     ...(endsEarly && { endOnRecoveryFrom: window.end + 1 }),
   };
+}
+
+/** True if the scenario itself asks for a check that may need the end of the run. */
+function checksFinalState({ properties = [], check }: Scenario): boolean {
+  const level = check !== undefined && 'model' in check ? check.consistency : '';
+  return properties.length > 0 || level.endsWith('eventual') || (check !== undefined && 'settle' in check);
 }
 
 /** True if nothing in the scenario depends on its number of nodes, as far as can be told without running it. */

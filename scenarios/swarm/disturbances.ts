@@ -20,8 +20,8 @@ export interface Disturbance {
 const ONE: Whom = { random: 1 };
 
 /**
- * Draws a disturbance from the allowed families. It usually aims at the node where the trigger event happened. This finds
- * a protocol's important nodes without knowing its roles: the node that sends `AppendEntries` is a leader.
+ * Draws a disturbance from the allowed families. It usually aims at the node where the trigger event happened. This
+ * finds a protocol's important nodes without knowing its roles: the node that sends `AppendEntries` is a leader.
  *
  * @param victim a node that several of the run's faults may aim at
  */
@@ -98,9 +98,9 @@ function restartIntoPartition({ random }: PlanFrame, node: string, downtime: Mic
 }
 
 /**
- * Delays the messages to or from a node for a moment, so that they arrive one or more rounds late. Usually its later messages are
- * lost, so that no newer message corrects the old ones. For example, a lease renewal reaches a node that the others
- * have already given up on.
+ * Delays the messages to or from a node for a moment, so that they arrive one or more rounds late. Usually its later
+ * messages are lost, so that no newer message corrects the old ones. For example, a lease renewal reaches a node that
+ * the others have already given up on.
  */
 function stragglers({ random, roundTrip, longest }: PlanFrame, node: string): Disturbance {
   const links = random.chance(0.6) ? { from: 'all', to: node } : { from: node, to: 'all' };

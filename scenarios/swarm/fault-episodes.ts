@@ -44,8 +44,8 @@ export function recurringFaults(frame: PlanFrame): Fault[] {
 }
 
 /**
- * Draws a new rule for each episode, and lets each episode end before the next begins. Some bugs show only in a system
- * that is otherwise healthy, so overlapping faults would mask them.
+ * Draws a new rule for each episode, and starts the next episode at about the time when the last one ends. Some bugs
+ * show only in a system that is otherwise healthy, so overlapping faults would mask them.
  */
 export function serialFaults(frame: PlanFrame): Fault[] {
   const { random, allowed, nodes, begin, end, longest } = frame;

@@ -55,8 +55,8 @@ export interface FuzzOptions {
  *
  * Nearly all runs pass, and checking a history once at the end is faster than checking it online, so the first run is
  * checked only at the end. If the verdict is not `ok`, the run is repeated at full length with online checking, which
- * stops the run at the violation. A failing run is then repeated in recorded mode. If the digests from the two modes differ, the
- * protocol is nondeterministic, and the nondeterminism is reported instead of the original failure.
+ * stops the run at the violation. A failing run is then repeated in recorded mode. If the digests from the two modes
+ * differ, the protocol is nondeterministic, and the nondeterminism is reported instead of the original failure.
  */
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);

@@ -138,6 +138,14 @@ describe('the plans of planner 2', () => {
 });
 
 describe('a run that ends on recovery', () => {
+  it.each<Partial<ScenarioInput>>([
+    { properties: [{ property: 'eventually', holds: { mark: 'became-leader' }, within: '2s' }] },
+    { check: { consistency: 'eventual', model: 'kv' } },
+  ])('is not used if the scenario needs the final state: %j', (more) => {
+    const plans = plansOf(generic({ ...more, swarm: { permanent: false } }), 30);
+    expect(plans.filter(({ endOnRecoveryFrom }) => endOnRecoveryFrom !== undefined)).toEqual([]);
+  });
+
   it('is a passing prefix of the full run, and does not count the final checks as done', () => {
     const scenario = generic();
     const seed = seeds(20).find((one) => drawSwarm(scenario, one).endOnRecoveryFrom !== undefined)!;

@@ -56,7 +56,8 @@ const GENERIC: Readonly<Record<string, Fields>> = {
   },
   'viewstamped-replication': { ...store, survivable: true },
   zab: store,
-  'two-phase-commit': atomicCommitment,
+  // The termination invariant allows 2.6 s for a decision, so the run must last longer than that after the repair.
+  'two-phase-commit': { ...atomicCommitment, until: '22s', options: { repairedAfterMs: 17_600 } },
   'three-phase-commit': atomicCommitment,
   transactions: {
     ...cluster,

@@ -51,7 +51,8 @@ const LEVELS = ['ONE', 'QUORUM', 'ALL'] as const;
 /** A Dynamo-style store. Every node replicates some of the keys and coordinates any request that it receives. */
 export const quorum = defineProtocol<Quorum>({
   name: 'quorum',
-  faultModel: { disk: true },
+  // A minority of the nodes can be a majority of one key's replicas.
+  faultModel: { permanent: false, disk: true },
   source:
     'DeCandia et al., Dynamo, SOSP 2007; Preguiça et al., Dotted Version Vectors, 2010; Bailis et al., PBS, VLDB 2012',
   summary:

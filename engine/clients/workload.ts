@@ -76,7 +76,7 @@ export class Workload {
   private uniques = 0;
 
   constructor(
-    private readonly config: Pick<ClientsConfig, 'operations' | 'keys' | 'skew'>,
+    config: Pick<ClientsConfig, 'operations' | 'keys' | 'skew'>,
     private readonly nodes: Pick<NodeTable, 'ids' | 'groups'>,
     private readonly choices: Choices,
     private readonly protocol: AnyProtocol,
@@ -102,7 +102,7 @@ export class Workload {
    * Returns the client's next operation, or null if the client has reached the `times` limit of every operation.
    * @param keys the number of keys that are currently in use
    */
-  next(client: string, keys = this.config.keys ?? 1): Operation | null {
+  next(client: string, keys: number): Operation | null {
     const current = this.rounds.of(client);
     if (current !== undefined) return this.request(current.course, current.at, client, current.key, current);
     const left = this.rounds.left(client, this.courses);

@@ -22,6 +22,7 @@ import { NodeTimers } from './nodes/node-timers.js';
 import { NodeTable, TableWorld } from './nodes/nodes.js';
 import type { StepHooks } from './nodes/step-hooks.js';
 import { StepRunner } from './nodes/step-runner.js';
+import { ProgramBridge } from './programs/program-bridge.js';
 import { ProtocolCode } from './protocol/protocol-code.js';
 import { Runtime } from './protocol/runtime.js';
 import { nodeId, type NodeId, type Plain } from './protocol/shape.js';
@@ -49,6 +50,8 @@ export class System {
   readonly faults: FaultDriver;
   readonly invariants: Invariants;
   readonly world: TableWorld;
+  /** Set if the nodes and clients are ordinary programs. */
+  readonly programs: ProgramBridge | null;
   /** The protocol versions: the initial one, followed by those available for upgrades. */
   readonly runtimes: readonly Runtime[];
 
@@ -78,8 +81,12 @@ export class System {
     this.steps = new StepRunner(kernel, sender, timers, hooks);
     const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
     this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, dispatch, config.disk, config.network?.notice);
+    const { programs } = config.protocol;
+    const parts = { sender, timers, lifecycle: this.lifecycle, handlers: this.steps.handlers };
+    this.programs = kernel.programs = programs === undefined ? null : new ProgramBridge(kernel, parts, programs);
     this.receiver = new MessageReceiver(kernel, this.steps, (client, type, body, from, event) => {
-      this.clients.receive(client, type, body, from, event);
+      if (this.programs === null) this.clients.receive(client, type, body, from, event);
+      else this.programs.receive(ids.length + client, body, from, event);
       this.faults.flush();
     });
     this.dispatcher = new Dispatcher(kernel, this.receiver, timers, this.steps, this.lifecycle);

@@ -12,6 +12,7 @@ import { ln } from '../random/math.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { Client, OpenOperation } from './open-operation.js';
 import { isRecord, keyOf, valueOf } from './operation-value.js';
+import type { CallOutcome } from '../programs/operating-system.js';
 import type { Plain, Session } from '../protocol/shape.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import { US_PER_SECOND, type Micros } from '../time.js';
@@ -101,7 +102,7 @@ export class Clients {
    */
   askNow({ client, request, args, target }: Omit<ScriptedOperation, 'at'>): void {
     const { onRequest } = this.kernel.config.protocol;
-    if (!Object.hasOwn(onRequest, request)) {
+    if (this.kernel.programs === null && !Object.hasOwn(onRequest, request)) {
       const known = Object.keys(onRequest).join(', ') || 'none';
       throw new UsageError(
         'unknown-request',
@@ -277,7 +278,7 @@ export class Clients {
     this.ask(open, event);
     // A client that follows redirects to the leader picks its first node arbitrarily, so there is no need to record
     // which node it picked.
-    this.seen.recordIssued(open, targets !== BY_POLICY || !this.phase.followsLeader);
+    this.seen.recordIssued(open, targets !== BY_POLICY || !this.phase.followsLeader || this.kernel.programs !== null);
   }
 
   private ask(open: OpenOperation, cause: EventId): void {
@@ -296,8 +297,14 @@ export class Clients {
     const body = withArgumentErrors(() =>
       kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
     );
-    const type = kernel.types.index(REQUEST_PREFIX + request);
-    this.sender.send(kernel.nodes.count + open.client, open.asked, type, body, taped, ref.length + 16, cause);
+    const endpoint = kernel.nodes.count + open.client;
+    if (kernel.programs === null) {
+      const type = kernel.types.index(REQUEST_PREFIX + request);
+      this.sender.send(endpoint, open.asked, type, body, taped, ref.length + 16, cause);
+    } else {
+      const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
+      kernel.programs.call(endpoint, { request, args, target: kernel.endpointName(open.asked), complete }, cause);
+    }
     if (this.config.retry === true) {
       const attempt = open.attempt;
       const at = kernel.now + (this.config.attemptTimeout ?? ATTEMPT_TIMEOUT);
@@ -309,6 +316,16 @@ export class Clients {
         this.ask(open, event);
       });
     }
+  }
+
+  /** Records the outcome of a client program's function, once the step in which the function finished has ended. */
+  private completeLater(open: OpenOperation, ref: string, outcome: CallOutcome): void {
+    const { kernel } = this;
+    this.later(kernel.now, kernel.programs!.cause, CALL.systemActs, open.client, (event) => {
+      if (outcome.type === 'ok') this.receive(open.client, 'reply:ok', { ref, result: outcome.result }, NONE, event);
+      else if (outcome.type === 'fail') this.receive(open.client, 'reply:fail', { ref, reason: outcome.error }, NONE, event);
+      else if (this.isOpen(open)) this.giveUp(open, outcome.error, event);
+    });
   }
 
   /**

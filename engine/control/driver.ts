@@ -33,6 +33,17 @@ export class Driver {
    * @returns false if the run has ended
    */
   advance(aim: Target, planned: readonly Intervention[]): boolean {
+    const { programs } = this.system;
+    if (programs === null) return this.advanceTo(aim, planned);
+    let isRunning = false;
+    try {
+      return (isRunning = this.loop.ending === null && programs.around(() => this.advanceTo(aim, planned)));
+    } finally {
+      if (!isRunning) programs.close();
+    }
+  }
+
+  private advanceTo(aim: Target, planned: readonly Intervention[]): boolean {
     const { kernel } = this.system;
     for (;;) {
       const next = planned[this.made];
@@ -50,11 +61,11 @@ export class Driver {
    * @returns null on success, or the reason why the intervention had no effect
    */
   intervene(intervention: Intervention): string | null {
-    const { kernel } = this.system;
+    const { kernel, programs } = this.system;
     const { afterTime } = intervention;
     if (afterTime !== undefined && afterTime > kernel.now) kernel.advance(afterTime);
     this.made++;
-    return this.hand.act(intervention);
+    return programs === null ? this.hand.act(intervention) : programs.around(() => this.hand.act(intervention));
   }
 
   /** Applies the next planned intervention now. */

@@ -194,8 +194,15 @@ export class TimeTravel {
   private keep(depth: Depth, due: number): void {
     const { events, now: time } = this.system.kernel;
     const interventions = this.future.interventions.slice(0, this.driver.made);
-    if (!this[depth].has(events, interventions))
-      this[depth].keep({ events, time, due, interventions, restore: this.save(depth) });
+    const { programs } = this.system;
+    // The state of programs cannot be copied, so their only snapshot is the one from before they started.
+    if (this[depth].has(events, interventions) || (programs !== null && due > 0)) return;
+    const saved = this.save(depth);
+    const restore = (): void => {
+      programs?.close();
+      saved();
+    };
+    this[depth].keep({ events, time, due, interventions, restore });
   }
 
   private save(depth: Depth): () => void {

@@ -7,7 +7,7 @@ export function describeFault(fault: Fault, struck: readonly string[]): string {
   const names = struck.join(' ');
   switch (fault.do) {
     case 'crash':
-      return `crash ${names}${fault.disk === 'wiped' ? ', disk wiped' : ''}`;
+      return `crash ${names}${fault.scope === undefined ? '' : ` (${fault.scope})`}${fault.disk === 'wiped' ? ', disk wiped' : ''}`;
     case 'clock':
       return `clock of ${names}${fault.driftPpm === undefined ? '' : ` drifts ${fault.driftPpm} ppm`}${
         fault.jump === undefined ? '' : ` jumps ${formatDuration(fault.jump)}`

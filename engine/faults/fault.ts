@@ -1,6 +1,7 @@
 import type { ClockConfig } from '../nodes/clock.js';
 import type { Distribution } from '../random/distribution.js';
 import type { LinkRule } from '../network/links.js';
+import type { CrashScope } from '../programs/operating-system.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
@@ -46,10 +47,11 @@ export type PartitionShape =
 
 /**
  * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. A crash loses
- * volatile state and unsynced writes; with `disk: 'wiped'` it loses synced data too.
+ * volatile state and unsynced writes; with `disk: 'wiped'` it loses synced data too. With `scope: 'process'` it keeps
+ * unsynced writes.
  */
 export type Action =
-  | { readonly do: 'crash'; readonly whom: Whom; readonly disk?: 'kept' | 'wiped' }
+  | { readonly do: 'crash'; readonly whom: Whom; readonly disk?: 'kept' | 'wiped'; readonly scope?: CrashScope }
   | { readonly do: 'restart'; readonly whom: Whom }
   /** Freezes the node. Its timers and messages wait until it resumes. */
   | { readonly do: 'pause'; readonly whom: Whom }

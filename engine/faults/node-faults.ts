@@ -73,7 +73,7 @@ export class NodeFaults {
   private crash(node: Endpoint, fault: Extract<Action, { do: 'crash' }>, event: EventId): End {
     const { lifecycle, kernel } = this;
     const wasUp = kernel.nodes.isUp(node);
-    lifecycle.crash(node, event, 'crash');
+    lifecycle.crash(node, event, 'crash', undefined, fault.scope);
     if (fault.disk === 'wiped') {
       this.survival.lost(node);
       lifecycle.wipe(node, event);

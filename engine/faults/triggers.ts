@@ -1,5 +1,6 @@
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId, InternedString } from '../kernel/numbers.js';
+import { ANY_MESSAGE } from '../programs/operating-system.js';
 import { KIND } from '../trace/log.js';
 import type { Fault, Trigger } from './fault.js';
 import { resolveWhom, type WhomContext } from './resolve-target.js';
@@ -85,7 +86,7 @@ export class Triggers {
     const text = this.kernel.types.text(name);
     return this.armed.filter(({ fault }) => {
       const awaited = fault.when![kind];
-      return awaited === text || (kind === 'mark' && awaited === ANY_MARK);
+      return awaited === text || awaited === (kind === 'mark' ? ANY_MARK : ANY_MESSAGE);
     });
   }
 

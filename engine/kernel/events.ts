@@ -26,6 +26,7 @@ export const CALL = {
   turnComes: 9,
   /** A no-op that remains in the queue after an intervention has rescheduled the original event. */
   nothing: 10,
+  systemActs: 11,
 } as const;
 
 /** Descriptions of the `CALL` values, for `Simulation.pendingEvents`. */
@@ -40,6 +41,7 @@ export const CALL_DESCRIPTIONS: Readonly<Record<number, string>> = {
   [CALL.clientAsksAgain]: 'retries its request',
   [CALL.clientGivesUp]: 'times out',
   [CALL.turnComes]: 'handles a queued event',
+  [CALL.systemActs]: 'its operating system acts',
 };
 
 const FIRST_CAPACITY = 256;

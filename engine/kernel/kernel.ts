@@ -12,6 +12,7 @@ import type { NetworkOptions } from '../network/links.js';
 import { Network } from '../network/network.js';
 import type { NodeTable } from '../nodes/nodes.js';
 import { ContentWalker, locateProblem } from '../content/plain.js';
+import type { ProgramHooks } from '../programs/program-hooks.js';
 import type { Plain } from '../protocol/shape.js';
 import { EventQueue } from './queue.js';
 import { Recorder } from './recorder.js';
@@ -64,6 +65,8 @@ export class Kernel {
   readonly walker: ContentWalker | ContentCopier;
   /** The event whose step is running, or 0 between steps. */
   current = 0;
+  /** Set if the nodes and clients are ordinary programs. */
+  programs: ProgramHooks | null = null;
 
   constructor(
     readonly config: SimulationConfig,
@@ -181,6 +184,14 @@ export class Kernel {
     } catch (problem) {
       throw locateProblem(problem, value, what());
     }
+  }
+
+  /** Records a mark with a copy of its detail. */
+  mark(endpoint: Endpoint, cause: EventId, name: string, detail: Plain, why?: string): void {
+    const isEmpty = detail === undefined;
+    const taped = isEmpty ? NONE : (this.walker.tape?.length ?? NONE);
+    const copy = isEmpty ? undefined : this.copy(detail, name, () => `${this.endpointName(endpoint)}'s mark ${name}`);
+    this.recorder.recordMark(endpoint, cause, name, copy, taped, why);
   }
 
   hashState(value: unknown, what: () => string): void {

@@ -3,6 +3,7 @@ import type { Choices, Stream } from '../random/choices.js';
 import { Connections, type Connection } from './connections.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
 import { LatencyStreams } from './latency-streams.js';
+import { ANY_MESSAGE } from '../programs/operating-system.js';
 import type { Micros } from '../time.js';
 
 /**
@@ -336,7 +337,7 @@ export class Links {
       for (const scoped of rules) {
         if (scoped.from !== undefined && !scoped.from.has(link.from)) continue;
         if (scoped.to !== undefined && !scoped.to.has(link.to)) continue;
-        if (scoped.types !== undefined && (type === undefined || !scoped.types.has(type))) continue;
+        if (scoped.types !== undefined && !includesType(scoped.types, type)) continue;
         Object.assign(merged, scoped.rule);
       }
     }
@@ -348,6 +349,10 @@ export class Links {
     if (sampler === undefined) this.samplers.set(distribution, (sampler = compileDistribution(distribution)));
     return sampler;
   }
+}
+
+function includesType(types: ReadonlySet<string>, type: string | undefined): boolean {
+  return types.has(ANY_MESSAGE) || (type !== undefined && types.has(type));
 }
 
 function hasOnlyLatency({ loss = 0, duplicate = 0, corrupt = 0, bandwidth = 0, hold = false }: LinkRule): boolean {

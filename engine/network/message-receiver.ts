@@ -11,6 +11,7 @@ import type { StepRunner } from '../nodes/step-runner.js';
  * changes to the link do not affect it.
  */
 const ARRIVED = -2;
+const RECEIVER_DOWN = 'receiver is down';
 
 /** Delivers a reply to a client. */
 export type ClientReceiver = (client: ClientIndex, type: string, body: Plain, from: Endpoint, event: EventId) => void;
@@ -61,7 +62,7 @@ export class MessageReceiver {
 
   private whyLost(from: Endpoint, to: Endpoint, epoch: number): string | null {
     const { nodes, network } = this.kernel;
-    if (to < nodes.count && nodes.status[to] !== STATUS.up) return 'receiver is down';
+    if (to < nodes.count && nodes.status[to] !== STATUS.up) return RECEIVER_DOWN;
     if (epoch === CHECKSUM) return 'checksum';
     if (epoch === ARRIVED) return null;
     return network.verdictAtDelivery(from, to, epoch);
@@ -70,7 +71,8 @@ export class MessageReceiver {
   private handle(entry: PendingIndex, to: Endpoint): void {
     const { nodes, pending, types, notUnderstood } = this.kernel;
     const type = pending.subjectOf(entry);
-    const handler = nodes.runtimes[to]!.onMessage[type];
+    const runtime = nodes.runtimes[to]!;
+    const handler = runtime.onMessage[type] ?? runtime.onAnyMessage;
     if (handler === undefined) {
       const name = types.text(type);
       notUnderstood.set(name, (notUnderstood.get(name) ?? 0) + 1);
@@ -80,7 +82,12 @@ export class MessageReceiver {
     const from = pending.peerOf(entry);
     const body = pending.body[entry];
     const event = this.recordArrival(entry);
-    this.steps.run(to, event, handler, body, from < nodes.count ? nodes.ids[from] : undefined, type);
+    this.steps.run(to, event, handler, body, from < nodes.count ? nodes.ids[from] : this.clientName(from), type);
+  }
+
+  /** Request handlers reply through the request's `ref`, so only programs are given the name of a client. */
+  private clientName(client: Endpoint): string | undefined {
+    return this.kernel.programs === null ? undefined : this.kernel.endpointName(client);
   }
 
   private deliverToClient(entry: PendingIndex, to: Endpoint): void {
@@ -103,12 +110,14 @@ export class MessageReceiver {
 
   /** Drops a message on arrival. */
   drop(entry: PendingIndex, reason: string): void {
-    const { pending, recorder, statistics } = this.kernel;
+    const { pending, recorder, statistics, programs } = this.kernel;
     const ids = this.idsOf(entry);
     const cause = pending.causeOf(entry);
+    const body = pending.body[entry] as Plain;
     pending.release(entry);
     statistics.dropped++;
-    recorder.recordDrop(ids, cause, reason, LOST_WHEN.delivered);
+    const event = recorder.recordDrop(ids, cause, reason, LOST_WHEN.delivered);
+    programs?.dropped(body, ids.from, ids.to, reason === RECEIVER_DOWN, event);
   }
 
   private idsOf(entry: PendingIndex): MessageIds {

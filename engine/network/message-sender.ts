@@ -63,17 +63,19 @@ export class MessageSender {
 
   /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
   private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain): void {
-    const { network, recorder, statistics } = this.kernel;
+    const { network, recorder, statistics, programs } = this.kernel;
     if (network.lost !== null) {
       statistics.dropped++;
-      recorder.recordDrop(ids, cause, network.lost, LOST_WHEN.sent);
+      const event = recorder.recordDrop(ids, cause, network.lost, LOST_WHEN.sent);
+      programs?.dropped(body, ids.from, ids.to, false, event);
       return;
     }
     const { arrival, secondArrival } = network;
     let { epoch } = network;
     let content = body;
     if (network.damage >= 0) {
-      if (network.damageNoticed) epoch = CHECKSUM;
+      // Programs use TCP and UDP, whose checksums detect corruption.
+      if (network.damageNoticed || programs !== null) epoch = CHECKSUM;
       else content = this.damaged(ids, body, network.damage);
       recorder.recordCorrupt(ids, cause, content);
     }

@@ -43,6 +43,11 @@ export class HandlerLog {
     if (this.progress !== undefined) this.notify(this.progress, node, name);
   }
 
+  /** Shows the watchdog that the run is advancing, for a step that is not a node's. */
+  count(): void {
+    if (this.progress !== undefined) this.progress[0]!++;
+  }
+
   ended(): void {
     if (this.progress !== undefined) this.progress[1] = 0;
   }

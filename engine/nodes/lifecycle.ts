@@ -10,6 +10,7 @@ import type { Connection } from '../network/connections.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { NodeTimers } from './node-timers.js';
 import { HELD_UP, STATUS, type DiskState, type NodeTable } from './nodes.js';
+import type { CrashScope } from '../programs/operating-system.js';
 import type { Start, StartReason } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import type { NodeId, Plain } from '../protocol/shape.js';
@@ -19,6 +20,7 @@ import { US_PER_MS, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 
 const NOTICE: Micros = US_PER_MS;
+const CRASH_REASONS = { process: 'process killed', machine: 'machine lost' } as const;
 const FIRST: Start = { reason: 'first', damage: [] };
 
 /** Manages the lifecycle of nodes (start, crash, restart, pause, slowdown and stop) and their disk syncs. */
@@ -116,13 +118,17 @@ export class Lifecycle {
    * Crashes a node. It loses its volatile state, its timers and the messages that were waiting for a sync. Its disk may
    * lose unsynced writes.
    */
-  crash(node: Endpoint, cause: EventId, kind: 'crash' | 'halt', why?: string): void {
+  crash(node: Endpoint, cause: EventId, kind: 'crash' | 'halt', given?: string, givenScope?: CrashScope): void {
     const { nodes, kernel } = this;
     if (!nodes.isUp(node)) return;
+    const { programs } = kernel;
+    // A program that exits or is upgraded, which is when a reason is given, leaves its machine running.
+    const scope = givenScope ?? (given === undefined ? programs?.crashScope(node) : programs && 'process') ?? 'machine';
+    const why = given ?? (programs === null ? undefined : CRASH_REASONS[scope]);
     const state = nodes.disks[node];
     let lost = 0;
     if (state !== undefined) {
-      lost = state.disk.crash(this.disk!, this.draw(node));
+      lost = state.disk.crash(scope === 'process' ? { loseUnsynced: false } : this.disk!, this.draw(node));
       nodes.disks[node] = idleState(state.disk);
       // Reset the durable state to what actually reached the disk.
       nodes.durables[node] = state.disk.content;
@@ -136,6 +142,7 @@ export class Lifecycle {
     const { recorder } = kernel;
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
+    programs?.crashed(node, scope, event);
     this.connectionsChanged(event);
   }
 
@@ -151,6 +158,7 @@ export class Lifecycle {
     const fresh = this.made(nodes.runtimes[node]!.protocol, 'durable') as Durable;
     nodes.durables[node] = fresh;
     nodes.disks[node]?.disk.wipe(fresh);
+    kernel.programs?.wiped(node);
     kernel.recorder.recordDisk(node, cause, 'wiped');
   }
 
@@ -255,9 +263,13 @@ export class Lifecycle {
     state.covering = state.written;
     state.coveredTokens = state.tokens;
     state.tokens = [];
+    this.push(PENDING.sync, node, cause, this.kernel.now + (this.syncTime(node) ?? 0));
+  }
+
+  /** Draws the duration of a sync, or returns null if neither the configuration nor a fault sets one. */
+  syncTime(node: Endpoint): Micros | null {
     const sampler = this.slowSyncs.get(node) ?? this.syncLatency;
-    const takes = sampler === null ? 0 : sampler.sample(this.draw(node)('disk.sync', sampler.dull));
-    this.push(PENDING.sync, node, cause, this.kernel.now + takes);
+    return sampler && sampler.sample(this.draw(node)('disk.sync', sampler.dull));
   }
 
   /** Completes the running sync and sends the messages that were waiting for it. */

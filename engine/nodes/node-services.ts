@@ -4,7 +4,6 @@ import type { NodeTimers } from './node-timers.js';
 import type { NodeId, Plain } from '../protocol/shape.js';
 import type { StepHost } from './step.js';
 import type { Micros } from '../time.js';
-import { NONE } from '../trace/log.js';
 
 /**
  * The engine services that a handler uses synchronously, rather than through queued effects: clocks, randomness, node
@@ -51,11 +50,7 @@ export class NodeServices implements StepHost {
   }
 
   mark(node: Endpoint, name: string, detail: Plain, why: string | undefined): void {
-    const { kernel } = this;
-    const isEmpty = detail === undefined;
-    const taped = isEmpty ? NONE : (kernel.walker.tape?.length ?? NONE);
-    const copy = isEmpty ? undefined : kernel.copy(detail, name, () => `${kernel.endpointName(node)}'s mark ${name}`);
-    kernel.recorder.recordMark(node, kernel.current, name, copy, taped, why);
+    this.kernel.mark(node, this.kernel.current, name, detail, why);
   }
 
   setTimer(node: Endpoint, name: string, after: Micros, payload: Plain, key: string | undefined): void {

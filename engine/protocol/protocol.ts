@@ -1,4 +1,5 @@
 import type { FaultModel } from '../faults/fault-model.js';
+import type { Programs } from '../programs/operating-system.js';
 import type { Node, NodeView, Start, World } from './node.js';
 import { NOTHING } from './nothing.js';
 import type { RequestKinds } from './request-kinds.js';
@@ -182,6 +183,12 @@ interface ProtocolCore<P> {
    * `onConnection`.
    */
   readonly transport?: 'datagram' | 'connection';
+  /**
+   * Present if the protocol was made by `definePrograms`.
+   *
+   * @internal
+   */
+  readonly programs?: Programs;
   /** Called each time the node starts, including after a crash. */
   onStart?(node: Node<P>, start: Start): Nothing;
   /** Define this to control disk syncs explicitly with `node.sync`. */

@@ -1,5 +1,6 @@
 import { UsageError } from '../errors.js';
 import type { Interner } from '../kernel/interner.js';
+import { ANY_MESSAGE } from '../programs/operating-system.js';
 import type { AnyProtocol, PlantedBug } from './protocol.js';
 
 /** A handler of any kind. It takes the node and up to two event-specific arguments. */
@@ -11,6 +12,8 @@ export const REQUEST_PREFIX = 'request:';
 export class Runtime {
   /** Indexed by message type, including `request:NAME`. */
   readonly onMessage: (AnyHandler | undefined)[] = [];
+  /** Handles all other message types. Only programs have such a handler, because their labels are not declared. */
+  readonly onAnyMessage: AnyHandler | undefined;
   /** Indexed by timer name. */
   readonly onTimer: (AnyHandler | undefined)[] = [];
   /**
@@ -33,6 +36,7 @@ export class Runtime {
       this.onMessage[types.index(REQUEST_PREFIX + name)] = handler;
     }
     for (const [name, handler] of handlers(protocol.onTimer)) this.onTimer[timers.index(name)] = handler;
+    this.onAnyMessage = protocol.programs && this.onMessage[types.index(ANY_MESSAGE)];
     this.roleTitle = `${protocol.name}'s role`;
     this.drivesDisk = protocol.onDisk !== undefined;
   }

@@ -84,6 +84,7 @@ interface Chunk {
   /** Text that is not part of the digest: violation messages, and the reasons given with marks. */
   readonly explanations: Map<number, string>;
   readonly details: Map<number, { changes: readonly Change[]; role?: Role }>;
+  readonly outputs: Map<number, string>;
   /** The two 32-bit halves of the digest after each event, if `compare` is set. */
   readonly lanes: number[];
 }
@@ -94,16 +95,18 @@ function emptyChunk(): Chunk {
     bodies: new Map(),
     explanations: new Map(),
     details: new Map(),
+    outputs: new Map(),
     lanes: [],
   };
 }
 
-function copyOf({ words, bodies, explanations, details, lanes }: Chunk): Chunk {
+function copyOf({ words, bodies, explanations, details, outputs, lanes }: Chunk): Chunk {
   return {
     words: words.slice(),
     bodies: new Map(bodies),
     explanations: new Map(explanations),
     details: new Map(details),
+    outputs: new Map(outputs),
     lanes: [...lanes],
   };
 }
@@ -180,6 +183,12 @@ export class TraceLog implements Restorable {
     this.chunkOf(id).details.set(id, role === undefined ? { changes } : { changes, role });
   }
 
+  /** Appends to the console output of the step that an event began. */
+  addOutput(id: number, text: string): void {
+    const { outputs } = this.chunkOf(id);
+    outputs.set(id, (outputs.get(id) ?? '') + text);
+  }
+
   /** Stores the digest's state after the last event, for `firstDifference`. */
   addLanes(high: number, low: number): void {
     this.latest.lanes.push(high, low);
@@ -204,6 +213,7 @@ export class TraceLog implements Restorable {
     const name = (what >>> NAME_SHIFT) - 1;
     const place = ((what >> KIND_BITS) & PLACE_MASK) - 1;
     const reason = detail !== NONE && (detail & IS_WHY) !== 0 ? detail >> 1 : NONE;
+    const output = chunk.outputs.get(id);
     const explanation = chunk.explanations.get(id);
     const body = detail === NONE || reason !== NONE ? chunk.bodies.get(id) : this.tape.read(detail >> 1);
     return {
@@ -220,6 +230,7 @@ export class TraceLog implements Restorable {
       ...(explanation === undefined ? {} : { why: explanation }),
       ...(place === NONE ? {} : { place: PLACES[place]! }),
       ...chunk.details.get(id),
+      ...(output === undefined ? {} : { output }),
     };
   }
 

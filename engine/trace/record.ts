@@ -126,6 +126,8 @@ export interface TraceEvent {
   readonly changes?: readonly Change[];
   /** At level `states`: the node's role, if the step changed it. */
   readonly role?: Role;
+  /** The text that a program wrote to its console during the step that this event began. */
+  readonly output?: string;
 }
 
 /** The first line of a trace file, which has everything needed to run the scenario again. */

@@ -1,4 +1,5 @@
 import type { AnyProtocol, TargetPolicy, Whom } from '../../engine/index.js';
+import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { nearestName } from '../../checkers/values.js';
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
@@ -23,6 +24,12 @@ export function unknownName(name: string, path: Path, { what, owner, known }: Na
   return [{ path, message: `unknown ${what} "${name}" (${owner} has: ${known.join(', ') || 'none'})${meant}` }];
 }
 
+/** Returns a problem if the protocol has no such request. A client program's functions are known only once it runs. */
+export function unknownRequest(name: string, path: Path, protocol: AnyProtocol): Problem[] {
+  const known = Object.keys(protocol.onRequest);
+  return protocol.programs === undefined ? unknownName(name, path, { what: 'request', owner: protocol.name, known }) : [];
+}
+
 /** Finds roles and message types in faults, link rules and client targets that no version of the protocol defines. */
 export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol[]): Problem[] {
   const owner = protocols[0]!.name;
@@ -32,10 +39,12 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
   const all: Names = { what: 'role', owner, known: [...new Set(declared)] };
   // If any version does not declare its roles, every role name is accepted.
   const open = roles.includes(undefined);
+  // The labels of a program's messages are known only once it runs.
+  const hasPrograms = protocols.some(({ programs }) => programs !== undefined);
   const inType = (name: string | undefined, path: Path): Problem[] =>
-    name === undefined ? [] : unknownName(name, path, types);
+    name === undefined || name === ANY_MESSAGE || hasPrograms ? [] : unknownName(name, path, types);
   const inTypes = (names: readonly string[] | undefined, path: Path): Problem[] =>
-    names?.flatMap((name, i) => unknownName(name, [...path, i], types)) ?? [];
+    names?.flatMap((name, i) => inType(name, [...path, i])) ?? [];
   const inWhom = (whom: Whom | undefined, path: Path): Problem[] =>
     whom === undefined || open ? [] : rolesIn(whom, path, data).flatMap(({ role, at }) => unknownName(role, at, all));
 

@@ -1,6 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
-import { unknownName } from './known-names.js';
+import { unknownRequest } from './known-names.js';
 import type { Problem } from './problems.js';
 import { argumentProblems, type Asked } from './request-arguments.js';
 import type { ScenarioData } from './schema.js';
@@ -14,9 +14,8 @@ interface RequestWithKeep extends Asked {
 
 /** Validates the requests in a scenario's `clients`, `script` and `swarm`. */
 export function requestProblems({ clients, script, swarm }: ScenarioData, protocol: AnyProtocol): Problem[] {
-  const requests = Object.keys(protocol.onRequest as object);
   const inRequest = (asked: RequestWithKeep, path: Path, kept: readonly string[] = []): Problem[] => [
-    ...unknownName(asked.request, [...path, 'request'], { what: 'request', owner: protocol.name, known: requests }),
+    ...unknownRequest(asked.request, [...path, 'request'], protocol),
     ...argumentProblems(asked, path, protocol, kept),
     ...takenName(asked, path),
   ];

@@ -3,7 +3,7 @@ import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
 import { withWhomKey } from './fault-target.js';
-import { unknownNames, unknownName } from './known-names.js';
+import { unknownNames, unknownName, unknownRequest } from './known-names.js';
 import { missingNodes } from './missing-nodes.js';
 import { scenarioOptionProblems } from './option-problems.js';
 import { parseWith, type Problem } from './problems.js';
@@ -133,14 +133,13 @@ const FAMILY_NAMES = { what: 'fault family', owner: 'splitbrain', known: FAULT_F
 function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenario['versions']): Problem[] {
   const versions = Object.values(named);
   const problems: Problem[] = [];
-  const requests = Object.keys(protocol.onRequest);
   const need = (known: readonly string[], name: string, path: readonly (string | number)[], what: string): void => {
     problems.push(...unknownName(name, path, { what, owner: protocol.name, known }));
   };
   problems.push(...requestProblems(data, protocol));
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG) need(bugs, data.bug, ['bug'], 'planted bug');
-  data.check?.leaveOut?.forEach((name, i) => need(requests, name, ['check', 'leaveOut', i], 'request'));
+  data.check?.leaveOut?.forEach((name, i) => problems.push(...unknownRequest(name, ['check', 'leaveOut', i], protocol)));
   for (const family of protocol.faultModel?.families ?? [])
     problems.push(...unknownName(family, ['protocol', 'faultModel', 'families'], FAMILY_NAMES));
   problems.push(...scenarioOptionProblems(data, protocol, named));

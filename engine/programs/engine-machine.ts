@@ -1,0 +1,125 @@
+import { CALL } from '../kernel/events.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { MessageSender } from '../network/message-sender.js';
+import type { HandlerLog } from '../nodes/handler-log.js';
+import type { Lifecycle } from '../nodes/lifecycle.js';
+import type { NodeTimers } from '../nodes/node-timers.js';
+import { mergedOptions } from '../protocol/merged-options.js';
+import type { Plain } from '../protocol/shape.js';
+import { DEFAULT_CHOICE } from '../random/choices.js';
+import type { Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
+import type { Machine, Packet } from './operating-system.js';
+
+/** The parts of a run that its machines share. */
+export interface MachineContext {
+  readonly kernel: Kernel;
+  readonly parts: {
+    readonly sender: MessageSender;
+    readonly timers: NodeTimers;
+    readonly lifecycle: Lifecycle;
+    readonly handlers: HandlerLog;
+  };
+  /** The event that is being handled. */
+  readonly cause: EventId;
+  causedBy(event: EventId, action: () => void): void;
+  fireClientTimer(client: Endpoint, key: string, event: EventId): void;
+}
+
+/** Implements `Machine` with the engine's clocks, timers and network. */
+export class EngineMachine implements Machine {
+  readonly name: string;
+  readonly isClient: boolean;
+  private readonly kernel: Kernel;
+  /** Clients have no slots in the timer table. Each running timer maps to the callback that will fire it. */
+  private readonly clientTimers = new Map<string, unknown>();
+
+  constructor(
+    private readonly context: MachineContext,
+    readonly index: Endpoint,
+  ) {
+    this.kernel = context.kernel;
+    this.name = this.kernel.endpointName(index);
+    this.isClient = index >= this.kernel.nodes.count;
+  }
+
+  options(): object {
+    const { config, nodes } = this.kernel;
+    return this.isClient ? mergedOptions(config.protocol, config.options) : nodes.options[this.index]!;
+  }
+
+  monotonic(): Micros {
+    const { clocks, now } = this.kernel;
+    return this.isClient ? now : clocks.monotonic(this.index, now);
+  }
+
+  wall(): Micros {
+    const { clocks, now } = this.kernel;
+    return this.isClient ? now : clocks.wall(this.index, now);
+  }
+
+  draw(label: string): number {
+    const { choices } = this.kernel;
+    return choices.draw(choices.sharedStream(label, this.name, DEFAULT_CHOICE.first));
+  }
+
+  send(to: Machine, packet: Packet): void {
+    const { kernel, context } = this;
+    const { walker } = kernel;
+    const taped = walker.tape?.length ?? NONE;
+    walker.bytes = 0;
+    const body = kernel.copy(packet, packet.type, () => `${this.name}'s message`);
+    const type = kernel.types.index(packet.type);
+    context.parts.sender.send(this.index, to.index, type, body, taped, walker.bytes, context.cause);
+  }
+
+  after(delay: Micros, action: () => void): void {
+    this.later(delay, (cause) => this.context.causedBy(cause, action));
+  }
+
+  setTimer(name: string, delay: Micros, key: string): void {
+    const { kernel, context, clientTimers, index } = this;
+    if (!this.isClient) return context.parts.timers.set(index, name, delay, undefined, key);
+    const fire = (cause: EventId): void => {
+      if (clientTimers.get(key) !== fire) return;
+      clientTimers.delete(key);
+      context.fireClientTimer(index, key, kernel.recorder.recordTimer(index, cause, kernel.types.index(name), key));
+    };
+    clientTimers.set(key, fire);
+    this.later(delay, fire);
+  }
+
+  cancelTimer(name: string, key: string): void {
+    if (this.isClient) this.clientTimers.delete(key);
+    else this.context.parts.timers.cancel(this.index, name, key);
+  }
+
+  mark(name: string, detail: Plain): void {
+    this.kernel.mark(this.index, this.context.cause, name, detail);
+  }
+
+  print(text: string): void {
+    this.kernel.trace?.addOutput(this.context.cause, text);
+  }
+
+  restartAfter(delay: Micros): void {
+    const { incarnation } = this.kernel.nodes;
+    const halted = incarnation[this.index]! + 1;
+    this.later(delay, (cause) => {
+      if (incarnation[this.index] === halted) this.context.parts.lifecycle.start(this.index, 'restart', cause);
+    });
+  }
+
+  syncTime(): Micros | null {
+    return this.isClient ? null : this.context.parts.lifecycle.syncTime(this.index);
+  }
+
+  isDiskFull(): boolean {
+    return this.kernel.nodes.disks[this.index]?.disk.full === true;
+  }
+
+  private later(delay: Micros, action: (cause: EventId) => void): void {
+    this.kernel.call(this.kernel.now + delay, this.context.cause, CALL.systemActs, this.index, action);
+  }
+}

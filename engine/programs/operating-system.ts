@@ -1,0 +1,107 @@
+import type { DiskConfig } from '../nodes/disk.js';
+import type { Plain } from '../protocol/shape.js';
+import type { Micros } from '../time.js';
+
+/** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
+export const ANY_MESSAGE = '*';
+
+/**
+ * The extent of a crash. If only the `process` is killed, its machine closes the process's connections and keeps
+ * unsynced writes. A lost `machine` goes silent, and may lose unsynced writes.
+ */
+export type CrashScope = 'process' | 'machine';
+
+/** A message between machines. Its `type` is the label that faults target and that traces show. */
+export type Packet = { readonly type: string } & Readonly<Record<string, Plain>>;
+
+/** The outcome of a client operation, named as in the history. */
+export type CallOutcome =
+  | { readonly type: 'ok'; readonly result: Plain }
+  | { readonly type: 'fail' | 'info'; readonly error: string };
+
+/** One attempt of a client operation. */
+export interface ClientCall {
+  readonly request: string;
+  readonly args: Plain;
+  /** The node that the workload's target policy chose. */
+  readonly target: string;
+  /** Records the outcome. It is ignored if the operation has already timed out. */
+  complete(outcome: CallOutcome): void;
+}
+
+/**
+ * The hardware of one node or client: its clocks, network interface and disk. Unlike a `Node`, a machine may be used
+ * between steps, and while its node is down. Each effect is attributed to the event that is being handled.
+ */
+export interface Machine {
+  readonly name: string;
+  /** The machine's position among all nodes, followed by all clients. */
+  readonly index: number;
+  readonly isClient: boolean;
+  /** The protocol's options for this machine. */
+  options(): object;
+  /** Clients have perfect clocks. */
+  monotonic(): Micros;
+  wall(): Micros;
+  /** Returns a named random choice in [0, 1). Shrinking prefers 0, so 0 should mean "nothing unusual happens". */
+  draw(label: string): number;
+  /** Sends a copy of the packet over the unreliable network. `OperatingSystem.dropped` may be called at once. */
+  send(to: Machine, packet: Packet): void;
+  /** Calls `action` after this much true time, outside any step. Pauses and crashes do not affect it. */
+  after(delay: Micros, action: () => void): void;
+  /** Starts or restarts a timer on the machine's clock. The name must be a key of the protocol's `onTimer`. */
+  setTimer(name: string, delay: Micros, key: string): void;
+  cancelTimer(name: string, key: string): void;
+  mark(name: string, detail: Plain): void;
+  /** Attaches console output to the current step. Output is not an event, and is not part of the digest. */
+  print(text: string): void;
+  /** Starts the node again after a delay, unless something else does so first. Call it before `node.halt`. */
+  restartAfter(delay: Micros): void;
+  /** Draws the duration of a disk sync, or returns null if neither the scenario nor a fault sets one. */
+  syncTime(): Micros | null;
+  isDiskFull(): boolean;
+}
+
+/** The machines of one run. */
+export interface Cluster {
+  /** The names of the nodes. */
+  readonly nodes: readonly string[];
+  /** True if the run records a trace, which is the only place where console output is kept. */
+  readonly isTraced: boolean;
+  readonly disk: DiskConfig | undefined;
+  /** Returns the true virtual time. */
+  now(): Micros;
+  /** Finds a node or a client by name or by index. */
+  machine(id: string | number): Machine | undefined;
+}
+
+/**
+ * The software that runs ordinary programs on the machines of one run. Its state is opaque to the engine, so such a run
+ * is rewound by running it again from the start. The steps of nodes go through the protocol's handlers as usual, and
+ * this interface receives everything else.
+ */
+export interface OperatingSystem {
+  /** Brackets each synchronous stretch in which the engine processes events. */
+  enter(): void;
+  leave(): void;
+  /** Releases the resources of a run that has ended. */
+  close(): void;
+  /** These three are the steps of a client. Like a handler, each may throw a `ProtocolFault`. */
+  call(client: Machine, call: ClientCall): void;
+  receive(client: Machine, packet: Packet, from: Machine): void;
+  fireTimer(client: Machine, key: string): void;
+  /** Called when the network loses a packet, for any reason. `isReceiverDown` means that it reached a stopped node. */
+  dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void;
+  crashed(node: Machine, scope: CrashScope): void;
+  wiped(node: Machine): void;
+}
+
+/** The part of a protocol that `definePrograms` adds. */
+export interface Programs {
+  /** The scope of a crash whose fault does not specify one. Default: a random choice for each crash. */
+  readonly crashScope?: CrashScope;
+  /** The absolute paths of the program files. */
+  readonly files: readonly string[];
+  /** Creates the operating system for one run. */
+  boot(cluster: Cluster): OperatingSystem;
+}

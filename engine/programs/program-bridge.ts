@@ -1,0 +1,130 @@
+import type { Immutable } from '../control/memento.js';
+import { ProtocolFault } from '../errors.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { Plain } from '../protocol/shape.js';
+import { EngineMachine, type MachineContext } from './engine-machine.js';
+import type { ClientCall, Cluster, CrashScope, Machine, OperatingSystem, Packet, Programs } from './operating-system.js';
+import type { ProgramHooks } from './program-hooks.js';
+
+/** Connects the engine to the operating system of a run of programs (see `splitbrain/runtime`). */
+export class ProgramBridge implements ProgramHooks, MachineContext {
+  static readonly immutable: Immutable = { booted: 'itself', machines: 'items' };
+  private booted: OperatingSystem | null = null;
+  private readonly machines: Machine[] = [];
+  /** The event that is being handled between the steps of nodes. */
+  private handled: EventId = 0;
+  private isEntered = false;
+
+  constructor(
+    readonly kernel: Kernel,
+    readonly parts: MachineContext['parts'],
+    private readonly programs: Programs,
+  ) {}
+
+  get cause(): EventId {
+    return this.kernel.current === 0 ? this.handled : this.kernel.current;
+  }
+
+  private get system(): OperatingSystem {
+    return (this.booted ??= this.programs.boot(this.cluster()));
+  }
+
+  /** Runs engine code that may cause steps. */
+  around<T>(body: () => T): T {
+    if (this.isEntered) return body();
+    const { system } = this;
+    system.enter();
+    this.isEntered = true;
+    try {
+      return body();
+    } finally {
+      this.isEntered = false;
+      system.leave();
+    }
+  }
+
+  /** Discards the operating system, at the end of the run or before the run is rewound to its start. */
+  close(): void {
+    this.booted?.close();
+    this.booted = null;
+    this.machines.length = 0;
+  }
+
+  crashScope(node: Endpoint): CrashScope {
+    return this.programs.crashScope ?? (this.machineAt(node).draw('crash.scope') < 0.5 ? 'process' : 'machine');
+  }
+
+  crashed(node: Endpoint, scope: CrashScope, event: EventId): void {
+    this.causedBy(event, () => this.system.crashed(this.machineAt(node), scope));
+  }
+
+  wiped(node: Endpoint): void {
+    this.system.wiped(this.machineAt(node));
+  }
+
+  dropped(packet: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void {
+    this.causedBy(event, () =>
+      this.system.dropped(packet as Packet, this.machineAt(from), this.machineAt(to), isReceiverDown),
+    );
+  }
+
+  call(client: Endpoint, call: ClientCall, event: EventId): void {
+    this.clientStep(client, event, (machine) => this.system.call(machine, call));
+  }
+
+  /** Handles a packet that has reached a client. */
+  receive(client: Endpoint, packet: Plain, from: Endpoint, event: EventId): void {
+    this.clientStep(client, event, (machine) => this.system.receive(machine, packet as Packet, this.machineAt(from)));
+  }
+
+  fireClientTimer(client: Endpoint, key: string, event: EventId): void {
+    this.clientStep(client, event, (machine) => this.system.fireTimer(machine, key));
+  }
+
+  causedBy(event: EventId, action: () => void): void {
+    const before = this.handled;
+    this.handled = event;
+    action();
+    this.handled = before;
+  }
+
+  private clientStep(client: Endpoint, event: EventId, step: (machine: Machine) => void): void {
+    const { kernel } = this;
+    const { code } = kernel.nodes;
+    const machine = this.machineAt(client);
+    kernel.statistics.steps++;
+    this.parts.handlers.count();
+    try {
+      code.call(`${kernel.config.protocol.name}'s client ${machine.name}`, () =>
+        this.causedBy(event, () => step(machine)),
+      );
+    } catch (error) {
+      if (!(error instanceof ProtocolFault)) throw error;
+      kernel.recorder.recordThrown(error, client, event);
+    }
+  }
+
+  private machineAt(index: Endpoint): Machine {
+    return (this.machines[index] ??= new EngineMachine(this, index));
+  }
+
+  private cluster(): Cluster {
+    const { kernel } = this;
+    const { nodes, clientNames } = kernel;
+    const indexOf = (name: string): number => {
+      const client = clientNames.indexOf(name);
+      return client < 0 ? nodes.index(name) : nodes.count + client;
+    };
+    return {
+      nodes: nodes.ids,
+      isTraced: kernel.trace !== null,
+      disk: kernel.config.disk,
+      now: () => kernel.now,
+      machine: (id) => {
+        const index = typeof id === 'number' ? id : indexOf(id);
+        return index >= 0 && index < nodes.count + clientNames.length ? this.machineAt(index) : undefined;
+      },
+    };
+  }
+}

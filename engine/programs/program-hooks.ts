@@ -1,0 +1,16 @@
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { Plain } from '../protocol/shape.js';
+import type { ClientCall, CrashScope } from './operating-system.js';
+
+/** The notifications that the engine's components give in a run of programs. `ProgramBridge` implements them. */
+export interface ProgramHooks {
+  /** Decides the scope of a crash that does not specify one. */
+  crashScope(node: Endpoint): CrashScope;
+  crashed(node: Endpoint, scope: CrashScope, event: EventId): void;
+  wiped(node: Endpoint): void;
+  dropped(packet: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void;
+  /** Runs a client's function in place of sending a request. */
+  call(client: Endpoint, call: ClientCall, event: EventId): void;
+  /** The event that the operating system is handling. */
+  readonly cause: EventId;
+}

@@ -18,6 +18,7 @@ export const mayImport = {
   engine: { modules: [], packages: ['seedrandom/lib/alea.js', 'immer'] },
   protocols: { modules: ['engine'], packages: [] },
   checkers: { modules: [], types: ['engine'], packages: [] },
+  runtime: { modules: ['engine'], packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase'], node: true },
   scenarios: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
   search: { modules: ['engine', 'protocols', 'checkers', 'scenarios'], packages: ['immer'] },
   report: { modules: sandbox, packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'] },
@@ -26,9 +27,13 @@ export const mayImport = {
     modules: portable,
     packages: ['immer', 'preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals', 'sucrase', 'acorn'],
   },
-  node: { modules: portable, packages: ['jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'], node: true },
-  cli: { modules: [...portable, 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
-  api: { modules: [...portable, 'node'], packages: ['fast-check', 'vitest'], node: true },
+  node: {
+    modules: [...portable, 'runtime'],
+    packages: ['jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'],
+    node: true,
+  },
+  cli: { modules: [...portable, 'runtime', 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
+  api: { modules: [...portable, 'runtime', 'node'], packages: ['fast-check', 'vitest'], node: true },
 };
 
 const message = {
@@ -40,7 +45,7 @@ const message = {
     typesOnly: '{{ from }} may import only types from {{ to }}: use `import type { … }`.',
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
-    node: 'Only node/, cli/ and api/ may import node:*; the other modules also run in browsers.',
+    node: 'Only runtime/, node/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in eslint.config.js.',
     dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
   },

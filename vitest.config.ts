@@ -24,7 +24,7 @@ const ISOLATED_TESTS = [
  * threads do not belong here, because the threads would inherit the TypeScript hooks.
  */
 const NATIVE_TESTS = [
-  'tests/{bench,browser,checkers,engine,laws,protocols,report,scenarios,search,teaching,tidy,types}/**/*.test.ts',
+  'tests/{bench,browser,checkers,engine,laws,protocols,report,runtime,scenarios,search,teaching,tidy,types}/**/*.test.ts',
   'tests/api/fast-check.test.ts',
 ];
 

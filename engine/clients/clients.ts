@@ -323,7 +323,8 @@ export class Clients {
     const { kernel } = this;
     this.later(kernel.now, kernel.programs!.cause, CALL.systemActs, open.client, (event) => {
       if (outcome.type === 'ok') this.receive(open.client, 'reply:ok', { ref, result: outcome.result }, NONE, event);
-      else if (outcome.type === 'fail') this.receive(open.client, 'reply:fail', { ref, reason: outcome.error }, NONE, event);
+      else if (outcome.type === 'fail')
+        this.receive(open.client, 'reply:fail', { ref, reason: outcome.error }, NONE, event);
       else if (this.isOpen(open)) this.giveUp(open, outcome.error, event);
     });
   }

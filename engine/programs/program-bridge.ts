@@ -4,7 +4,15 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { Plain } from '../protocol/shape.js';
 import { EngineMachine, type MachineContext } from './engine-machine.js';
-import type { ClientCall, Cluster, CrashScope, Machine, OperatingSystem, Packet, Programs } from './operating-system.js';
+import type {
+  ClientCall,
+  Cluster,
+  CrashScope,
+  Machine,
+  OperatingSystem,
+  Packet,
+  Programs,
+} from './operating-system.js';
 import type { ProgramHooks } from './program-hooks.js';
 
 /** Connects the engine to the operating system of a run of programs (see `splitbrain/runtime`). */

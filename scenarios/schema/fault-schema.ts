@@ -78,7 +78,12 @@ const actions = <T extends z.ZodRawShape>(common: T) =>
     nodeFault({
       do: z.literal('crash'),
       disk: z.enum(['kept', 'wiped']).optional().describe('Whether the disk contents survive the crash. Default: kept'),
-      scope: z.enum(['process', 'machine']).optional().describe('Whether only the process is killed, which keeps unsynced writes, or the machine is lost. Default: machine; for programs, a random choice'),
+      scope: z
+        .enum(['process', 'machine'])
+        .optional()
+        .describe(
+          'Whether only the process is killed, which keeps unsynced writes, or the machine is lost. Default: machine; for programs, a random choice',
+        ),
       ...target,
       ...common,
     }),

@@ -27,7 +27,9 @@ export function unknownName(name: string, path: Path, { what, owner, known }: Na
 /** Returns a problem if the protocol has no such request. A client program's functions are known only once it runs. */
 export function unknownRequest(name: string, path: Path, protocol: AnyProtocol): Problem[] {
   const known = Object.keys(protocol.onRequest);
-  return protocol.programs === undefined ? unknownName(name, path, { what: 'request', owner: protocol.name, known }) : [];
+  return protocol.programs === undefined
+    ? unknownName(name, path, { what: 'request', owner: protocol.name, known })
+    : [];
 }
 
 /** Finds roles and message types in faults, link rules and client targets that no version of the protocol defines. */

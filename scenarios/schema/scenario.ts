@@ -139,7 +139,9 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   problems.push(...requestProblems(data, protocol));
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG) need(bugs, data.bug, ['bug'], 'planted bug');
-  data.check?.leaveOut?.forEach((name, i) => problems.push(...unknownRequest(name, ['check', 'leaveOut', i], protocol)));
+  data.check?.leaveOut?.forEach((name, i) =>
+    problems.push(...unknownRequest(name, ['check', 'leaveOut', i], protocol)),
+  );
   for (const family of protocol.faultModel?.families ?? [])
     problems.push(...unknownName(family, ['protocol', 'faultModel', 'families'], FAMILY_NAMES));
   problems.push(...scenarioOptionProblems(data, protocol, named));

@@ -1,0 +1,49 @@
+import { defineProtocol, type Node, type Plain, type Protocol, type Role } from '../engine/index.js';
+import { ANY_MESSAGE, type Packet } from '../engine/programs/operating-system.js';
+import { TIMER_NAMES } from './process/timers.js';
+import { ProgramSystem } from './program-system.js';
+import { ProgramTable } from './program-table.js';
+import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+
+type AnyNode = Node<ProgramsShape>;
+
+/**
+ * Declares a system of ordinary programs, for use as the `protocol` of a scenario. Each node runs a JavaScript or
+ * TypeScript file with simulated time, randomness, sockets and files.
+ *
+ * @throws UsageError if the definition is invalid, or names a file that does not exist
+ */
+export function definePrograms<State extends object = Record<string, Plain>>(
+  definition: ProgramsDefinition<State>,
+): Protocol<ProgramsShape<State>> {
+  const table = new ProgramTable(definition as ProgramsDefinition);
+  const { name = 'programs', env = {}, messages = [], crashScope, invariants, marks, faultModel } = definition;
+  const handlers = <T>(names: readonly string[], handler: T): Record<string, T> =>
+    Object.fromEntries(names.map((one) => [one, handler]));
+  const protocol = {
+    name,
+    options: env,
+    ...(invariants && { invariants }),
+    ...(marks && { marks }),
+    ...(faultModel && { faultModel }),
+    programs: {
+      crashScope,
+      files: table.files,
+      boot: (cluster) => new ProgramSystem(cluster, table),
+    } as Protocol['programs'],
+    volatile: () => ({}),
+    role: ({ volatile }: AnyNode) => roleIn(volatile),
+    onStart: (node: AnyNode) => ProgramSystem.entered.start(node),
+    onMessage: handlers([ANY_MESSAGE, ...messages], (node: AnyNode, packet: Packet, from: string) =>
+      ProgramSystem.entered.deliver(node, packet, from),
+    ),
+    onTimer: handlers(TIMER_NAMES, (node: AnyNode, _: unknown, key: string) => ProgramSystem.entered.wake(node, key)),
+  };
+  // The shape describes only what invariants see, so it does not list the handlers above.
+  return defineProtocol<ProgramsShape<State>>(protocol as never);
+}
+
+function roleIn({ role, term }: Partial<Record<string, Plain>>): Role {
+  const name = typeof role === 'string' ? role : 'process';
+  return typeof term === 'number' || typeof term === 'string' ? { name, term } : { name };
+}

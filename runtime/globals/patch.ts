@@ -1,0 +1,73 @@
+import { running, type SimulatedProcess } from '../process/simulated-process.js';
+
+/**
+ * A replacement for one property of a real object. Patches are in place only while the engine is processing events, and
+ * even then they behave like the original unless a simulated process is running.
+ */
+export interface Patch {
+  /** Puts the replacement in place, and returns a function that restores the original. */
+  install(): () => void;
+}
+
+type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+
+/** One call of a patched function. */
+export interface PatchedCall<This> {
+  readonly process: SimulatedProcess;
+  readonly self: This;
+  readonly original: AnyFunction;
+}
+
+/** Replaces a function or a method. The replacement keeps the original's properties, such as `promisify.custom`. */
+export function patchFunction<This = unknown, Args extends unknown[] = unknown[]>(
+  owner: object,
+  key: PropertyKey,
+  simulated: (call: PatchedCall<This>, ...args: Args) => unknown,
+): Patch {
+  return patchValue(owner, key, (found) => {
+    const original = found as AnyFunction;
+    function replacement(this: This, ...args: Args): unknown {
+      const { process } = running;
+      return process === null ? original.apply(this, args) : simulated({ process, self: this, original }, ...args);
+    }
+    const { prototype: _, arguments: __, caller: ___, ...properties } = Object.getOwnPropertyDescriptors(original);
+    return Object.defineProperties(replacement, properties);
+  });
+}
+
+/** Replaces a value. `replace` is called again only if something else has changed the original in the meantime. */
+export function patchValue(owner: object, key: PropertyKey, replace: (original: unknown) => unknown): Patch {
+  let known: { readonly original: unknown; readonly value: unknown } | undefined;
+  return patchProperty(owner, key, (original) => {
+    if (known === undefined || known.original !== original) known = { original, value: replace(original) };
+    return { value: known.value, writable: true };
+  });
+}
+
+/** Replaces a property with one whose value depends on the running process. */
+export function patchGetter(owner: object, key: PropertyKey, simulated: (process: SimulatedProcess) => unknown): Patch {
+  const assigned = (): { value?: unknown } => ({});
+  return patchProperty(owner, key, (original) => ({
+    get() {
+      const { process } = running;
+      if (process === null) return original;
+      const own = process.local(assigned);
+      return 'value' in own ? own.value : simulated(process);
+    },
+    set(value: unknown) {
+      if (running.process !== null) running.process.local(assigned).value = value;
+    },
+  }));
+}
+
+function patchProperty(owner: object, key: PropertyKey, describe: (original: unknown) => PropertyDescriptor): Patch {
+  return {
+    install() {
+      // Reading comes first, because it turns one of Node's lazy globals into an ordinary property.
+      const replacement = describe(Reflect.get(owner, key));
+      const before = Object.getOwnPropertyDescriptor(owner, key);
+      Object.defineProperty(owner, key, { ...replacement, configurable: true });
+      return () => void (before ? Object.defineProperty(owner, key, before) : Reflect.deleteProperty(owner, key));
+    },
+  };
+}

@@ -1,0 +1,4 @@
+import type { DeviceClass } from '../host.js';
+
+/** The devices that exchange packets, by the `via` field of their packets. */
+export const NETWORK_DEVICES: Readonly<Record<string, DeviceClass>> = {};

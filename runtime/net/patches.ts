@@ -1,0 +1,5 @@
+import type { Patch } from '../globals/patch.js';
+
+export function netPatches(): Patch[] {
+  return [];
+}

@@ -1,0 +1,46 @@
+import { UsageError } from '../../engine/errors.js';
+import type { CallOutcome, ClientCall } from '../../engine/programs/operating-system.js';
+import type { ClientContext } from '../program.js';
+import type { SimulatedProcess } from './simulated-process.js';
+import { toPlain } from './to-plain.js';
+
+type ClientFunction = (args: unknown, context: ClientContext) => unknown;
+
+/** Runs one attempt of an operation in a client's process, once the client's program has been loaded. */
+export async function callClient(
+  process: SimulatedProcess,
+  loading: Promise<unknown>,
+  call: ClientCall,
+): Promise<void> {
+  const exported = await loading;
+  const { request, args, target } = call;
+  const owner = [exported, (exported as { readonly default?: unknown } | undefined)?.default].find((one) =>
+    functionsOf(one).includes(request),
+  );
+  if (owner === undefined) {
+    const hint = `its functions: ${functionsOf(exported).join(', ') || 'none'}`;
+    throw process.abort(new UsageError('unknown-request', `${process.program} exports no function "${request}"`, hint));
+  }
+  let outcome: CallOutcome;
+  try {
+    const context = { host: target, client: process.host.name };
+    const result = await (owner as Record<string, ClientFunction>)[request]!(toPlain(args, 'args'), context);
+    outcome = { type: 'ok', result: toPlain(result, `the result of ${request}`) };
+  } catch (error) {
+    // No network failure raises this error. As an unknown outcome, a typo in the client would go unnoticed.
+    if (error instanceof ReferenceError) throw error;
+    const isDefinite = (error as { readonly definite?: unknown } | null)?.definite === true;
+    outcome = { type: isDefinite ? 'fail' : 'info', error: errorText(error) };
+  }
+  if (process.end === null) call.complete(outcome);
+}
+
+function functionsOf(exported: unknown): string[] {
+  return Object.entries(exported ?? {}).flatMap(([name, value]) => (typeof value === 'function' ? [name] : []));
+}
+
+/** Includes the cause, because every failure of `fetch` has the message "fetch failed". */
+function errorText(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
+}

@@ -1,0 +1,52 @@
+import type { Plain } from '../../engine/protocol/shape.js';
+import type { SimulatedProcess } from './simulated-process.js';
+import { toPlain } from './to-plain.js';
+
+/**
+ * The value of `globalThis.splitbrain` in a simulated program. The global is undefined elsewhere, so a call such as
+ * `globalThis.splitbrain?.mark('elected')` can stay in production code.
+ */
+export interface ProgramHooks {
+  /** Records a mark, which properties can check and which can trigger faults. */
+  mark(name: string, detail?: unknown): void;
+  /**
+   * Registers a function that returns the state to show to invariants and in the visualizer, as the node's `volatile`
+   * state. It is called after every step, and must not change anything. The fields `role` and `term` set the node's
+   * role. The results of several functions are merged.
+   */
+  expose(state: () => object): void;
+}
+
+declare global {
+  // A global can be declared only with `var`.
+  // eslint-disable-next-line no-var
+  var splitbrain: ProgramHooks | undefined;
+}
+
+/** The functions that a process has passed to `expose`. */
+export function exposers(): (() => object)[] {
+  return [];
+}
+
+export function programHooks(process: SimulatedProcess): ProgramHooks {
+  return {
+    mark(name, detail) {
+      if (typeof name !== 'string') throw new TypeError(`splitbrain.mark: expected a name, got ${typeof name}`);
+      // Promise callbacks that were already queued still run after the process has ended.
+      if (process.end === null) process.host.machine.mark(name, toPlain(detail, `the detail of the mark ${name}`));
+    },
+    expose(state) {
+      if (typeof state !== 'function') {
+        throw new TypeError(`splitbrain.expose: expected a function such as () => ({ role }), got ${typeof state}`);
+      }
+      process.local(exposers).push(state);
+    },
+  };
+}
+
+/** Calls a process's exposers, and returns a copy of their merged results. */
+export function exposedState(process: SimulatedProcess): Record<string, Plain> {
+  const merged = {};
+  for (const state of process.local(exposers)) Object.assign(merged, state());
+  return toPlain(merged, 'the exposed state') as Record<string, Plain>;
+}

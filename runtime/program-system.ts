@@ -1,0 +1,191 @@
+import { plainEquals } from '../engine/content/plain.js';
+import { assert, asProtocolFault, ProtocolFault, UsageError } from '../engine/errors.js';
+import type { Node } from '../engine/index.js';
+import type {
+  ClientCall,
+  Cluster,
+  CrashScope,
+  Machine,
+  OperatingSystem,
+  Packet,
+} from '../engine/programs/operating-system.js';
+import { enterSimulatedWorld } from './globals/simulated-world.js';
+import { Host, type Device, type DeviceClass } from './host.js';
+import { NETWORK_DEVICES } from './net/devices.js';
+import { callClient } from './process/client-calls.js';
+import { exposedState, exposers } from './process/hooks.js';
+import { SimulatedProcess, type ProcessEnd } from './process/simulated-process.js';
+import type { ProgramTable } from './program-table.js';
+import type { BuiltInProgram } from './program.js';
+import type { ProgramsShape } from './programs-definition.js';
+
+type AnyNode = Node<ProgramsShape>;
+
+let entered: ProgramSystem | null = null;
+
+/** The hosts and processes of one run. */
+export class ProgramSystem implements OperatingSystem {
+  private readonly hosts: Host[] = [];
+  /** The live process of each host, by the index of its machine. */
+  private readonly processes: (SimulatedProcess | undefined)[] = [];
+  /** The exports of each client's program. */
+  private readonly clientExports: Promise<unknown>[] = [];
+  private readonly devices: Readonly<Record<string, DeviceClass>>;
+  private restoreWorld: (() => void) | null = null;
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly table: ProgramTable,
+  ) {
+    this.devices = Object.assign(
+      {},
+      NETWORK_DEVICES,
+      ...table.all.map(({ devices }) => devices),
+    ) as typeof this.devices;
+  }
+
+  /** The system whose run is processing events. A protocol is shared by all its runs, so its handlers start here. */
+  static get entered(): ProgramSystem {
+    assert(entered !== null, 'a handler of a program was called outside its run');
+    return entered;
+  }
+
+  enter(): void {
+    if (entered !== null)
+      throw new UsageError('nested-run', 'a simulation of programs cannot be started from within another');
+    this.restoreWorld = enterSimulatedWorld();
+    // eslint-disable-next-line @typescript-eslint/no-this-alias
+    entered = this;
+  }
+
+  leave(): void {
+    entered = null;
+    this.restoreWorld!();
+  }
+
+  close(): void {
+    for (const process of this.processes.splice(0)) process?.dispose();
+  }
+
+  // The steps of nodes.
+
+  start(node: AnyNode): void {
+    const program = this.table.programOf(node.id);
+    const process = this.spawn(this.cluster.machine(node.id)!, program);
+    this.nodeStep(node, () => void load(process, program));
+  }
+
+  deliver(node: AnyNode, packet: Packet, from: string): void {
+    this.nodeStep(node, ({ host }) =>
+      this.deviceFor(packet, host).receive!(packet, this.hostOf(this.cluster.machine(from)!)),
+    );
+  }
+
+  wake(node: AnyNode, key: string): void {
+    this.nodeStep(node, (process) => process.fireTimer(key));
+  }
+
+  // The steps of clients.
+
+  call(client: Machine, call: ClientCall): void {
+    const program = this.table.client;
+    if (program === undefined) {
+      throw new UsageError(
+        'programs',
+        `the scenario has clients, but no program for them`,
+        "add client: './client.js' next to programs",
+      );
+    }
+    this.processes[client.index] ??= this.spawn(client, program);
+    this.clientStep(client, (process) => {
+      const loading = (this.clientExports[client.index] ??= load(process, program));
+      callClient(process, loading, call).catch((error: unknown) => process.uncaught(error));
+    });
+  }
+
+  receive(client: Machine, packet: Packet, from: Machine): void {
+    this.clientStep(client, ({ host }) => this.deviceFor(packet, host).receive!(packet, this.hostOf(from)));
+  }
+
+  fireTimer(client: Machine, key: string): void {
+    this.clientStep(client, (process) => process.fireTimer(key));
+  }
+
+  // Events between steps.
+
+  dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void {
+    this.deviceFor(packet, this.hostOf(from)).dropped?.(packet, this.hostOf(to), isReceiverDown);
+  }
+
+  crashed(node: Machine, scope: CrashScope): void {
+    const host = this.hostOf(node);
+    this.processes[node.index]?.dispose();
+    this.processes[node.index] = undefined;
+    host.isPowered = scope === 'process';
+    for (const device of host.devices) device.crashed?.(scope);
+  }
+
+  wiped(node: Machine): void {
+    for (const device of this.hostOf(node).devices) device.wiped?.();
+  }
+
+  private spawn(machine: Machine, program: BuiltInProgram): SimulatedProcess {
+    const host = this.hostOf(machine);
+    host.isPowered = true;
+    host.starts++;
+    const options = Object.entries(machine.options()).map(([name, value]) => [name, String(value)] as const);
+    const env = { HOSTNAME: host.name, NODES: this.cluster.nodes.join(','), ...Object.fromEntries(options) };
+    return (this.processes[machine.index] = new SimulatedProcess(host, program.name, env));
+  }
+
+  private nodeStep(node: AnyNode, callback: (process: SimulatedProcess) => void): void {
+    const process = this.processes[this.cluster.machine(node.id)!.index]!;
+    // With `continueAfterViolation`, the run goes on after a process has failed.
+    if (process.end !== null) return;
+    process.step(() => callback(process));
+    if (process.local(exposers).length > 0) process.step(() => update(node.volatile, exposedState(process)));
+    const end = process.end as ProcessEnd | null;
+    if (end === null) return;
+    const { restartDelay } = this.table;
+    const isCleanExit = end.kind === 'exit' && end.code === 0;
+    if (end.kind === 'refusal' || (restartDelay === null && !isCleanExit)) throw failure(process, end);
+    if (restartDelay !== null) process.host.machine.restartAfter(restartDelay);
+    // The reason is part of the digest, so it omits the error's message, which may differ between Node versions.
+    if (end.kind === 'exception') process.host.machine.print(`${failure(process, end).message}\n`);
+    node.halt(end.kind === 'exit' ? `exit status ${end.code}` : 'uncaught exception');
+  }
+
+  private clientStep(client: Machine, callback: (process: SimulatedProcess) => void): void {
+    const process = this.processes[client.index];
+    if (process === undefined || process.end !== null) return;
+    process.step(() => callback(process));
+    const end = process.end as ProcessEnd | null;
+    if (end !== null) throw failure(process, end);
+  }
+
+  private deviceFor(packet: Packet, host: Host): Device {
+    return host.device(this.devices[packet['via'] as string]!);
+  }
+
+  private readonly hostOf = (machine: Machine): Host =>
+    (this.hosts[machine.index] ??= new Host(machine, this.cluster, this.hostOf));
+}
+
+/** Starts a program. An exception at its top level is an uncaught exception, whether or not it follows an `await`. */
+function load(process: SimulatedProcess, program: BuiltInProgram): Promise<unknown> {
+  const loading = new Promise((resolve) => resolve(program.start(process)));
+  loading.catch((error: unknown) => process.uncaught(error));
+  return loading;
+}
+
+function failure({ program }: SimulatedProcess, end: ProcessEnd): Error {
+  if (end.kind === 'refusal') return end.error;
+  if (end.kind === 'exit') return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}`);
+  return asProtocolFault(end.error, program) as Error;
+}
+
+/** Changes only the fields that differ, so that a trace shows only those. */
+function update(state: Record<string, unknown>, exposed: Record<string, unknown>): void {
+  for (const field of Object.keys(state)) if (!(field in exposed)) delete state[field];
+  for (const [field, value] of Object.entries(exposed)) if (!plainEquals(state[field], value)) state[field] = value;
+}

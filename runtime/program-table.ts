@@ -1,0 +1,110 @@
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { formatValue } from '../engine/content/format-plain.js';
+import { UsageError } from '../engine/errors.js';
+import { US_PER_MS, type Micros } from '../engine/time.js';
+import { runMain } from './modules/load-module.js';
+import { shownPath } from './process/call-site.js';
+import type { BuiltInProgram } from './program.js';
+import type { ProgramsDefinition } from './programs-definition.js';
+
+const RESTART_DELAY_MS = 100;
+
+type Rule = readonly [expected: string, test: (value: unknown) => boolean];
+
+const isString = (value: unknown): value is string => typeof value === 'string';
+const isRecord = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isBuiltIn = (value: unknown): value is BuiltInProgram =>
+  isRecord(value) && 'start' in value && typeof value.start === 'function';
+const isProgram = (value: unknown): boolean => isString(value) || isBuiltIn(value);
+const oneOf = (...values: unknown[]): Rule => [values.join(' or '), (value) => values.includes(value)];
+const STRINGS: Rule = ['a list of strings', (value) => Array.isArray(value) && value.every(isString)];
+
+const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
+  name: ['a string', isString],
+  base: ['import.meta.url', (value) => isString(value) || value instanceof URL],
+  programs: [
+    'a file, or an object with a file for each node name',
+    (value) => isProgram(value) || (isRecord(value) && Object.values(value).every(isProgram)),
+  ],
+  client: ['a file', isProgram],
+  env: [
+    'an object of strings, numbers and booleans',
+    (value) =>
+      isRecord(value) && Object.values(value).every((one) => ['string', 'number', 'boolean'].includes(typeof one)),
+  ],
+  onFailure: oneOf('violation', 'restart'),
+  restartDelayMs: ['a number above 0', (value) => Number.isFinite(value) && (value as number) > 0],
+  crashScope: oneOf('process', 'machine'),
+  invariants: ['a list', Array.isArray],
+  messages: STRINGS,
+  marks: STRINGS,
+  faultModel: ['an object', isRecord],
+};
+
+/** A validated definition: the program of each node and of the clients. */
+export class ProgramTable {
+  /** The absolute paths of the programs that are files. */
+  readonly files: string[] = [];
+  readonly client: BuiltInProgram | undefined;
+  /** The time until a failed process is restarted, or null if a failure is a violation. */
+  readonly restartDelay: Micros | null;
+  private readonly byPattern: readonly (readonly [pattern: string, BuiltInProgram])[];
+
+  constructor(private readonly definition: ProgramsDefinition) {
+    checkFields(definition);
+    const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
+    const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
+    this.byPattern = entries.map(([pattern, program]) => [pattern, this.startable(program)]);
+    this.client = client === undefined ? undefined : this.startable(client);
+    this.restartDelay = onFailure === 'restart' ? Math.ceil(restartDelayMs * US_PER_MS) : null;
+  }
+
+  get all(): BuiltInProgram[] {
+    return [...this.byPattern.map(([, program]) => program), ...(this.client ? [this.client] : [])];
+  }
+
+  /** @throws UsageError if no entry matches the node */
+  programOf(node: string): BuiltInProgram {
+    const matches = (pattern: string): boolean =>
+      pattern === node || (pattern.endsWith('*') && node.startsWith(pattern.slice(0, -1)));
+    const found = this.byPattern.find(([pattern]) => matches(pattern));
+    if (found !== undefined) return found[1];
+    const patterns = this.byPattern.map(([pattern]) => pattern).join(', ') || 'nothing';
+    throw new UsageError(
+      'programs',
+      `the node ${node} has no program: programs lists ${patterns}`,
+      `add an entry for ${node}, or for a prefix such as ${node.replace(/\d+$/, '')}*`,
+    );
+  }
+
+  private startable(program: string | BuiltInProgram): BuiltInProgram {
+    if (!isString(program)) return program;
+    const base = String(this.definition.base ?? './scenario');
+    const path = resolve(base.startsWith('file:') ? fileURLToPath(base) : base, '..', program);
+    if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
+      const hint =
+        this.definition.base === undefined
+          ? 'for paths relative to the scenario file, add base: import.meta.url'
+          : undefined;
+      throw new UsageError('programs', `cannot run the program ${program}: there is no file ${shownPath(path)}`, hint);
+    }
+    this.files.push(path);
+    return { name: shownPath(path), start: (process) => runMain(process, path) };
+  }
+}
+
+function checkFields(definition: ProgramsDefinition): void {
+  const fail = (message: string, hint?: string): never => {
+    throw new UsageError('programs', `definePrograms: ${message}`, hint);
+  };
+  if (!isRecord(definition)) fail(`expected an object, got ${formatValue(definition)}`);
+  for (const [field, value] of Object.entries({ ...definition, programs: definition.programs })) {
+    if (!Object.hasOwn(RULES, field)) fail(`unknown field ${field}`, `known fields: ${Object.keys(RULES).join(', ')}`);
+    const [expected, test] = RULES[field as keyof ProgramsDefinition];
+    if ((value !== undefined || field === 'programs') && !test(value))
+      fail(`${field}: expected ${expected}, got ${formatValue(value)}`);
+  }
+}

@@ -1,0 +1,50 @@
+import type { Invariant, Plain } from '../engine/index.js';
+import type { FaultModel } from '../engine/faults/fault-model.js';
+import type { Program } from './program.js';
+
+/** The shape that invariants see: a node's `volatile` state is what its program exposes, and `options` is its `env`. */
+export interface ProgramsShape<State extends object = Record<string, Plain>> {
+  volatile: Partial<State>;
+  options: Record<string, string | number | boolean>;
+}
+
+/** The argument of `definePrograms`. */
+export interface ProgramsDefinition<State extends object = Record<string, Plain>> {
+  /** The name that reports use for the system. Default `programs`. */
+  readonly name?: string;
+  /** The file to which paths are relative, normally `import.meta.url`. Default: the working directory. */
+  readonly base?: string | URL;
+  /**
+   * The program of every node, or a program for each node name. A name that ends in `*` matches every node that starts
+   * with the rest of the name. The first match wins.
+   */
+  readonly programs: Program | Readonly<Record<string, Program>>;
+  /**
+   * The file that each client runs. It exports one function for each request, which receives the operation's `args` and
+   * a `ClientContext`. The function's result completes the operation. If it throws, the outcome is unknown, unless the
+   * error has `definite: true` to say that the operation had no effect.
+   */
+  readonly client?: Program;
+  /**
+   * Environment variables. They are also the protocol's options, so a scenario can change them with `options` and
+   * `nodeOptions`. Each process also gets `HOSTNAME`, and `NODES` with the names of all nodes, separated by commas.
+   */
+  readonly env?: Readonly<Record<string, string | number | boolean>>;
+  /**
+   * The effect of an uncaught exception, an unhandled rejection or an exit with a status other than 0. By default it is
+   * a violation. With `restart`, the node crashes, and starts again after `restartDelayMs`.
+   */
+  readonly onFailure?: 'violation' | 'restart';
+  /** The time until a failed or exited process is restarted, if `onFailure` is `restart`. Default 100. */
+  readonly restartDelayMs?: number;
+  /** The scope of a crash whose fault does not specify one, as in fuzzing. Default: a random choice for each crash. */
+  readonly crashScope?: 'process' | 'machine';
+  /** The invariants to check after every step, on the state that programs expose. */
+  readonly invariants?: readonly Invariant<ProgramsShape<State>>[];
+  /** Labels of important messages, such as `POST /orders`. Fuzzing aims faults at them more often than at others. */
+  readonly messages?: readonly string[];
+  /** The names of all marks that the programs record. A campaign reports the ones that no run reached. */
+  readonly marks?: readonly string[];
+  /** The faults that the system is designed to tolerate. Fuzzing stays within them by default. */
+  readonly faultModel?: FaultModel;
+}

@@ -30,13 +30,13 @@ const NATIVE_TESTS = [
 
 const QUICK_TESTS = readdirSync(new URL('tests', import.meta.url), { recursive: true, encoding: 'utf8' })
   .map((path) => `tests/${path.replaceAll('\\', '/')}`)
-  .filter((path) => /\.test\.tsx?$/.test(path) && !SLOW_TESTS.includes(path));
+  .filter((path) => /\.test\.tsx?$/.test(path) && !path.includes('/node_modules/') && !SLOW_TESTS.includes(path));
 
 /** `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test. */
 const SKIPPED_IN_MODE: Record<string, readonly string[]> = { quick: SLOW_TESTS, full: [...QUICK_TESTS, USER_TESTS] };
 
 export default defineConfig(({ mode }) => {
-  const skipped = SKIPPED_IN_MODE[mode] ?? [];
+  const skipped = ['**/node_modules/**', ...(SKIPPED_IN_MODE[mode] ?? [])];
   return {
     test: {
       globalSetup: ['tests/global-setup.js'],

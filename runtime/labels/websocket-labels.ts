@@ -1,0 +1,26 @@
+import { jsonType, SEARCHED_BYTES_MAX } from './label-datagram.js';
+import { INCOMPLETE, INVALID, type StreamScanner } from './stream-scanner.js';
+
+const CONTINUATION = 0;
+const FRAME_NAMES: Readonly<Record<number, string>> = { 1: 'text', 2: 'binary', 8: 'close', 9: 'ping', 10: 'pong' };
+
+/** Reads a frame (RFC 6455, section 5.2). Its label is `ws`, followed by its JSON type or else its kind. */
+export function readWebSocketFrame(bytes: Buffer, offset: number, scanner: StreamScanner): number {
+  if (offset + 2 > bytes.length) return INCOMPLETE;
+  const opcode = bytes[offset]! & 0x0f;
+  const isMasked = bytes[offset + 1]! >= 0x80;
+  let length = bytes[offset + 1]! & 0x7f;
+  const maskStart = offset + (length === 127 ? 10 : length === 126 ? 4 : 2);
+  const start = maskStart + (isMasked ? 4 : 0);
+  if (start > bytes.length) return INCOMPLETE;
+  if (length >= 126) length = length === 126 ? bytes.readUInt16BE(offset + 2) : bytes.readUIntBE(offset + 4, 6);
+  if (opcode === CONTINUATION) return start + length;
+  const name = FRAME_NAMES[opcode];
+  if (name === undefined) return INVALID;
+  const searchedEnd = start + Math.min(length, SEARCHED_BYTES_MAX);
+  if (searchedEnd > bytes.length) return INCOMPLETE;
+  const payload = Buffer.from(bytes.subarray(start, searchedEnd));
+  if (isMasked) for (let i = 0; i < payload.length; i++) payload[i]! ^= bytes[maskStart + (i & 3)]!;
+  scanner.begin(`ws ${jsonType(payload) ?? name}`);
+  return start + length;
+}

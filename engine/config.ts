@@ -214,6 +214,13 @@ export interface HostServices {
   /** Maps a frame of `Violation.stack` from compiled code to its source. */
   locate?(frame: StackFrame): StackFrame;
   /**
+   * For explanations of programs. Returns the function that receives the positions in a program's own code that the
+   * step of this event passes, or undefined if they are not needed.
+   *
+   * @internal
+   */
+  codeReporter?(event: number): ((frame: StackFrame) => void) | undefined;
+  /**
    * Called before each step, for debuggers. It returns the function to call in place of `handler`, which must itself
    * call `handler` once with the same arguments.
    * @param event the event that begins the step

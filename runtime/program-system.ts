@@ -1,3 +1,4 @@
+import type { AsyncHook } from 'node:async_hooks';
 import { plainEquals } from '../engine/content/plain.js';
 import { assert, asProtocolFault, ProtocolFault, UsageError } from '../engine/errors.js';
 import type { Node } from '../engine/index.js';
@@ -13,6 +14,7 @@ import { enterSimulatedWorld } from './globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './host.js';
 import { NETWORK_DEVICES } from './net/devices.js';
 import { callClient } from './process/client-calls.js';
+import { createCodeTracker } from './process/code-tracker.js';
 import { exposedState, exposers } from './process/hooks.js';
 import { SimulatedProcess, type ProcessEnd } from './process/simulated-process.js';
 import type { ProgramTable } from './program-table.js';
@@ -31,12 +33,14 @@ export class ProgramSystem implements OperatingSystem {
   /** The exports of each client's program. */
   private readonly clientExports: Promise<unknown>[] = [];
   private readonly devices: Readonly<Record<string, DeviceClass>>;
+  private readonly codeTracker: AsyncHook | null;
   private restoreWorld: (() => void) | null = null;
 
   constructor(
     private readonly cluster: Cluster,
     private readonly table: ProgramTable,
   ) {
+    this.codeTracker = cluster.tracksCode ? createCodeTracker() : null;
     this.devices = Object.assign(
       {},
       NETWORK_DEVICES,
@@ -54,12 +58,14 @@ export class ProgramSystem implements OperatingSystem {
     if (entered !== null)
       throw new UsageError('nested-run', 'a simulation of programs cannot be started from within another');
     this.restoreWorld = enterSimulatedWorld();
+    this.codeTracker?.enable();
     // eslint-disable-next-line @typescript-eslint/no-this-alias
     entered = this;
   }
 
   leave(): void {
     entered = null;
+    this.codeTracker?.disable();
     this.restoreWorld!();
   }
 

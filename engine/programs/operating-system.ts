@@ -1,5 +1,6 @@
 import type { DiskConfig } from '../nodes/disk.js';
 import type { Plain } from '../protocol/shape.js';
+import type { StackFrame } from '../stack-frames.js';
 import type { Micros } from '../time.js';
 
 /** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
@@ -68,6 +69,10 @@ export interface Cluster {
   /** True if the run records a trace, which is the only place where console output is kept. */
   readonly isTraced: boolean;
   readonly disk: DiskConfig | undefined;
+  /** True if `codeReporter` may return a function. */
+  readonly tracksCode: boolean;
+  /** Returns the function that receives positions in the program's code during the current step, if there is one. */
+  codeReporter(): ((frame: StackFrame) => void) | undefined;
   /** Returns the true virtual time. */
   now(): Micros;
   /** Finds a node or a client by name or by index. */

@@ -128,6 +128,8 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
       nodes: nodes.ids,
       isTraced: kernel.trace !== null,
       disk: kernel.config.disk,
+      tracksCode: kernel.config.host?.codeReporter !== undefined,
+      codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       now: () => kernel.now,
       machine: (id) => {
         const index = typeof id === 'number' ? id : indexOf(id);

@@ -1,7 +1,7 @@
 import { relative, sep } from 'node:path';
 import realProcess from 'node:process';
 import { fileURLToPath } from 'node:url';
-import { framesOf, type StackFrame } from '../../engine/stack-frames.js';
+import type { StackFrame } from '../../engine/stack-frames.js';
 
 const FRAMES_MAX = 100;
 
@@ -15,22 +15,40 @@ export function shownPath(path: string): string {
 }
 
 /** Returns the frames of program code on the current stack, innermost first. */
-export function programFrames(): StackFrame[] {
+function programFrames(includesAwaiting: boolean): StackFrame[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
-  // Packages such as depd replace the format of stack traces.
-  Object.assign(Error, { stackTraceLimit: FRAMES_MAX, prepareStackTrace: undefined });
-  const frames = framesOf(new Error('call site'));
+  Object.assign(Error, { stackTraceLimit: FRAMES_MAX, prepareStackTrace: (_: unknown, sites: unknown) => sites });
+  const sites = new Error('call site').stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  return frames.filter(({ file }) => programFiles.has(file.startsWith('file:') ? fileURLToPath(file) : file));
+  return sites.flatMap((site) => {
+    const name = site.getFileName() ?? '';
+    const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+    if (!programFiles.has(file) || (site.isAsync() && !includesAwaiting)) return [];
+    return [
+      {
+        function: site.getFunctionName() ?? undefined,
+        file,
+        line: site.getLineNumber()!,
+        column: site.getColumnNumber()!,
+      },
+    ];
+  });
+}
+
+function isOwn({ file }: StackFrame): boolean {
+  return !file.includes(`${sep}node_modules${sep}`);
+}
+
+/** Returns the innermost running frame that belongs to the program itself rather than to a package. */
+export function ownFrame(): StackFrame | undefined {
+  return programFrames(false).find(isOwn);
 }
 
 /** Describes the innermost program code on the stack. If that is in a package, it adds the program's own call. */
 export function callSite(): string | undefined {
-  const frames = programFrames();
-  const own = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`));
+  const frames = programFrames(true);
+  const [first, own] = [frames[0], frames.find(isOwn)];
   const position = ({ file, line }: StackFrame): string => `${shownPath(file)}:${line}`;
-  if (frames[0] === undefined) return undefined;
-  return own === undefined || own === frames[0]
-    ? position(frames[0])
-    : `${position(frames[0])} (called from ${position(own)})`;
+  if (first === undefined) return undefined;
+  return own === undefined || own === first ? position(first) : `${position(first)} (called from ${position(own)})`;
 }

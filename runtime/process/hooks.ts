@@ -1,4 +1,5 @@
 import type { Plain } from '../../engine/protocol/shape.js';
+import { trackCode } from './code-tracker.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
 
@@ -32,6 +33,7 @@ export function programHooks(process: SimulatedProcess): ProgramHooks {
   return {
     mark(name, detail) {
       if (typeof name !== 'string') throw new TypeError(`splitbrain.mark: expected a name, got ${typeof name}`);
+      trackCode(process);
       // Promise callbacks that were already queued still run after the process has ended.
       if (process.end === null) process.host.machine.mark(name, toPlain(detail, `the detail of the mark ${name}`));
     },

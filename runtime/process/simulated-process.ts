@@ -99,9 +99,12 @@ export class SimulatedProcess {
     this.completions.push(callback);
   }
 
-  /** Completes a simulated system call in a later step, in the current asynchronous context. */
-  after(delay: Micros, callback: () => void): Timeout {
-    return new Timeout(this.timers, 'io', delay, callback);
+  /**
+   * Completes a simulated system call in a later step, in the current asynchronous context.
+   * @param call the call in a few words, such as `fsync log.txt`, for traces. It is not part of the digest.
+   */
+  after(delay: Micros, callback: () => void, call = 'a system call'): Timeout {
+    return new Timeout(this.timers, 'io', delay, callback, [], call);
   }
 
   setImmediate(callback: Callback, args?: readonly unknown[]): Immediate {

@@ -85,12 +85,13 @@ export class Timeout {
     readonly delay: Micros,
     callback: Callback,
     args: readonly unknown[] = [],
+    description = `${delay / US_PER_MS} ms`,
   ) {
     this.#timers = timers;
     this.#id = timers.nextId();
     this.#callback = callback;
     this.#args = args;
-    this.key = `${delay / US_PER_MS} ms #${this.#id}`;
+    this.key = `${description} #${this.#id}`;
     timers.change(this);
   }
 

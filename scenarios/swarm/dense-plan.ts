@@ -78,6 +78,8 @@ function checksFinalState({ properties = [], check }: Scenario): boolean {
 function mayUseFewerNodes(scenario: Scenario): boolean {
   const { nodes, swarm = {}, groupSize, options = {}, protocol, input } = scenario;
   if (typeof nodes !== 'number' || nodes <= FEW_NODES) return false;
+  // A program may list the host names of its peers in its own code.
+  if (protocol.programs !== undefined) return false;
   if ((swarm.nodesMin ?? groupSize) !== undefined || hasOwnTimeline(scenario)) return false;
   const mayBeQuorum = (value: unknown): boolean =>
     Number.isInteger(value) && Number(value) > 1 && Number(value) <= nodes;

@@ -10,6 +10,7 @@ import { mergeParallel, collapseRepeats, withoutRepeats } from './fewer-links.js
 import { failingStep } from './last-causes.js';
 import { mistakeOf, type Mistake } from './mistake.js';
 import { arrivalsOf, decisiveMessages, neededMessages } from './needed-messages.js';
+import { programStory } from './programs/program-story.js';
 import { silentTimers } from './silent-timers.js';
 import {
   stepInWords,
@@ -54,6 +55,11 @@ export async function chainOf(
   const outcome = outcomeOf(run);
   const { isMissing } = outcome;
   const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
+  const message = run.violations[0]?.message ?? '';
+  if (planned.protocol.programs !== undefined) {
+    const story = run.verdict === 'violation' ? programStory(planned, rest, run, last, options) : { links: [] };
+    return { events: last, ...story, message, mistake: null };
+  }
   const links = async (): Promise<ChainLink[]> => {
     const needed = isMissing ? null : await neededMessages(planned, rest, run, options);
     const isThin = (needed?.size ?? 0) < NEEDED_MIN && last < LONG;
@@ -73,7 +79,7 @@ export async function chainOf(
     events: last,
     links: (await links()).map(located),
     keySteps,
-    message: run.violations[0]?.message ?? '',
+    message,
     mistake: mistakeOf(planned, rest, options),
   };
 }

@@ -7,10 +7,12 @@ import {
   type TraceEvent,
   type TraceLog,
 } from '../../engine/index.js';
+import { shorten } from '../../engine/content/format-plain.js';
 import { changesBetween } from '../../engine/trace/changes.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { faultEventInWords } from './partition-in-words.js';
+import { isSocketPacket, packetInWords } from './programs/packet-in-words.js';
 import { inWords, isEmpty, repeats, swapInWords, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
@@ -43,6 +45,8 @@ export const WITH_STATES = { trace: 'states', speed: 'recorded' } as const;
 
 /** A message is reported as delayed if its latency exceeds this multiple of the median. */
 const DELAY_FACTOR = 4;
+const OUTPUT_LINES_MAX = 2;
+const OUTPUT_LENGTH_MAX = 100;
 
 export interface NarratorOptions {
   /** Steps to describe in full. The description lists every state change, or says that nothing changed. */
@@ -51,6 +55,8 @@ export interface NarratorOptions {
   readonly decisive?: ReadonlySet<number>;
   /** Timer events whose handler did not set the timer again. */
   readonly silent?: ReadonlySet<number>;
+  /** Timer events to describe even if they had no visible effect. */
+  readonly timers?: ReadonlySet<number>;
   /** The operations named in the violation, by the history `index` of their invocation. */
   readonly named?: ReadonlySet<number>;
 }
@@ -131,8 +137,15 @@ export class Narrator {
     return this.options.detailed?.has(id) === true || this.options.decisive?.has(id) === true;
   }
 
-  private latencyOf({ kind, cause, time }: TraceEvent): Micros | null {
-    return kind === 'deliver' ? time - this.trace.event(cause).time : null;
+  /** Returns the time since a delivered message was sent. For a retransmission, that is the first attempt. */
+  private latencyOf({ kind, cause, time, name }: TraceEvent): Micros | null {
+    if (kind !== 'deliver') return null;
+    let sent = this.trace.event(cause);
+    for (;;) {
+      const before = sent.cause > 0 ? this.trace.event(sent.cause) : undefined;
+      if (before?.kind !== 'drop' || before.name !== name) return time - sent.time;
+      sent = this.trace.event(before.cause);
+    }
   }
 
   /** Describes the event with this id. Returns null if there is nothing worth reporting. */
@@ -140,14 +153,16 @@ export class Narrator {
     const event = this.trace.event(id);
     const { time } = event;
     const node = event.kind === 'drop' ? this.trace.event(event.cause).peer! : event.node;
-    const did = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? [])].join('; ') || this.noEffectText(event);
+    const effects = [...(this.marks.get(id) ?? []), ...(this.changes.get(id) ?? []), ...outputInWords(event)];
+    const did = effects.join('; ') || this.noEffectText(event);
     const at = node === null ? [] : [node];
     const message = this.message(event);
     // A message that a node sends to itself is worth reporting only if it has an effect.
     if (did === '' && message?.from[0] === node) return null;
     if (message !== null) return linkOf({ event: id, time, at, message, did });
     const happened = this.happened(event);
-    if (did === '' && (happened === null || event.kind === 'timer')) return null;
+    if (did === '' && (happened === null || (event.kind === 'timer' && this.options.timers?.has(id) !== true)))
+      return null;
     return linkOf({
       event: id,
       time,
@@ -168,7 +183,8 @@ export class Narrator {
 
   private message(event: TraceEvent): NonNullable<ChainLink['message']> | null {
     const { id, kind, cause, name = '', peer, body } = event;
-    if (kind === 'ok') {
+    // The client of a program gets its result from its own function, and not from a reply.
+    if (kind === 'ok' && peer !== undefined) {
       const number = this.responses.get(id) ?? -1;
       const which = this.options.named?.has(number) === true ? ` to T${number}` : '';
       const reply = this.trace.event(cause);
@@ -200,7 +216,11 @@ export class Narrator {
     const { kind, name = '', why = '', body } = event;
     switch (kind) {
       case 'timer':
-        return inWords(`timer ${name} fires`, body);
+        return programTimerInWords(name, body) ?? inWords(`timer ${name} fires`, body);
+      case 'crash':
+        return `crashes (${why})`;
+      case 'ok':
+        return `completes ${operation(body)}`;
       case 'fault':
         return `${name === 'end' ? 'ended: ' : ''}${faultEventInWords(event)}`;
       case 'invoke':
@@ -208,7 +228,7 @@ export class Narrator {
       case 'fail':
         return `${asked(body)} fails${reason(body)}`;
       case 'info':
-        return `no response to ${asked(body)}`;
+        return `no response to ${asked(body)}${(body as { readonly error?: string }).error === 'timed out' ? '' : reason(body)}`;
       case 'start':
         return why === 'first' ? null : 'restarts';
       case 'halt':
@@ -246,6 +266,20 @@ export function stepInWords(trace: TraceLog, event: number): PlacedEvent | null 
   return null;
 }
 
+/** Describes a timer of a program. Its key is its delay or its system call, followed by a serial number. */
+function programTimerInWords(name: string, key: Plain): string | undefined {
+  const [, what] = /^(.*) #\d+$/s.exec(typeof key === 'string' ? key : '') ?? [];
+  if (what === undefined) return undefined;
+  return name === 'io' ? `${what} completes` : `${name} fires after ${what}`;
+}
+
+/** Quotes the first lines that a program printed in a step. */
+function outputInWords({ output }: TraceEvent): string[] {
+  const lines = output?.trimEnd().split('\n') ?? [];
+  const shown = lines.slice(0, OUTPUT_LINES_MAX).map((line) => JSON.stringify(shorten(line, OUTPUT_LENGTH_MAX)));
+  return lines.length === 0 ? [] : [`prints ${shown.join(', ')}${lines.length > shown.length ? ', …' : ''}`];
+}
+
 export function markInWords({ name = '', body, why }: TraceEvent): string {
   const says = inWords(name.replaceAll('-', ' '), body);
   return why === undefined || says.includes(why) ? says : `${says}: ${why}`;
@@ -254,6 +288,7 @@ export function markInWords({ name = '', body, why }: TraceEvent): string {
 /** Formats a message with its content. A client request is shown as the operation it invokes. */
 export function contentInWords(name: string, content: Plain): string {
   if (name.startsWith('reply:')) return inWords(name === 'reply:redirect' ? 'redirect' : 'response', content);
+  if (isSocketPacket(content)) return packetInWords(name, content);
   const [, request] = /^request:(.*)$/.exec(name) ?? [];
   if (request === undefined) return inWords(name, content);
   const args = valueInWords((content as { args: Plain }).args);

@@ -84,6 +84,8 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
  * store.
  */
 function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
+  // Programs refer to each other by host name, so without a node they would fail for a different reason.
+  if (scenario.protocol.programs !== undefined) return [...nodesOf(scenario)];
   if (typeof scenario.nodes === 'number') return [];
   const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', speed: 'recorded' });
   const roles = new Map(Array.from(result.trace!.events(['start']), ({ node, role }) => [node!, role?.name]));

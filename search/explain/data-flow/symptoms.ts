@@ -70,7 +70,7 @@ export function symptomsOf(
 }
 
 /** Returns the operations in a history checker's counterexample, by the `index` of their invocation. */
-function evidenceOf({ violations: [violation], judgement }: ScenarioRun): readonly number[] {
+export function evidenceOf({ violations: [violation], judgement }: ScenarioRun): readonly number[] {
   const { operations = [] } = (violation!.evidence ?? {}) as { readonly operations?: readonly number[] };
   if (judgement?.kind !== 'linearizability') return operations;
   // The violation lists only the operation that cannot be linearized, and not the ones that it contradicts.

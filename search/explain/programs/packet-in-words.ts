@@ -1,0 +1,57 @@
+import { shorten } from '../../../engine/content/format-plain.js';
+import type { Plain } from '../../../engine/index.js';
+import { inWords, isRecord } from '../words.js';
+
+type Fields = Readonly<Record<string, Plain>>;
+
+const PAYLOAD_MAX = 60;
+/** Longer words, such as script hashes and random tokens, are cut to this length. */
+const WORD_MAX = 10;
+const HTTP_HEAD = /^(?:HTTP\/1\.[01] \d{3}|[A-Z]+ \S+ HTTP\/1\.[01])/;
+
+/** True for a packet of a program's TCP or UDP socket. */
+export function isSocketPacket(content: Plain): boolean {
+  return isRecord(content) && (content['via'] === 'tcp' || content['via'] === 'udp');
+}
+
+/** Formats a packet as its label and its payload, without headers and framing: `PUT /stock 4`. */
+export function packetInWords(label: string, packet: Plain): string {
+  const { data } = packet as Fields;
+  if (typeof data !== 'string') return data instanceof Uint8Array ? `${label} (${data.length} bytes)` : label;
+  const json = parsed(data);
+  if (isRecord(json)) return inWords(label, json);
+  const payload = HTTP_HEAD.test(data)
+    ? httpBody(data)
+    : /^[*$%>:+_-].*\r\n/.test(data)
+      ? redisWords(data, label)
+      : data;
+  return `${label} ${shorten(payload.replace(/\s+/g, ' ').trim(), PAYLOAD_MAX)}`.trimEnd();
+}
+
+function parsed(text: string): Plain {
+  try {
+    return JSON.parse(text) as Plain;
+  } catch {
+    return undefined;
+  }
+}
+
+function httpBody(message: string): string {
+  const end = message.indexOf('\r\n\r\n');
+  if (end < 0) return '';
+  const body = message.slice(end + 4);
+  const isChunked = /^transfer-encoding: *chunked/im.test(message.slice(0, end));
+  return isChunked ? body.replace(/(^|\r\n)[0-9a-f]+\r\n/gi, '') : body;
+}
+
+/** Lists the values in a RESP message, except for the command's name, which is already in the label. */
+function redisWords(message: string, label: string): string {
+  const words = message.split('\r\n').flatMap((line) => {
+    if (/^([*$]-1|_)$/.test(line)) return ['nil'];
+    if (line === '' || /^[*$%>]\d+$/.test(line)) return [];
+    return /^[:+-]/.test(line)
+      ? [line.slice(1)]
+      : [/^[0-9a-f-]{20,}$|\n/.test(line) ? shorten(line.trim(), WORD_MAX) : line];
+  });
+  return (words[0]?.toUpperCase() === label ? words.slice(1) : words).join(' ');
+}

@@ -1,0 +1,87 @@
+import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../../scenarios/index.js';
+import type { Repro } from '../../repro/repro.js';
+import { collapseRepeats, mergeParallel } from '../fewer-links.js';
+import { Narrator, type ChainLink } from '../narrator.js';
+import { codePositions } from './code-positions.js';
+import { isSocketPacket } from './packet-in-words.js';
+import { relevanceOf } from './relevance.js';
+
+const KEY_STEPS_MAX = 12;
+/** The number of key steps that faults may take. */
+const FAULTS_MAX = 4;
+/** A run with at most this many noteworthy events is listed in full. A longer one is listed by relevance. */
+const CHAIN_MAX = 60;
+
+/** How much a link adds to a story. It is multiplied by the event's relevance. */
+const INTEREST = { effect: 1, unusualMessage: 1, ownCode: 0.8, payload: 0.6, withClient: 0.4, other: 0.3 } as const;
+
+const FAULT_KINDS = ['fault', 'crash', 'halt', 'start'] as const;
+const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
+
+/**
+ * Explains a failure of programs: the causal chain, and the key steps in it.
+ *
+ * @param scenario the scenario with the repro's plan applied
+ * @param run the repro's run, with states
+ * @param last the id of the event in which the failure showed
+ */
+export function programStory(
+  scenario: Scenario,
+  repro: Repro,
+  run: ScenarioRun,
+  last: number,
+  options: Pick<RunOptions, 'host'>,
+): { readonly links: ChainLink[]; readonly keySteps: ChainLink[] } {
+  const trace = run.result.trace!;
+  const relevance = relevanceOf(run, last);
+  const positions = codePositions(scenario, repro, last, options);
+  const events = [...trace.events([...FAULT_KINDS, ...OTHER_KINDS])].filter(
+    (event) => event.id <= last && (event.id === last || isNoteworthy(event, trace, positions.has(event.id))),
+  );
+  const isFault = (id: number): boolean => FAULT_KINDS.some((kind) => kind === trace.event(id).kind);
+  const ids = events.map(({ id }) => id).filter((id) => events.length <= CHAIN_MAX || relevance.has(id) || isFault(id));
+  const narrator = new Narrator(trace, new Set(ids), { timers: new Set(ids.filter((id) => positions.has(id))) });
+  const described = ids.flatMap((id) => {
+    const [link, source] = [narrator.describe(id), positions.get(id)];
+    return link === null ? [] : [{ ...link, ...(source && { source }) }];
+  });
+  const links = collapseRepeats(mergeParallel(described));
+  const score = (link: ChainLink): number => (relevance.get(link.event) ?? 0) * interestOf(link, trace);
+  const faults = links.filter(({ event }) => isFault(event)).slice(-FAULTS_MAX);
+  const steps = links.filter((link) => !isFault(link.event) && score(link) > 0).sort((a, b) => score(b) - score(a));
+  return { links, keySteps: [...faults, ...steps].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event) };
+}
+
+/** Leaves out the handshakes and retransmissions of TCP, unless the program's own code reacted to them. */
+function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): boolean {
+  const { kind, cause, why, output, changes = [] } = event;
+  if (kind === 'fault') return !isCrashFault(event);
+  if (kind !== 'deliver' && kind !== 'drop') return true;
+  const sent = trace.event(cause);
+  if (kind === 'drop') return why === 'lost';
+  return (
+    !isSocketPacket(sent.body) ||
+    'data' in (sent.body as object) ||
+    ranOwnCode ||
+    output !== undefined ||
+    changes.length > 0
+  );
+}
+
+/** The crash and the restart of each node are listed, so the fault that caused them needs no entry. */
+function isCrashFault({ kind, why = '' }: TraceEvent): boolean {
+  return kind === 'fault' && /^(crash|restart) /.test(why);
+}
+
+function interestOf({ event, message, did, source, says }: ChainLink, trace: TraceLog): number {
+  const { kind, name, node, peer } = trace.event(event);
+  if (kind === 'invoke') return INTEREST.other;
+  if (kind === 'timer' && !did.includes('; ')) return name === 'io' ? INTEREST.ownCode : INTEREST.other;
+  if (message === undefined || did !== '') return INTEREST.effect;
+  if (message.isLost === true || /(in flight|duplicate)$/.test(says)) return INTEREST.unusualMessage;
+  // An operation's result says what its client sent and received.
+  if ([node, peer].some((end) => /^c\d+$/.test(end!))) return INTEREST.withClient;
+  if (source !== undefined) return INTEREST.ownCode;
+  return message.says === name ? INTEREST.other : INTEREST.payload;
+}

@@ -1,0 +1,114 @@
+import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import type { ScenarioRun } from '../../../scenarios/index.js';
+import { nodesOf } from '../../../scenarios/schema/scenario.js';
+import { evidenceOf } from '../data-flow/symptoms.js';
+
+/** The relevance of a symptom, relative to the event in which the failure showed. */
+const WEIGHT = { operation: 0.95, namedNode: 0.95, neighbour: 0.7 } as const;
+/** The factor by which relevance falls with each step away from a symptom. */
+const DECAY = 0.93;
+const RELEVANCE_MIN = 0.1;
+/** The number of operations, from the end of a checker's evidence, that are traced. */
+const OPERATIONS_MAX = 4;
+/** The number of steps before a symptom, on the same node, that are traced. */
+const NEIGHBOURS_MAX = 3;
+
+const STEP_KINDS = ['start', 'deliver', 'timer', 'invoke'] as const;
+
+/**
+ * Rates how relevant each event of a run of programs is to its failure, from 0 to 1. The state of a program is opaque,
+ * so data cannot be traced as it is for a protocol. Relevance flows backwards from the symptoms along causes instead: a
+ * delivery leads to the step that sent the message, and a timer to the step that started it.
+ *
+ * @param last the id of the event in which the failure showed
+ */
+export function relevanceOf(run: ScenarioRun, last: number): ReadonlyMap<number, number> {
+  const trace = run.result.trace!;
+  const relevance = new Map<number, number>();
+  const follow = (from: number, weight: number): void => {
+    for (let id = from; id > 0 && weight >= RELEVANCE_MIN && weight > (relevance.get(id) ?? 0);) {
+      const { kind, cause } = trace.event(id);
+      relevance.set(id, weight);
+      // A client's next operation follows its last one only in time.
+      if (kind === 'invoke') return;
+      if (kind === 'deliver' || kind === 'timer') weight *= DECAY;
+      id = cause;
+    }
+  };
+  const steps = [...trace.events(STEP_KINDS)].filter(({ id }) => id <= last);
+  const atNodes = [trace.event(last), ...latestOfNamedNodes(run, steps)];
+  follow(last, 1);
+  for (const id of operationEvents(run, last)) follow(id, WEIGHT.operation);
+  for (const symptom of atNodes) {
+    follow(symptom.id, WEIGHT.namedNode);
+    // The steps just before a symptom prepared the state that it acted on, such as the votes that it counted.
+    const before = steps.filter(({ id, node, kind }) => node === symptom.node && id < symptom.id && kind === 'deliver');
+    if (STEP_KINDS.some((kind) => kind === symptom.kind))
+      for (const { id } of before.slice(-NEIGHBOURS_MAX)) follow(id, WEIGHT.neighbour);
+  }
+  return relevance;
+}
+
+/** Returns the last step of each node that the violation names, in which it recorded a mark or changed its state. */
+function latestOfNamedNodes({ scenario, violations, result }: ScenarioRun, steps: readonly TraceEvent[]): TraceEvent[] {
+  const words = new Set(violations[0]!.message.split(/[^\w-]+/));
+  const properties = JSON.stringify(scenario.properties ?? []);
+  const isProperty =
+    scenario.properties?.some(({ name, property }) => (name ?? property) === violations[0]!.property) === true;
+  const checked = [...result.trace!.events(['mark'])].filter(({ name }) => properties.includes(JSON.stringify(name)));
+  const marking = new Set(checked.map(({ cause }) => cause));
+  const isTelling = ({ id, changes = [] }: TraceEvent): boolean => (isProperty ? marking.has(id) : changes.length > 0);
+  return nodesOf(scenario)
+    .filter((node) => words.has(node))
+    .flatMap((node) => steps.findLast((step) => step.node === node && isTelling(step)) ?? []);
+}
+
+/** Returns the completions of the operations in a checker's evidence, or of the first one that made no progress. */
+function operationEvents(run: ScenarioRun, last: number): number[] {
+  const { result, violations } = run;
+  const operations = operationsOf(result.trace!, last);
+  if (violations[0]!.property === 'progress') {
+    const stuck = operations.find(({ invoke, end }) => invoke.time >= result.quietSince && end?.kind !== 'ok');
+    return stuck === undefined ? [] : [lastEffect(result.trace!, stuck.invoke.id), stuck.end?.id ?? stuck.invoke.id];
+  }
+  const evidence = new Set(evidenceOf(run));
+  // Evidence may leave out the operations whose effect is missing, such as a lost increment. In a shrunk run they are
+  // the ones that remain.
+  const involved =
+    operations.length <= OPERATIONS_MAX ? operations : operations.filter(({ index }) => evidence.has(index));
+  return involved
+    .slice(-OPERATIONS_MAX)
+    .flatMap(({ invoke, end }) =>
+      end?.kind === 'ok' ? [end.id] : [lastEffect(result.trace!, invoke.id), end?.id ?? invoke.id],
+    );
+}
+
+interface Operation {
+  readonly index: number;
+  readonly invoke: TraceEvent;
+  end?: TraceEvent;
+}
+
+function operationsOf(trace: TraceLog, last: number): Operation[] {
+  const all: Operation[] = [];
+  const open = new Map<number, Operation>();
+  for (const event of trace.events(['invoke', 'ok', 'fail', 'info'])) {
+    if (event.id > last) break;
+    const { index, process } = event.body as { readonly index: number; readonly process: number };
+    if (event.kind === 'invoke') open.set(process, all[all.push({ index, invoke: event }) - 1]!);
+    else open.get(process)!.end = event;
+  }
+  return all;
+}
+
+/** Follows an unanswered operation's messages forwards, and returns the last delivery or loss that it caused. */
+function lastEffect(trace: TraceLog, invoke: number): number {
+  const caused = new Set([invoke]);
+  let latest = invoke;
+  for (const { id, kind, cause } of trace.events(['send', 'deliver', 'drop'])) {
+    if (!caused.has(cause)) continue;
+    caused.add(id);
+    if (kind !== 'send') latest = id;
+  }
+  return latest;
+}

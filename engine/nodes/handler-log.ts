@@ -2,6 +2,7 @@ import type { Endpoint } from '../kernel/numbers.js';
 import type { HostServices } from '../config.js';
 import type { Interner } from '../kernel/interner.js';
 import type { NodeTable } from './nodes.js';
+import { programStepName } from '../programs/step-name.js';
 import { NAMELESS } from '../protocol/protocol-code.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 
@@ -64,6 +65,11 @@ export class HandlerLog {
   nameOf(node: Endpoint, name: number): string {
     const { protocol } = this.nodes.runtimes[node]!;
     const text = this.types.text(name < 0 ? ~name : name);
+    if (protocol.programs !== undefined) {
+      const activity =
+        name < 0 ? `running its ${text} callback` : text === 'onStart' ? 'at start-up' : `handling ${text}`;
+      return programStepName(this.nodes.ids[node]!, activity);
+    }
     let title = text;
     if (name < 0) title = `onTimer.${text}`;
     else if (Object.hasOwn(protocol.onMessage, text)) title = `onMessage.${text}`;

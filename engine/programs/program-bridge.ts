@@ -14,6 +14,7 @@ import type {
   Programs,
 } from './operating-system.js';
 import type { ProgramHooks } from './program-hooks.js';
+import { programStepName } from './step-name.js';
 
 /** Connects the engine to the operating system of a run of programs (see `splitbrain/runtime`). */
 export class ProgramBridge implements ProgramHooks, MachineContext {
@@ -104,9 +105,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
     kernel.statistics.steps++;
     this.parts.handlers.count();
     try {
-      code.call(`${kernel.config.protocol.name}'s client ${machine.name}`, () =>
-        this.causedBy(event, () => step(machine)),
-      );
+      code.call(programStepName(machine.name), () => this.causedBy(event, () => step(machine)));
     } catch (error) {
       if (!(error instanceof ProtocolFault)) throw error;
       kernel.recorder.recordThrown(error, client, event);

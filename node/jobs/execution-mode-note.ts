@@ -3,12 +3,14 @@ import { isCode } from '../loading/load.js';
 
 /**
  * Compares a run in recorded mode with the same run in direct mode, so that an option such as `--html` never changes
- * the result without an explanation. Built-in protocols are not compared, because the test suite does that.
+ * the result without an explanation. Built-in protocols are not compared, because the test suite does that. Nor
+ * are programs, whose state is their own in both modes.
  *
  * @returns a note if the two runs differ
  */
 export function executionModeNote(recorded: ScenarioRun, runDirect: () => ScenarioRun): string[] {
-  if (!isCode(recorded.scenario.file ?? '')) return [];
+  const { file = '', protocol } = recorded.scenario;
+  if (!isCode(file) || protocol.programs !== undefined) return [];
   const direct = silently(runDirect);
   if (direct.result.digest === recorded.result.digest) return [];
   const [violation] = direct.violations;

@@ -1,5 +1,6 @@
 import { UsageError, type HostServices, type Micros } from '../../engine/index.js';
 import type { ExperimentRunReport } from '../../report/json/reports.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { runScenario, summaryOf, withSettings, type Scenario } from '../../scenarios/index.js';
 import { locatedInFile } from '../files/located-in-file.js';
 import type { LoadScenario } from '../loading/load.js';
@@ -39,7 +40,7 @@ export async function executeMeasure(
     if (percent > reported) progress((reported = percent) / 100);
   };
   try {
-    return measureScenario(scenario, job, { ...host, reached });
+    return await inMacrotask(() => measureScenario(scenario, job, { ...host, reached }));
   } catch (error) {
     throw scenario.file === undefined ? error : locatedInFile(error, scenario.file, null);
   }

@@ -9,6 +9,7 @@ import {
   ReplayMismatch,
   formatDuration,
 } from '../../engine/index.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { readRepro } from '../../search/index.js';
 import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {
@@ -54,8 +55,8 @@ function executed(
   { breakAt }: ReplayJob,
   host: HostServices,
   execute: (host: HostServices) => ScenarioRun,
-): ScenarioRun {
-  return breakAt === undefined ? execute(host) : runWithBreakpoint(breakAt, host, execute);
+): Promise<ScenarioRun> {
+  return inMacrotask(() => (breakAt === undefined ? execute(host) : runWithBreakpoint(breakAt, host, execute)));
 }
 
 /** Returns a file's name for use in messages. */
@@ -89,25 +90,28 @@ async function replayTrace(
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = withFileErrors(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common));
+  const outputs = await inMacrotask(() =>
+    withFileErrors(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common)),
+  );
   const options = { ...common, ...outputLevel(outputs, job) };
   const record = job.traceFile !== undefined;
   const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
   let run: ScenarioRun;
   let mismatch: string | null = null;
   try {
-    run = executed(job, host, (services) =>
+    run = await executed(job, host, (services) =>
       withFileErrors(nameOf(job.file), null, () => runScenario(scenario, { ...options, ...replay, host: services })),
     );
   } catch (error) {
     if (!(error instanceof ReplayMismatch)) throw error;
     mismatch = error.message;
     // Run again without the recorded choices, to find the first event that differs.
-    run = executed(job, host, (services) => runScenario(scenario, { ...options, host: services }));
+    run = await executed(job, host, (services) => runScenario(scenario, { ...options, host: services }));
   }
   const isSame =
     mismatch === null &&
-    (run.result.digest === footer.digest || hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }));
+    (run.result.digest === footer.digest ||
+      (await inMacrotask(() => hasLegacyDigest(trace, messages, scenario, { ...common, ...replay }))));
   const difference = isSame ? null : differenceFrom(trace, text, run, mismatch);
   const notes =
     options.speed === 'direct'
@@ -153,10 +157,12 @@ async function replayRepro(
   const scenario = withFileErrors(nameOf(job.file), text, () => scenarioOf(known, repro));
   const common = { ...optionsOf(repro), host };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = withFileErrors(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common));
+  const outputs = await inMacrotask(() =>
+    withFileErrors(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common)),
+  );
   // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
   const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
-  const run = executed(job, host, (services) =>
+  const run = await executed(job, host, (services) =>
     withFileErrors(nameOf(job.file), text, () => runRepro(known, repro, { ...options, host: services })),
   );
   const notes =

@@ -1,4 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import {
   chainOf,
   eventInWords,
@@ -19,32 +20,35 @@ import { withSourceFiles } from './step-sources.js';
 /** Runs a batch of candidate repros for the shrinker. */
 export async function runRepros(repros: readonly Repro[], load: LoadScenario, host: HostServices): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  for (const repro of repros) outcomes.push(tryRepro(await scenarioOf(repro, load), repro, { host }));
+  for (const repro of repros)
+    outcomes.push(await simulate(repro, load, (scenario) => tryRepro(scenario, repro, { host })));
   return outcomes;
 }
 
-export async function writeOutRepro(repro: Repro, load: LoadScenario, host: HostServices): Promise<WrittenOut> {
-  return writtenOut(await scenarioOf(repro, load), repro, { host });
+export function writeOutRepro(repro: Repro, load: LoadScenario, host: HostServices): Promise<WrittenOut> {
+  return simulate(repro, load, (scenario) => writtenOut(scenario, repro, { host }));
 }
 
 export async function chainOfRepro(repro: Repro, load: LoadScenario, host: HostServices): Promise<CausalChain> {
-  return withSourceFiles(await chainOf(await scenarioOf(repro, load), repro, { host }));
+  return withSourceFiles(await simulate(repro, load, (scenario) => chainOf(scenario, repro, { host })));
 }
 
-export async function eventOfRepro(
+export function eventOfRepro(
   repro: Repro,
   event: number,
   load: LoadScenario,
   host: HostServices,
 ): Promise<PlacedEvent | null> {
-  return eventInWords(await scenarioOf(repro, load), repro, event, { host });
+  return simulate(repro, load, (scenario) => eventInWords(scenario, repro, event, { host }));
 }
 
-function scenarioOf({ file, scenario, settings = {} }: Repro, load: LoadScenario): Promise<Scenario> {
-  return loadOnce(file ?? scenario, settings, load);
+/** Loads a repro's scenario, and passes it to a function that runs it. */
+async function simulate<T>(repro: Repro, load: LoadScenario, run: (scenario: Scenario) => T | Promise<T>): Promise<T> {
+  const scenario = await loadOnce(repro.file ?? repro.scenario, repro.settings ?? {}, load);
+  return inMacrotask(() => run(scenario));
 }
 
 /** See `confirmedDigest`. */
-export async function confirmRepro(repro: Repro, load: LoadScenario, host: HostServices): Promise<string | null> {
-  return confirmedDigest(await scenarioOf(repro, load), repro, host);
+export function confirmRepro(repro: Repro, load: LoadScenario, host: HostServices): Promise<string | null> {
+  return simulate(repro, load, (scenario) => confirmedDigest(scenario, repro, host));
 }

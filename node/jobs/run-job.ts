@@ -9,6 +9,7 @@ import { publishedReport } from '../../report/json/published-report.js';
 import type { RunReport } from '../../report/json/reports.js';
 import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/model/story.js';
 import { runLines } from '../../report/reproduce.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import {
   runScenario,
   summaryOf,
@@ -66,12 +67,12 @@ export async function executeRun(
     scenario.history === 'measured' ? await forLatencyPage(job.htmlFile) : await forPage(scenario, job.htmlFile);
   const { verdictPage } = job.evidenceFile === undefined ? {} : await import('../../report/html/verdict-page.js');
   const outputs = {
-    ...('latencyPage' in page ? job : inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
+    ...('latencyPage' in page ? job : await inFile(() => drawableOutputs(job, scenario, given, drawnEventsMax))),
     ...page,
     ...(verdictPage && { verdictPage }),
   };
   const level = levelFor(outputs, job.traceLevel, scenario);
-  const run = inFile(() =>
+  const run = await inFile(() =>
     runScenario(scenario, {
       ...given,
       host: { ...host, reached: throttled(host, (time) => progress(time / scenario.until, time)) },
@@ -253,17 +254,17 @@ function harmlessBugNote({ scenario, verdict, bug }: ScenarioRun): string[] {
   return [`${bug} caused no violation in this run; ${planted.scenario} is designed to expose it`];
 }
 
-/** Returns a wrapper that adds a position in the scenario file to errors found at run time, such as an unknown node. */
-async function errorsLocatedIn(file: string | undefined, source: string | undefined): Promise<<T>(run: () => T) => T> {
-  if (file === undefined) return (run) => run();
+/**
+ * Returns a function that runs a simulation, and adds a position in the scenario file to errors found at run time, such
+ * as an unknown node.
+ */
+async function errorsLocatedIn(file: string | undefined, source: string | undefined): Promise<typeof inMacrotask> {
+  if (file === undefined) return inMacrotask;
   const { locatedInFile } = await import('../files/located-in-file.js');
-  return (run) => {
-    try {
-      return run();
-    } catch (error) {
+  return (run) =>
+    inMacrotask(run).catch((error: unknown) => {
       throw locatedInFile(error, file, source ?? null);
-    }
-  };
+    });
 }
 
 function faultsInjected({ result }: ScenarioRun): number {

@@ -1,4 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { runScenario, type ScriptOutcome } from '../../scenarios/index.js';
 import { runScript } from '../../scenarios/script/run-script.js';
 import { checkOutputs, readText, shown } from '../files/files.js';
@@ -16,7 +17,7 @@ export async function executeScript(job: ScriptJob, load: LoadScenario, host: Ho
   checkOutputs([job.traceFile, job.htmlFile], [file]);
   const text = readText(file);
   const protocolNamed = await protocolOfScript(text, file, load);
-  const outcome = runScript(text, { file: shown(file), protocolNamed, host });
+  const outcome = await inMacrotask(() => runScript(text, { file: shown(file), protocolNamed, host }));
   if (job.traceFile !== undefined || job.htmlFile !== undefined) await writeRun(outcome, job, host);
   const { text: answered, difference, undecided, notChecked, steps } = outcome;
   const verdict = difference !== null ? 'violation' : undecided !== null ? 'undecided' : 'ok';
@@ -30,15 +31,17 @@ async function writeRun(
   host: HostServices,
 ): Promise<void> {
   const { scenario, interventions } = run.recorded();
-  const again = runScenario(scenario, {
-    seed,
-    ...(bug === undefined ? {} : { bug }),
-    interventions,
-    host,
-    trace: 'states',
-    speed: 'recorded',
-    choices: { record: traceFile !== undefined },
-  });
+  const again = await inMacrotask(() =>
+    runScenario(scenario, {
+      seed,
+      ...(bug === undefined ? {} : { bug }),
+      interventions,
+      host,
+      trace: 'states',
+      speed: 'recorded',
+      choices: { record: traceFile !== undefined },
+    }),
+  );
   const outputs = {
     ...(traceFile === undefined ? {} : { traceFile }),
     ...(htmlFile === undefined ? {} : { htmlFile }),

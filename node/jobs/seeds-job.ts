@@ -1,4 +1,5 @@
-import type { HostServices } from '../../engine/index.js';
+import { UsageError, type HostServices } from '../../engine/index.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import { makeRepro } from '../../search/repro/repro.js';
@@ -36,13 +37,19 @@ export async function executeSeeds(
   for (const [i, seed] of job.seeds.entries()) {
     if (Atomics.load(progress, SHARED.stop) === 1) break;
     Atomics.store(progress, SHARED.seed, i);
-    outcomes.push(
-      job.swarm ? fuzzSeed(one, seed, { settings: job.settings, host, ...bug }) : plainSeed(one, seed, job, host),
-    );
+    const run = (): SeedOutcome =>
+      job.swarm ? fuzzSeed(one, seed, { settings: job.settings, host, ...bug }) : plainSeed(one, seed, job, host);
+    outcomes.push(await inMacrotask(run).catch((error: unknown) => Promise.reject(withSeed(error, seed))));
     await awaitLateHandlers();
     if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() - begun > BATCH_MS_MAX)) break;
   }
   return outcomes;
+}
+
+/** Adds the seed to the error for an API that cannot be simulated, which a program may reach only in some runs. */
+function withSeed(error: unknown, seed: string): unknown {
+  if (!(error instanceof UsageError) || error.code !== 'not-simulated') return error;
+  return new UsageError(error.code, `${error.message} (in seed ${seed})`, error.hint);
 }
 
 /** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */

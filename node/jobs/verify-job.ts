@@ -10,6 +10,7 @@ import {
 } from '../../engine/index.js';
 import { formatFrame } from '../../engine/stack-frames.js';
 import type { VerifyReport } from '../../report/json/reports.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { withSettings } from '../../scenarios/index.js';
 import { verifyScenario, type Difference } from '../../search/index.js';
 import type { LoadScenario } from '../loading/load.js';
@@ -28,10 +29,12 @@ export async function executeVerify(
   const scenario = withSettings(loaded, job.settings);
   // Locating a frame reads the working directory, which is not possible while `process` is disabled.
   const { locate: _, ...services } = host;
-  const { digest, events, difference, findings } = verifyScenario(scenario, job.seed, withPoisonedGlobals, {
-    host: services,
-    ...(job.bug === undefined ? {} : { bug: job.bug }),
-  });
+  const { digest, events, difference, findings } = await inMacrotask(() =>
+    verifyScenario(scenario, job.seed, withPoisonedGlobals, {
+      host: services,
+      ...(job.bug === undefined ? {} : { bug: job.bug }),
+    }),
+  );
   const finding = findings[0];
   return {
     scenario: scenario.name,

@@ -32,12 +32,8 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
  */
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   checkArgument('target', target, rules.string);
-  if (target === STDIN || isYaml(target)) {
-    const { readYamlScenario } = await import('../../scenarios/schema/yaml.js');
-    return target === STDIN
-      ? readYamlScenario(source ?? '', 'standard input')
-      : readYamlScenario(readText(target), shown(target));
-  }
+  if (target === STDIN) return loadYaml(source ?? '', 'standard input');
+  if (isYaml(target)) return loadYaml(readText(target), shown(target));
   if (isCode(target)) return (await import('./load-code.js')).loadCode(target);
   try {
     return await shippedScenario(target);
@@ -53,4 +49,13 @@ export async function loadScenario(target: string, source?: string): Promise<Sce
           : 'expected a file ending in .yaml, .yml, .ts, .mts, .js or .mjs',
     );
   }
+}
+
+/** @param file the name to use in messages. The paths of programs are relative to it. */
+async function loadYaml(text: string, file: string): Promise<Scenario> {
+  const { readYamlWith } = await import('../../scenarios/schema/yaml.js');
+  // Other scenarios do not pay for loading the runtime.
+  if (!text.includes('programs')) return readYamlWith(text, file, {});
+  const { yamlPrograms } = await import('./yaml-programs.js');
+  return readYamlWith(text, file, { definePrograms: (fields) => yamlPrograms(fields, file) });
 }

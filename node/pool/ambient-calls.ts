@@ -1,14 +1,14 @@
 import { ProtocolFault } from '../../engine/errors.js';
 import { formatFrame, framesOf } from '../../engine/stack-frames.js';
 import { locateFrame } from '../loading/user-sources.js';
-import { SHARED } from './jobs.js';
+import { PROGRAM_KEYS, SHARED } from './jobs.js';
 
 const TIMERS = ['setTimeout', 'setInterval', 'setImmediate'] as const;
 const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
 
 /**
- * Detects protocol code that uses real timers, the real clock or `Math.random`. Other code is unaffected, and a step
- * that calls none of them costs nothing extra.
+ * Detects protocol code that uses real timers, the real clock or `Math.random`. Other code is unaffected, including
+ * programs, for which these functions are simulated. A step that calls none of them costs nothing extra.
  *
  * A real timer is a violation, because its callback can never run inside the simulation. Reading the clock or
  * `Math.random` gives only a warning: the verdict is true of the run that happened, and the value may only be logged.
@@ -19,14 +19,15 @@ const CLOCK_ADVICE = 'use node.wall() or node.monotonic()';
  */
 export function watchAmbientCalls(progress: Int32Array, warn: (text: string) => void): () => void {
   const restores: (() => void)[] = [];
+  const isWatched = (): boolean => progress[SHARED.handler]! > 0 && progress[SHARED.handler]! < PROGRAM_KEYS;
   const watch = (owner: object, key: string, onCall: (trap: Trap, given: readonly unknown[]) => void): void => {
     const original = Reflect.get(owner, key) as Trap;
     const apply = (target: Trap, self: unknown, given: unknown[]): unknown => {
-      if (progress[SHARED.handler]! > 0) onCall(apply as Trap, []);
+      if (isWatched()) onCall(apply as Trap, []);
       return Reflect.apply(target, self, given);
     };
     const construct = (target: Trap, given: unknown[], subclass: Trap): object => {
-      if (progress[SHARED.handler]! > 0) onCall(construct as Trap, given);
+      if (isWatched()) onCall(construct as Trap, given);
       return Reflect.construct(target, given, subclass) as object;
     };
     Reflect.set(owner, key, new Proxy(original, { apply, construct }));

@@ -1,8 +1,9 @@
 import type { HostServices } from '../../engine/index.js';
+import { isProgramStep } from '../../engine/programs/step-name.js';
 import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../loading/load.js';
 import { locateFrame } from '../loading/user-sources.js';
-import { LOADING, SHARED, type Job, type WorkerMessage } from './jobs.js';
+import { LOADING, PROGRAM_KEYS, SHARED, type Job, type WorkerMessage } from './jobs.js';
 import { awaitLateHandlers } from './late-handlers.js';
 
 /**
@@ -33,7 +34,7 @@ export function jobContext(
   const keyOf = (handler: string): number => {
     let key = handlerKeys.get(handler);
     if (key === undefined) {
-      key = handlerKeys.size + 1;
+      key = handlerKeys.size + 1 + (isProgramStep(handler) ? PROGRAM_KEYS : 0);
       handlerKeys.set(handler, key);
       post({ type: 'announce', key, handler });
     }
@@ -57,7 +58,12 @@ export async function runJob(job: RunningJob, context: JobContext): Promise<unkn
   return result;
 }
 
-/** Runs a job. The code for each kind of job is loaded on first use. */
+/**
+ * Runs a job. The code for each kind of job is loaded on first use.
+ *
+ * A job that runs a user's scenario must start each simulation with `inMacrotask`, because programs cannot be simulated
+ * after an `await`. `tests/node/program-jobs.test.ts` does not compile until it covers every kind of job.
+ */
 async function execute(job: RunningJob, { host, load, underWatch, progress, post }: JobContext): Promise<unknown> {
   switch (job.kind) {
     case 'run':

@@ -241,6 +241,8 @@ export const SHARED = {
 } as const;
 
 export const LOADING = -1;
+/** The keys of programs' steps are above this number, and the keys of other protocol code are below it. */
+export const PROGRAM_KEYS = 1 << 24;
 
 /** A message from a worker to the main thread. */
 export type WorkerMessage =

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
+import { isProgramStep } from '../../engine/programs/step-name.js';
 import { formatDuration, ms, type Micros } from '../../engine/time.js';
 import { partialName, removeAbandoned, removeIfExists } from '../files/files.js';
 import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
@@ -31,9 +32,12 @@ function hangMs(text: string | undefined): number {
 
 function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: number): RunawayHandler {
   const limit = formatDuration(ms(HANG_MS));
+  const loops = isProgramStep(handler)
+    ? `it has not returned to the event loop after ${limit} of CPU time, in step ${steps}; a loop that awaits only promises or ticks never lets timers and I/O run`
+    : `it has not returned after ${limit} of CPU time, in step ${steps}`;
   const what =
     lost === 'loops'
-      ? `is stuck in a loop: it has not returned after ${limit} of CPU time, in step ${steps}`
+      ? `is stuck in a loop: ${loops}`
       : `is blocked: it has been waiting for ${limit}, in step ${steps}`;
   return new RunawayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
 }

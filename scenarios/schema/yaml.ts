@@ -1,6 +1,7 @@
-import { UsageError } from '../../engine/index.js';
+import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { LocatedDocument, type Place } from './located-document.js';
-import { excerpt, type Problem } from './problems.js';
+import { excerpt, parseWith, type Problem } from './problems.js';
+import { programsSchema, type ProgramFields } from './programs-schema.js';
 import { protocolNamed as shippedProtocol } from '../registry.js';
 import { makeScenario, ScenarioError, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
@@ -22,13 +23,26 @@ export class ScenarioFileError extends UsageError {
 }
 
 /**
- * Parses a YAML scenario. It has the same fields as the argument of `defineScenario`, but `protocol` is a name.
+ * Parses a YAML scenario. It has the same fields as the argument of `defineScenario`, but `protocol` is a name. To
+ * load a scenario that has `programs` instead, use `loadScenario` from `splitbrain/node`.
  *
  * @param file the file name to use in error messages
  * @param protocolNamed resolves the protocol name. Default: the built-in protocols
  * @throws ScenarioFileError if the scenario is invalid. The error lists the position of every problem.
  */
 export function readYamlScenario(text: string, file: string, protocolNamed = shippedProtocol): Scenario {
+  return readYamlWith(text, file, { protocolNamed });
+}
+
+/** The ways to obtain the protocol of a YAML scenario. */
+export interface ProtocolSources {
+  readonly protocolNamed?: (name: string) => AnyProtocol;
+  /** Only Node can supply this function. It throws a `ScenarioError` if a field is invalid. */
+  readonly definePrograms?: (fields: ProgramFields) => AnyProtocol;
+}
+
+/** Like `readYamlScenario`, but can also read a scenario that names programs. */
+export function readYamlWith(text: string, file: string, sources: ProtocolSources): Scenario {
   const document = new LocatedDocument(text);
   if (document.errors.length > 0)
     throw new ScenarioFileError(file, document.errors, truncationHint(text, document.errors));
@@ -39,25 +53,57 @@ export function readYamlScenario(text: string, file: string, protocolNamed = shi
     const message = `expected a mapping (name, protocol, nodes, until, …), got ${excerpt(content ?? undefined)}`;
     throw located([{ path: [], message }]);
   }
-  const { protocol, ...input } = content as { readonly protocol?: unknown };
-  if (typeof protocol !== 'string') {
-    const message =
-      protocol === undefined
-        ? 'protocol: required field is missing (expected a protocol name such as raft)'
-        : `expected a protocol name, got ${excerpt(protocol)}`;
-    throw located([{ path: protocol === undefined ? [] : ['protocol'], message }]);
-  }
   try {
-    return makeScenario(input as ScenarioInput, { protocol: protocolNamed(protocol), file });
+    const { protocol, input } =
+      'programs' in content ? withPrograms(content, file, sources) : withProtocol(content, file, sources);
+    return makeScenario(input as ScenarioInput, { protocol, file });
   } catch (error) {
     if (error instanceof ScenarioError) throw located(error.problems);
     if (error instanceof UsageError) {
-      throw located([
-        { path: ['protocol'], message: `${error.message}${error.hint === undefined ? '' : `; ${error.hint}`}` },
-      ]);
+      const message = `${error.message}${error.hint === undefined ? '' : `; ${error.hint}`}`;
+      throw located([{ path: ['programs' in content ? 'programs' : 'protocol'], message }]);
     }
     throw error;
   }
+}
+
+/** A scenario's protocol, and the remaining fields. */
+interface SplitContent {
+  readonly protocol: AnyProtocol;
+  readonly input: object;
+}
+
+function withProtocol(
+  content: object,
+  file: string,
+  { protocolNamed = shippedProtocol }: ProtocolSources,
+): SplitContent {
+  const { protocol, ...input } = content as { readonly protocol?: unknown };
+  if (typeof protocol === 'string') return { protocol: protocolNamed(protocol), input };
+  const message =
+    protocol === undefined
+      ? 'protocol: required field is missing (expected a protocol name such as raft, or the field programs)'
+      : `expected a protocol name, got ${excerpt(protocol)}`;
+  throw new ScenarioError(file, [{ path: protocol === undefined ? [] : ['protocol'], message }]);
+}
+
+function withPrograms(content: object, file: string, { definePrograms }: ProtocolSources): SplitContent {
+  if ('protocol' in content)
+    throw new ScenarioError(file, [{ path: ['protocol'], message: 'expected either protocol or programs, got both' }]);
+  if (definePrograms === undefined) {
+    throw new UsageError(
+      'programs',
+      'programs run only in Node, from a scenario file, and not in a browser or a script',
+      'use `splitbrain run FILE`, or loadScenario from splitbrain/node',
+    );
+  }
+  const fields = (areOfPrograms: boolean): object =>
+    Object.fromEntries(
+      Object.entries(content).filter(([key]) => Object.hasOwn(programsSchema.shape, key) === areOfPrograms),
+    );
+  const parsed = parseWith(programsSchema, fields(true));
+  if ('problems' in parsed) throw new ScenarioError(file, parsed.problems);
+  return { protocol: definePrograms(parsed.data), input: fields(false) };
 }
 
 /** Returns a hint if there is a syntax error at the very end of the file, which suggests that the file is truncated. */

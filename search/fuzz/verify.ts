@@ -58,7 +58,8 @@ export type Poison = <T>(body: () => T) => T;
 
 /**
  * Checks that a scenario is deterministic. Runs the scenario twice in direct mode and once in recorded mode, with the
- * nondeterministic globals disabled, and reports the first difference.
+ * nondeterministic globals disabled, and reports the first difference. Programs may use those globals, which are
+ * simulated for them, so `poison` is not applied to programs.
  */
 export function verifyScenario(
   scenario: Scenario,
@@ -67,9 +68,10 @@ export function verifyScenario(
   options: { readonly bug?: string; readonly host?: HostServices } = {},
 ): VerifyResult {
   const config = simulationConfig(scenario, { seed, compare: true, trace: 'events', ...options });
+  const guarded: Poison = scenario.protocol.programs === undefined ? poison : (body) => body();
   // The recorded run traces states and roles, as it would for the visualizer.
   const run = (speed: SimulationConfig['speed'] & string): Outcome =>
-    poison(() => {
+    guarded(() => {
       const trace = speed === 'recorded' ? 'states' : 'events';
       const simulation = new Simulation({ ...config, speed, trace, continueAfterViolation: false });
       return { result: simulation.run(), simulation };

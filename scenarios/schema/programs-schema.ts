@@ -1,0 +1,48 @@
+import { z } from 'zod';
+import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
+
+const file = z.string().min(1);
+const names = z.array(z.string().min(1));
+
+/** The fields with which a YAML scenario names programs in place of a protocol. They are those of `definePrograms`. */
+export const programsSchema = z.strictObject({
+  programs: z
+    .union([file, z.record(z.string(), file)])
+    .describe(
+      'The JavaScript or TypeScript file that every node runs, or a program for each node name. A name that ends in * matches by prefix. Paths are relative to this file',
+    ),
+  client: file.optional().describe('The file that each client runs. It exports one function for each request'),
+  env: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .optional()
+    .describe('Environment variables of the programs. options and nodeOptions can override them'),
+  onFailure: z
+    .enum(['violation', 'restart'])
+    .optional()
+    .describe('The effect of an uncaught exception, or of an exit with a status other than 0. Default: violation'),
+  restartDelayMs: z
+    .number()
+    .positive()
+    .optional()
+    .describe('The time until a failed process is restarted, if onFailure is restart. Default: 100'),
+  crashScope: z
+    .enum(['process', 'machine'])
+    .optional()
+    .describe('The scope of a crash whose fault does not specify one. Default: a random choice for each crash'),
+  messages: names
+    .optional()
+    .describe('Labels of important messages, such as POST /orders, at which fuzzing aims faults'),
+  marks: names.optional().describe('The names of all marks that the programs record'),
+  faultModel: z
+    .strictObject({
+      families: z.array(z.enum(FAULT_FAMILIES)).optional().describe('The tolerated fault families'),
+      duplicates: z.boolean().optional().describe('Whether the network may duplicate messages'),
+      disk: z.boolean().optional().describe('Whether a crash may tear unsynced writes. With false, it keeps them all'),
+      permanent: z.boolean().optional().describe('Whether a minority of the nodes may stay down for good'),
+    })
+    .optional()
+    .describe('The faults that the programs are designed to tolerate. Fuzzing stays within them by default'),
+});
+
+/** The validated program fields of a YAML scenario. */
+export type ProgramFields = z.output<typeof programsSchema>;

@@ -1,38 +1,158 @@
-import { Console } from 'node:console';
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
-import { Writable } from 'node:stream';
-import { programHooks } from '../process/hooks.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { patchGetter, type Patch } from './patch.js';
+import { exitMembers } from './process-exit.js';
+import { outputOf, standardInput, writeToDescriptor } from './standard-streams.js';
 
-/** The value of `process` in a program. Use it as `process.local(processObject)`. */
+const MIB = 1024 * 1024;
+const US_PER_SECOND = 1_000_000;
+
+/** The fixed properties of every simulated computer, which `process`, `os` and `v8` report. */
+export const COMPUTER = {
+  user: { uid: 1000, gid: 1000, username: 'node', homedir: '/home/node', shell: '/bin/sh' },
+  memoryBytes: 8192 * MIB,
+  freeBytes: 4096 * MIB,
+  memoryUsage: { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB, external: 2 * MIB, arrayBuffers: MIB },
+} as const;
+
+const EXEC_PATH = '/usr/local/bin/node';
+const DEFAULT_ENV = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: COMPUTER.user.homedir, TZ: 'UTC' };
+/** A host has been up for an hour at the start of a run. Programs often take a time of 0 to mean "not set". */
+const BOOT_AGE_US = 3600 * US_PER_SECOND;
+
+/** The working directory of a process. Use it as `process.local(workingDirectory).path`. */
+export function workingDirectory(): { path: string } {
+  return { path: '/data' };
+}
+
+/** The time since the host booted, in microseconds. */
+export function hostUptime(process: SimulatedProcess): number {
+  // This counts as a reading of the clock, so that a busy loop is refused.
+  process.uptime();
+  return BOOT_AGE_US + process.host.machine.monotonic();
+}
+
+/**
+ * The value of `process` in a program. Use it as `process.local(processObject)`. The table of built-in modules adds the
+ * members that need other modules.
+ */
 export function processObject(process: SimulatedProcess): NodeJS.Process {
-  const { version, versions, nextTick } = realProcess;
-  const stream = (): Writable =>
-    new Writable({ write: (chunk: Buffer, _, done) => (process.host.machine.print(String(chunk)), done()) });
-  const fields = {
-    env: { ...process.env },
-    argv: ['node', process.program],
-    pid: 1,
-    platform: 'linux',
-    version,
-    versions,
-    nextTick,
-    cwd: () => '/',
-    emitWarning() {},
+  const self = Object.assign(new ProcessObject(), identity(process), resources(process));
+  const refused = (name: string, advice: string) => (): never => {
+    throw process.refuse(`process.${name}`, advice);
   };
-  return Object.assign(new EventEmitter(), fields, { stdout: stream(), stderr: stream() }) as unknown as NodeJS.Process;
+  let umask = 0o022;
+  Object.assign(self, exitMembers(process, self), {
+    env: environment(process),
+    nextTick: realProcess.nextTick,
+    cwd: () => process.local(workingDirectory).path,
+    umask(mask?: number | string) {
+      const before = umask;
+      if (mask !== undefined) umask = typeof mask === 'string' ? parseInt(mask, 8) : mask;
+      return before;
+    },
+    emitWarning: (...args: Parameters<typeof toWarning>) => warn(process, self, toWarning(...args)),
+    openStdin: () => process.local(standardInput).resume(),
+    setSourceMapsEnabled() {},
+    binding: (name: string) => refused(`binding('${name}')`, "use Node's public modules instead")(),
+    dlopen: refused('dlopen', 'replace the native addon with a package written in JavaScript or WebAssembly'),
+    execve: refused('execve', 'run the other program on a node of its own'),
+  });
+  return Object.defineProperties(self, {
+    stdin: { get: () => process.local(standardInput), enumerable: true, configurable: true },
+    stdout: { get: () => outputOf(process, 1).stream, enumerable: true, configurable: true },
+    stderr: { get: () => outputOf(process, 2).stream, enumerable: true, configurable: true },
+  }) as unknown as NodeJS.Process;
 }
 
-function consoleObject(process: SimulatedProcess): Console {
-  return new Console(process.local(processObject).stdout);
+class ProcessObject extends EventEmitter {
+  /** Packages recognize Node by `[object process]`. */
+  get [Symbol.toStringTag](): string {
+    return 'process';
+  }
 }
 
-export function processGlobalPatches(): Patch[] {
-  return [
-    patchGetter(globalThis, 'splitbrain', (process) => process.local(programHooks)),
-    patchGetter(globalThis, 'process', (process) => process.local(processObject)),
-    patchGetter(globalThis, 'console', (process) => process.local(consoleObject)),
-  ];
+/** The version is the real one, because packages use it to decide which of Node's features they can call. */
+function identity({ host, program }: SimulatedProcess) {
+  const { uid, gid } = COMPUTER.user;
+  return {
+    pid: 1000 * (host.machine.index + 1) + host.starts,
+    ppid: 1,
+    title: 'node',
+    platform: 'linux',
+    arch: 'x64',
+    argv: [EXEC_PATH, program],
+    argv0: 'node',
+    execArgv: [],
+    execPath: EXEC_PATH,
+    debugPort: 9229,
+    version: realProcess.version,
+    versions: { ...realProcess.versions },
+    release: { name: 'node' },
+    features: { inspector: false, debug: false, uv: true, ipv6: true, tls: true },
+    config: { target_defaults: {}, variables: {} },
+    allowedNodeEnvironmentFlags: new Set<string>(),
+    sourceMapsEnabled: false,
+    getuid: () => uid,
+    geteuid: () => uid,
+    getgid: () => gid,
+    getegid: () => gid,
+    getgroups: () => [gid],
+  };
+}
+
+/** Steps take no time, so a process uses no CPU time. */
+function resources(process: SimulatedProcess) {
+  const hrtime = ([seconds, nanos] = [0, 0]): [number, number] => {
+    const micros = hostUptime(process);
+    const elapsed = [Math.floor(micros / US_PER_SECOND) - seconds, (micros % US_PER_SECOND) * 1000 - nanos] as const;
+    return elapsed[1] < 0 ? [elapsed[0] - 1, elapsed[1] + 1e9] : [...elapsed];
+  };
+  const { memoryUsage } = COMPUTER;
+  const cpuUsage = (): NodeJS.CpuUsage => ({ user: 0, system: 0 });
+  return {
+    hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.floor(hostUptime(process))) * 1000n }),
+    uptime: () => process.uptime() / US_PER_SECOND,
+    memoryUsage: Object.assign(() => ({ ...memoryUsage }), { rss: () => memoryUsage.rss }),
+    constrainedMemory: () => 0,
+    availableMemory: () => COMPUTER.freeBytes,
+    cpuUsage,
+    threadCpuUsage: cpuUsage,
+    resourceUsage: () => ({
+      ...Object.fromEntries(Object.keys(realProcess.resourceUsage()).map((name) => [name, 0])),
+      maxRSS: memoryUsage.rss / 1024,
+    }),
+    getActiveResourcesInfo: () => [],
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
+    finalization: { register() {}, registerBeforeExit() {}, unregister() {} },
+    report: { getReport: () => ({ header: { glibcVersionRuntime: '2.36' }, sharedObjects: [] }) },
+  };
+}
+
+/** As in Node, an assigned value becomes a string. */
+function environment({ env }: SimulatedProcess): NodeJS.ProcessEnv {
+  return new Proxy(
+    { ...DEFAULT_ENV, ...env },
+    { set: (target, name, value) => Reflect.set(target, name, String(value)) },
+  );
+}
+
+type WarningOptions = { readonly type?: string; readonly code?: string; readonly detail?: string };
+
+/** Converts the arguments of `process.emitWarning`. */
+export function toWarning(warning: string | Error, type?: string | WarningOptions, code?: unknown): Error {
+  if (warning instanceof Error) return warning;
+  const { type: name = 'Warning', ...fields }: WarningOptions =
+    typeof type === 'string' ? { type, ...(typeof code === 'string' && { code }) } : { ...type };
+  return Object.assign(new Error(warning), { name }, fields);
+}
+
+function warn(process: SimulatedProcess, self: EventEmitter & { pid: number }, warning: Error): void {
+  if (warning.name === 'DeprecationWarning' && Reflect.get(self, 'noDeprecation') === true) return;
+  realProcess.nextTick(() => {
+    const code = 'code' in warning ? `[${String(warning.code)}] ` : '';
+    writeToDescriptor(process, 2, `(node:${self.pid}) ${code}${warning.name}: ${warning.message}\n`);
+    self.emit('warning', warning);
+  });
 }

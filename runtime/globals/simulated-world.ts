@@ -1,12 +1,13 @@
 import type { AsyncHook } from 'node:async_hooks';
+import realProcess from 'node:process';
+import { cryptoKeyPatches } from '../built-ins/crypto-keys.js';
 import { httpPatches } from '../http/patches.js';
 import { netPatches } from '../net/patches.js';
 import { createAudit } from '../process/audit.js';
 import { requireMacrotask } from '../process/macrotask.js';
 import { clockPatches } from './clocks.js';
+import { globalValuePatches } from './global-values.js';
 import type { Patch } from './patch.js';
-import { processGlobalPatches } from './process-globals.js';
-import { randomnessPatches } from './randomness.js';
 import { schedulingPatches } from './scheduling.js';
 
 let prepared: { readonly patches: readonly Patch[]; readonly audit: AsyncHook } | undefined;
@@ -19,15 +20,12 @@ let prepared: { readonly patches: readonly Patch[]; readonly audit: AsyncHook } 
  */
 export function enterSimulatedWorld(): () => void {
   requireMacrotask();
+  // `pipe` compares its destination with these streams, which open their real handles on first use.
+  void [realProcess.stdout, realProcess.stderr];
   const { patches, audit } = (prepared ??= {
-    patches: [
-      schedulingPatches,
-      clockPatches,
-      randomnessPatches,
-      processGlobalPatches,
-      netPatches,
-      httpPatches,
-    ].flatMap((list) => list()),
+    patches: [schedulingPatches, clockPatches, globalValuePatches, cryptoKeyPatches, netPatches, httpPatches].flatMap(
+      (list) => list(),
+    ),
     audit: createAudit(),
   });
   const restores = patches.map((patch) => patch.install()).reverse();

@@ -1,14 +1,80 @@
+import type * as Fs from 'node:fs';
+import { posix } from 'node:path';
+import util from 'node:util';
+import { asyncContextModules } from '../built-ins/async-context.js';
+import { computerModules } from '../built-ins/computer.js';
+import { cryptoModule } from '../built-ins/crypto.js';
+import { moduleCopy } from '../built-ins/module-copy.js';
+import { refusedModules } from '../built-ins/refused-modules.js';
+import { utilityModules } from '../built-ins/utilities.js';
 import { fsModules } from '../fs/modules.js';
-import { processObject } from '../globals/process-globals.js';
+import { consoleObject } from '../globals/console.js';
+import { nodeError } from '../globals/node-error.js';
+import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { httpModules } from '../http/modules.js';
 import { netModules } from '../net/modules.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { realModule, type BuiltInModules } from './built-in-module.js';
 
-const SIMULATED: BuiltInModules = { ...netModules, ...httpModules, ...fsModules, process: processObject };
+/** Real modules whose value is a function or a class. All processes share it. */
+const SHARED = [
+  ...['assert', 'assert/strict', 'events', 'stream'],
+  ...['_stream_duplex', '_stream_passthrough', '_stream_readable', '_stream_transform', '_stream_writable'],
+  ...'net dgram dns dns/promises http https tls fs fs/promises timers timers/promises perf_hooks vm'.split(' '), // PENDING
+];
 
-/** Returns a process's view of one of Node's modules, by name without `node:`. The loader handles `module` itself. */
+/** Real modules of which each process gets a shallow copy. */
+const COPIED = [
+  ...['buffer', 'constants', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib'],
+  ...['stream/consumers', 'stream/promises', 'stream/web'],
+  ...['_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
+];
+
+let table: ReadonlyMap<string, BuiltInModules[string]> | undefined;
+
+function createTable(): NonNullable<typeof table> {
+  const modules: BuiltInModules = {
+    ...Object.fromEntries(SHARED.map((name) => [name, () => realModule(name)])),
+    ...Object.fromEntries(COPIED.map((name) => [name, () => moduleCopy(name)])),
+    ...refusedModules,
+    ...asyncContextModules,
+    ...computerModules,
+    ...utilityModules,
+    ...netModules,
+    ...httpModules,
+    ...fsModules,
+    console: consoleObject,
+    crypto: cryptoModule,
+    process: processModule,
+  };
+  return new Map(Object.entries(modules));
+}
+
+/**
+ * Returns a process's view of one of Node's modules, by name without `node:`. The loader handles `module` itself.
+ *
+ * @throws UsageError if the module is not in the table, such as one that a later version of Node adds
+ */
 export function builtIn(process: SimulatedProcess, name: string): object {
-  const create = SIMULATED[name];
-  return create === undefined ? realModule(name) : process.local(create);
+  const create = (table ??= createTable()).get(name);
+  if (create !== undefined) return process.local(create);
+  throw process.refuse(`the module node:${name}`, 'import it only outside simulations, where splitbrain is undefined');
+}
+
+/** Adds the members of `process` that need the file system. */
+export function processModule(process: SimulatedProcess): NodeJS.Process {
+  const self = process.local(processObject);
+  const fs = (): typeof Fs => builtIn(process, 'fs') as typeof Fs;
+  return Object.assign(self, {
+    chdir(directory: string): void {
+      const path = posix.resolve(self.cwd(), directory);
+      if (!fs().statSync(path).isDirectory())
+        throw nodeError(Error, 'ENOTDIR', `ENOTDIR: not a directory, chdir '${path}'`);
+      process.local(workingDirectory).path = path;
+    },
+    loadEnvFile(path = '.env'): void {
+      const variables = Object.entries(util.parseEnv(fs().readFileSync(path, 'utf8')));
+      for (const [name, value] of variables) self.env[name] ??= String(value);
+    },
+  });
 }

@@ -1,0 +1,54 @@
+import crypto, { type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
+import { patchFunction, type Patch } from '../globals/patch.js';
+import { randomBytes } from '../globals/randomness.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+
+// OpenSSL has a random generator of its own, which cannot be seeded. Operations that use it would differ between runs.
+
+export const KEY_ADVICE = 'load a fixed key from a file, or generate an ed25519, x25519 or secret key';
+
+/** The PKCS #8 encoding of each of these private keys is a fixed prefix and 32 random bytes (RFC 8410). */
+const PKCS8_PREFIXES: Readonly<Record<string, string>> = {
+  ed25519: '302e020100300506032b657004220420',
+  x25519: '302e020100300506032b656e04220420',
+};
+
+/** @param api the name of the function that the program called */
+export function generateKeyPair(process: SimulatedProcess, api: string, type: string): KeyPairKeyObjectResult {
+  const prefix = PKCS8_PREFIXES[type.toLowerCase()];
+  if (prefix === undefined) throw process.refuse(`${api} for ${type} keys`, KEY_ADVICE);
+  const key = Buffer.concat([Buffer.from(prefix, 'hex'), randomBytes(process, 32)]);
+  const privateKey = crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+  return { publicKey: crypto.createPublicKey(privateKey), privateKey };
+}
+
+/** Refuses the signature schemes that need a random nonce or salt: ECDSA, DSA and RSA-PSS. */
+export function requireDeterministicSignature(process: SimulatedProcess, api: string, given: unknown): void {
+  const options = given as { readonly key?: unknown; readonly padding?: number };
+  const key = [given, options.key].find((one): one is KeyObject => one instanceof crypto.KeyObject);
+  const type = (key ?? crypto.createPrivateKey(given as string)).asymmetricKeyType;
+  const scheme = options.padding === crypto.constants.RSA_PKCS1_PSS_PADDING ? 'rsa-pss' : type;
+  if (scheme === undefined || ['rsa', 'ed25519', 'ed448'].includes(scheme)) return;
+  throw process.refuse(
+    `${api} with a randomized signature scheme (${scheme})`,
+    'sign with HMAC, Ed25519 or RSA PKCS #1 v1.5 in simulations (in a JWT: HS256, EdDSA or RS256)',
+  );
+}
+
+/** The methods of crypto's classes that use OpenSSL's randomness. */
+export function cryptoKeyPatches(): Patch[] {
+  const exchanges = ['ECDH', 'DiffieHellman', 'DiffieHellmanGroup'] as const;
+  return [
+    patchFunction(crypto.Sign.prototype, 'sign', ({ process, self, original }, ...args) => {
+      if (args[0]) requireDeterministicSignature(process, 'crypto.Sign', args[0]);
+      return original.apply(self, args);
+    }),
+    ...exchanges.map((name) =>
+      patchFunction(crypto[name].prototype as object, 'generateKeys', ({ process }) => {
+        const advice =
+          'use x25519 keys with crypto.diffieHellman, or pass crypto.randomBytes to setPrivateKey of an ECDH';
+        throw process.refuse(`generateKeys of crypto.${name}`, advice);
+      }),
+    ),
+  ];
+}

@@ -1,0 +1,88 @@
+import { Readable, Writable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+
+/** The descriptor of standard output or standard error. */
+export type OutputDescriptor = 1 | 2;
+
+/** Standard output or standard error of one process. */
+class Output {
+  /** Receives the output instead of the trace. */
+  receiver: ((text: string) => void) | null = null;
+  private writable: Writable | null = null;
+  private decoder: StringDecoder | null = null;
+
+  constructor(
+    private readonly process: SimulatedProcess,
+    private readonly fd: OutputDescriptor,
+  ) {}
+
+  get stream(): Writable {
+    return (this.writable ??= new OutputStream(this.fd, (chunk) => this.write(chunk)));
+  }
+
+  /** False if nothing would see the output, so that formatting it would be wasted. */
+  get isObserved(): boolean {
+    return this.receiver !== null || this.process.host.cluster.isTraced || this.isIntercepted;
+  }
+
+  /** True if the program has replaced the stream's `write`, to capture what the console prints. */
+  get isIntercepted(): boolean {
+    return this.writable !== null && Object.hasOwn(this.writable, 'write');
+  }
+
+  write(data: string | Uint8Array): void {
+    if (this.process.end !== null || !this.isObserved) return;
+    const text = typeof data === 'string' ? data : (this.decoder ??= new StringDecoder()).write(data as Buffer);
+    if (this.receiver !== null) this.receiver(text);
+    else if (text !== '') this.process.host.machine.print(text);
+  }
+}
+
+class OutputStream extends Writable {
+  constructor(
+    readonly fd: OutputDescriptor,
+    write: (chunk: Buffer) => void,
+  ) {
+    super({ emitClose: false, write: (chunk: Buffer, _, done) => (write(chunk), done()) });
+  }
+
+  /** `pipe` ends every destination except the real standard streams, so this stream has to stay open by itself. */
+  override end(...args: unknown[]): this {
+    const callback = typeof args.at(-1) === 'function' ? (args.pop() as () => void) : undefined;
+    this.write(args[0] ?? '', args[1] as BufferEncoding, () => (callback?.(), this.emit('finish')));
+    return this;
+  }
+
+  override destroy(): this {
+    return this;
+  }
+}
+
+function outputs(process: SimulatedProcess): Readonly<Record<OutputDescriptor, Output>> {
+  return { 1: new Output(process, 1), 2: new Output(process, 2) };
+}
+
+export function outputOf(process: SimulatedProcess, fd: OutputDescriptor): Output {
+  return process.local(outputs)[fd];
+}
+
+/** Writes to standard output or standard error, as `fs.writeSync` does. */
+export function writeToDescriptor(process: SimulatedProcess, fd: OutputDescriptor, data: string | Uint8Array): void {
+  outputOf(process, fd).write(data);
+}
+
+/** Sends a process's standard output or standard error to `receiver` instead of the trace. */
+export function redirectOutput(
+  process: SimulatedProcess,
+  fd: OutputDescriptor,
+  receiver: (text: string) => void,
+): void {
+  outputOf(process, fd).receiver = receiver;
+}
+
+/** Standard input, which stays open and empty unless a built-in program pushes to `process.local(standardInput)`. */
+export function standardInput(): Readable {
+  const stream = new Readable({ read() {} });
+  return Object.assign(stream, { fd: 0, ref: () => stream, unref: () => stream });
+}

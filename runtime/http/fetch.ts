@@ -1,0 +1,149 @@
+import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
+import type * as Zlib from 'node:zlib';
+import { builtIn } from '../modules/built-ins.js';
+import { running, type SimulatedProcess } from '../process/simulated-process.js';
+import { exchange, networkError, type Hop } from './fetch-exchange.js';
+
+// Node's own fetch has one connection pool and one timer wheel per thread, and loading a copy of it for each process
+// would take 20 ms. This one follows the Fetch Standard over node:http, with Node's Request, Response and Headers.
+
+const REDIRECTS_MAX = 20;
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
+const NULL_BODY_STATUSES = [204, 205, 304];
+const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type', 'content-length'];
+const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie'];
+const DECODERS = new Map<string | undefined, 'createUnzip' | 'createBrotliDecompress'>([
+  ['gzip', 'createUnzip'],
+  ['x-gzip', 'createUnzip'],
+  ['deflate', 'createUnzip'],
+  ['br', 'createBrotliDecompress'],
+]);
+/** The bytes of a response body that are read ahead of the program. */
+const BUFFERED_BYTES_MAX = 64 * 1024;
+
+/** The global `fetch` of a simulated process. */
+export async function simulatedFetch(
+  process: SimulatedProcess,
+  input: string | URL | Request,
+  init?: RequestInit,
+): Promise<Response> {
+  const request = new Request(input, init);
+  // A Request follows the caller's signal only until it is garbage-collected, so use the original.
+  const signal = init?.signal ?? (input instanceof Request ? input.signal : null);
+  try {
+    let hop = await firstHop(process, request, init?.body);
+    for (let redirects = 0; ; redirects++) {
+      signal?.throwIfAborted();
+      if (hop.url.protocol === 'data:' && redirects === 0) return dataResponse(hop.url);
+      const incoming = await exchange(process, hop, signal);
+      const isRedirect = REDIRECT_STATUSES.includes(incoming.statusCode!) && incoming.headers.location !== undefined;
+      if (!isRedirect || request.redirect === 'manual') {
+        const hasBody = hop.method !== 'HEAD' && !NULL_BODY_STATUSES.includes(incoming.statusCode!);
+        const body = hasBody ? bodyStream(process, incoming, signal) : (incoming.resume(), null);
+        return withOrigin(responseOf(incoming, body), hop.url, redirects > 0);
+      }
+      incoming.resume();
+      if (request.redirect === 'error') throw new Error('unexpected redirect');
+      if (redirects === REDIRECTS_MAX) throw new Error('redirect count exceeded');
+      hop = nextHop(hop, incoming);
+    }
+  } catch (cause) {
+    signal?.throwIfAborted();
+    throw new TypeError('fetch failed', { cause });
+  }
+}
+
+async function firstHop(process: SimulatedProcess, request: Request, given: unknown): Promise<Hop> {
+  const headers = Object.fromEntries(request.headers);
+  const hop = { url: new URL(request.url), method: request.method, headers };
+  if (typeof given === 'string') return { ...hop, body: given };
+  if (request.body === null || Symbol.asyncIterator in Object(given)) return { ...hop, body: request.body };
+  const body = Buffer.from(await request.arrayBuffer());
+  const [, boundary] = /; boundary=(-+formdata-undici-\d+)$/.exec(headers['content-type'] ?? '') ?? [];
+  if (boundary === undefined) return { ...hop, body };
+  // Node has drawn the boundary of a FormData body from real randomness, and only some versions end it with a newline.
+  const seeded = `----formdata-${Math.floor(process.random() * 1e9)}`;
+  headers['content-type'] = `multipart/form-data; boundary=${seeded}`;
+  return {
+    ...hop,
+    body: Buffer.from(`${body.toString('latin1').replaceAll(boundary, seeded).trimEnd()}\r\n`, 'latin1'),
+  };
+}
+
+/** Fetch Standard, section 4.4, "HTTP-redirect fetch". */
+function nextHop(
+  { url: from, method, headers, body }: Hop,
+  { statusCode, headers: { location } }: IncomingMessage,
+): Hop {
+  const url = new URL(location!, from);
+  if (statusCode !== 303 && body instanceof ReadableStream) throw new Error('a streamed body cannot be sent again');
+  const becomesGet = statusCode === 303 ? method !== 'HEAD' : statusCode! < 303 && method === 'POST';
+  const dropped = [...(becomesGet ? BODY_HEADERS : []), ...(url.origin === from.origin ? [] : CREDENTIAL_HEADERS)];
+  const kept = Object.fromEntries(Object.entries(headers).filter(([name]) => !dropped.includes(name)));
+  return becomesGet ? { url, method: 'GET', headers: kept, body: null } : { url, method, headers: kept, body };
+}
+
+function dataResponse(url: URL): Response {
+  const [, type, base64, data] = /^data:([^,]*?)(;base64)?,([^#]*)/.exec(url.href) ?? [];
+  if (data === undefined) throw new Error('failed to fetch the data URL');
+  const decoded = data.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+  const headers = { 'content-type': type === '' ? 'text/plain;charset=US-ASCII' : type! };
+  const body = Buffer.from(decoded, base64 === undefined ? 'latin1' : 'base64');
+  return withOrigin(new Response(body, { statusText: 'OK', headers }), url, false);
+}
+
+function responseOf(incoming: IncomingMessage, body: ReadableStream | null): Response {
+  const { statusCode, statusMessage, rawHeaders } = incoming;
+  const response = new Response(body, { status: statusCode!, statusText: statusMessage! });
+  for (let i = 0; i < rawHeaders.length; i += 2) response.headers.append(rawHeaders[i]!, rawHeaders[i + 1]!);
+  return response;
+}
+
+/** Adds the fields that the constructor of `Response` cannot set. */
+function withOrigin(response: Response, url: URL, redirected: boolean): Response {
+  const clone = (): Response => withOrigin(Response.prototype.clone.call(response), url, redirected);
+  return Object.defineProperties(response, {
+    url: { value: url.href.replace(/#.*/, ''), configurable: true },
+    redirected: { value: redirected, configurable: true },
+    type: { value: 'basic', configurable: true },
+    clone: { value: clone, configurable: true, writable: true },
+  });
+}
+
+function bodyStream(process: SimulatedProcess, incoming: IncomingMessage, signal: AbortSignal | null): ReadableStream {
+  const decoder = DECODERS.get(incoming.headers['content-encoding']?.toLowerCase());
+  const source: Readable =
+    decoder === undefined ? incoming : incoming.pipe((builtIn(process, 'zlib') as typeof Zlib)[decoder]());
+  let isCancelled = false;
+  return new ReadableStream(
+    {
+      type: 'bytes',
+      start(controller) {
+        const fail = (error: Error): void =>
+          controller.error(
+            signal?.aborted ? signal.reason : new TypeError('terminated', { cause: networkError(error) }),
+          );
+        for (const stream of new Set([incoming, source])) stream.on('error', fail);
+        source.on('data', (chunk: Buffer) => {
+          // The stream takes over the memory of a chunk, which a Buffer may share with others.
+          if (!isCancelled) controller.enqueue(new Uint8Array(chunk));
+          if (controller.desiredSize! <= 0) source.pause();
+        });
+        source.on('end', () => {
+          if (isCancelled) return;
+          controller.close();
+          (controller.byobRequest as { respond(bytes: number): void } | null | undefined)?.respond(0);
+        });
+      },
+      pull: () => void source.resume(),
+      cancel() {
+        // Node also cancels the body of a cloned response that is garbage-collected, which happens outside any step.
+        if (running.process !== process) return;
+        isCancelled = true;
+        incoming.destroy();
+      },
+    },
+    { highWaterMark: BUFFERED_BYTES_MAX },
+  );
+}

@@ -132,7 +132,7 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
 
 /**
  * Generates runs of a scenario, each with its own cluster, operations and faults. Pass them to `expectHolds` from
- * `splitbrain/testing`.
+ * `splitbrain/testing`, or, if the scenario runs programs, to `expectHoldsAsync` in an `fc.asyncProperty`.
  *
  * @example
  * ```ts

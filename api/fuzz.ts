@@ -4,4 +4,21 @@
  * @module splitbrain/fuzz
  */
 
+import { inMacrotask } from '../runtime/process/macrotask.js';
+import type { RunOptions, Scenario } from '../scenarios/index.js';
+import { chainOf as chainInThisTask, type CausalChain, type Repro } from '../search/index.js';
+
 export * from '../search/index.js';
+
+/**
+ * Builds the causal chain of a violation: the relevant messages, the steps that sent them, client operations and
+ * faults.
+ */
+export function chainOf(
+  scenario: Scenario,
+  repro: Repro,
+  options: Pick<RunOptions, 'host'> = {},
+): Promise<CausalChain> {
+  // Programs need a macrotask, which search/ cannot start, because it also runs in browsers.
+  return inMacrotask(() => chainInThisTask(scenario, repro, options));
+}

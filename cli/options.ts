@@ -12,6 +12,8 @@ export const HISTORY_FORMATS_HELP =
   "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
 /** The help text of `--bug`, shared by all commands that accept it. */
+export const LOGS_HELP = 'show the whole timeline, with all console output of programs';
+
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
 
 export function seedOption(text: string): string {

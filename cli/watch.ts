@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { codeVersion } from '../node/loading/code-version.js';
+import { programFiles } from '../node/loading/program-files.js';
 import { WorkerPool } from '../node/pool/pool.js';
 import type { CommandContext } from './context.js';
 import { printInputError } from './print-input-error.js';
@@ -13,9 +14,9 @@ import { printInputError } from './print-input-error.js';
 const POLL_MS = 250;
 
 /**
- * Calls `round`, and calls it again whenever the file or one of its relative imports changes, until the user presses
- * Ctrl-C. A change cancels the round in progress. Invalid input, such as a syntax error, is printed and ends only that
- * round.
+ * Calls `round`, and calls it again whenever the file, one of its programs or one of their relative imports changes,
+ * until the user presses Ctrl-C. A change cancels the round in progress. Invalid input, such as a syntax error, is
+ * printed and ends only that round.
  */
 export async function watch(
   file: string,
@@ -24,10 +25,18 @@ export async function watch(
 ): Promise<void> {
   const { terminal, signal } = context;
   const ended = new AbortController();
+  let programs: readonly string[] = [];
   try {
     while (!signal.aborted) {
-      const changed = untilChanged(file, AbortSignal.any([signal, ended.signal]));
-      if (await runRound(context, changed, round))
+      const versions = new Map([[file, codeVersion(file)]]);
+      const changed = untilChanged(versions, AbortSignal.any([signal, ended.signal]));
+      const watchedRound: typeof round = async (own) => {
+        // If the scenario is invalid, the round will say so, and the programs that it last had are still watched.
+        programs = await programFiles(file, own.pool).catch(() => programs);
+        for (const program of programs) versions.set(program, codeVersion(program));
+        return round(own);
+      };
+      if (await runRound(context, changed, watchedRound))
         terminal.err(`watching ${file} for changes   (press Ctrl-C to stop)`);
       await changed;
       if (!signal.aborted) terminal.err(`\n${file} or a file that it imports has changed`);
@@ -37,11 +46,10 @@ export async function watch(
   }
 }
 
-/** Resolves when the code has changed or the signal is aborted. */
-async function untilChanged(file: string, signal: AbortSignal): Promise<void> {
-  const version = codeVersion(file);
+/** Resolves when a file no longer has its version, or the signal is aborted. Files may be added in the meantime. */
+async function untilChanged(versions: ReadonlyMap<string, string | undefined>, signal: AbortSignal): Promise<void> {
   do await sleep(POLL_MS, undefined, { signal }).catch(() => {});
-  while (!signal.aborted && codeVersion(file) === version);
+  while (!signal.aborted && [...versions].every(([file, version]) => codeVersion(file) === version));
 }
 
 /** @returns false if the round was cancelled */

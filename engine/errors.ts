@@ -107,3 +107,6 @@ export class InternalError extends Error {
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InternalError(message);
 }
+
+/** Ends an error about code that is not allowed in a handler, but is allowed in a program. */
+export const RUNTIME_ADVICE = 'to run ordinary JavaScript, use splitbrain/runtime: see docs/guides/programs.md';

@@ -5,6 +5,7 @@ import { widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import { silentTerminal, type Terminal } from '../../report/text/terminal.js';
 import type { Scenario } from '../../scenarios/index.js';
+import { pageParts } from '../../search/fuzz/page-parts.js';
 import { runRepro, type Repro } from '../../search/index.js';
 
 /** The hints printed below a failure. */
@@ -14,6 +15,8 @@ export interface Advice {
   /** The HTML file to write the visualizer to. */
   readonly page?: string;
 }
+
+const READ_ONLY = 'A test wrote this page, which does not contain the scenario, so you cannot change the run here.';
 
 /** Runs a repro and formats the result as the CLI would print it, followed by the lines that `more` returns. */
 export function failureText(
@@ -28,8 +31,13 @@ export function failureText(
     speed: level === 'states' ? 'recorded' : 'direct',
     host: { locate: locateFrame },
   });
+  const partsOf = () => ({ ...pageParts(run, repro.settings ?? {}, repro), readOnly: READ_ONLY });
   return printed((terminal) => {
-    const outputs = { colour: false, columns: widthOf(terminal, 4), ...(page === undefined ? {} : { htmlFile: page }) };
+    const outputs = {
+      colour: false,
+      columns: widthOf(terminal, 4),
+      ...(page === undefined ? {} : { htmlFile: page, partsOf }),
+    };
     return [runScreen(reportOf(run, {}, level, outputs, { reproduce, look }), terminal), ...more(terminal)];
   });
 }

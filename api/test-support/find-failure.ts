@@ -10,7 +10,9 @@ import {
 } from '../../search/index.js';
 import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
+import { rethrowWithSeed } from '../../node/jobs/rethrow-with-seed.js';
 import type { Scenario, Settings } from '../../scenarios/index.js';
+import { simulate } from './simulate.js';
 
 export interface SeedRun {
   readonly seed: string;
@@ -35,8 +37,7 @@ const SHRINK_RUNS = 5_000;
 const SHRINK_MS = 10_000;
 
 /**
- * Runs seeds in this thread until one fails. It never yields to the event loop, so a test runner's timeout cannot fire
- * between a failure and its report.
+ * Runs seeds in this thread until one fails.
  *
  * @returns the first failing seed or, if none fails, the first undecided seed. If all seeds pass, returns the coverage
  *   of each check.
@@ -49,7 +50,10 @@ export async function findFailure(
   let undecided: FoundFailure | null = null;
   for (const run of runs) {
     const { seed, scenario, settings } = run;
-    const outcome = fuzzSeed(scenario, seed, { settings, ...(bug === undefined ? {} : { bug }) });
+    const options = { settings, ...(bug === undefined ? {} : { bug }) };
+    const outcome = await simulate(scenario, () => fuzzSeed(scenario, seed, options)).catch((error: unknown) =>
+      rethrowWithSeed(error, seed),
+    );
     if (outcome.verdict === 'violation' && !isExpected(scenario, outcome.property))
       return { run, outcome, small: await shrunk(scenario, outcome.repro!) };
     if (outcome.verdict === 'undecided') undecided ??= { run, outcome, small: null };
@@ -65,13 +69,13 @@ function isExpected({ expects }: Scenario, property: string | null): boolean {
 async function shrunk(scenario: Scenario, repro: Repro): Promise<ShrinkState | null> {
   const small = await shrink(repro, hostOf(scenario, cpuMs() + SHRINK_MS), { runsMax: SHRINK_RUNS });
   if (small === null) return null;
-  return confirmedDigest(scenario, small.repro) === null ? null : small;
+  return (await simulate(scenario, () => confirmedDigest(scenario, small.repro))) === null ? null : small;
 }
 
 function hostOf(scenario: Scenario, deadline: number): ShrinkHost {
   return {
-    run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
-    writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
+    run: (repros) => Promise.all(repros.map((repro) => simulate(scenario, () => tryRepro(scenario, repro)))),
+    writeOut: (repro) => simulate(scenario, () => writtenOut(scenario, repro)),
     stopped: () => cpuMs() > deadline,
   };
 }

@@ -15,6 +15,7 @@ import { failureText } from './failure-text.js';
 import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js';
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
+import { simulate } from './simulate.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -63,7 +64,8 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const look = page ?? `${call}, { ${again}, page: 'run.html' })`;
   const isKept = file !== null && keepSeeds && verdict === 'violation';
   const kept = isKept ? saveSeed(file, seedsFile!, seed, `${scenario.name}: ${property}`) : null;
-  throw new ScenarioFailure(textOf(found, { reproduce, look, ...(page === undefined ? {} : { page }) }, bug, kept));
+  const advice = { reproduce, look, ...(page === undefined ? {} : { page }) };
+  throw new ScenarioFailure(await simulate(scenario, () => textOf(found, advice, bug, kept)));
 }
 
 /** A saved or listed seed may have failed with an earlier planner, so it runs with those planners too. */

@@ -12,10 +12,12 @@ import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure } from '../latest-failure.js';
+import { LOGS_HELP } from '../options.js';
 import { runawayReport } from '../runaway-report.js';
 import { publicReport } from './run.js';
 
 interface ReplayFlags {
+  readonly logs?: boolean;
   readonly trace?: string;
   readonly history?: string;
   readonly html?: string;
@@ -32,6 +34,7 @@ export function addReplay(program: Command, context: CommandContext, done: (code
         'Replays a repro from its seed and overrides, and reports whether it still fails.',
     )
     .argument('[file]', 'a trace, a repro, or - for standard input (default: the latest failure)')
+    .option('--logs', LOGS_HELP)
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .option('--history <file>', "write the history of the clients' operations")
     .option('--html <file>', 'write the visualizer for this run as a single HTML file')
@@ -89,7 +92,7 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
   if (flags.json === true) {
     terminal.out(JSON.stringify({ ...report, run: publicReport(report.run) }, null, 2));
   } else {
-    terminal.out(runScreen(report.run, terminal));
+    terminal.out(runScreen(report.run, terminal, flags.logs));
     terminal.out(outcomeLines(report, terminal));
   }
   const status = exitOf(report);

@@ -17,7 +17,7 @@ import type { SeedOutcome } from '../../search/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberRun } from '../latest-failure.js';
-import { BUG_HELP, HISTORY_FORMATS_HELP, seedOption, seedsOption, settingOption } from '../options.js';
+import { BUG_HELP, HISTORY_FORMATS_HELP, LOGS_HELP, seedOption, seedsOption, settingOption } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport } from '../runaway-report.js';
 
@@ -29,6 +29,7 @@ interface RunFlags {
   readonly bugNote?: string;
   readonly online?: boolean;
   readonly slowest?: boolean;
+  readonly logs?: boolean;
   readonly trace?: string;
   readonly traceLevel: string;
   readonly history?: string;
@@ -53,6 +54,7 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     .option('-b, --bug <name>', BUG_HELP)
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
+    .option('--logs', LOGS_HELP)
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .option(
       '--trace-level <level>',
@@ -105,6 +107,7 @@ async function runOne(
     ...given,
     ...online,
     ...(flags.slowest === true ? { slowest: true } : {}),
+    ...(flags.logs === true ? { logs: true } : {}),
     colour: terminal.colour && json !== true,
     columns: widthOf(terminal, 4),
     traceLevel: traceLevel as 'events' | 'states',
@@ -128,7 +131,10 @@ async function runOne(
   terminal.settle();
   if (json === true) terminal.out(JSON.stringify(publicReport(report), null, 2));
   else if (report.kind === 'stray') terminal.out(runawayScreen(report, terminal));
-  else terminal.out(report.kind === 'experiment' ? experimentScreen(report, terminal) : runScreen(report, terminal));
+  else
+    terminal.out(
+      report.kind === 'experiment' ? experimentScreen(report, terminal) : runScreen(report, terminal, flags.logs),
+    );
   return exitOf(report);
 }
 
@@ -154,7 +160,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const { terminal } = context;
   if (target === '-')
     throw new UsageError('option', '--seeds cannot read its scenario from standard input: pass a name or a file');
-  for (const option of ['slowest', 'trace', 'history', 'evidence', 'html'] as const) {
+  for (const option of ['slowest', 'logs', 'trace', 'history', 'evidence', 'html'] as const) {
     if (flags[option] !== undefined)
       throw new UsageError('option', `--${option} applies to a single run, but --seeds asks for ${count}`);
   }

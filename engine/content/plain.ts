@@ -3,7 +3,7 @@ import { bigintSize, cloned, put } from './content-copier.js';
 import { behindDraft } from '../drafts/part.js';
 import type { Immutable } from '../control/memento.js';
 import type { Digest } from '../kernel/digest.js';
-import { isOutlived, OUTLIVED, ProtocolFault } from '../errors.js';
+import { isOutlived, OUTLIVED, ProtocolFault, RUNTIME_ADVICE } from '../errors.js';
 import { keyCacheAt } from './known-key.js';
 import type { Plain } from '../protocol/shape.js';
 import type { ContentTape } from '../trace/content-tape.js';
@@ -304,9 +304,10 @@ export function locateProblem(problem: unknown, root: unknown, what: string): un
       `${what}, at ${pathOfProblem(root) ?? 'the top level'}, contains ${OUTLIVED}`,
     );
   if (!(problem instanceof ContentProblem)) return problem;
+  const advice = what.endsWith(' state') && problem.message.startsWith('an instance of') ? `; ${RUNTIME_ADVICE}` : '';
   return new ProtocolFault(
     'plain-data',
-    `${what} must be plain data, but contains ${problem.message} at ${pathOfProblem(root) ?? 'the top level'}`,
+    `${what} must be plain data, but contains ${problem.message} at ${pathOfProblem(root) ?? 'the top level'}${advice}`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { freeze } from 'immer';
 import { copyBytes, mapBytes } from '../content/bytes.js';
 import { formatPlain } from '../content/format-plain.js';
-import { asProtocolFault, assert, ProtocolFault } from '../errors.js';
+import { asProtocolFault, assert, ProtocolFault, RUNTIME_ADVICE } from '../errors.js';
 import { createDraft, finishDraft } from '../drafts/draft.js';
 import { EFFECT } from './effects.js';
 import { HandlerLog } from './handler-log.js';
@@ -269,7 +269,7 @@ export class StepRunner {
     const what = isPromise ? 'a promise' : 'a value';
     throw new ProtocolFault(
       'no-waiting',
-      `${this.handlers.nameOf(node, name)} returned ${what}; handlers must be synchronous and return nothing`,
+      `${this.handlers.nameOf(node, name)} returned ${what}; handlers must be synchronous and return nothing${isPromise ? `; ${RUNTIME_ADVICE}` : ''}`,
     );
   }
 

@@ -1,7 +1,7 @@
 import type { Endpoint } from '../kernel/numbers.js';
 import { DEFAULT_CHOICE, toInteger, type Choices, type Stream } from '../random/choices.js';
 import type { Immutable } from '../control/memento.js';
-import { ProtocolFault } from '../errors.js';
+import { ProtocolFault, RUNTIME_ADVICE } from '../errors.js';
 import type { Node, Random } from '../protocol/node.js';
 import type { NodeId, Plain, RequestRef } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
@@ -149,7 +149,10 @@ export class StepNode implements Node<object> {
 
   private check(): void {
     if (this.index < 0) {
-      throw new ProtocolFault('no-waiting', `a handler used its node after returning; handlers must be synchronous`);
+      throw new ProtocolFault(
+        'no-waiting',
+        `a handler used its node after returning; handlers must be synchronous; ${RUNTIME_ADVICE}`,
+      );
     }
   }
 }

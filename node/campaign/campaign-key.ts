@@ -34,9 +34,10 @@ export interface Shard {
 export function campaignKey(
   target: string,
   { seed, bug, set = {}, shard }: { seed: string; bug?: string; set?: Settings; shard?: Shard },
+  programs: readonly string[] = [],
 ): CampaignKey {
   // Catalogue names have no file extension.
-  const code = extname(target) === '' ? undefined : codeVersion(target);
+  const code = extname(target) === '' ? undefined : codeVersion(target, programs);
   return {
     version: VERSION,
     scenario: target,

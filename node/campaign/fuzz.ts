@@ -9,6 +9,7 @@ import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../defaults.js';
 import { checkFolder } from '../files/files.js';
 import { withPlantedBug } from '../loading/planted-bug.js';
+import { programFiles } from '../loading/program-files.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { CampaignFile } from './campaign-file.js';
 import { CampaignFolder } from './campaign-folder.js';
@@ -137,7 +138,7 @@ async function keyOf(
     ...(bug !== undefined && { bug }),
     ...(shard !== undefined && { shard: { shard: shard.index - 1, of: shard.count } }),
   };
-  const key = campaignKey(scenario, await withPlantedBug(scenario, given));
+  const key = campaignKey(scenario, await withPlantedBug(scenario, given), await programFiles(scenario, executor));
   // A worker loads the scenario, because its code may hang, and this thread could not reload it after a change.
   const planner = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
   return planner === null ? key : { ...key, planner };

@@ -6,7 +6,7 @@ import { extensionOf, readText, shown } from './files.js';
 import type { LoadScenario } from '../loading/load.js';
 
 /** A script refers to a user's protocol through a scenario file: `protocol: ./my-register/scenario.ts`. */
-const OWN = /^protocol:\s*(\S+\.(?:ts|mts|js|mjs))\s*(?:#.*)?$/m;
+const OWN = /^protocol:\s*(\S+\.(?:ts|mts|js|mjs|ya?ml))\s*(?:#.*)?$/m;
 
 export function isScript(file: string): boolean {
   return extensionOf(file) === '.txt';

@@ -4,6 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { Repro } from '../../search/index.js';
 import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
+import { loadScenario } from '../loading/load.js';
 import { extensionOf, isYaml, readText, writeAtomically } from './files.js';
 
 /** @throws UsageError if vitest would not recognize the file name as a test */
@@ -34,6 +35,14 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
     .split(sep)
     .join('/');
   const path = relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
+  if (isYaml(source) && (await loadScenario(source)).protocol.programs !== undefined) {
+    return {
+      named: ['type Scenario'],
+      local: [`import { fileURLToPath } from 'node:url';`, `import { loadScenario } from 'splitbrain/node';`],
+      before: `\nconst scenario = (await loadScenario(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))) as Scenario;\n`,
+      hasPrograms: true,
+    };
+  }
   if (isYaml(source)) {
     const text = `readFileSync(new URL(${quoted(path)}, import.meta.url), 'utf8')`;
     return {
@@ -43,9 +52,10 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
     };
   }
   const { exportedScenario } = await import('../loading/load-code.js');
-  const [exported] = await exportedScenario(source);
+  const [exported, { protocol }] = await exportedScenario(source);
   const imported = exported === 'scenario' ? exported : `${exported} as scenario`;
   // TypeScript files are imported by their compiled name.
   const module = `${path.slice(0, -extensionOf(path).length)}${extensionOf(path).replace('ts', 'js')}`;
-  return { named: [], local: [`import { ${imported} } from ${quoted(module)};`], before: '' };
+  const local = [`import { ${imported} } from ${quoted(module)};`];
+  return { named: [], local, before: '', hasPrograms: protocol.programs !== undefined };
 }

@@ -1,4 +1,4 @@
-import type { HostServices } from '../../engine/index.js';
+import { UsageError, type AnyProtocol, type HostServices } from '../../engine/index.js';
 import { followModel } from '../../scenarios/model-trace/follow-model.js';
 import { readText, shown } from '../files/files.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
@@ -12,9 +12,15 @@ export async function executeFollow(
   host: HostServices,
 ): Promise<FollowReport> {
   const text = readText(mapping);
+  const named = await protocolOfScript(text, mapping, load);
+  const protocolNamed = (name: string): AnyProtocol => {
+    const protocol = named(name);
+    if (protocol.programs === undefined) return protocol;
+    throw new UsageError('follow', `${name} runs programs, but follow can drive only the handlers of a protocol`);
+  };
   const followed = followModel(readText(trace), text, {
     ...{ traceFile: shown(trace), mappingFile: shown(mapping), host },
-    protocolNamed: await protocolOfScript(text, mapping, load),
+    protocolNamed,
     ...(bug !== undefined && { bug }),
   });
   const verdict = followed.departure !== null ? 'violation' : followed.undecided !== null ? 'undecided' : 'ok';

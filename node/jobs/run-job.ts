@@ -1,7 +1,7 @@
 import { deflateRawSync } from 'node:zlib';
 import { evidenceData, type EvidenceData } from '../../checkers/index.js';
 import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../engine/index.js';
-import { embedLongRun } from '../../report/embed/embed-run.js';
+import { embedLongRun, type PageRecord } from '../../report/embed/embed-run.js';
 import type { LatencyPageProps } from '../../report/html/latency-page.js';
 import { addedReport } from '../../report/json/added-report.js';
 import { checksReport } from '../../report/json/checks-report.js';
@@ -108,10 +108,16 @@ function throttled({ now }: HostServices, onProgress: (time: Micros) => void): (
 }
 
 /** Loads the code for HTML output on demand, and bundles a user's scenario for the browser. */
-export async function forPage({ file }: Scenario, htmlFile: string | undefined): Promise<Pick<Outputs, 'partsOf'>> {
+export async function forPage(
+  { file, protocol }: Scenario,
+  htmlFile: string | undefined,
+): Promise<Pick<Outputs, 'partsOf'>> {
   if (htmlFile === undefined) return {};
   const { pageParts } = await import('../../search/fuzz/page-parts.js');
-  const own = file === undefined ? undefined : (await import('../loading/own-program.js')).ownProgram(file);
+  const own =
+    file === undefined || protocol.programs !== undefined
+      ? undefined
+      : (await import('../loading/own-program.js')).ownProgram(file);
   return {
     partsOf: (run, settings, choices) => ({
       ...pageParts(run, settings, choices),
@@ -145,12 +151,13 @@ function warn(message: string): string {
 }
 
 function levelFor(
-  { traceFile, historyFile, htmlFile, evidenceFile, latencyPage, slowest }: Outputs,
+  { traceFile, historyFile, htmlFile, evidenceFile, latencyPage, slowest, logs }: Outputs,
   asked: RunJob['traceLevel'],
   { history }: Scenario,
 ): TraceLevel {
   // Avoid recording a trace, whose size grows with the run.
-  if (history === 'measured' && (traceFile ?? historyFile) === undefined && slowest !== true) return 'off';
+  if (history === 'measured' && (traceFile ?? historyFile) === undefined && slowest !== true && logs !== true)
+    return 'off';
   const isDrawn = htmlFile !== undefined && latencyPage === undefined;
   return isDrawn || evidenceFile !== undefined || asked === 'states' ? 'states' : 'events';
 }
@@ -161,7 +168,11 @@ export interface Outputs {
   readonly evidenceFile?: string;
   readonly htmlFile?: string;
   /** Returns the data that the visualizer needs in addition to the events. Used with `htmlFile`. */
-  readonly partsOf?: (run: ScenarioRun, settings: Settings, choices: Outputs['choices']) => PageParts;
+  readonly partsOf?: (
+    run: ScenarioRun,
+    settings: Settings,
+    choices: Outputs['choices'],
+  ) => PageParts & Pick<PageRecord, 'own' | 'readOnly'>;
   /** Renders a page with only the latency plots. Used with `htmlFile`, as an alternative to `partsOf`. */
   readonly latencyPage?: (props: LatencyPageProps) => string;
   /** Renders the HTML report that is written to `evidenceFile`. */
@@ -170,6 +181,8 @@ export interface Outputs {
   readonly choices?: Pick<Repro, 'overrides' | 'others'>;
   /** Whether to report where the slowest requests spent their time. */
   readonly slowest?: boolean;
+  /** Whether the user has asked for all console output. */
+  readonly logs?: boolean;
   /** Warnings about output files that were skipped before the run started. */
   readonly notWritten?: readonly string[];
   /** Notes to add to the report. */
@@ -193,6 +206,8 @@ export function reportOf(
   const added = addedReport(run.added);
   const { sent, delivered, dropped, bytes, syncs } = result.statistics;
   const { judgement } = run;
+  // Any step of a program may print something.
+  const storyKinds = scenario.protocol.programs === undefined ? STORY_KINDS : undefined;
   const hasEvidence = judgement !== null && judgement.verdict !== 'ok' && judgement.isUnanswered !== true;
   return {
     kind: 'scenario',
@@ -224,7 +239,7 @@ export function reportOf(
     syncs,
     faults: faultsInjected(run),
     ...(added === undefined ? {} : { added }),
-    story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(STORY_KINDS)),
+    story: result.trace === null ? storyOfFaults(result) : storyOf(result.trace.events(storyKinds)),
     ...(scenario.teaches === undefined ? {} : { teaches: scenario.teaches }),
     ...publishedReport(scenario),
     ...causesOf(run),
@@ -274,6 +289,10 @@ function faultsInjected({ result }: ScenarioRun): number {
   return count;
 }
 
+const PROGRAMS_READ_ONLY =
+  'A browser cannot run programs, so this is a recording: you can step through it, but not inject faults or try other ' +
+  'seeds. To change the run, edit the scenario or the repro, or choose another --seed, and open it again.';
+
 function writeOutputs(
   run: ScenarioRun,
   settings: Settings,
@@ -318,7 +337,8 @@ function writeOutputs(
     }
     // The visualizer reconstructs the history from the events.
     const parts = outputs.partsOf!(run, settings, outputs.choices);
-    const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts };
+    const readOnly = run.scenario.protocol.programs && { readOnly: PROGRAMS_READ_ONLY };
+    const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts, ...readOnly };
     writeAtomically(
       file,
       embedLongRun(pageHtml(), record, (text) => deflateRawSync(text).toString('base64')),

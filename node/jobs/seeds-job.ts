@@ -1,4 +1,4 @@
-import { UsageError, type HostServices } from '../../engine/index.js';
+import type { HostServices } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
@@ -8,6 +8,7 @@ import { SHARED, type Job } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
+import { rethrowWithSeed } from './rethrow-with-seed.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
 
@@ -39,17 +40,11 @@ export async function executeSeeds(
     Atomics.store(progress, SHARED.seed, i);
     const run = (): SeedOutcome =>
       job.swarm ? fuzzSeed(one, seed, { settings: job.settings, host, ...bug }) : plainSeed(one, seed, job, host);
-    outcomes.push(await inMacrotask(run).catch((error: unknown) => Promise.reject(withSeed(error, seed))));
+    outcomes.push(await inMacrotask(run).catch((error: unknown) => rethrowWithSeed(error, seed)));
     await awaitLateHandlers();
     if (job.swarm && (outcomes.at(-1)!.verdict === 'violation' || now() - begun > BATCH_MS_MAX)) break;
   }
   return outcomes;
-}
-
-/** Adds the seed to the error for an API that cannot be simulated, which a program may reach only in some runs. */
-function withSeed(error: unknown, seed: string): unknown {
-  if (!(error instanceof UsageError) || error.code !== 'not-simulated') return error;
-  return new UsageError(error.code, `${error.message} (in seed ${seed})`, error.hint);
 }
 
 /** Runs a seed without adding random faults, and compares the result with the scenario's expected outcome. */

@@ -9,15 +9,26 @@ import { dirname, resolve } from 'node:path';
 const CANDIDATES = [
   (path: string) => path,
   (path: string) => path.replace(/\.([cm]?)js$/, '.$1ts'),
-  ...['.ts', '.mts', '.js', '.mjs', '.json', '/index.ts', '/index.js'].map((ending) => (path: string) => path + ending),
+  ...['.ts', '.mts', '.js', '.mjs', '.json', '/index.ts', '/index.js', '.cjs', '.cts'].map(
+    (ending) => (path: string) => path + ending,
+  ),
 ];
 
 /**
- * Hashes a scenario file and everything that it imports by relative path, to detect edits.
+ * Hashes a scenario file, its programs, and everything that they import by relative path, to detect edits.
  *
- * @returns undefined if the file does not exist
+ * @returns undefined if none of the files exists
  */
-export function codeVersion(file: string): string | undefined {
+export function codeVersion(file: string, programs: readonly string[] = []): string | undefined {
+  const texts = sourceTexts([file, ...programs]);
+  if (texts.length === 0) return undefined;
+  const hash = createHash('sha256');
+  for (const text of texts) hash.update(`${text.length}:${text}`);
+  return hash.digest('hex').slice(0, 16);
+}
+
+/** Returns the contents of the files that exist, and of everything that they import by relative path. */
+export function sourceTexts(files: readonly string[]): string[] {
   const texts = new Map<string, string>();
   const add = (path: string): void => {
     const found = CANDIDATES.map((meant) => meant(path)).find((one) => texts.has(one) || textOf(one) !== undefined);
@@ -27,11 +38,8 @@ export function codeVersion(file: string): string | undefined {
     for (const [, imported] of text.matchAll(/\b(?:from|import|require)[\s(]*['"](\.[^'"]+)['"]/g))
       add(resolve(dirname(found), imported!));
   };
-  add(resolve(file));
-  if (texts.size === 0) return undefined;
-  const hash = createHash('sha256');
-  for (const text of texts.values()) hash.update(`${text.length}:${text}`);
-  return hash.digest('hex').slice(0, 16);
+  for (const file of files) add(resolve(file));
+  return [...texts.values()];
 }
 
 function textOf(file: string): string | undefined {

@@ -9,9 +9,10 @@ import { alter } from '../../search/mutate/alter.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
 import type { SyntaxNode } from '../../search/mutate/syntax.js';
-import { extensionOf, shown } from '../files/files.js';
+import { extensionOf, isYaml, shown } from '../files/files.js';
 import { codeProblem } from '../loading/code-problem.js';
 import { loadCode } from '../loading/load-code.js';
+import { loadScenario } from '../loading/load.js';
 import { packageModules } from '../loading/package-modules.js';
 
 /** An instrumented protocol with its mutants, and the scenarios to test them with. */
@@ -36,11 +37,13 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   const load = await instrumentingLoader(targets, mutants);
   const scenarios: Scenario[] = [];
   for (const target of targets) {
+    if (isYaml(target)) rejectPrograms(target, await loadScenario(target));
     if (!CODE.has(extensionOf(target))) scenarios.push(...shippedScenarios(target, load));
     else {
       const found = await loadCode(target, load);
       if (found.kind === 'experiment')
         throw new UsageError('mutate', `${target} is an experiment, but mutate needs a scenario`);
+      rejectPrograms(target, found);
       scenarios.push(found);
     }
   }
@@ -49,6 +52,15 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
     mutants,
     switches,
   };
+}
+
+function rejectPrograms(target: string, { protocol }: Pick<Scenario, 'protocol'>): void {
+  if (protocol.programs === undefined) return;
+  throw new UsageError(
+    'mutate',
+    `${target} runs programs, but mutate can change only the handlers of a protocol`,
+    'to test the scenario, put a bug in a program and run `splitbrain fuzz`',
+  );
 }
 
 /** Returns the catalogue scenarios that the protocol should pass, with the protocol loaded from its source files. */

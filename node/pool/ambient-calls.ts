@@ -1,4 +1,4 @@
-import { ProtocolFault } from '../../engine/errors.js';
+import { ProtocolFault, RUNTIME_ADVICE } from '../../engine/errors.js';
 import { formatFrame, framesOf } from '../../engine/stack-frames.js';
 import { locateFrame } from '../loading/user-sources.js';
 import { PROGRAM_KEYS, SHARED } from './jobs.js';
@@ -55,7 +55,7 @@ type Trap = (...given: never[]) => unknown;
 function rejectTimer(name: string, trap: Trap): never {
   const fault = new ProtocolFault(
     'determinism',
-    `${name} is not deterministic, and its callback would never run in the simulation: use node.setTimer`,
+    `${name} is not deterministic, and its callback would never run in the simulation: use node.setTimer; ${RUNTIME_ADVICE}`,
   );
   Error.captureStackTrace(fault, trap);
   throw fault;

@@ -42,6 +42,8 @@ export type Job =
       readonly online?: boolean;
       /** Report where the slowest requests spent their time. */
       readonly slowest?: boolean;
+      /** Keep the console output of programs, even if the scenario has `history: measured`. */
+      readonly logs?: boolean;
       /** Add a repro to the result if the run has a violation that the scenario does not expect. */
       readonly withRepro?: boolean;
       readonly traceFile?: string;
@@ -80,6 +82,8 @@ export type Job =
     }
   /** Finds out which version of the swarm planner a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
+  /** Lists the files of a scenario's programs. */
+  | { readonly kind: 'program-files'; readonly target: string }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
   | { readonly kind: 'write-out'; readonly repro: Repro }
   | { readonly kind: 'chain'; readonly repro: Repro }
@@ -185,6 +189,7 @@ export interface JobResults {
   seeds: readonly SeedOutcome[];
   /** Null if the scenario has no `swarm`. */
   planner: number | null;
+  'program-files': readonly string[];
   repros: readonly Outcome[];
   'write-out': WrittenOut;
   chain: CausalChain;

@@ -9,6 +9,7 @@ import { VERSION } from '../../scenarios/version.js';
 import { checkArgument, rules } from '../check-options.js';
 import { checkFolder, readText, shown, writeAtomically } from '../files/files.js';
 import { codeVersion } from '../loading/code-version.js';
+import { programFiles } from '../loading/program-files.js';
 import { mapInParallel, runTask, type Task, type TaskOptions } from '../task.js';
 import { figuresCsv, sumUpFigures } from './figures.js';
 import { loadWarnings } from './load-warnings.js';
@@ -64,7 +65,7 @@ export function runStudy(file: string, options: StudyOptions = {}): Promise<Stud
     const out = options.out ?? file.replace(/\.\w+$/, '');
     const folder = out === file ? `${file}-results` : out;
     checkFolder(folder);
-    const inputs = inputsOf(study, text);
+    const inputs = await inputsOf(study, text, task);
     setAsideOtherBuild(folder, inputs, task.log);
     const earlier = resume(folder, inputs, study);
     const measured = [...earlier, ...(await runMissing(study, earlier, folder, task))];
@@ -130,11 +131,12 @@ interface Inputs {
   readonly checksums: Readonly<Record<string, string>>;
 }
 
-function inputsOf({ name, configurations }: Study, text: string): Inputs {
-  const files = [...new Set(configurations.map(({ scenario }) => scenario))].flatMap((scenario) => {
-    const version = codeVersion(scenario);
-    return version === undefined ? [] : [[shown(scenario), version] as const];
-  });
+async function inputsOf({ name, configurations }: Study, text: string, { executor }: Task): Promise<Inputs> {
+  const files: (readonly [string, string])[] = [];
+  for (const scenario of new Set(configurations.map(({ scenario }) => scenario))) {
+    const version = codeVersion(scenario, await programFiles(scenario, executor));
+    if (version !== undefined) files.push([shown(scenario), version]);
+  }
   const own = createHash('sha256').update(text).digest('hex');
   return {
     version: VERSION,

@@ -14,6 +14,8 @@ export interface PageRecord extends RunRecord {
    * user-defined scenario can be viewed but not re-run.
    */
   readonly own?: string;
+  /** If present, the run cannot be re-run in a browser, and the visualizer shows this explanation. */
+  readonly readOnly?: string;
   /** Remarks about the run, such as settings that had no effect. */
   readonly notes?: readonly string[];
 }

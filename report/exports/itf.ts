@@ -35,7 +35,7 @@ export function itfText(model: RunModel, { from, until }: Stretch): readonly str
       const index = pieces.length - 1;
       const started = [...states.at(at - 1)].filter(([, { status }]) => status !== 'unstarted');
       pieces.push(
-        `${index === 0 ? '' : ',\n'}{"#meta":{"index":${index}},"time":${JSON.stringify(itfValue(step.time))},` +
+        `${index === 0 ? '' : ',\n'}{"#meta":${JSON.stringify({ index, output: step.output })},"time":${JSON.stringify(itfValue(step.time))},` +
           `"step":${JSON.stringify(stepOf(step))},` +
           `"nodes":{"#map":[${started.map(([node, image]) => `[${JSON.stringify(node)},${textOf(image)}]`).join()}]},` +
           `"messages":{"#set":[${[...new Set(flying.values())].join()}]}}`,

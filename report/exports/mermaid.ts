@@ -1,4 +1,5 @@
 import { mermaidOf, type DiagramLink } from '../../search/explain/mermaid.js';
+import { isSocketPacket, packetInWords } from '../../search/explain/programs/packet-in-words.js';
 import { inWords } from '../../search/explain/words.js';
 import type { RunModel } from '../model/run-model.js';
 import type { Stretch } from './stretch.js';
@@ -7,8 +8,8 @@ import type { Stretch } from './stretch.js';
 const LINKS_MAX = 150;
 
 /**
- * Exports a time range as a Mermaid sequence diagram that shows faults, role changes, marks, violations and all
- * messages except heartbeats.
+ * Exports a time range as a Mermaid sequence diagram that shows faults, role changes, marks, violations, console
+ * output and all messages except heartbeats.
  */
 export function mermaidText(
   { events, messages, heartbeats, story, timeOf }: RunModel,
@@ -17,7 +18,8 @@ export function mermaidText(
   const sent = messages.legs
     .filter((leg) => leg.outcome !== 'open' && !heartbeats.has(leg))
     .map(({ from: sender, to, type, sentAt, endedAt, outcome }) => {
-      const says = inWords(type, events[sentAt]!.body);
+      const { body } = events[sentAt]!;
+      const says = isSocketPacket(body) ? packetInWords(type, body) : inWords(type, body);
       const message = { from: [sender], says, isLost: outcome === 'lost' };
       return { place: endedAt, link: { at: [to], message, did: '' } };
     });

@@ -1,3 +1,4 @@
+import { outputLines } from '../model/console-output.js';
 import type { RunModel } from '../model/run-model.js';
 import { isObject } from '../model/json-object.js';
 import { describeOperation } from '../model/operations.js';
@@ -23,7 +24,7 @@ interface Slice {
 
 /**
  * Exports a run in Chrome's Trace Event Format. Each node and client is a thread; roles, operations and downtime are
- * slices; each event is a short slice; and each delivered message is a flow arrow.
+ * slices; each event and each line of console output is a short slice; and each delivered message is a flow arrow.
  */
 export function perfettoText(model: RunModel, stretch: Stretch): string {
   const { messages, timeOf } = model;
@@ -71,7 +72,10 @@ function slicesByLane(model: RunModel, { from, until }: Stretch): ReadonlyMap<st
       if (status === 'down' || status === 'paused') add(status, node, first, to);
   }
   for (const { name, lane, first, last } of operationSpans(model)) add(name, lane, first, last);
-  for (const [at, event] of events.entries()) add(describeEvent(event), event.node, at, at);
+  for (const [at, event] of events.entries()) {
+    add(describeEvent(event), event.node, at, at);
+    for (const line of outputLines(event)) add(`prints: ${line}`, event.node, at, at);
+  }
   return slices;
 }
 

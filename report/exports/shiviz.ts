@@ -1,4 +1,6 @@
+import { legible } from '../../checkers/report/legible.js';
 import { vectorClocks } from '../../engine/trace/vector-clock.js';
+import { outputLines } from '../model/console-output.js';
 import type { RunModel } from '../model/run-model.js';
 import { describeEvent } from '../model/sentences.js';
 import type { Stretch } from './stretch.js';
@@ -20,7 +22,8 @@ export function shivizText({ events }: RunModel, { from, until }: Stretch): stri
   const lines = [...HEADER];
   for (const [event, clock] of vectorClocks(events.filter(({ time }) => time >= from && time <= until))) {
     const named = Object.fromEntries(Object.entries(clock).map(([name, count]) => [hostOf(name), count]));
-    lines.push(describeEvent(event).replaceAll(/\s+/g, ' '), `${hostOf(event.node!)} ${JSON.stringify(named)}`);
+    const sentences = [describeEvent(event), ...outputLines(event).map((line) => `prints: ${legible(line)}`)];
+    lines.push(sentences.join('; ').replaceAll(/\s+/g, ' '), `${hostOf(event.node!)} ${JSON.stringify(named)}`);
   }
   return `${lines.join('\n')}\n`;
 }

@@ -43,7 +43,8 @@ const answers = {
 const storyLine = z.object({
   timeUs: micros,
   text: z.string(),
-  kind: z.enum(['fault', 'healed', 'mark', 'violation', 'node']),
+  kind: z.enum(['fault', 'healed', 'mark', 'violation', 'node', 'output']),
+  node: z.string().optional().describe('For a line of console output: the node or client that printed it'),
 });
 
 const times = z.record(z.string(), z.int().min(1));
@@ -176,7 +177,10 @@ export const runShape = z.object({
   syncs: count,
   faults: count.describe('The number of injected faults'),
   added: added.optional(),
-  story: z.array(storyLine).readonly().describe('A timeline of faults, leader changes and violations'),
+  story: z
+    .array(storyLine)
+    .readonly()
+    .describe('A timeline of faults, leader changes, violations and the console output of programs'),
   teaches: z.string().optional().describe('The lesson that the scenario teaches'),
   published: publishedShape.optional(),
   causes: z

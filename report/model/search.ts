@@ -5,7 +5,8 @@ import { describeEvent } from './sentences.js';
 /**
  * A predicate built from a search query. A query consists of words and field comparisons, all of which must match. For
  * example, `AppendEntries term>3 node:n2` finds the AppendEntries messages that n2 sent or received in a term above 3.
- * A field can belong to the event (`node`, `peer`, `kind`, `type`) or to its content, at any depth.
+ * A field can belong to the event (`node`, `peer`, `kind`, `type`) or to its content, at any depth. Words also match
+ * the console output of programs.
  */
 export type Search = (event: TraceEvent, content: Plain) => boolean;
 
@@ -23,7 +24,8 @@ function parseWord(word: string): Search {
   const comparison = COMPARISON.exec(word);
   if (comparison === null) {
     const sought = word.toLowerCase();
-    return (event) => `${describeEvent(event)} ${synonymsOf(event)}`.toLowerCase().includes(sought);
+    return (event) =>
+      `${describeEvent(event)} ${synonymsOf(event)} ${event.output ?? ''}`.toLowerCase().includes(sought);
   }
   const [, field = '', sign = ':', value = ''] = comparison;
   const test = compare(sign, value);

@@ -2,16 +2,18 @@
  * The story of a run is a timeline of its notable events. The terminal prints a brief story, and the visualizer shows a
  * detailed one. Both are built by `storyEntries`, and differ only in how they describe each event.
  */
+import { legible } from '../../checkers/report/legible.js';
 import type { Role, RunResult, TraceEvent, TraceKind, Violation } from '../../engine/index.js';
 import { actionInWords } from '../../search/explain/plan-in-words.js';
 import { inWords } from '../../search/explain/words.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import type { StoryLine } from '../json/reports.js';
+import { outputLines } from './console-output.js';
 import { isObject } from './json-object.js';
 import type { RoleStyle } from './role-style.js';
 import { describeEvent, describeViolation } from './sentences.js';
 
-export type StoryKind = 'published' | 'fault' | 'role' | 'mark' | 'violation';
+export type StoryKind = 'published' | 'fault' | 'role' | 'mark' | 'violation' | 'output';
 
 export interface StoryItem {
   readonly kind: StoryKind;
@@ -26,7 +28,7 @@ export interface StoryItem {
 const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'crash', 'halt', 'pause', 'resume', 'disk', 'connection']);
 
 /**
- * Yields a story item for each fault, mark and violation, together with its event.
+ * Yields a story item for each fault, mark, violation and line of console output, together with its event.
  *
  * @param describe returns the item's text, or null if the event should be omitted
  */
@@ -37,6 +39,7 @@ function* storyEntries(
   let at = -1;
   for (const event of events) {
     at++;
+    for (const text of outputLines(event)) yield [{ kind: 'output', at, text, node: event.node, times: 1 }, event];
     const isFault = FAULT_KINDS.has(event.kind) || (event.kind === 'start' && event.why !== 'first');
     const kind = isFault ? 'fault' : event.kind;
     if (kind !== 'fault' && kind !== 'mark' && kind !== 'violation') continue;
@@ -45,14 +48,18 @@ function* storyEntries(
   }
 }
 
-/** The event kinds that `storyOf` needs. */
+/** The event kinds that `storyOf` needs, apart from events with console output. */
 export const STORY_KINDS = ['fault', 'crash', 'halt', 'violation', 'mark'] as const satisfies readonly TraceKind[];
 
-/** Returns a brief timeline of a run, which lists faults, leader changes, decisions, halts and violations. */
+/** Returns a brief timeline of a run, which lists faults, leader changes, decisions, halts, violations and output. */
 export function storyOf(events: Iterable<TraceEvent>): StoryLine[] {
   const leaders: Leaders = new Map();
   const entries = storyEntries(events, (event) => describeBriefly(event, leaders));
-  return Array.from(entries, ([{ text }, event]) => ({ timeUs: event.time, kind: lineKind(event), text }));
+  return Array.from(entries, ([{ kind, text }, event]): StoryLine =>
+    kind === 'output'
+      ? { timeUs: event.time, kind, node: event.node ?? '', text }
+      : { timeUs: event.time, kind: lineKind(event), text },
+  );
 }
 
 /** Returns a brief timeline for a run that has no trace. This timeline lists only faults and violations. */
@@ -122,8 +129,8 @@ interface StorySource {
 }
 
 /**
- * Returns a detailed timeline of a run, which lists all faults, role changes, marks and violations in order. If the
- * scenario reproduces a real outage, the events from the published outage report are included as well.
+ * Returns a detailed timeline of a run, which lists all faults, role changes, marks, violations and console output in
+ * order. If the scenario reproduces a real outage, the events from the published outage report are included as well.
  */
 export function detailedStory(source: StorySource): readonly StoryItem[] {
   const { record, positionOf, placeOf, lastAt } = source;
@@ -152,7 +159,10 @@ export function detailedStory(source: StorySource): readonly StoryItem[] {
     const role = events[positionOf(cause) ?? -1]?.role?.name;
     return kind === 'mark' && (name === `became-${role}` || name === role) ? null : describeEvent(event);
   });
-  const items = [...published, ...violations, ...Array.from(entries, ([item]) => item), ...roleChanges(source)];
+  const traced = Array.from(entries, ([item]) =>
+    item.kind === 'output' ? { ...item, text: `${item.node ?? ''} prints: ${legible(item.text)}` } : item,
+  );
+  const items = [...published, ...violations, ...traced, ...roleChanges(source)];
   return collapseRepeats(items.sort((a, b) => a.at - b.at));
 }
 

@@ -25,11 +25,15 @@ const PHASES_MAX = 12;
 /** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
 const LONG_SILENCE = 0.15;
 
-/** Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics. */
-export function runScreen(report: RunReport, terminal: Terminal): string {
+/**
+ * Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics.
+ *
+ * @param logs true to show the whole timeline, with all console output
+ */
+export function runScreen(report: RunReport, terminal: Terminal, logs = false): string {
   const shown = legibleReport(report);
   const failed = shown.verdict === 'violation';
-  return (failed ? failureScreen(shown, terminal) : summaryScreen(shown, terminal)).join('\n');
+  return (failed ? failureScreen(shown, terminal, logs) : summaryScreen(shown, terminal, logs)).join('\n');
 }
 
 function headline(report: RunReport, terminal: Terminal): string {
@@ -57,7 +61,7 @@ function violationName({ property, message }: RunReport['violations'][number]): 
   return /^not [\w-]+( \(key [^)]*\))?/.exec(message)?.[0] ?? property;
 }
 
-function failureScreen(report: RunReport, terminal: Terminal): string[] {
+function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
   const { paint } = terminal;
   const lines = [headline(report, terminal)];
   if (report.published !== undefined) lines.push(...summaryLines(report, terminal), '');
@@ -70,8 +74,8 @@ function failureScreen(report: RunReport, terminal: Terminal): string[] {
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
   }
   if (report.drawing !== null) lines.push(...evidence(report.drawing).map((line) => `  ${line}`.trimEnd()));
-  const described = report.published === undefined ? beforeViolation(report) : report.story;
-  const story = storyLines(described, report.published, terminal);
+  const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
+  const story = storyLines(described, report.published, terminal, logs);
   if (story.length > 0) lines.push('', ...story);
   lines.push(...publishedLines(report, terminal));
   // If the scenario reproduces a real outage and clients had to wait a long time, include the client statistics, since
@@ -134,9 +138,9 @@ function publishedLines({ published, teaches }: RunReport, terminal: Terminal): 
   ];
 }
 
-function summaryScreen(report: RunReport, terminal: Terminal): string[] {
+function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
   const lines = [headline(report, terminal), ...summaryLines(report, terminal), ''];
-  const story = storyLines(report.story, report.published, terminal);
+  const story = storyLines(report.story, report.published, terminal, logs);
   if (story.length > 0) lines.push(...story, ...publishedLines(report, terminal), '');
   lines.push(...coverageLines(report.checked, report.notChecked, terminal));
   lines.push(...onlineLines(report, terminal));

@@ -1,9 +1,13 @@
+import { shorten } from '../../engine/content/format-plain.js';
 import { formatLongDuration, formatSeconds, US_PER_HOUR } from '../../engine/time.js';
 import type { RunReport, StoryLine } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
-import { linesOf, proseWidth } from './layout.js';
+import { counted, linesOf, proseWidth } from './layout.js';
 
 const LINES_MAX = 14;
+/** The amount of console output that is shown without `--logs`: the last lines, and the start of each. */
+const OUTPUT_LINES_MAX = 12;
+const OUTPUT_CHARACTERS_MAX = 200;
 /** The column at which text starts, after the timestamp. */
 const INDENT = 13;
 
@@ -19,30 +23,55 @@ interface TimelineEntry {
 /**
  * Formats the timeline of a run, omitting the middle of a long one. If the scenario reproduces a real outage, the
  * events from its published account are interleaved and prefixed with a vertical bar.
+ *
+ * @param isComplete true to omit nothing
  */
 export function storyLines(
   story: readonly StoryLine[],
   published: RunReport['published'],
   terminal: Terminal,
+  isComplete = false,
 ): string[] {
   const events = published?.events ?? [];
-  const shown = [...events.map((event) => publishedEntry(event, terminal)), ...runEntries(story, terminal)];
+  const shown = [...events.map((event) => publishedEntry(event, terminal)), ...runEntries(story, terminal, isComplete)];
   // The sort is stable, so a published event comes before a simulated event at the same time.
   const sorted = shown.toSorted((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
   return sorted.flatMap(({ lines }) => lines);
 }
 
-function runEntries(story: readonly StoryLine[], { paint }: Terminal): TimelineEntry[] {
+function runEntries(story: readonly StoryLine[], { paint }: Terminal, isComplete: boolean): TimelineEntry[] {
   // Marks are not coloured, because none of the remaining colours is readable on both light and dark backgrounds.
   const styles = { fault: 'magenta', healed: 'dim', violation: 'red', node: 'red' } as const;
-  const shown = story.map(({ timeUs, kind, text }) => {
-    const time = paint('dim', timeText(timeUs).padStart(INDENT - 2));
-    return { timeUs, lines: [`${time}  ${kind === 'mark' ? text : paint(styles[kind], text)}`] };
+  const { omitted, notes } = omissions(isComplete ? [] : story);
+  const nodeWidth = story.reduce((most, { node = '' }) => Math.max(most, node.length), 0);
+  const textOf = ({ kind, node = '', text }: StoryLine): string => {
+    if (kind !== 'output') return kind === 'mark' ? text : paint(styles[kind], text);
+    return `${paint('dim', `${node.padEnd(nodeWidth)} │`)} ${isComplete ? text : shorten(text, OUTPUT_CHARACTERS_MAX)}`;
+  };
+  return story.flatMap((line) => {
+    const { timeUs } = line;
+    if (notes.has(line)) return [{ timeUs, lines: [paint('dim', `     …       ${notes.get(line)!}`)] }];
+    if (omitted.has(line)) return [];
+    return [{ timeUs, lines: [`${paint('dim', timeText(timeUs).padStart(INDENT - 2))}  ${textOf(line)}`] }];
   });
-  if (shown.length <= LINES_MAX) return shown;
-  const [begin, end] = [4, LINES_MAX - 5];
-  const leftOut = paint('dim', `     …       ${shown.length - begin - end} more`);
-  return [...shown.slice(0, begin), { timeUs: shown[begin]!.timeUs, lines: [leftOut] }, ...shown.slice(-end)];
+}
+
+/**
+ * Selects the lines to omit from a long timeline, and the notes that replace some of them. Console output has its own
+ * limit, so that it cannot crowd out the faults.
+ */
+function omissions(story: readonly StoryLine[]): { omitted: Set<StoryLine>; notes: Map<StoryLine, string> } {
+  const events = story.filter(({ kind }) => kind !== 'output');
+  const middle = events.length <= LINES_MAX ? [] : events.slice(4, 5 - LINES_MAX);
+  const earlier = story.filter(({ kind }) => kind === 'output').slice(0, -OUTPUT_LINES_MAX);
+  const notes = new Map<StoryLine, string>();
+  if (middle.length > 0) notes.set(middle[0]!, `${middle.length} more`);
+  if (earlier.length > 0)
+    notes.set(
+      earlier.at(-1)!,
+      `${counted(earlier.length, 'earlier line')} of output; run or replay with --logs to see all`,
+    );
+  return { omitted: new Set([...middle, ...earlier]), notes };
 }
 
 type PublishedEvent = NonNullable<RunReport['published']>['events'][number];

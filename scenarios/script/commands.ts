@@ -23,7 +23,9 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   },
   ask(line) {
     const node = line.node();
-    const request = line.name('request', Object.keys(line.cast.protocol.onRequest));
+    const { programs, onRequest } = line.cast.protocol;
+    // The functions of a client program are known only once it runs.
+    const request = programs === undefined ? line.name('request', Object.keys(onRequest)) : line.word('a request');
     const args = line.rest();
     const [problem] = argumentProblems({ request, args }, [], line.cast.protocol);
     if (problem !== undefined) throw line.problem(problem.message, 1);

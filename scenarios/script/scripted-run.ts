@@ -106,6 +106,18 @@ export class StillRun {
   do(action: HandAction): void {
     this.simulation.intervene(action);
     this.wait(INSTANT);
+    if (this.scenario.protocol.programs !== undefined) this.deliverPacketsOfClients();
+  }
+
+  /** The packets of client programs have ordinary labels, so the link rule of `standingStill` does not match them. */
+  private deliverPacketsOfClients(): void {
+    const { nodes, simulation } = this;
+    for (let delivered = 0; delivered < DELIVERIES_MAX && simulation.ending === null; delivered++) {
+      const next = this.messages().find(({ from, to }) => !nodes.includes(from) || !nodes.includes(to));
+      if (next === undefined) return;
+      simulation.intervene({ do: 'deliver', message: next.name });
+      this.wait(INSTANT);
+    }
   }
 
   /** Advances simulation time by `time` microseconds, for disks and waiting clients. The nodes' clocks do not move. */

@@ -37,7 +37,7 @@ function ends(line: ActionLine): Selection {
 function ofType(line: ActionLine): { readonly type: string; readonly number?: number } {
   const [type = '', number] = line.word('a message selector such as n1>n2 or all').split('#');
   const types = Object.keys(line.cast.protocol.onMessage);
-  if (!types.includes(type)) throw line.unknown('message', type, types);
+  if (line.cast.protocol.programs === undefined && !types.includes(type)) throw line.unknown('message', type, types);
   if (number === undefined) return { type };
   if (!/^[1-9]\d*$/.test(number)) throw line.before(`expected a positive integer after #, got ${number || 'nothing'}`);
   return { type, number: Number(number) };

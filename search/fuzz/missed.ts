@@ -30,7 +30,8 @@ export class HandlerCoverage {
     );
     return {
       marks: (protocol.marks ?? []).filter((mark) => !marks.has(mark)),
-      handlers: handlers.filter((name) => !this.ran.has(name)),
+      // The handlers of programs belong to splitbrain, not to the user.
+      handlers: protocol.programs === undefined ? handlers.filter((name) => !this.ran.has(name)) : [],
     };
   }
 }

@@ -16,18 +16,22 @@ const KEYS: readonly (readonly [string, string])[] = [
   ['o', 'highlight the causal past and future of the event'],
   ['t', 'presentation mode: large text, fewer panels'],
   ['1 – 9', 'select a node'],
+  ['Esc', 'close this help; clear the selection'],
+  ['?', 'show this help'],
+];
+
+/** The keys that change a run, which work only if the browser can re-run it. */
+const LIVE_KEYS: typeof KEYS = [
   ['c, f, x', 'crash or restart, pause, or isolate the node'],
   ['j, w', 'advance its clock by 1 s; crash it and wipe its disk'],
   ['d, l, b, k', 'deliver, drop, duplicate or delay the message'],
   ['h', 'heal the network'],
   ['a, e', 'send a client request; list pending events'],
-  ['Esc', 'close this help; clear the selection'],
-  ['?', 'show this help'],
 ];
 
 /** The help dialog. It is modal, so it traps focus and restores it on closing. */
 export function Help(): JSX.Element {
-  const { helpOpen } = useRun();
+  const { helpOpen, live } = useRun();
   const dialog = useRef<HTMLDialogElement>(null);
   const open = helpOpen.value;
   useEffect(() => {
@@ -45,7 +49,7 @@ export function Help(): JSX.Element {
         </button>
       </header>
       <dl class="keys">
-        {KEYS.map(([key, does]) => (
+        {[...KEYS, ...(live === null ? [] : LIVE_KEYS)].map(([key, does]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>

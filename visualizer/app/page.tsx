@@ -96,7 +96,8 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
 }
 
 function isReplayable(record: PageRecord): record is LiveRecord {
-  const { repro, own, header, events } = record;
+  const { repro, own, readOnly, header, events } = record;
+  if (readOnly !== undefined) return false;
   return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
 }
 

@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
+import { legible } from '../../checkers/report/legible.js';
 import { formatSeconds } from '../../engine/time.js';
+import { outputLines } from '../../report/model/console-output.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { clockText } from '../canvas/clock-text.js';
@@ -43,6 +45,11 @@ export function EventPanel(): JSX.Element {
               <p class="why-not" data-testid="why-not">
                 <strong>Why not?</strong> {refusal}
               </p>
+            )}
+            {event.output === undefined ? null : (
+              <pre class="event-output" data-testid="event-output">
+                {outputLines(event).map(legible).join('\n')}
+              </pre>
             )}
             {content === undefined || content === null ? null : (
               <div class="event-body">

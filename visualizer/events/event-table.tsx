@@ -1,5 +1,7 @@
 import type { JSX } from 'preact';
+import { legible } from '../../checkers/report/legible.js';
 import { formatSeconds } from '../../engine/time.js';
+import { outputLines } from '../../report/model/console-output.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { goTo } from '../playback/go-to.js';
 import { useRun } from '../app/view-context.js';
@@ -32,6 +34,7 @@ export function EventTable(): JSX.Element {
                 <button type="button" tabIndex={-1} onClick={() => goTo(view, first + index)}>
                   {describeEvent(event)}
                 </button>
+                {outputLines(event).map((line) => ` prints: ${legible(line)}`)}
               </td>
             </tr>
           ))}

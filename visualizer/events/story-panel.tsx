@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { formatSeconds } from '../../engine/time.js';
 import { nodesTogether, type StoryItem, type StoryKind } from '../../report/model/story.js';
@@ -13,6 +13,7 @@ const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonl
   { kind: 'role', says: 'roles', sign: '◆' },
   { kind: 'mark', says: 'marks', sign: '⚑' },
   { kind: 'violation', says: 'violations', sign: '✗' },
+  { kind: 'output', says: 'output', sign: '›' },
 ];
 
 /**
@@ -21,7 +22,7 @@ const KINDS: readonly { readonly kind: StoryKind; readonly says: string; readonl
  */
 const LINES_MAX = 120;
 
-/** The story panel: a chronological summary of faults, role changes, marks and violations. */
+/** The story panel: a chronological summary of faults, role changes, marks, violations and console output. */
 export function StoryPanel(): JSX.Element {
   const { model, player } = useRun();
   const hidden = useSignal<ReadonlySet<StoryKind>>(new Set());
@@ -29,6 +30,8 @@ export function StoryPanel(): JSX.Element {
   const here = useRunComputed(() => items.value.findLastIndex((item) => item.at <= player.cursor.value));
   const start = Math.max(0, Math.min(items.value.length - LINES_MAX, here.value - LINES_MAX / 2));
   const shown = items.value.slice(start, start + LINES_MAX);
+  const hasOutput = useMemo(() => model.story.some(({ kind }) => kind === 'output'), [model]);
+  const isOffered = { published: model.record.about?.published !== undefined, output: hasOutput };
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const box = list.current!;
@@ -47,7 +50,7 @@ export function StoryPanel(): JSX.Element {
       <header class="panel-head">
         <h2 id="story-title">Story</h2>
         <div class="chips" role="group" aria-label="Show">
-          {KINDS.filter(({ kind }) => kind !== 'published' || model.record.about?.published !== undefined).map(
+          {KINDS.filter(({ kind }) => (kind !== 'published' && kind !== 'output') || isOffered[kind]).map(
             ({ kind, says }) => (
               <button
                 type="button"

@@ -62,15 +62,21 @@ export function RunHeader(): JSX.Element {
   );
 }
 
-/** Shows the scenario's summary and the point that the scenario illustrates. */
+/** Shows the scenario's summary, the point that it illustrates, and the reason if the run cannot be changed. */
 export function About(): JSX.Element | null {
   const { model } = useRun();
-  const { about } = model.record;
+  const { about, readOnly } = model.record;
   if (about === undefined) return null;
   return (
     <p class="about">
       {about.summary} {about.teaches === undefined ? null : <strong>{about.teaches}</strong>}
       {about.published === undefined ? null : <Source published={about.published} />}
+      {readOnly === undefined ? null : (
+        <span class="quiet" data-testid="read-only">
+          {' '}
+          {readOnly}
+        </span>
+      )}
     </p>
   );
 }

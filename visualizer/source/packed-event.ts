@@ -38,10 +38,11 @@ export class PackedEvent implements TraceEvent {
   readonly why?: string;
   readonly place?: 'sending' | 'delivery';
   readonly role?: Role;
+  readonly output?: string;
   private readonly own: Plain;
 
   constructor(
-    { id, time, kind, node, cause, peer, msg, name, why, place, role, body }: TraceEvent,
+    { id, time, kind, node, cause, peer, msg, name, why, place, role, output, body }: TraceEvent,
     private readonly contents: EventContents,
     private readonly index: number,
   ) {
@@ -56,6 +57,7 @@ export class PackedEvent implements TraceEvent {
     if (why !== undefined) this.why = why;
     if (place !== undefined) this.place = place;
     if (role !== undefined) this.role = role;
+    if (output !== undefined) this.output = output;
     this.own = body;
   }
 

@@ -51,6 +51,7 @@ export function readRun(data: unknown): RunReading {
     ...(typeof reproduce === 'string' ? { reproduce } : {}),
     ...(typeof data['repro'] === 'string' ? { repro: data['repro'] } : {}),
     ...(typeof data['own'] === 'string' ? { own: data['own'] } : {}),
+    ...(typeof data['readOnly'] === 'string' ? { readOnly: data['readOnly'] } : {}),
     ...readAbout(data['about']),
   };
   return { ok: true, record, notices };
@@ -177,7 +178,7 @@ function readEvent(item: JsonObject): TraceEvent {
   const event: Record<string, unknown> = { ...item };
   event['node'] = typeof item['node'] === 'string' ? item['node'] : null;
   event['cause'] = typeof item['cause'] === 'number' ? item['cause'] : 0;
-  for (const key of ['peer', 'name', 'why'] as const) {
+  for (const key of ['peer', 'name', 'why', 'output'] as const) {
     if (key in event && typeof event[key] !== 'string') delete event[key];
   }
   if ('msg' in event && typeof event['msg'] !== 'number') delete event['msg'];

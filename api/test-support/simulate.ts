@@ -1,0 +1,10 @@
+import { inMacrotask } from '../../runtime/process/macrotask.js';
+import type { Scenario } from '../../scenarios/index.js';
+
+/**
+ * Calls a function that runs a scenario. Only programs need a macrotask. Other scenarios run without yielding to the
+ * event loop, so a test runner's timeout cannot fire between a failure and its report.
+ */
+export async function simulate<T>({ protocol }: Scenario, run: () => T): Promise<T> {
+  return protocol.programs === undefined ? run() : inMacrotask(run);
+}

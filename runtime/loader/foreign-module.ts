@@ -1,0 +1,95 @@
+import { compileFile } from './compile-file.js';
+import { cachedByPath } from './file-cache.js';
+import { library } from './libraries.js';
+import { LoadFailure } from './load-failure.js';
+import { Binding, createNamespace, ModuleRecord } from './module-record.js';
+import { resolveModule } from './resolve-module.js';
+
+export interface ForeignSource {
+  /** Loads the module as `require` would. */
+  load(): unknown;
+  /** The named exports, which must be known before a CommonJS module has run. */
+  names(): ReadonlySet<string>;
+  /** True if any name can be imported, and `__esModule` selects the default export, as in the output of tsc. */
+  readonly isLenient: boolean;
+}
+
+/** A CommonJS, JSON or built-in module, as an ES module sees it. As in Node, named exports are not live. */
+export class ForeignModule extends ModuleRecord {
+  readonly isAsync = false;
+  private loaded: { readonly exports: unknown } | undefined;
+  private readonly bindings = new Map<string | null, Binding>();
+
+  constructor(private readonly source: ForeignSource) {
+    super();
+  }
+
+  execute(): void {
+    this.loaded = { exports: this.source.load() };
+    for (const binding of this.bindings.values()) binding.publish();
+  }
+
+  binding(name: string): Binding | undefined {
+    return name === 'default' || this.source.names().has(name) ? this.bind(name) : undefined;
+  }
+
+  override importedBinding(name: string): Binding | undefined {
+    return this.source.isLenient ? this.bind(name) : this.binding(name);
+  }
+
+  exportedNames(): string[] {
+    return ['default', ...this.source.names()];
+  }
+
+  namespace(): Binding {
+    return this.bind(null);
+  }
+
+  private bind(name: string | null): Binding {
+    let binding = this.bindings.get(name);
+    if (binding === undefined) {
+      let snapshot: { readonly value: unknown } | undefined;
+      binding = new Binding(() => this.loaded && (snapshot ??= { value: this.exported(name, this.loaded.exports) }).value);
+      this.bindings.set(name, binding);
+      binding.publish();
+    }
+    return binding;
+  }
+
+  private exported(name: string | null, exports: unknown): unknown {
+    const fields = Object(exports) as Record<string, unknown>;
+    const { isLenient } = this.source;
+    if (name === null) return createNamespace(this, isLenient ? fields : {});
+    return name !== 'default' || (isLenient && fields['__esModule'] === true) ? fields[name] : exports;
+  }
+}
+
+const lexed = cachedByPath((file) => {
+  const compiled = file.endsWith('.node') ? undefined : compileFile(file);
+  try {
+    if (compiled?.format === 'commonjs') return library('cjs-module-lexer').parse(compiled.text);
+  } catch {
+    // Node too treats a module that the lexer cannot read as one without named exports.
+  }
+  return { exports: [], reexports: [] };
+});
+
+/** Returns the named exports that Node detects in a CommonJS module without running it. */
+export const detectedExports = cachedByPath((file): ReadonlySet<string> => {
+  const names = new Set<string>();
+  // The loop also visits the files that it adds.
+  const files = new Set([file]);
+  for (const one of files) {
+    const { exports, reexports } = lexed(one);
+    for (const name of exports) names.add(name);
+    for (const specifier of reexports) {
+      try {
+        const target = resolveModule(specifier, one, 'require');
+        if (!target.startsWith('node:')) files.add(target);
+      } catch (error) {
+        if (!(error instanceof LoadFailure)) throw error;
+      }
+    }
+  }
+  return names;
+});

@@ -1,0 +1,72 @@
+/** An exported variable, together with the imports that mirror it. */
+export class Binding {
+  private value: unknown;
+  private readonly setters: ((value: unknown) => void)[] = [];
+
+  /** @param read returns the variable, and throws if it has not been initialised yet */
+  constructor(readonly read: () => unknown) {}
+
+  subscribe(set: (value: unknown) => void): void {
+    this.setters.push(set);
+    set(this.value);
+  }
+
+  /** Copies the variable to its imports. */
+  publish(): void {
+    let value: unknown;
+    try {
+      value = this.read();
+    } catch {
+      // The assignment was to an inner variable with the same name, and the exported one does not exist yet.
+      return;
+    }
+    if (Object.is(value, this.value)) return;
+    this.value = value;
+    for (const set of this.setters) set(value);
+  }
+}
+
+/** One process's instance of a module, as an ES module sees it. The fields are those of "Cyclic Module Records". */
+export abstract class ModuleRecord {
+  status: 'linked' | 'evaluating' | 'evaluated' = 'linked';
+  failure: { readonly error: unknown } | null = null;
+  /** The first module of this module's cycle to be visited. The cycle is finished when that module is. */
+  cycleRoot: ModuleRecord = this;
+  /** The module's position among those that had to wait for a top-level `await`, or null if it is not waiting. */
+  asyncOrder: number | null = null;
+  pendingDependencies = 0;
+  readonly asyncParents: ModuleRecord[] = [];
+  /** The callbacks of the `import()` calls that are waiting for this module. */
+  readonly waiters: (() => void)[] = [];
+  readonly dependencies: ModuleRecord[] = [];
+
+  /** True if the module has a top-level `await`. */
+  abstract readonly isAsync: boolean;
+
+  /** Runs the module's body. The result is a promise if `isAsync`. */
+  abstract execute(): unknown;
+
+  /** Returns an export, or undefined if it is missing or ambiguous. */
+  abstract binding(name: string): Binding | undefined;
+
+  /** Returns the export for a named import. That can be more than `export *` sees. */
+  importedBinding(name: string): Binding | undefined {
+    return this.binding(name);
+  }
+
+  /** @param visited the modules that a chain of `export *` has already passed */
+  abstract exportedNames(visited: Set<ModuleRecord>): string[];
+
+  /** Returns the binding for `import * as`. */
+  abstract namespace(): Binding;
+}
+
+/** Creates a module namespace object. Unlike a real one, it has accessors instead of data properties. */
+export function createNamespace(record: ModuleRecord, extra: object = {}): Record<string, unknown> {
+  const namespace = Object.create(null) as Record<string, unknown>;
+  for (const name of [...new Set([...record.exportedNames(new Set()), ...Object.keys(extra)])].sort()) {
+    const get = record.binding(name)?.read ?? (Object.hasOwn(extra, name) ? (): unknown => Reflect.get(extra, name) : undefined);
+    if (get !== undefined) Object.defineProperty(namespace, name, { get, enumerable: true });
+  }
+  return Object.preventExtensions(Object.defineProperty(namespace, Symbol.toStringTag, { value: 'Module' }));
+}

@@ -1,0 +1,73 @@
+import { readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { shownPath } from '../process/call-site.js';
+import { cachedByPath } from './file-cache.js';
+import { LoadFailure, positionAt, syntaxFailure } from './load-failure.js';
+
+/** The fields of a `package.json` that affect loading. */
+export interface Manifest {
+  readonly folder: string;
+  readonly name?: unknown;
+  readonly type?: unknown;
+  readonly main?: unknown;
+  readonly exports?: unknown;
+  readonly imports?: unknown;
+}
+
+export function isTypeScript(path: string): boolean {
+  return /\.[cm]?ts$/.test(path);
+}
+
+export const kindOf = cachedByPath((path): 'file' | 'folder' | undefined => {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats && (stats.isDirectory() ? 'folder' : 'file');
+  } catch {
+    // For example, a parent of the path is a file.
+    return undefined;
+  }
+});
+
+/** Reads a UTF-8 file from the real disk, without its byte order mark. */
+export function readSource(file: string): string {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    const { code = 'EIO' } = error as NodeJS.ErrnoException;
+    throw new LoadFailure(`cannot read ${shownPath(file)} (${code})`, { code, hint: 'check the file and its permissions' });
+  }
+  // UTF-16 starts with a byte order mark, or else with an ASCII character, one of whose bytes is 0.
+  if (/^(fffe|feff|00..|..00)/.test(bytes.toString('hex', 0, 2)))
+    throw syntaxFailure('the file is saved as UTF-16', { file }, 'save it as UTF-8');
+  return bytes.toString().replace(/^\uFEFF/, '');
+}
+
+export function parseJson(file: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    const { message } = error as SyntaxError;
+    const [, what = message, offset] = /^(.*) at position (\d+)/.exec(message) ?? [];
+    throw syntaxFailure(what, offset === undefined ? { file } : positionAt(file, text, Number(offset)));
+  }
+}
+
+/** Returns the `package.json` in a folder, if there is one. */
+export const manifestIn = cachedByPath((folder): Manifest | undefined => {
+  const file = join(folder, 'package.json');
+  return kindOf(file) === 'file' ? { ...(parseJson(file, readSource(file)) as object), folder } : undefined;
+});
+
+/** Returns the `package.json` that governs a file. */
+export function manifestOf(file: string): Manifest | undefined {
+  const folder = dirname(file);
+  if (folder === file || basename(folder) === 'node_modules') return undefined;
+  return manifestIn(folder) ?? manifestOf(folder);
+}
+
+/** Lists the `node_modules` folders that are searched from a folder, innermost first. They need not exist. */
+export const packageFolders: (folder: string) => readonly string[] = cachedByPath((folder) => [
+  ...(basename(folder) === 'node_modules' ? [] : [join(folder, 'node_modules')]),
+  ...(dirname(folder) === folder ? [] : packageFolders(dirname(folder))),
+]);

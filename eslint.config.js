@@ -18,7 +18,11 @@ export const mayImport = {
   engine: { modules: [], packages: ['seedrandom/lib/alea.js', 'immer'] },
   protocols: { modules: ['engine'], packages: [] },
   checkers: { modules: [], types: ['engine'], packages: [] },
-  runtime: { modules: ['engine'], packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase'], node: true },
+  runtime: {
+    modules: ['engine'],
+    packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase', 'acorn', 'cjs-module-lexer', 'jiti'],
+    node: true,
+  },
   scenarios: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
   search: { modules: ['engine', 'protocols', 'checkers', 'scenarios'], packages: ['immer'] },
   report: { modules: sandbox, packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'] },

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { formatValue } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { US_PER_MS, type Micros } from '../engine/time.js';
-import { runMain } from './modules/load-module.js';
+import { forgetFiles } from './loader/file-cache.js';
+import { runMain } from './loader/module-loader.js';
 import { shownPath } from './process/call-site.js';
 import type { BuiltInProgram } from './program.js';
 import type { ProgramsDefinition } from './programs-definition.js';
@@ -55,6 +56,7 @@ export class ProgramTable {
 
   constructor(private readonly definition: ProgramsDefinition) {
     checkFields(definition);
+    forgetFiles();
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.byPattern = entries.map(([pattern, program]) => [pattern, this.startable(program)]);

@@ -1,12 +1,13 @@
+import type { Token } from 'acorn';
 import { library } from './libraries.js';
 import { syntaxFailure, type LoadFailure } from './load-failure.js';
+import { Edits } from './syntax-tree.js';
 
 /** Sucrase drops namespaces together with their values, and leaves decorators in place. */
 const NEEDS_BABEL = /^\s*(export\s+)?(namespace|module)\s+[\w$.]+\s*\{|(^|[(,{])\s*@[\w$.]+(\(|\s*$|\s+[\w$#])/m;
 const COMMENTS = /\/\*[^]*?\*\/|^\s*\/\/.*/gm;
 /** The plugins with which jiti would also convert the module to CommonJS. */
 const MODULE_PLUGINS = /modules-commonjs|import-meta|export-namespace/;
-const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
 interface ParseError extends Error {
   readonly loc?: { readonly line: number; readonly column: number };
@@ -21,14 +22,13 @@ interface ParseError extends Error {
 export function stripTypes(file: string, text: string, isModule: boolean): string {
   if (NEEDS_BABEL.test(text.replace(COMMENTS, ''))) return stripWithBabel(file, text);
   try {
-    const { code, sourceMap } = library('sucrase').transform(text, {
+    const { code } = library('sucrase').transform(text, {
       transforms: ['typescript'],
       disableESTransforms: true,
       injectCreateRequireForImportRequire: isModule,
       filePath: file,
-      sourceMapOptions: { compiledFilename: file },
     });
-    return restoreColumns(code, text, sourceMap!.mappings);
+    return restoreColumns(code, text);
   } catch (error) {
     throw failure(file, error as ParseError, 0);
   }
@@ -39,7 +39,8 @@ function stripWithBabel(file: string, source: string): string {
   const babel = {
     filename: file,
     highlightCode: false,
-    wrapPluginVisitorMethod: (plugin: string, _: string, visit: unknown) => (MODULE_PLUGINS.test(plugin) ? () => {} : visit),
+    wrapPluginVisitorMethod: (plugin: string, _: string, visit: unknown) =>
+      MODULE_PLUGINS.test(plugin) ? () => {} : visit,
   };
   const output = transform({ source, filename: file, ts: true, retainLines: true, babel });
   if (output.error !== undefined) throw failure(file, output.error as ParseError, 1);
@@ -48,41 +49,35 @@ function stripWithBabel(file: string, source: string): string {
 
 function failure(file: string, { message, loc }: ParseError, columnShift: number): LoadFailure {
   const what = message.slice(message.includes(file) ? message.indexOf(file) + file.length + 2 : 0).split('\n', 1)[0]!;
-  return syntaxFailure(what.replace(/\.? \(\d+:\d+\):?$/, ''), { file, line: loc?.line, column: loc && loc.column + columnShift });
+  return syntaxFailure(what.replace(/\.? \(\d+:\d+\):?$/, ''), {
+    file,
+    line: loc?.line,
+    column: loc && loc.column + columnShift,
+  });
 }
 
-/** Inserts spaces where types were removed, so that stack traces have the columns of the source without a source map. */
-function restoreColumns(code: string, source: string, mappings: string): string {
+/**
+ * Inserts spaces where types were removed, so that stack traces have the columns of the source without a source map.
+ * Each token is looked up in its source line. Spaces go only before names and keywords, where they change nothing.
+ */
+function restoreColumns(code: string, source: string): string {
   const sourceLines = source.split('\n');
-  const segmentsByLine = mappings.split(';');
-  let sourceColumn = 0;
-  const restore = (line: string, index: number): string => {
-    let [restored, copied, column] = ['', 0, 0];
-    for (const segment of segmentsByLine[index]?.split(',') ?? []) {
-      const [columnStep = 0, , , sourceColumnStep = 0] = decodeSegment(segment);
-      column += columnStep;
-      sourceColumn += sourceColumnStep;
-      // A removed or rewritten token has a segment too.
-      if (column >= line.length || line[column] !== sourceLines[index]?.[sourceColumn]) continue;
-      restored = (restored + line.slice(copied, column)).padEnd(sourceColumn);
-      copied = column;
-    }
-    return restored + line.slice(copied);
+  const edits = new Edits(code);
+  let [line, searchFrom, added] = [0, 0, 0];
+  const onToken = ({ start, end, loc, type }: Token): void => {
+    const { line: tokenLine, column } = loc!.start;
+    if (tokenLine !== line) [line, searchFrom, added] = [tokenLine, 0, 0];
+    const found = sourceLines[line - 1]?.indexOf(code.slice(start, end), Math.max(searchFrom, column + added)) ?? -1;
+    if (found < 0) return;
+    searchFrom = found + end - start;
+    if (found === column + added || (type.label !== 'name' && type.keyword === undefined)) return;
+    edits.insert(start, ' '.repeat(found - column - added));
+    added = found - column;
   };
-  return code.split('\n').map(restore).join('\n');
-}
-
-/** Decodes the Base64 variable-length quantities of one source map segment. */
-function decodeSegment(segment: string): number[] {
-  const numbers: number[] = [];
-  let [value, shift] = [0, 0];
-  for (const character of segment) {
-    const digit = BASE64.indexOf(character);
-    value |= (digit & 31) << shift;
-    shift += 5;
-    if (digit >= 32) continue;
-    numbers.push(value & 1 ? -(value >>> 1) : value >>> 1);
-    [value, shift] = [0, 0];
+  try {
+    library('acorn').parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true, onToken });
+  } catch {
+    // The rest keeps its shifted columns. If the code is also invalid as CommonJS, compiling it reports the error.
   }
-  return numbers;
+  return edits.apply();
 }

@@ -28,7 +28,7 @@ export async function callClient(
     outcome = { type: 'ok', result: toPlain(result, `the result of ${request}`) };
   } catch (error) {
     // No network failure raises this error. As an unknown outcome, a typo in the client would go unnoticed.
-    if (error instanceof ReferenceError) throw error;
+    if (error instanceof ReferenceError || process.abortIfFatal(error)) throw error;
     const isDefinite = (error as { readonly definite?: unknown } | null)?.definite === true;
     outcome = { type: isDefinite ? 'fail' : 'info', error: errorText(error) };
   }

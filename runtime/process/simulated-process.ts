@@ -47,6 +47,7 @@ export class SimulatedProcess {
   private generator: (() => number) | null = null;
   private readonly locals = new Map<object, unknown>();
   private readonly cleanups = new Set<() => void>();
+  private readonly fatalErrors = new WeakMap<object, () => UsageError>();
   private readonly completions: (() => void)[] = [];
   private immediates: Immediate[] = [];
   private slowIteration: Timeout | null = null;
@@ -124,7 +125,7 @@ export class SimulatedProcess {
 
   /** Handles an exception that no `catch` has caught. */
   uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection' = 'uncaughtException'): void {
-    if (this.end !== null) return;
+    if (this.end !== null || this.abortIfFatal(error)) return;
     try {
       if (this.offerError?.(error, origin) !== true) this.end ??= { kind: 'exception', error };
     } catch (thrown) {
@@ -139,15 +140,33 @@ export class SimulatedProcess {
    * @returns the error for the caller to throw
    */
   refuse(what: string, advice: string): UsageError {
+    return this.abort(this.refusal(what, advice));
+  }
+
+  /** Creates the error of `refuse`, without ending the run. */
+  refusal(what: string, advice: string): UsageError {
     const site = callSite();
     const message = `${site === undefined ? '' : `${site}: `}${this.host.name} uses ${what}, which cannot be simulated`;
-    return this.abort(new UsageError('not-simulated', message, advice));
+    return new UsageError('not-simulated', message, advice);
   }
 
   /** Ends the run with an error in the user's input, such as a file that does not exist. */
   abort(error: UsageError): UsageError {
     this.end ??= { kind: 'refusal', error };
     return error;
+  }
+
+  /** Marks an error that the program may catch, such as a missing module. Uncaught, it ends the run as `abort` does. */
+  abortIfUncaught(error: unknown, describe: () => UsageError): void {
+    if (error instanceof Error) this.fatalErrors.set(error, describe);
+  }
+
+  /** Ends the run and returns true if `abortIfUncaught` has marked the error, or its cause. */
+  abortIfFatal(error: unknown): boolean {
+    if (!(error instanceof Error)) return false;
+    const describe = this.fatalErrors.get(error) ?? this.fatalErrors.get(error.cause as object);
+    if (describe !== undefined) this.abort(describe());
+    return describe !== undefined;
   }
 
   /** Runs `callback`, and then everything that follows from it without any time passing. */

@@ -14,7 +14,7 @@ export * from '../search/index.js';
  * Builds the causal chain of a violation: the relevant messages, the steps that sent them, client operations and
  * faults.
  */
-export function chainOf(
+export async function chainOf(
   scenario: Scenario,
   repro: Repro,
   options: Pick<RunOptions, 'host'> = {},

@@ -6,6 +6,7 @@ import { DETERMINISM } from '../../search/fuzz/determinism.js';
 import type { Repro } from '../../search/index.js';
 import { checkArgument, rules } from '../check-options.js';
 import { SHRINK_RUNS } from '../defaults.js';
+import { programFiles } from '../loading/program-files.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import { readReproFile } from './repro-files.js';
 import { noFailure, ignoreRunaway, reproHost, shrinkOnWorkers } from './shrink.js';
@@ -53,7 +54,9 @@ export function explainBriefly(file: string, options: TaskOptions): Promise<Expl
     const repro = await readReproFile(file);
     // A determinism failure means that the execution modes gave different results, so no single event explains it.
     if (repro.property === DETERMINISM) return null;
-    return explainRepro(file, repro, QUICK_EVENTS, task).catch(ignoreRunaway);
+    // Even a short run of programs is slow, because it starts their processes.
+    const hasPrograms = repro.file !== undefined && (await programFiles(repro.file, task.executor)).length > 0;
+    return explainRepro(file, repro, hasPrograms ? 0 : QUICK_EVENTS, task).catch(ignoreRunaway);
   });
 }
 

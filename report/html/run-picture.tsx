@@ -13,6 +13,7 @@ const GUTTER = 70;
 const RIGHT = WIDTH - 16;
 const LANE = 46;
 const TOP = 64;
+const LEGEND_ROW = 18;
 /**
  * The maximum number of messages to draw, since more would make the diagram unreadable. Heartbeats are omitted first.
  */
@@ -42,8 +43,9 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
   };
   const { scenario, seed } = model.record.header;
   const title = `${scenario}, seed ${seed}, ${formatDuration(from)} to ${formatDuration(until)}`;
+  const legend = legendLayout(model.messages.types);
   return pictureText(
-    <Picture title={title} width={WIDTH} height={bottom + 46}>
+    <Picture title={title} width={WIDTH} height={bottom + 46 + (legend.at(-1)?.down ?? 0)}>
       <Label x={8} y={18} bold>
         {title}
       </Label>
@@ -54,7 +56,7 @@ export function runPicture(model: RunModel, stretch: Stretch): string {
       {names.map((name) => laneOf(places, name))}
       {legsIn(places).map((leg) => messageOf(places, leg))}
       {names.map((name) => leadersOf(places, name))}
-      {legendOf(model.messages.types, bottom + 34)}
+      {legend.map(({ type, left, down }) => legendEntry(model.messages.types, type, left, bottom + 34 + down))}
     </Picture>,
   );
 }
@@ -153,20 +155,27 @@ function messageOf({ model, x, y }: Layout, leg: MessageLeg): JSX.Element {
   );
 }
 
-function legendOf(types: readonly string[], y: number): JSX.Element[] {
-  let next = GUTTER;
+/** Arranges the legend in rows. One row is not enough for labels such as `200 POST /orders/:id`. */
+function legendLayout(types: readonly string[]): { type: string; left: number; down: number }[] {
+  let [next, down] = [GUTTER, 0];
   return types.slice(0, INK.messages.length).map((type) => {
+    const width = 23 + type.length * 7;
+    if (next > GUTTER && next + width > WIDTH) [next, down] = [GUTTER, down + LEGEND_ROW];
     const left = next;
-    next += 40 + type.length * 7;
-    return (
-      <>
-        <path d={`M${left} ${y - 4}h18`} stroke={colourOf(types, type)} stroke-width="3" />
-        <Label x={left + 23} y={y}>
-          {type}
-        </Label>
-      </>
-    );
+    next += width + 17;
+    return { type, left, down };
   });
+}
+
+function legendEntry(types: readonly string[], type: string, left: number, y: number): JSX.Element {
+  return (
+    <>
+      <path d={`M${left} ${y - 4}h18`} stroke={colourOf(types, type)} stroke-width="3" />
+      <Label x={left + 23} y={y}>
+        {type}
+      </Label>
+    </>
+  );
 }
 
 function colourOf(types: readonly string[], type: string): string {

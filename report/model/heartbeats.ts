@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../engine/index.js';
+import { isSocketPacket } from '../../search/explain/programs/packet-in-words.js';
 import type { MessageLeg, Messages } from './messages.js';
 
 /**
@@ -6,9 +7,12 @@ import type { MessageLeg, Messages } from './messages.js';
  * that matter. A message counts as a heartbeat if it meets two conditions. First, it was sent by a timer handler that
  * neither changed the sender's role nor recorded a mark. Second, it changed neither the role nor the durable state of
  * its receiver. A reply to a heartbeat also counts as a heartbeat if it is equally uneventful.
+ *
+ * The effect of a program's packet is not visible in the trace, so such a packet never counts as a heartbeat.
  */
 export class Heartbeats {
   private readonly known = new Map<MessageLeg, boolean>();
+  private hasPrograms: boolean | undefined;
 
   constructor(
     private readonly events: readonly TraceEvent[],
@@ -18,6 +22,9 @@ export class Heartbeats {
   ) {}
 
   has(leg: MessageLeg): boolean {
+    // One message decides this for the whole run, because message contents are parsed on demand.
+    if ((this.hasPrograms ??= isSocketPacket(this.events[this.messages.sends.get(leg.msg) ?? leg.sentAt]!.body)))
+      return false;
     const known = this.known.get(leg);
     if (known !== undefined) return known;
     // Store a provisional answer first, to prevent infinite recursion if a corrupt trace contains a cycle of replies.

@@ -79,8 +79,11 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
         else if (embedded !== null && !embedded.ok) content.value = embedded;
         else if (embedded !== null && (address === null || isSameRun(address.repro, embedded.record)))
           showRun(embedded.record, embedded.notices, address);
-        else if (address !== null) showRun(await engine.call('open', address.repro), [], address);
-        else await showCatalogue();
+        else if (address === null) await showCatalogue();
+        else {
+          if (embedded !== null) rejectIfReadOnly(address.repro, embedded.record);
+          showRun(await engine.call('open', address.repro), [], address);
+        }
       });
     },
     read: (file) =>
@@ -99,6 +102,12 @@ function isReplayable(record: PageRecord): record is LiveRecord {
   const { repro, own, readOnly, header, events } = record;
   if (readOnly !== undefined) return false;
   return repro !== undefined && (header.file === undefined || own !== undefined) && events.length <= LIVE_EVENTS_MAX;
+}
+
+/** Throws if the repro in the URL asks for another run of an embedded scenario that the browser cannot run. */
+function rejectIfReadOnly(text: string, { header, readOnly }: PageRecord): void {
+  const { scenario } = JSON.parse(text) as { readonly scenario: string };
+  if (readOnly !== undefined && scenario === header.scenario) throw new Error(readOnly);
 }
 
 /** True if the repro in the URL describes the run that is already embedded in the page. */

@@ -1,3 +1,4 @@
+import { shorten } from '../../engine/content/format-plain.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { firstAbove } from '../../report/model/interval-index.js';
@@ -18,6 +19,8 @@ const LOST_MAX = 1_500;
 const TICKS_EVENTS_MAX = 6_000;
 /** A message line that is narrower than this, in pixels, has no label, because near-vertical labels would overlap. */
 const LABELLED_WIDTH_MIN = 24;
+/** A label that is too long for its line is shortened, but not to fewer characters than this. */
+const LABEL_CHARACTERS_MIN = 14;
 /**
  * The maximum number of flags (the symbols for protocol marks) in view. If there are more, none are drawn, because they
  * would hide the diagram. The story panel still lists every mark.
@@ -217,8 +220,10 @@ function drawLegNames(
     const segment = legSegment(geometry, axis, leg);
     if (segment === undefined) continue;
     const length = Math.hypot(segment.x1 - segment.x0, segment.y1 - segment.y0);
-    const width = widthOf(context, leg.type);
-    if (length < width + 40 || Math.abs(segment.x1 - segment.x0) < LABELLED_WIDTH_MIN) continue;
+    const fitting = Math.floor((leg.type.length * (length - 40)) / widthOf(context, leg.type));
+    if (fitting < Math.min(leg.type.length, LABEL_CHARACTERS_MIN)) continue;
+    if (Math.abs(segment.x1 - segment.x0) < LABELLED_WIDTH_MIN) continue;
+    const label = shorten(leg.type, fitting);
     const middle = {
       x: segment.x0 + (segment.x1 - segment.x0) * 0.42,
       y: segment.y0 + (segment.y1 - segment.y0) * 0.42,
@@ -228,9 +233,9 @@ function drawLegNames(
     context.rotate(Math.atan2(segment.y1 - segment.y0, segment.x1 - segment.x0));
     context.lineWidth = 4;
     context.strokeStyle = theme['--panel'];
-    context.strokeText(leg.type, 0, 0);
+    context.strokeText(label, 0, 0);
     context.fillStyle = theme['--ink'];
-    context.fillText(leg.type, 0, 0);
+    context.fillText(label, 0, 0);
     context.restore();
   }
 }

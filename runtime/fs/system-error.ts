@@ -1,0 +1,48 @@
+/** The Linux error number and libuv's description of each error that the file system reports. */
+const ERRORS = {
+  EPERM: [1, 'operation not permitted'],
+  ENOENT: [2, 'no such file or directory'],
+  EIO: [5, 'i/o error'],
+  EBADF: [9, 'bad file descriptor'],
+  EACCES: [13, 'permission denied'],
+  EBUSY: [16, 'resource busy or locked'],
+  EEXIST: [17, 'file already exists'],
+  ENOTDIR: [20, 'not a directory'],
+  EISDIR: [21, 'illegal operation on a directory'],
+  EINVAL: [22, 'invalid argument'],
+  EMFILE: [24, 'too many open files'],
+  ENOSPC: [28, 'no space left on device'],
+  ENAMETOOLONG: [36, 'name too long'],
+  ENOTEMPTY: [39, 'directory not empty'],
+  ELOOP: [40, 'too many symbolic links encountered'],
+} as const;
+
+type ErrorCode = keyof typeof ERRORS;
+
+/** The failure of a system call, before `systemCall` has added the call's name and paths. */
+export class Errno extends Error {
+  constructor(readonly code: ErrorCode) {
+    super(code);
+  }
+}
+
+/** Creates an error with the message and the fields that Node gives it. */
+export function systemError(code: ErrorCode, syscall: string, path?: string, dest?: string): NodeJS.ErrnoException {
+  const [number, description] = ERRORS[code];
+  const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
+  return Object.assign(
+    new Error(`${code}: ${description}, ${syscall}${paths}`),
+    { errno: -number, code, syscall },
+    path !== undefined && { path },
+    dest !== undefined && { dest },
+  );
+}
+
+/** Runs the body of a system call, and turns an `Errno` into the error that the program sees. */
+export function systemCall<T>(syscall: string, body: () => T, path?: string, dest?: string): T {
+  try {
+    return body();
+  } catch (error) {
+    throw error instanceof Errno ? systemError(error.code, syscall, path, dest) : error;
+  }
+}

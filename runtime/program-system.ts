@@ -6,10 +6,12 @@ import type {
   ClientCall,
   Cluster,
   CrashScope,
+  DiskDamage,
   Machine,
   OperatingSystem,
   Packet,
 } from '../engine/programs/operating-system.js';
+import { FileSystem } from './fs/file-system.js';
 import { enterSimulatedWorld } from './globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './host.js';
 import { NETWORK_DEVICES } from './net/devices.js';
@@ -133,6 +135,10 @@ export class ProgramSystem implements OperatingSystem {
 
   wiped(node: Machine): void {
     for (const device of this.hostOf(node).devices) device.wiped?.();
+  }
+
+  damage(node: Machine, how: DiskDamage, file: string | undefined): string | null {
+    return this.hostOf(node).device(FileSystem).damage(how, file);
   }
 
   private spawn(machine: Machine, program: BuiltInProgram): SimulatedProcess {

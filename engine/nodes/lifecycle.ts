@@ -330,7 +330,10 @@ export class Lifecycle {
     const { kernel } = this;
     const state = this.nodes.disks[node];
     if (state === undefined) return false;
-    const what = state.disk.spoil(how, noticed, this.draw(node), field);
+    const what =
+      kernel.programs === null
+        ? state.disk.spoil(how, noticed, this.draw(node), field)
+        : kernel.programs.damage(node, how, field);
     if (!this.nodes.isUp(node)) this.nodes.durables[node] = state.disk.content;
     kernel.recorder.recordDisk(node, cause, how, what ?? 'nothing there to damage');
     return what !== null;

@@ -12,6 +12,9 @@ export const ANY_MESSAGE = '*';
  */
 export type CrashScope = 'process' | 'machine';
 
+/** The disk faults that change stored data. */
+export type DiskDamage = 'corrupt' | 'misdirected' | 'unreadable';
+
 /** A message between machines. Its `type` is the label that faults target and that traces show. */
 export type Packet = { readonly type: string } & Readonly<Record<string, Plain>>;
 
@@ -98,6 +101,8 @@ export interface OperatingSystem {
   dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void;
   crashed(node: Machine, scope: CrashScope): void;
   wiped(node: Machine): void;
+  /** Damages a file, or the one that `file` names. Returns the damaged location, or null if there is no such file. */
+  damage(node: Machine, how: DiskDamage, file: string | undefined): string | null;
 }
 
 /** The part of a protocol that `definePrograms` adds. */

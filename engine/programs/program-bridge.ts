@@ -8,6 +8,7 @@ import type {
   ClientCall,
   Cluster,
   CrashScope,
+  DiskDamage,
   Machine,
   OperatingSystem,
   Packet,
@@ -72,6 +73,10 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
     this.system.wiped(this.machineAt(node));
   }
 
+  damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null {
+    return this.system.damage(this.machineAt(node), how, file);
+  }
+
   dropped(packet: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void {
     this.causedBy(event, () =>
       this.system.dropped(packet as Packet, this.machineAt(from), this.machineAt(to), isReceiverDown),
@@ -119,6 +124,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   private cluster(): Cluster {
     const { kernel } = this;
     const { nodes, clientNames } = kernel;
+    const { protocol, disk } = kernel.config;
     const indexOf = (name: string): number => {
       const client = clientNames.indexOf(name);
       return client < 0 ? nodes.index(name) : nodes.count + client;
@@ -126,7 +132,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
     return {
       nodes: nodes.ids,
       isTraced: kernel.trace !== null,
-      disk: kernel.config.disk,
+      disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,
       tracksCode: kernel.config.host?.codeReporter !== undefined,
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       now: () => kernel.now,

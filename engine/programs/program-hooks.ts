@@ -1,6 +1,6 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { Plain } from '../protocol/shape.js';
-import type { ClientCall, CrashScope } from './operating-system.js';
+import type { ClientCall, CrashScope, DiskDamage } from './operating-system.js';
 
 /** The notifications that the engine's components give in a run of programs. `ProgramBridge` implements them. */
 export interface ProgramHooks {
@@ -8,6 +8,7 @@ export interface ProgramHooks {
   crashScope(node: Endpoint): CrashScope;
   crashed(node: Endpoint, scope: CrashScope, event: EventId): void;
   wiped(node: Endpoint): void;
+  damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null;
   dropped(packet: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void;
   /** Runs a client's function in place of sending a request. */
   call(client: Endpoint, call: ClientCall, event: EventId): void;

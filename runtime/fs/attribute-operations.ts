@@ -40,7 +40,7 @@ function onPath(syscall: string, action: Action, followsLast = true) {
   return function* ({ paths, process }: Descriptors, given: unknown, ...args: unknown[]): Task<unknown> {
     const path = toPath(given);
     const apply = action(...args);
-    yield 'call';
+    yield 'other';
     const mayBeMissing = action === stat && toOptions(args[0]).throwIfNoEntry === false;
     if (mayBeMissing && paths.probe(path, followsLast) === undefined) return undefined;
     return systemCall(syscall, () => apply(paths.find(path, followsLast).inode, process.wallMs()), path);
@@ -51,7 +51,7 @@ function onDescriptor(syscall: string, action: Action) {
   return function* (files: Descriptors, descriptor: unknown, ...args: unknown[]): Task<unknown> {
     const fd = toDescriptor(descriptor);
     const apply = action(...args);
-    yield 'call';
+    yield 'other';
     return systemCall(syscall, () => apply(files.get(fd).inode, files.process.wallMs()));
   };
 }

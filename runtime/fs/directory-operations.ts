@@ -16,13 +16,13 @@ const TEMPORARY_LENGTH = 6;
 /** Makes one system call on a path. */
 function* call<T>(syscall: string, given: unknown, body: (path: string) => T): Task<T> {
   const path = toPath(given);
-  yield 'call';
+  yield 'other';
   return systemCall(syscall, () => body(path), path);
 }
 
 function* callOnPair(syscall: 'rename' | 'link' | 'symlink', paths: PathCalls, first: unknown, second: unknown): Task {
   const [from, to] = [toPath(first), toPath(second)];
-  yield 'call';
+  yield 'other';
   systemCall(syscall, () => paths[syscall](from, to), from, to);
 }
 

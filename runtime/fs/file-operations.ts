@@ -33,7 +33,7 @@ interface Range {
 
 function* open(files: Descriptors, path: unknown, flags?: unknown, mode?: unknown): Task<number> {
   const checked = [toPath(path), toFlags(flags ?? 'r'), toMode(mode ?? 0o666)] as const;
-  yield 'call';
+  yield 'open';
   return systemCall('open', () => files.open(...checked), checked[0]);
 }
 
@@ -85,14 +85,14 @@ function* fsync(files: Descriptors, descriptor: unknown): Task {
     yield waitFor(files, fd);
     throw error;
   }
-  yield 'sync';
+  yield 'fsync';
   endSync();
 }
 
 function* ftruncate(files: Descriptors, descriptor: unknown, length: unknown = 0): Task {
   const fd = toDescriptor(descriptor);
   const size = toSize(length);
-  yield 'call';
+  yield 'other';
   systemCall('ftruncate', () => files.truncate(fd, size));
 }
 
@@ -104,7 +104,7 @@ function* truncate(files: Descriptors, path: unknown, length: unknown = 0): Task
 function* readFile(files: Descriptors, file: unknown, given?: unknown): Task<string | Buffer> {
   const options = toOptions(given);
   return yield* withFile(files, file, options, function* (fd) {
-    yield waitFor(files, fd);
+    yield waitFor(files, fd, 'read');
     throwIfAborted(options);
     const bytes = Buffer.from(systemCall('read', () => files.read(fd, Infinity, null)));
     return options.encoding && options.encoding !== 'buffer' ? bytes.toString(options.encoding) : bytes;
@@ -128,7 +128,7 @@ function* appendFile(files: Descriptors, file: unknown, data: unknown, given?: u
 function* copyFile(files: Descriptors, src: unknown, dest: unknown, mode?: unknown): Task {
   const [from, to] = [toPath(src, 'src'), toPath(dest, 'dest')];
   const flags = toFlags(toInteger(mode ?? 0, 'mode', 0, 7) & constants.COPYFILE_EXCL ? 'wx' : 'w');
-  yield 'call';
+  yield 'other';
   const copy = (): void => {
     const { inode } = files.paths.find(from);
     if (files.paths.probe(to) === inode && flags === toFlags('w'))
@@ -162,14 +162,14 @@ export const FILE_OPERATIONS = {
   copyFile,
 };
 
-function waitFor(files: Descriptors, fd: number): Wait {
-  return files.isDevice(fd) ? 'device' : 'call';
+function waitFor(files: Descriptors, fd: number, call: Wait = 'other'): Wait {
+  return files.isDevice(fd) ? 'device' : call;
 }
 
 /** Runs a task on a descriptor, or on a path that it opens and closes. */
 function* withFile<T>(files: Descriptors, file: unknown, options: Options, use: (fd: number) => Task<T>): Task<T> {
   if (options.signal?.aborted === true) {
-    yield 'call';
+    yield 'other';
     throwIfAborted(options);
   }
   if (typeof file === 'number') return yield* use(toDescriptor(file));
@@ -182,7 +182,7 @@ function* withFile<T>(files: Descriptors, file: unknown, options: Options, use: 
 }
 
 function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position: number | null): Task {
-  yield waitFor(files, fd);
+  yield waitFor(files, fd, 'write');
   systemCall('write', () => files.write(fd, bytes, position));
   if (files.syncsWrites(fd)) yield* fsync(files, fd);
 }

@@ -6,8 +6,8 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 const CALL_TIME = { min: 50, spread: 200 };
 const SYNC_TIME = { min: US_PER_MS, spread: 4 * US_PER_MS };
 
-/** The reason for a wait: a `call` on the thread pool, a `sync` of the disk, or a `device`, which takes no time. */
-export type Wait = 'call' | 'sync' | 'device';
+/** The system call that a task waits for. A call on a `device`, such as standard output, takes no time. */
+export type Wait = 'open' | 'read' | 'write' | 'fsync' | 'other' | 'device';
 
 /**
  * An operation of `node:fs`, written once for its synchronous, callback and promise forms. It checks its arguments, and
@@ -22,15 +22,19 @@ export function runNow<T>(task: Task<T>): T {
   }
 }
 
-/** Runs a task in virtual time. An invalid argument is thrown at once, as in Node. */
+/**
+ * Runs a task in virtual time. An invalid argument is thrown at once, as in Node.
+ * @param describe names each system call for explanations
+ */
 export function runLater<T>(
   process: SimulatedProcess,
   task: Task<T>,
+  describe: (wait: Wait) => string,
   succeed: (result: T) => void,
   fail: (error: unknown) => void,
 ): void {
   const schedule = (wait: Wait): void => {
-    if (wait !== 'device') return void process.after(duration(process, wait), resume);
+    if (wait !== 'device') return void process.after(duration(process, wait), resume, describe(wait));
     const scope = captureScope();
     process.soon(() => scope.runInAsyncScope(resume));
   };
@@ -47,12 +51,9 @@ export function runLater<T>(
   schedule(task.next().value as Wait);
 }
 
-export function runAsPromise<T>(process: SimulatedProcess, task: Task<T>): Promise<T> {
-  return new Promise((resolve, reject) => runLater(process, task, resolve, reject));
-}
-
 /** With default choices all calls take equally long, so they complete in the order in which they were started. */
-function duration({ host: { machine } }: SimulatedProcess, wait: 'call' | 'sync'): Micros {
-  const { min, spread } = wait === 'sync' ? SYNC_TIME : CALL_TIME;
-  return (wait === 'sync' ? machine.syncTime() : null) ?? min + Math.floor(machine.draw(`fs.${wait}-time`) * spread);
+function duration({ host: { machine } }: SimulatedProcess, wait: Wait): Micros {
+  const draw = (label: string, { min, spread }: typeof CALL_TIME): Micros =>
+    min + Math.floor(machine.draw(label) * spread);
+  return wait === 'fsync' ? (machine.syncTime() ?? draw('fs.sync-time', SYNC_TIME)) : draw('fs.call-time', CALL_TIME);
 }

@@ -15,6 +15,8 @@ const ACCESS_MODE = O_WRONLY | O_RDWR;
 
 interface OpenFile {
   readonly inode: Inode;
+  /** The path by which the file was opened. */
+  readonly path?: string;
   readonly flags: number;
   position: number;
 }
@@ -45,7 +47,7 @@ export class Descriptors {
     if (inode instanceof RegularFile && flags & constants.O_TRUNC) this.resize(inode, 0);
     else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
       this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
-    table[fd] = { inode, flags, position: 0 };
+    table[fd] = { inode, path, flags, position: 0 };
     return fd;
   }
 
@@ -58,6 +60,10 @@ export class Descriptors {
     const open = this.table[fd];
     if (open === undefined) throw new Errno('EBADF');
     return open;
+  }
+
+  pathOf(fd: number): string | undefined {
+    return this.table[fd]?.path;
   }
 
   /** True for standard output and the other devices, whose operations take no time. */

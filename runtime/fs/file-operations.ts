@@ -14,6 +14,7 @@ import {
   type Options,
 } from './arguments.js';
 import type { Descriptors } from './descriptors.js';
+import { RegularFile } from './regular-file.js';
 import { systemCall } from './system-error.js';
 import type { Task, Wait } from './task.js';
 
@@ -127,15 +128,14 @@ function* appendFile(files: Descriptors, file: unknown, data: unknown, given?: u
 
 function* copyFile(files: Descriptors, src: unknown, dest: unknown, mode?: unknown): Task {
   const [from, to] = [toPath(src, 'src'), toPath(dest, 'dest')];
-  const flags = toFlags(toInteger(mode ?? 0, 'mode', 0, 7) & constants.COPYFILE_EXCL ? 'wx' : 'w');
+  const isExclusive = (toInteger(mode ?? 0, 'mode', 0, 7) & constants.COPYFILE_EXCL) !== 0;
   yield 'other';
   const copy = (): void => {
     const { inode } = files.paths.find(from);
-    if (files.paths.probe(to) === inode && flags === toFlags('w'))
-      return void files.close(files.open(to, toFlags('r+'), 0));
+    if (files.paths.probe(to) === inode && inode instanceof RegularFile && !isExclusive) return;
     const fds = [files.open(from, constants.O_RDONLY, 0)];
     try {
-      fds.push(files.open(to, flags, inode.permissions));
+      fds.push(files.open(to, toFlags(isExclusive ? 'wx' : 'w'), inode.permissions));
       files.write(fds[1]!, files.read(fds[0]!, Infinity, null), null);
       files.get(fds[1]!).inode.permissions = inode.permissions;
     } finally {

@@ -6,10 +6,9 @@ import { invalidType, toOptions, toPath } from './arguments.js';
 import { Dir } from './dir.js';
 import { FileHandle, isChunked } from './file-handle.js';
 import type { Transfer } from './file-operations.js';
-import { createTask, descriptors, operations, promised, TRANSFERS } from './operations.js';
+import { descriptors, operations, perform, promised, start, TRANSFERS } from './operations.js';
 import { Dirent, Stats } from './stats.js';
 import { fileStreams, type FileStreams } from './streams.js';
-import { runLater, runNow } from './task.js';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -41,10 +40,7 @@ function fsModule(process: SimulatedProcess): object {
   const fs: Record<string, unknown> = {};
   for (const name of Object.keys(operations())) {
     fs[name] = callbackForm(process, name);
-    fs[`${name}Sync`] = (...args: unknown[]) => {
-      const result = runNow(createTask(process, name, args));
-      return name in TRANSFERS ? (result as Transfer)[0] : result;
-    };
+    fs[`${name}Sync`] = (...args: unknown[]) => perform(process, name, args);
   }
   for (const name of ['realpath', 'realpathSync']) Object.assign(fs[name] as object, { native: fs[name] });
   const streams = fileStreams(fs);
@@ -74,7 +70,7 @@ function callbackForm(process: SimulatedProcess, name: string): AnyFunction {
       if (isTransfer) return callback(null, ...(result as Transfer));
       return result === undefined ? callback(null) : callback(null, result);
     };
-    runLater(process, createTask(process, name, args), succeed, callback);
+    start(process, name, args, succeed, callback);
   };
   if (!isTransfer) return form;
   return Object.assign(form, { [promisify.custom]: (...args: unknown[]) => promised(process, name, args) });
@@ -94,8 +90,12 @@ function existenceChecks(process: SimulatedProcess): object {
   };
   const exists = (path: unknown, callback: unknown): void => {
     if (typeof callback !== 'function') throw invalidType('cb', 'of type function', callback);
-    const answer = (): unknown => (callback as AnyFunction)(existsSync(path));
-    runLater(process, createTask(process, 'access', ['/']), answer, answer);
+    const answer = (isFound: boolean) => (): unknown => (callback as AnyFunction)(isFound);
+    try {
+      start(process, 'access', [path], answer(true), answer(false));
+    } catch {
+      answer(false)();
+    }
   };
   const custom = (path: unknown): Promise<unknown> => new Promise((resolve) => exists(path, resolve));
   return { existsSync, exists: Object.assign(exists, { [promisify.custom]: custom }) };

@@ -1,9 +1,12 @@
+import { posix } from 'node:path';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { attributeOperations } from './attribute-operations.js';
 import { Descriptors } from './descriptors.js';
 import { DIRECTORY_OPERATIONS } from './directory-operations.js';
 import { FILE_OPERATIONS, type Transfer } from './file-operations.js';
-import { runAsPromise, type Task } from './task.js';
+import { runLater, runNow, type Task, type Wait } from './task.js';
+
+const SHOWN_LENGTH_MAX = 30;
 
 type Operation = (files: Descriptors, ...args: unknown[]) => Task<unknown>;
 
@@ -27,15 +30,46 @@ export function descriptors(process: SimulatedProcess): Descriptors {
   return new Descriptors(process);
 }
 
-export function createTask(process: SimulatedProcess, name: string, args: readonly unknown[]): Task<unknown> {
-  return operations()[name]!(process.local(descriptors), ...args);
+/** Runs the synchronous form of an operation. */
+export function perform(process: SimulatedProcess, name: string, args: readonly unknown[]): unknown {
+  const result = runNow(operations()[name]!(process.local(descriptors), ...args));
+  return name in TRANSFERS ? (result as Transfer)[0] : result;
+}
+
+/** Starts an operation in virtual time. */
+export function start(
+  process: SimulatedProcess,
+  name: string,
+  args: readonly unknown[],
+  succeed: (result: unknown) => void,
+  fail: (error: unknown) => void,
+): void {
+  const files = process.local(descriptors);
+  const describe = (wait: Wait): string =>
+    process.host.cluster.isTraced ? describeCall(files, name, args, wait) : name;
+  runLater(process, operations()[name]!(files, ...args), describe, succeed, fail);
 }
 
 /** Runs the promise form of an operation. */
 export async function promised(process: SimulatedProcess, name: string, args: readonly unknown[]): Promise<unknown> {
-  const result = await runAsPromise(process, createTask(process, name, args));
+  const result = await new Promise((resolve, reject) => start(process, name, args, resolve, reject));
   const keys = TRANSFERS[name];
   if (keys === undefined) return result;
   const [count, buffer] = result as Transfer;
   return { [keys[0]]: count, [keys[1]]: buffer };
+}
+
+/** Returns a description such as `writeFile likes.txt "1"`, or `writeFile likes.txt (open)` for a step on the way. */
+function describeCall(files: Descriptors, name: string, [file, second]: readonly unknown[], wait: Wait): string {
+  const path = typeof file === 'number' ? (files.pathOf(file) ?? `descriptor ${file}`) : nameOf(file);
+  const call = `${name} ${posix.basename(path)}`;
+  if (name.endsWith('File') && (wait === 'open' || wait === 'fsync')) return `${call} (${wait})`;
+  if (/^(rename|link|symlink|copyFile)$/.test(name)) return `${call} → ${posix.basename(nameOf(second))}`;
+  if (wait !== 'write' || typeof second !== 'string') return call;
+  return `${call} ${JSON.stringify(second.length > SHOWN_LENGTH_MAX ? `${second.slice(0, SHOWN_LENGTH_MAX)}…` : second)}`;
+}
+
+/** Unlike `toPath`, it accepts every value: a traced run must not fail where an untraced one continues. */
+function nameOf(path: unknown): string {
+  return typeof path === 'string' || path instanceof URL || Buffer.isBuffer(path) ? path.toString() : 'a file';
 }

@@ -6,7 +6,7 @@ import { DEVICE_NAMES, type DeviceName } from './inodes.js';
 
 const WORKING_DIRECTORY = '/data';
 const SYSTEM_DIRECTORIES = [
-  ...[WORKING_DIRECTORY, '/dev', '/etc', '/home', '/root', '/run', '/tmp'],
+  ...[WORKING_DIRECTORY, '/dev', '/etc', '/home', '/home/node', '/run', '/tmp'],
   ...['/var', '/var/lib', '/var/log', '/var/run', '/var/tmp'],
 ];
 const SYSTEM_PATHS = [...SYSTEM_DIRECTORIES, ...DEVICE_NAMES.map((name) => `/dev/${name}`)];

@@ -1,14 +1,15 @@
 import { constants } from 'node:fs';
+import { COMPUTER } from '../globals/process-globals.js';
 
-/** The fields that files of every type have. Permissions are stored but not enforced, as for the superuser. */
+/** The fields that files of every type have. Permissions are stored but not enforced. */
 export abstract class Inode {
   /** One of the `S_IF…` constants. */
   abstract readonly type: number;
   abstract readonly size: number;
   /** The number of directory entries that refer to the inode. */
   links = 0;
-  uid = 0;
-  gid = 0;
+  uid: number = COMPUTER.user.uid;
+  gid: number = COMPUTER.user.gid;
   atimeMs: number;
   mtimeMs: number;
   ctimeMs: number;

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { processObject } from '../globals/process-globals.js';
+import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { BaseImage } from './base-image.js';
 import { FileSystem } from './file-system.js';
@@ -7,8 +7,6 @@ import type { EntryUpdate, FileTree, Location } from './file-tree.js';
 import { Directory, Symlink, type Inode } from './inodes.js';
 import { RegularFile } from './regular-file.js';
 import { Errno } from './system-error.js';
-
-const UMASK = 0o022;
 
 /** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
 export class PathCalls {
@@ -21,7 +19,7 @@ export class PathCalls {
   /** Looks up a path that need not exist, although its directory must. */
   locate(path: string, followsLast: boolean): Location {
     if (path === '') throw new Errno('ENOENT');
-    const absolute = path.startsWith('/') ? path : `${this.process.local(processObject).cwd()}/${path}`;
+    const absolute = path.startsWith('/') ? path : `${this.process.local(workingDirectory).path}/${path}`;
     return this.tree.locate(absolute, followsLast);
   }
 
@@ -49,17 +47,17 @@ export class PathCalls {
     const followsLast = (flags & constants.O_NOFOLLOW) === 0;
     if ((flags & constants.O_CREAT) === 0) return this.find(path, followsLast).inode;
     const isExclusive = (flags & constants.O_EXCL) !== 0;
-    const location = this.locate(path, followsLast && !isExclusive);
+    const location = this.locate(path, followsLast && !isExclusive && !path.endsWith('/'));
     if (path.endsWith('/')) throw new Errno('EISDIR');
     if (location.inode !== undefined && !isExclusive) return location.inode;
-    const file = new RegularFile(this.tree.nextInodeNumber(), mode & 0o7777 & ~UMASK, this.process.wallMs());
+    const file = new RegularFile(this.tree.nextInodeNumber(), this.permissions(mode), this.process.wallMs());
     file.chargeTo(this.tree.usage);
     this.create(location, file);
     return file;
   }
 
   mkdir(path: string, mode: number): void {
-    const directory = new Directory(this.tree.nextInodeNumber(), mode & 0o1777 & ~UMASK, this.process.wallMs());
+    const directory = new Directory(this.tree.nextInodeNumber(), this.permissions(mode), this.process.wallMs());
     this.create(this.locate(path, false), directory);
   }
 
@@ -108,6 +106,10 @@ export class PathCalls {
     const { inode } = this.find(path);
     if (!(inode instanceof Directory)) throw new Errno('ENOTDIR');
     return this.tree.list(inode);
+  }
+
+  private permissions(mode: number): number {
+    return mode & 0o7777 & ~this.process.local(processObject).umask();
   }
 
   private requireEmptyDirectory(inode: Inode): void {

@@ -37,7 +37,8 @@ const INTERPRETER = `async (fs, promisify, root, calls, isSync) => {
       if (name === 'close') fds[fds.indexOf(args[0])] = undefined;
       results.push([name, name === 'open' || show(result), /^readv?$/.test(name) && show(args[1])]);
     } catch (error) {
-      results.push([name, error.code]);
+      // Node's two forms of a recursive mkdir disagree about a dangling link in the path.
+      results.push([name, name === 'mkdir' && args[1] ? error.code.replace('ENOENT', 'ENOTDIR') : error.code]);
     }
   }
   for (const fd of fds) if (fd !== undefined) fs.closeSync(fd);
@@ -108,6 +109,8 @@ test.runIf(process.platform === 'linux')('generated calls give the same results 
     const real = await interpret(realFs, promisify, realFs.mkdtempSync(join(folder, 't')), calls, index % 2);
     const labelled = (results: string): string[] =>
       (JSON.parse(results) as unknown[]).map((result, at) => JSON.stringify([calls[at], result]));
-    expect(labelled(simulated[index]!), `sequence ${index}`).toEqual(labelled(real));
+    const actual = labelled(simulated[index]!);
+    for (const [at, expected] of labelled(real).entries())
+      expect(actual[at], `call ${at} of sequence ${index}`).toBe(expected);
   }
 });

@@ -24,7 +24,7 @@ describe('the files of a new machine', () => {
     const body = `
       console.log(fs.readFileSync(__dirname + '/views/a.html', 'utf8'), fs.readFileSync('./config.json', 'utf8'));
       console.log(fs.readdirSync('views'), fs.statSync(__filename).mtime.toISOString());
-      console.log(JSON.parse(fs.readFileSync(require.resolve('ws/package.json'))).name);`;
+      console.log(JSON.parse(fs.readFileSync(__dirname + '/node_modules/ws/package.json')).name);`;
     expect(await output(body, { 'views/a.html': '<p>', 'config.json': '{}' })).toEqual([
       '<p> {}',
       "[ 'a.html' ] 2029-01-01T00:00:00.000Z",

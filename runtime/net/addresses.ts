@@ -25,8 +25,20 @@ export function isLoopback(address: string): boolean {
   return address === '::1' || address.startsWith('127.');
 }
 
-/** Returns the IPv4 address within an address such as `::ffff:127.0.0.1`, and any other address unchanged. */
-export function unmapped(address: string): string {
+/** True for the broadcast address of any network, and for that of the cluster's. */
+export function isBroadcast(address: string): boolean {
+  return address === '255.255.255.255' || address === '198.18.255.255';
+}
+
+export function isMulticast(address: string): boolean {
+  return /^((22[4-9]|23\d)\.|ff[\da-f]{2}:)/i.test(address);
+}
+
+/** Returns the spelling by which addresses are compared: `::0` becomes `::`, and `::ffff:127.0.0.1` becomes IPv4. */
+export function canonical(address: string): string {
+  if (!isIpv6(address)) return address;
+  if (/^[0:]+$/.test(address)) return '::';
+  if (/^[0:]+:0*1$/.test(address)) return '::1';
   return address.startsWith(MAPPED_PREFIX) ? address.slice(MAPPED_PREFIX.length) : address;
 }
 
@@ -36,10 +48,11 @@ export function addressInfo({ address, port }: SocketAddress, isIpv6Socket: bool
   return { address: shown, family: isIpv6Socket ? 'IPv6' : 'IPv4', port };
 }
 
-/** Returns the address that traffic for `address` reaches: the wildcard address stands for the loopback address. */
-export function destinationOf(address: string): string {
-  if (isWildcard(address)) return isIpv6(address) ? '::1' : '127.0.0.1';
-  return unmapped(address);
+/** Returns the address that traffic for the given one reaches: the wildcard address stands for the loopback address. */
+export function destinationOf(given: string): string {
+  const address = canonical(given);
+  if (!isWildcard(address)) return address;
+  return isIpv6(address) ? '::1' : '127.0.0.1';
 }
 
 /** Returns the address from which a host sends to `destination`. */

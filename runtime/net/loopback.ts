@@ -5,16 +5,18 @@ const LATENCY: Micros = 50;
 
 /** Carries the packets that a host sends to itself. They never enter the network, so no fault affects them. */
 export class Loopback {
-  private deliveries: (() => void)[] = [];
+  private readonly deliveries: (() => void)[] = [];
 
   constructor(private readonly process: SimulatedProcess) {}
 
   /** Calls `deliver` in a later step, after the deliveries that were queued before it. */
   send(deliver: () => void): void {
     if (this.deliveries.push(deliver) > 1) return;
-    this.process.after(LATENCY, () => {
-      for (const delivery of this.deliveries.splice(0)) delivery();
-    });
+    this.process.after(
+      LATENCY,
+      () => this.deliveries.splice(0).forEach((delivery) => delivery()),
+      'a loopback transfer',
+    );
   }
 }
 

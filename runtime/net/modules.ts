@@ -1,3 +1,29 @@
-import type { BuiltInModules } from '../modules/built-in-module.js';
+import type * as Net from 'node:net';
+import { realModule, type BuiltInModules } from '../modules/built-in-module.js';
+import { dgramModule } from './dgram.js';
+import { dnsModule } from './dns.js';
 
-export const netModules: BuiltInModules = {};
+/**
+ * Copies the real `node:net`, whose sockets are simulated by patches (see patches.ts). A program that replaces one of
+ * its functions, or changes one of its defaults, then affects only itself.
+ */
+function netModule(): object {
+  // A name has one address, so these defaults have no effect.
+  let isAutoSelecting = true;
+  let attemptTimeoutMs = 250;
+  // Descriptors keep Node's lazy exports lazy.
+  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(realModule<typeof Net>('net')));
+  return Object.assign(copy, {
+    getDefaultAutoSelectFamily: () => isAutoSelecting,
+    setDefaultAutoSelectFamily: (value: boolean) => void (isAutoSelecting = value),
+    getDefaultAutoSelectFamilyAttemptTimeout: () => attemptTimeoutMs,
+    setDefaultAutoSelectFamilyAttemptTimeout: (value: number) => void (attemptTimeoutMs = value),
+  });
+}
+
+export const netModules: BuiltInModules = {
+  net: netModule,
+  dgram: dgramModule,
+  dns: dnsModule,
+  'dns/promises': (process) => process.local(dnsModule).promises,
+};

@@ -1,13 +1,18 @@
 import { Buffer } from 'node:buffer';
+import type * as Dgram from 'node:dgram';
+import type * as Dns from 'node:dns';
 import type * as Net from 'node:net';
 import realProcess from 'node:process';
 import { patchFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { realModule } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { unmapped } from './addresses.js';
-import { lookup } from './dns.js';
+import { canonical } from './addresses.js';
+import { DatagramHandle } from './datagram-handle.js';
+import { datagramState } from './dgram.js';
+import { hiddenKey } from './hidden-key.js';
+import { lookup } from './lookup.js';
 import { ServerHandle } from './server-handle.js';
-import { hiddenKey, SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
+import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
 import { listenError } from './system-errors.js';
 
 type SocketCall = PatchedCall<NodeSocket>;
@@ -26,19 +31,41 @@ export function netPatches(): Patch[] {
   realModule('cluster');
   void realProcess.stderr;
   const installHandle = hiddenKey(Socket.prototype, 'kReinitializeHandle');
-  const datagramSocket = realModule<{ Socket: { prototype: object } }>('dgram').Socket.prototype;
   return [
     patchFunction(Socket.prototype, 'connect', (call: SocketCall, ...args) => connect(call, installHandle, args)),
     patchFunction(Socket.prototype, '_writeGeneric', write),
     patchFunction(Socket.prototype, 'resetAndDestroy', resetAndDestroy),
     patchFunction(Server.prototype, '_listen2', listen),
-    patchFunction(realModule('dns'), 'lookup', ({ process }, ...args) => lookup(process, ...args)),
-    ...['bind', 'connect', 'send'].map((name) =>
-      patchFunction(datagramSocket, name, ({ process }) => {
-        throw refuseRealSocket(process);
-      }),
+    patchFunction(realModule('dns'), 'lookup', ({ process }, name: unknown, ...rest: unknown[]) =>
+      lookup(process, name, ...rest),
     ),
+    ...datagramGuards(),
+    ...resolverGuards(),
   ];
+}
+
+/** Stops a real UDP socket, which the scenario file might have created, before it binds or sends. */
+function datagramGuards(): Patch[] {
+  const { prototype } = realModule<typeof Dgram>('dgram').Socket;
+  return ['bind', 'connect', 'send'].map((name) =>
+    patchFunction<Dgram.Socket>(prototype, name, ({ process, self, original }, ...args) => {
+      const { handle } = datagramState(self);
+      if (handle !== null && !(handle instanceof DatagramHandle)) throw refuseRealSocket(process);
+      return original.apply(self, args);
+    }),
+  );
+}
+
+/** Stops the real `dns.resolve` and its relatives before they send a query. */
+function resolverGuards(): Patch[] {
+  const { Resolver } = realModule<typeof Dns>('dns');
+  const channel = Object.getPrototypeOf(Reflect.get(new Resolver(), '_handle')) as object;
+  const queries = Object.getOwnPropertyNames(channel).filter((name) => /^(query|getHostByAddr)/.test(name));
+  return queries.map((name) =>
+    patchFunction(channel, name, ({ process }) => {
+      throw process.refuse('a real DNS resolver', 'import node:dns in the program');
+    }),
+  );
 }
 
 function refuseRealSocket(process: SimulatedProcess): Error {
@@ -106,7 +133,7 @@ function listen(
     throw process.refuse('a server on an existing handle or file descriptor', 'listen on a port');
   const address = given ?? '::';
   const handle = new ServerHandle(process);
-  const code = handle.open({ address: unmapped(address), port, ipv6Only: (flags & IPV6_ONLY) !== 0 });
+  const code = handle.open({ address: canonical(address), port, ipv6Only: (flags & IPV6_ONLY) !== 0 });
   if (code !== null) return realProcess.nextTick(() => self.emit('error', listenError(code, address, port)));
   self._handle = handle;
   original.call(self, address, port, addressType, backlog, fd, flags);

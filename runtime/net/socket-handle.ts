@@ -3,7 +3,8 @@ import type { AddressInfo, Socket } from 'node:net';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope } from '../process/timers.js';
-import { addressInfo, destinationOf, isIpv6, UNIX_PORT, unmapped } from './addresses.js';
+import { addressInfo, canonical, destinationOf, isIpv6, UNIX_PORT } from './addresses.js';
+import { hiddenKey, hiddenValue } from './hidden-key.js';
 import { errnoOf, systemError } from './system-errors.js';
 import type { TcpConnection } from './tcp-connection.js';
 import { TcpStack } from './tcp-stack.js';
@@ -26,11 +27,6 @@ interface ConnectRequest {
 }
 
 export type WriteCallback = (error?: Error) => void;
-
-/** Returns the key of a property that Node hides behind a symbol, such as `kBuffer`. */
-export function hiddenKey(owner: object, name: string): symbol {
-  return Object.getOwnPropertySymbols(owner).find((key) => key.description === name)!;
-}
 
 /**
  * The `_handle` of a real `net.Socket` in a simulated process. It takes the place of Node's native TCP handle, so the
@@ -64,7 +60,7 @@ export class SocketHandle {
 
   /** The socket that Node has created around this handle. */
   get #owner(): NodeSocket {
-    return (this.#socket ??= Reflect.get(this, hiddenKey(this, 'owner_symbol')) as NodeSocket);
+    return (this.#socket ??= hiddenValue<NodeSocket>(this, 'owner_symbol'));
   }
 
   attach(connection: TcpConnection, isIpv6Socket: boolean): this {
@@ -75,7 +71,7 @@ export class SocketHandle {
   }
 
   bind(address: string, port = 0): number {
-    const code = this.#process.host.device(TcpStack).checkSource({ address: unmapped(address), port });
+    const code = this.#process.host.device(TcpStack).checkSource({ address: canonical(address), port });
     if (code === null) this.#localPort = port;
     return code === null ? 0 : errnoOf(code);
   }
@@ -90,7 +86,7 @@ export class SocketHandle {
     const remote = { address: destinationOf(address), port };
     const result = this.#process.host.device(TcpStack).connect(remote, this.#localPort);
     if (typeof result === 'string') {
-      this.#process.after(FAILURE_TIME, () => this.#completeConnect(request, result));
+      this.#process.after(FAILURE_TIME, () => this.#completeConnect(request, result), 'connect');
     } else {
       this.#connectRequest = request;
       this.attach(result, isIpv6(address));
@@ -198,7 +194,7 @@ export class SocketHandle {
     const process = this.#process;
     if (running.process !== process) {
       // The kernel has timed out between steps.
-      process.after(0, () => this.#queuePoll());
+      process.after(0, () => this.#queuePoll(), 'a TCP timeout');
       process.timers.flush();
     } else if (!this.#isPollQueued) {
       this.#isPollQueued = true;
@@ -238,7 +234,7 @@ export class SocketHandle {
   /** Delivers data, the end of the stream or an error, in that order of priority. Returns false if there is none. */
   #read(connection: TcpConnection): boolean {
     const socket = this.#owner;
-    const target = this.#hasUserBuffer ? (Reflect.get(socket, hiddenKey(socket, 'kBuffer')) as Uint8Array) : null;
+    const target = this.#hasUserBuffer ? hiddenValue<Uint8Array>(socket, 'kBuffer') : null;
     const bytes = connection.read(target?.length ?? READ_BYTES_MAX);
     if (bytes === null && !connection.hasPeerEnded && connection.error === null) return false;
     socket._unrefTimer();
@@ -261,8 +257,8 @@ export class SocketHandle {
 
 /** Delivers bytes to a socket with the `onread` option. Returns false if its callback wants to pause. */
 function fillUserBuffer(socket: NodeSocket, target: Uint8Array, bytes: Buffer): boolean {
-  const callback = Reflect.get(socket, hiddenKey(socket, 'kBufferCb')) as (size: number, to: Uint8Array) => unknown;
-  const generate = Reflect.get(socket, hiddenKey(socket, 'kBufferGen')) as (() => unknown) | null;
+  const callback = hiddenValue<(size: number, to: Uint8Array) => unknown>(socket, 'kBufferCb');
+  const generate = hiddenValue<(() => unknown) | null>(socket, 'kBufferGen');
   target.set(bytes);
   const wantsMore = callback.call(socket, bytes.length, target) !== false;
   const next = generate?.();

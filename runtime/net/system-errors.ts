@@ -26,6 +26,6 @@ export function listenError(code: string, address: string, port: number): Error 
 }
 
 /** Creates an error like those of Node's argument checks, whose codes start with `ERR_`. */
-export function codedError(code: string, message: string, kind: ErrorConstructor = Error): Error {
-  return Object.assign(new kind(message), { code });
+export function codedError(code: string, message: string): Error {
+  return Object.assign(new TypeError(message), { code });
 }

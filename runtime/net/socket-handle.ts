@@ -100,6 +100,8 @@ export class SocketHandle {
 
   /** Takes ownership of the bytes. As in libuv, `done` is called at once unless the send buffer is full. */
   write(bytes: Buffer, done: WriteCallback): void {
+    // Promise callbacks that were already queued still run after the process has ended.
+    if (this.#process.end !== null) return;
     const connection = this.#connection;
     if (connection?.state !== 'open') return done(systemError(connection?.error ?? 'EPIPE', 'write'));
     this.bytesWritten += bytes.length;

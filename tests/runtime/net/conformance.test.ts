@@ -14,7 +14,13 @@ const SOURCES = Object.fromEntries(
 
 /** Runs a program that may import the shared ones. */
 async function simulate(main: string, setup: Setup = {}, seed = '1') {
-  const run = await runPrograms({ 'main.ts': main, ...SOURCES }, { network: { latency: '1ms' }, ...setup }, { seed });
+  const run = await runPrograms(
+    Object.fromEntries(
+      Object.entries({ 'main.ts': main, ...SOURCES }).map(([k, v]) => [k, v.replaceAll(".js'", ".ts'")]),
+    ),
+    { network: { latency: '1ms' }, ...setup },
+    { seed },
+  );
   expect(run.result.violations).toEqual([]);
   return run;
 }

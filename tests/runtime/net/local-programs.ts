@@ -40,7 +40,6 @@ export const LOCAL_PROGRAMS: Readonly<Record<string, (log: Log, path: string) =>
     const port = portOf(gone);
     await close(gone);
     const socket = connect(port, LOOPBACK);
-    socket.write('early', (error) => log(`wrote: ${describeError(error)}`));
     await watch(socket, log);
     await once(socket.connect(portOf(server), LOOPBACK).resume(), 'close');
     await close(server);

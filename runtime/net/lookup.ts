@@ -29,8 +29,9 @@ export function nameOf(host: Host, address: string): string | undefined {
 /** Completes a query with its results, or with its error. */
 export function answer(process: SimulatedProcess, callback: unknown, outcome: unknown[] | Error): void {
   const done = checkedCallback(callback);
-  if (Array.isArray(outcome)) process.soon(captureScope().bind(() => done(null, ...outcome)));
-  else process.after(FAILURE_TIME, () => done(outcome), 'a DNS query');
+  if (!Array.isArray(outcome)) return void process.after(FAILURE_TIME, () => done(outcome), 'a DNS query');
+  const scope = captureScope();
+  process.soon(() => scope.runInAsyncScope(() => done(null, ...outcome)));
 }
 
 /** Creates an error like Node's `getaddrinfo ENOTFOUND db`. Only the errors of the C library have a number. */

@@ -13,14 +13,8 @@ const SOURCES = Object.fromEntries(
 );
 
 /** Runs a program that may import the shared ones. */
-async function simulate(main: string, setup: Setup = {}, seed = '1') {
-  const run = await runPrograms(
-    Object.fromEntries(
-      Object.entries({ 'main.ts': main, ...SOURCES }).map(([k, v]) => [k, v.replaceAll(".js'", ".ts'")]),
-    ),
-    { network: { latency: '1ms' }, ...setup },
-    { seed },
-  );
+async function simulate(main: string, setup: Setup = {}) {
+  const run = await runPrograms({ 'main.ts': main, ...SOURCES }, { network: { latency: '1ms' }, ...setup });
   expect(run.result.violations).toEqual([]);
   return run;
 }

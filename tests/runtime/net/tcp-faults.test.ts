@@ -23,12 +23,12 @@ describe('TCP on a healthy network', () => {
     const run = await runPair(
       SINK,
       `${CONNECT} socket.on('connect', () => {
-        socket.write('GET /a HTTP/1.1\\r\\n');
-        socket.write('\\r\\n');
+        socket.write('PUT /a HTTP/1.1\\r\\nContent-Length: 1\\r\\n\\r\\n');
+        socket.write('1');
         socket.end('GET /b HTTP/1.1\\r\\n\\r\\n');
       });`,
     );
-    expect(labelsSent(run)).toEqual(['SYN', 'SYN-ACK', 'GET /a', 'GET /b', 'FIN']);
+    expect(labelsSent(run)).toEqual(['SYN', 'SYN-ACK', 'PUT /a', 'GET /b', 'FIN']);
     expect(sent(run)[3]!.body).toMatchObject({ connection: 'client#1', data: 'GET /b HTTP/1.1\r\n\r\n', fin: true });
   });
 

@@ -8,6 +8,7 @@ import { DYNAMIC_IMPORT, MODULE_PARAMETERS, rewriteCommonJs, rewriteModule } fro
 import { isTypeScript, manifestOf, parseJson, readSource } from './source-files.js';
 import { stripTypes } from './strip-types.js';
 import { parse } from './syntax-tree.js';
+import { assignsClassFields } from './tsconfig.js';
 
 const COMMONJS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname'];
 /** V8's messages for code that is valid only in an ES module. */
@@ -40,7 +41,10 @@ export type CompiledFile = CompiledCommonJs | CompiledEsModule | { readonly form
 type Declared = 'module' | 'commonjs' | undefined;
 
 /** The most recent version of each file. It outlives `forgetFiles`, and so does the machine code that V8 has for it. */
-const latest = new Map<string, { readonly source: string; readonly declared: Declared; readonly compiled: CompiledFile }>();
+const latest = new Map<
+  string,
+  { readonly source: string; readonly settings: string; readonly compiled: CompiledFile }
+>();
 
 /**
  * Returns a file's code, from which each process creates its own instance.
@@ -50,10 +54,11 @@ const latest = new Map<string, { readonly source: string; readonly declared: Dec
 export const compileFile = cachedByPath((file): CompiledFile => {
   const source = readSource(file);
   const declared = declaredFormat(file);
+  const settings = `${declared} ${isTypeScript(file) && assignsClassFields(file)}`;
   const known = latest.get(file);
-  if (known?.source === source && known.declared === declared) return known.compiled;
+  if (known?.source === source && known.settings === settings) return known.compiled;
   const compiled = compileSource(file, source, declared);
-  latest.set(file, { source, declared, compiled });
+  latest.set(file, { source, settings, compiled });
   return compiled;
 });
 
@@ -103,7 +108,10 @@ function compileEsModule(file: string, text: string, isCommonJsLike: boolean): C
   const program = parse(file, text, 'module');
   const face = new ModuleInterface(program);
   const { prefix, code, isAsync, usesImportMeta } = rewriteModule(text, program, face);
-  const instantiate = compile(file, prefix, code, [...MODULE_PARAMETERS, ...(isCommonJsLike ? COMMONJS_PARAMETERS : [])]);
+  const instantiate = compile(file, prefix, code, [
+    ...MODULE_PARAMETERS,
+    ...(isCommonJsLike ? COMMONJS_PARAMETERS : []),
+  ]);
   return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, isCommonJsLike };
 }
 

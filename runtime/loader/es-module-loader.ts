@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { realModule } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { compileFile, type CompiledEsModule } from './compile-file.js';
 import { EsModule } from './es-module.js';
@@ -58,14 +59,20 @@ export class EsModuleLoader {
   require(file: string, compiled: CompiledEsModule, importer: string): unknown {
     const record = this.link({ file: importer }, (added) => this.instantiate(file, '', compiled, added));
     const fail = (code: string, problem: string): Error =>
-      new LoadFailure(`require() cannot load an ES module ${problem}`, { code, hint: 'use import() instead' }).toError(this.commonJs.process, { file: importer });
+      new LoadFailure(`require() cannot load an ES module ${problem}`, { code, hint: 'use import() instead' }).toError(
+        this.commonJs.process,
+        { file: importer },
+      );
     if (hasTopLevelAwait(record)) throw fail('ERR_REQUIRE_ASYNC_MODULE', 'with top-level await');
-    if (record.status === 'evaluating' && !compiled.isCommonJsLike) throw fail('ERR_REQUIRE_CYCLE_MODULE', 'in a cycle');
+    if (record.status === 'evaluating' && !compiled.isCommonJsLike)
+      throw fail('ERR_REQUIRE_CYCLE_MODULE', 'in a cycle');
     this.evaluator.start(record);
     const chosen = record.binding('module.exports');
     if (chosen !== undefined) return chosen.read();
     // The flag lets code that was converted to CommonJS find the default export.
-    return record.binding('default') === undefined ? record.namespace().read() : createNamespace(record, { __esModule: true });
+    return record.binding('default') === undefined
+      ? record.namespace().read()
+      : createNamespace(record, { __esModule: true });
   }
 
   private async evaluate(record: ModuleRecord): Promise<void> {
@@ -93,7 +100,9 @@ export class EsModuleLoader {
     } catch (error) {
       for (const key of added.keys()) this.records.delete(key);
       if (!(error instanceof LoadFailure)) throw error;
-      const position = current ? positionAt(current.module.file, current.module.compiled.text, current.offset) : importer;
+      const position = current
+        ? positionAt(current.module.file, current.module.compiled.text, current.offset)
+        : importer;
       throw error.toError(this.commonJs.process, position);
     }
   }
@@ -109,13 +118,22 @@ export class EsModuleLoader {
     if (record === undefined) {
       const load = (): unknown => this.commonJs.load(id, importer.file);
       let keys: ReadonlySet<string> | undefined;
-      const names = id.startsWith('node:') ? () => (keys ??= new Set(Object.keys(load() as object))) : () => detectedExports(id);
-      this.records.set(key, (record = new ForeignModule({ load, names, isLenient })));
+      const names = id.startsWith('node:')
+        ? () => (keys ??= new Set(Object.keys(load() as object)))
+        : () => detectedExports(id);
+      const isReal = (name: string): boolean =>
+        id.startsWith('node:') && Object.hasOwn(realModule(id.slice('node:'.length)), name);
+      this.records.set(key, (record = new ForeignModule({ load, names, isReal, isLenient })));
     }
     return record;
   }
 
-  private instantiate(file: string, query: string, compiled: CompiledEsModule, added: Map<string, EsModule>): ModuleRecord {
+  private instantiate(
+    file: string,
+    query: string,
+    compiled: CompiledEsModule,
+    added: Map<string, EsModule>,
+  ): ModuleRecord {
     const key = file + query;
     const known = this.records.get(key);
     if (known !== undefined) return known;
@@ -169,7 +187,10 @@ function checkType(id: string, type: unknown, importer: Importer): void {
   if (isJson ? type === 'json' : type === undefined) return;
   if (type !== undefined) {
     const code = type === 'json' ? 'ERR_IMPORT_ATTRIBUTE_TYPE_INCOMPATIBLE' : 'ERR_IMPORT_ATTRIBUTE_UNSUPPORTED';
-    throw new LoadFailure(`The module is not of type ${JSON.stringify(type)}`, { code, hint: 'correct the import attribute' });
+    throw new LoadFailure(`The module is not of type ${JSON.stringify(type)}`, {
+      code,
+      hint: 'correct the import attribute',
+    });
   }
   if (isTypeScript(importer.file)) return;
   const details = { code: 'ERR_IMPORT_ATTRIBUTE_MISSING', hint: "add with { type: 'json' } to the import" };

@@ -65,6 +65,7 @@ export class EsModule extends ModuleRecord {
     const { reExports } = this;
     const entry = this.compiled.face.exports.get(name);
     if (typeof entry === 'number') return this.variables[entry];
+    if (entry?.name === null) return this.imported(entry);
     if (reExports.has(name)) return reExports.get(name);
     reExports.set(name, undefined);
     const found = entry === undefined ? this.starBinding(name) : this.imported(entry);

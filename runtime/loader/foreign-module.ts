@@ -10,6 +10,8 @@ export interface ForeignSource {
   load(): unknown;
   /** The named exports, which must be known before a CommonJS module has run. */
   names(): ReadonlySet<string>;
+  /** True for a name that Node's own module exports. It can be imported even if the simulated module lacks it. */
+  isReal(name: string): boolean;
   /** True if any name can be imported, and `__esModule` selects the default export, as in the output of tsc. */
   readonly isLenient: boolean;
 }
@@ -34,7 +36,10 @@ export class ForeignModule extends ModuleRecord {
   }
 
   override importedBinding(name: string): Binding | undefined {
-    return this.source.isLenient ? this.bind(name) : this.binding(name);
+    const { source } = this;
+    return source.isLenient
+      ? this.bind(name)
+      : (this.binding(name) ?? (source.isReal(name) ? this.bind(name) : undefined));
   }
 
   exportedNames(): string[] {
@@ -49,7 +54,9 @@ export class ForeignModule extends ModuleRecord {
     let binding = this.bindings.get(name);
     if (binding === undefined) {
       let snapshot: { readonly value: unknown } | undefined;
-      binding = new Binding(() => this.loaded && (snapshot ??= { value: this.exported(name, this.loaded.exports) }).value);
+      binding = new Binding(
+        () => this.loaded && (snapshot ??= { value: this.exported(name, this.loaded.exports) }).value,
+      );
       this.bindings.set(name, binding);
       binding.publish();
     }

@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import type { UsageError } from '../../engine/errors.js';
+import { processObject } from '../globals/process-globals.js';
 import { builtIn } from '../modules/built-ins.js';
 import { shownPath } from '../process/call-site.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
@@ -7,7 +8,7 @@ import { compileCommonJs, compileFile, type CompiledCommonJs, type CompiledFile 
 import { EsModuleLoader, type CommonJsSide } from './es-module-loader.js';
 import { LoadFailure } from './load-failure.js';
 import { ModuleApi, type CommonJsLoader, type CommonJsModule } from './module-class.js';
-import { realPath, resolveModule } from './resolve-module.js';
+import { isBuiltIn, realPath, resolveModule } from './resolve-module.js';
 
 /** The modules of one process. It implements CommonJS, and passes ES modules on. */
 class ModuleLoader implements CommonJsLoader, CommonJsSide {
@@ -26,6 +27,11 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   /** Returns the file's exports, or a promise of them if it is an ES module. */
   runMain(path: string): unknown {
     const file = (this.mainFile = realPath(path));
+    const self = this.process.local(processObject);
+    self.argv[1] = path;
+    const getBuiltinModule = (id: string): unknown =>
+      isBuiltIn(id) ? this.load(this.resolveId(id, file), file) : undefined;
+    Object.assign(self, { getBuiltinModule });
     const compiled = this.attempt(file, () => compileFile(file));
     if (compiled.format !== 'module') return this.load(file, file, null);
     return this.esModules.run(file, compiled).then((namespace) => this.assignedExports(file, compiled) ?? namespace);
@@ -42,7 +48,8 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   }
 
   load(id: string, importer: string, parent?: CommonJsModule | null): unknown {
-    if (id.startsWith('node:')) return id === 'node:module' ? this.api.exports : builtIn(this.process, id.slice('node:'.length));
+    if (id.startsWith('node:'))
+      return id === 'node:module' ? this.api.exports : builtIn(this.process, id.slice('node:'.length));
     const cached = this.cache[id];
     if (cached !== undefined) {
       if (parent && !parent.children.includes(cached)) parent.children.push(cached);
@@ -73,7 +80,11 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   }
 
   runText(module: CommonJsModule, text: string, file: string): void {
-    this.run(module, this.attempt(file, () => outsideProcess(() => compileCommonJs(file, text))), file);
+    this.run(
+      module,
+      this.attempt(file, () => outsideProcess(() => compileCommonJs(file, text))),
+      file,
+    );
   }
 
   scopeOf(file: string): unknown[] {
@@ -84,7 +95,10 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
 
   private createModule(file: string, parent?: CommonJsModule | null): CommonJsModule {
     const module = this.api.createModule(file, parent);
-    if (file === this.mainFile && this.main === undefined) this.main = Object.assign(module, { id: '.', parent: null });
+    if (file === this.mainFile && this.main === undefined) {
+      this.main = Object.assign(module, { id: '.', parent: null });
+      Object.assign(this.process.local(processObject), { mainModule: module });
+    }
     return module;
   }
 
@@ -106,7 +120,10 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private resolveId(specifier: unknown, importer: string, folders?: readonly string[]): string {
     if (typeof specifier !== 'string' || specifier === '') {
       const code = specifier === '' ? 'ERR_INVALID_ARG_VALUE' : 'ERR_INVALID_ARG_TYPE';
-      throw Object.assign(new TypeError(`require: expected the name of a module, got ${specifier === '' ? "''" : typeof specifier}`), { code });
+      throw Object.assign(
+        new TypeError(`require: expected the name of a module, got ${specifier === '' ? "''" : typeof specifier}`),
+        { code },
+      );
     }
     return this.attempt(importer, () => {
       const origins = folders?.map((folder) => join(resolve(folder), 'noop.js')) ?? [];
@@ -125,7 +142,10 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private denyAddon(file: string, importer: string): Error {
     const what = `the native addon ${shownPath(file)}`;
     const error = Object.assign(new Error(`Cannot load ${what} in a simulation`), { code: 'ERR_DLOPEN_DISABLED' });
-    const refusal = this.process.refusal(what, 'use a package that is written in JavaScript, or replace this one in simulations');
+    const refusal = this.process.refusal(
+      what,
+      'use a package that is written in JavaScript, or replace this one in simulations',
+    );
     this.process.abortIfUncaught(error, () => refusal);
     this.addonRefusals.set(importer, refusal);
     return error;
@@ -140,11 +160,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   }
 }
 
-function moduleLoader(process: SimulatedProcess): ModuleLoader {
-  return new ModuleLoader(process);
-}
-
 /** Starts a file as the main module of a process, and returns its exports once any top-level `await` has finished. */
 export async function runMain(process: SimulatedProcess, path: string): Promise<unknown> {
-  return process.local(moduleLoader).runMain(path);
+  return new ModuleLoader(process).runMain(path);
 }

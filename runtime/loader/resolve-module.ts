@@ -6,6 +6,7 @@ import { cachedByPath } from './file-cache.js';
 import { LoadFailure } from './load-failure.js';
 import { exportedTarget, importedTarget, type Mode } from './package-maps.js';
 import { isTypeScript, kindOf, manifestIn, manifestOf, packageFolders, type Manifest } from './source-files.js';
+import { aliasedPaths } from './tsconfig.js';
 
 // Node's own resolver cannot be used: it has no synchronous entry for `import`, and it never reads a package.json again.
 
@@ -58,7 +59,12 @@ function resolveRequest(request: Request): string {
     throw new LoadFailure(`No such built-in module: ${specifier}`, { code: 'ERR_UNKNOWN_BUILTIN_MODULE', hint });
   }
   if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));
-  if (isPath(specifier)) return found(request, resolve(dirname(importer), specifier) + (namesFolder(specifier) ? sep : ''));
+  if (isPath(specifier))
+    return found(request, resolve(dirname(importer), specifier) + (namesFolder(specifier) ? sep : ''));
+  const aliased = isTypeScript(importer)
+    ? aliasedPaths(specifier, importer).map(searchTypeScript).find(Boolean)
+    : undefined;
+  if (aliased !== undefined) return realPath(aliased);
   const manifest = manifestOf(importer);
   if (!specifier.startsWith('#') || (mode === 'require' && manifest?.imports === undefined))
     return resolvePackage(request, manifest);
@@ -70,7 +76,8 @@ function resolveRequest(request: Request): string {
 function resolvePackage(request: Request, own: Manifest | undefined): string {
   const { specifier, importer, mode } = request;
   const [, name = '', subpath = ''] = PACKAGE_AND_SUBPATH.exec(specifier)!;
-  const exported = (manifest: Manifest): string => mapped(request, manifest, exportedTarget(manifest, `.${subpath}`, mode));
+  const exported = (manifest: Manifest): string =>
+    mapped(request, manifest, exportedTarget(manifest, `.${subpath}`, mode));
   if (own?.name === name && hasExports(own)) return exported(own);
   for (const folder of packageFolders(dirname(importer))) {
     if (kindOf(folder) !== 'folder') continue;
@@ -82,29 +89,40 @@ function resolvePackage(request: Request, own: Manifest | undefined): string {
     if (file !== undefined) return realPath(file);
   }
   const isInstalled = packageFolders(dirname(importer)).some((folder) => kindOf(join(folder, name)) === 'folder');
-  throw notFound(request, isInstalled ? `check the path, and that ${name} is built` : `install it: npm install ${name}`);
+  throw notFound(
+    request,
+    isInstalled ? `check the path, and that ${name} is built` : `install it: npm install ${name}`,
+  );
 }
 
 /** Finds the file for a path. TypeScript may omit the extension even in an import, or write `x.js` to mean `x.ts`. */
 function found(request: Request, path: string): string {
   const { importer, mode } = request;
-  const file = isTypeScript(importer)
-    ? (typeScriptSource(path) ?? search(path, ['.ts', ...EXTENSIONS]))
-    : search(path, EXTENSIONS);
+  const file = isTypeScript(importer) ? searchTypeScript(path) : search(path, EXTENSIONS);
   if (file === undefined) throw notFound(request, 'check the path, which is relative to the importing file');
   if (file === path || mode === 'require' || isTypeScript(importer)) return realPath(file);
-  const meant = isPath(request.specifier) ? `./${relative(dirname(importer), file)}` : request.specifier + file.slice(path.length);
+  const meant = isPath(request.specifier)
+    ? `./${relative(dirname(importer), file)}`
+    : request.specifier + file.slice(path.length);
   const hint = `an import needs the full file name: ${meant.replaceAll(sep, '/').replace(/^\.\/\.\./, '..')}`;
   if (kindOf(path) !== 'folder') throw notFound(request, hint);
-  throw new LoadFailure(`Directory import '${request.specifier}' is not supported`, { code: 'ERR_UNSUPPORTED_DIR_IMPORT', hint });
+  throw new LoadFailure(`Directory import '${request.specifier}' is not supported`, {
+    code: 'ERR_UNSUPPORTED_DIR_IMPORT',
+    hint,
+  });
 }
 
 /** Finds the file for a target in `exports` or `imports`. */
 function mapped(request: Request, { folder }: Manifest, target: string): string {
   const path = join(folder, target);
   const file = kindOf(path) === 'file' ? path : isTypeScript(request.importer) ? typeScriptSource(path) : undefined;
-  if (file === undefined) throw notFound(request, `its package.json names ${target}, which is missing: build the package`);
+  if (file === undefined)
+    throw notFound(request, `its package.json names ${target}, which is missing: build the package`);
   return realPath(file);
+}
+
+function searchTypeScript(path: string): string | undefined {
+  return typeScriptSource(path) ?? search(path, ['.ts', ...EXTENSIONS]);
 }
 
 function typeScriptSource(path: string): string | undefined {

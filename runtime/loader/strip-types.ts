@@ -2,6 +2,7 @@ import type { Token } from 'acorn';
 import { library } from './libraries.js';
 import { syntaxFailure, type LoadFailure } from './load-failure.js';
 import { Edits } from './syntax-tree.js';
+import { assignsClassFields } from './tsconfig.js';
 
 /** Sucrase drops namespaces together with their values, and leaves decorators in place. */
 const NEEDS_BABEL = /^\s*(export\s+)?(namespace|module)\s+[\w$.]+\s*\{|(^|[(,{])\s*@[\w$.]+(\(|\s*$|\s+[\w$#])/m;
@@ -21,10 +22,11 @@ interface ParseError extends Error {
  */
 export function stripTypes(file: string, text: string, isModule: boolean): string {
   if (NEEDS_BABEL.test(text.replace(COMMENTS, ''))) return stripWithBabel(file, text);
+  const disableESTransforms = !assignsClassFields(file);
   try {
     const { code } = library('sucrase').transform(text, {
       transforms: ['typescript'],
-      disableESTransforms: true,
+      disableESTransforms,
       injectCreateRequireForImportRequire: isModule,
       filePath: file,
     });
@@ -44,7 +46,11 @@ function stripWithBabel(file: string, source: string): string {
   };
   const output = transform({ source, filename: file, ts: true, retainLines: true, babel });
   if (output.error !== undefined) throw failure(file, output.error as ParseError, 1);
-  return output.code;
+  // For a decorated field, Babel leaves a placeholder to a plugin that jiti does not include.
+  return output.code.replace(
+    /(function _initializerWarningHelper\d*)\(.*?\) ?\{/,
+    '$1(field, self) {return field?.initializer?.call(self);',
+  );
 }
 
 function failure(file: string, { message, loc }: ParseError, columnShift: number): LoadFailure {

@@ -103,6 +103,7 @@ export const COMMONJS_FIXTURES: Record<string, Fixture> = {
     'main.js': `
       const Module = require('node:module');
       log(Module === module.constructor, Module.Module === Module, Module.builtinModules.includes('fs/promises'));
+      log(process.getBuiltinModule('module') === Module, process.getBuiltinModule('./sub/y'));
       log(['fs', 'node:fs', 'test', 'x'].map(Module.isBuiltin), Object.keys(require.extensions).slice(0, 1));
       for (const from of [__dirname + '/sub/', require('url').pathToFileURL(__dirname + '/sub/any.js'), 'sub'])
         attempt(() => Module.createRequire(from)('./y'));

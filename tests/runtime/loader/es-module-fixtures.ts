@@ -70,7 +70,7 @@ export const ES_MODULE_FIXTURES: Record<string, Fixture> = {
   },
   're-exports': {
     'main.mjs': `
-      import * as all from './all.mjs';
+      import { self as all } from './all.mjs';
       import { 'a b' as spaced, inner } from './all.mjs';
       log(Object.keys(all), spaced, inner.onlyA, all.both, all.self === all, Object.prototype.toString.call(all), Object.isExtensible(all));
       for (const id of ['./ambiguous.mjs', './missing.mjs', './missing.mjs']) await attempt(() => import(id));`,
@@ -88,7 +88,7 @@ export const ES_MODULE_FIXTURES: Record<string, Fixture> = {
       import * as all from './outer.cjs';
       import path, { join } from 'node:path';
       import * as events from 'events';
-      import { createRequire } from 'module';
+      import { createRequire, runMain } from 'module';
       change();
       log(babel, named, inner, all.inner, all.default, join === path.join, events.default === events.EventEmitter);
       log(createRequire(import.meta.url)('./babel.cjs') === babel);

@@ -20,9 +20,10 @@ describe('the modules of a program', () => {
   test('know the main module', async () => {
     const files = {
       'main.js': `console.log(require.main === module, module.id, module.parent); require('./a');`,
-      'a.js': 'console.log(require.main === module, require.main === module.parent);',
+      'a.js':
+        'console.log(require.main === module, require.main === module.parent, process.mainModule.filename === process.argv[1]);',
     };
-    expect(printed(await runPrograms(files))).toEqual(['true . null', 'false true']);
+    expect(printed(await runPrograms(files))).toEqual(['true . null', 'false true true']);
   });
 
   test('are read again when a scenario is defined anew', async () => {

@@ -44,6 +44,20 @@ describe('a TypeScript program', () => {
     expect(await output(files)).toEqual(['default 1 1 1 2', "true string [ '/' ]"]);
   });
 
+  test('follows the paths and the class fields of tsconfig.json', async () => {
+    const files = {
+      'src/main.ts': `import { a } from '@/lib/a.js'; import { b } from 'exact';
+        class Service { doubled = this.n * 2; constructor(private n: number) {} }
+        console.log(a, b, new Service(2).doubled);`,
+      'src/lib/a.ts': 'export const a = 1;',
+      'b.ts': 'export const b = 2;',
+      'tsconfig.json': `{ // A comment.
+        "extends": "./config/base", "compilerOptions": { "target": "ES2020", }, "include": ["src/**/*"] }`,
+      'config/base.json': '{ "compilerOptions": { "paths": { "@/*": ["../none/*", "../src/*"], "exact": ["../b"] } } }',
+    };
+    expect(await output(files)).toEqual(['1 2 4']);
+  });
+
   test('keeps its lines and columns', async () => {
     const main = [
       `import { here } from './here'; interface Gone {`,
@@ -65,12 +79,13 @@ describe('a TypeScript program', () => {
         export * as again from './here.js';
         const logged = (_: object, name: string) => console.log('decorates', name);
         class Service {
+          @logged size: number = 3;
           @logged
           run(options: Options) { return here().split(':')[0]; }
         }
-        console.log(Limits.max, new Service().run({}), import.meta.main, (await import('./here.js')).here === here);`,
+        console.log(Limits.max, new Service().size, new Service().run({}), import.meta.main, (await import('./here.js')).here === here);`,
       'here.ts': `${HERE} export interface Options {}`,
     });
-    expect(lines).toEqual(['decorates run', '3 7 true true']);
+    expect(lines).toEqual(['decorates size', 'decorates run', '3 3 8 true true']);
   });
 });

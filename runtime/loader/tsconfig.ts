@@ -1,0 +1,75 @@
+import { dirname, join, resolve } from 'node:path';
+import { cachedByPath } from './file-cache.js';
+import { kindOf, packageFolders, parseJson, readSource } from './source-files.js';
+
+/** The options of `tsconfig.json` that change what a program does at run time. Folders are absolute. */
+interface CompilerOptions {
+  readonly baseUrl?: string;
+  readonly paths?: Readonly<Record<string, readonly string[]>>;
+  /** The folder of the file that sets `paths`. */
+  readonly pathsFolder?: string;
+  readonly target?: string;
+  readonly useDefineForClassFields?: boolean;
+}
+
+const STRING = String.raw`("(?:[^"\\]|\\.)*")`;
+const COMMENT = new RegExp(String.raw`${STRING}|//.*|/\*[^]*?\*/`, 'g');
+const TRAILING_COMMA = new RegExp(String.raw`${STRING}|,(?=\s*[\]}])`, 'g');
+
+/** Lists the paths that `paths` and `baseUrl` offer for a specifier such as `@/db`, best first. */
+export function aliasedPaths(specifier: string, importer: string): string[] {
+  const { baseUrl, paths = {}, pathsFolder = '' } = optionsIn(dirname(importer));
+  const [best] = Object.keys(paths)
+    .map((pattern) => ({ pattern, parts: pattern.split('*') as [string, string?] }))
+    .filter(({ parts: [before, after] }) =>
+      after === undefined ? specifier === before : specifier.startsWith(before) && specifier.endsWith(after),
+    )
+    .sort((a, b) => b.parts[0].length - a.parts[0].length || a.parts.length - b.parts.length);
+  if (best === undefined) return baseUrl === undefined ? [] : [join(baseUrl, specifier)];
+  const [before, after = ''] = best.parts;
+  const matched = specifier.slice(before.length, specifier.length - after.length);
+  return paths[best.pattern]!.map((target) =>
+    resolve(
+      baseUrl ?? pathsFolder,
+      target.replace('*', () => matched),
+    ),
+  );
+}
+
+/** True if class fields are assigned in the constructor, where their initialisers can read parameter properties. */
+export function assignsClassFields(file: string): boolean {
+  const { useDefineForClassFields, target = 'esnext' } = optionsIn(dirname(file));
+  return !(useDefineForClassFields ?? !/^es([356]|201\d|202[01])$/i.test(target));
+}
+
+const optionsIn: (folder: string) => CompilerOptions = cachedByPath((folder) => {
+  const file = join(folder, 'tsconfig.json');
+  if (kindOf(file) === 'file') return readOptions(file, []);
+  return dirname(folder) === folder ? {} : optionsIn(dirname(folder));
+});
+
+/** @param children the files that extend this one, to end a cycle */
+function readOptions(file: string, children: readonly string[]): CompilerOptions {
+  const blank = (match: string, string?: string): string => string ?? match.replace(/./g, ' ');
+  const text = readSource(file).replace(COMMENT, blank).replace(TRAILING_COMMA, blank);
+  const config = parseJson(file, text.trim() === '' ? '{}' : text) as {
+    extends?: string | string[];
+    compilerOptions?: CompilerOptions;
+  } | null;
+  const folder = dirname(file);
+  const parents = [config?.extends ?? []].flat().flatMap((name) => extendedFile(name, folder) ?? []);
+  const own = config?.compilerOptions ?? {};
+  return Object.assign(
+    {},
+    ...parents.filter((parent) => !children.includes(parent)).map((parent) => readOptions(parent, [...children, file])),
+    own,
+    own.baseUrl !== undefined && { baseUrl: resolve(folder, own.baseUrl) },
+    own.paths !== undefined && { pathsFolder: folder },
+  ) as CompilerOptions;
+}
+
+function extendedFile(name: string, folder: string): string | undefined {
+  return [folder, ...packageFolders(folder)]
+    .flatMap((base) => ['', '.json', '/tsconfig.json'].map((ending) => resolve(base, name + ending)))
+    .find((file) => kindOf(file) === 'file');
+}

@@ -6,6 +6,7 @@ import { writeAtomically } from '../../node/files/files.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { lessonToStart } from '../templates/new-lesson.js';
+import { newProgramFiles } from '../templates/new-program.js';
 import { newProtocolFiles } from '../templates/new-protocol.js';
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
@@ -13,29 +14,28 @@ const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 export function addNew(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   program
     .command('new')
-    .summary('create a protocol, a lesson or an exercise from a template')
+    .summary('create a protocol, a program, a lesson or an exercise from a template')
     .description('Creates a folder with a small working protocol, a scenario that injects faults into it, and a test.')
     .argument(
       '<name>',
-      'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `lesson` or `exercise`',
+      'name of the new folder, in lower case with hyphens (e.g. my-protocol); or `program`, `lesson` or `exercise`',
     )
-    .argument('[what]', 'after `lesson`: the name of the new lesson; after `exercise`: a built-in exercise')
+    .argument('[what]', 'after `program` or `lesson`: its name; after `exercise`: a built-in exercise')
     .addHelpText(
       'after',
       `
 Example:
   splitbrain new my-register && splitbrain fuzz my-register/scenario.ts
+  splitbrain new program my-service     an ordinary HTTP service with a bug to find, in my-service/
   splitbrain new lesson why-we-wait     a lesson for a class, in why-we-wait.md
   splitbrain new exercise election      a protocol for students to write, in election.ts`,
     )
     .action(async (name: string, what?: string) => {
+      if (name === 'program') return newProgram(what ?? 'my-program');
       if (name === 'lesson') return newLesson(what ?? 'my-lesson');
       if (name === 'exercise') return newExercise(what);
       checkName(name, name, 'a protocol');
-      for (const [file, content] of Object.entries(newProtocolFiles(name))) {
-        writeAtomically(join(name, file), [content]);
-        terminal.out(`wrote ${join(name, file)}`);
-      }
+      writeFolder(name, newProtocolFiles(name));
       terminal.out(
         `\nNext:\n  npx splitbrain run ${name}/scenario.ts\n  npx splitbrain fuzz ${name}/scenario.ts --runs 200`,
       );
@@ -44,6 +44,22 @@ Example:
       );
       done(EXIT.ok);
     });
+
+  function writeFolder(name: string, files: Readonly<Record<string, string>>): void {
+    for (const [file, content] of Object.entries(files)) {
+      writeAtomically(join(name, file), [content]);
+      terminal.out(`wrote ${join(name, file)}`);
+    }
+  }
+
+  function newProgram(name: string): void {
+    checkName(name, name, 'a program');
+    writeFolder(name, newProgramFiles(name));
+    terminal.out(
+      `\nNext, find, shrink and explain the bug in ${name}/server.js:\n  npx splitbrain fuzz ${name}/scenario.yaml`,
+    );
+    done(EXIT.ok);
+  }
 
   function newLesson(name: string): void {
     const file = `${name}.md`;

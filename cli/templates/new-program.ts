@@ -34,7 +34,7 @@ summary: Every like is counted.
 nodes: [web]
 programs: ./server.js
 client: ./client.js
-clients: { count: 2, operations: [{ request: add, args: { value: 1 } }, { request: read }] }
+clients: { count: 2, operations: [{ request: add, args: { value: 1 } }, { request: read, args: {} }] }
 until: 2s
 check: { model: counter, consistency: linearizable }
 swarm: { families: [link, pause] }

@@ -54,12 +54,10 @@ export async function chainOf(
   const trace = run.result.trace!;
   const outcome = outcomeOf(run);
   const { isMissing } = outcome;
-  const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
   const message = run.violations[0]?.message ?? '';
-  if (planned.protocol.programs !== undefined) {
-    const story = run.verdict === 'violation' ? programStory(planned, rest, run, last, options) : { links: [] };
-    return { events: last, ...story, message, mistake: null };
-  }
+  if (planned.protocol.programs !== undefined)
+    return { ...programStory(planned, rest, run, options), message, mistake: null };
+  const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
   const links = async (): Promise<ChainLink[]> => {
     const needed = isMissing ? null : await neededMessages(planned, rest, run, options);
     const isThin = (needed?.size ?? 0) < NEEDED_MIN && last < LONG;

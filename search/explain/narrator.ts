@@ -55,8 +55,11 @@ export interface NarratorOptions {
   readonly decisive?: ReadonlySet<number>;
   /** Timer events whose handler did not set the timer again. */
   readonly silent?: ReadonlySet<number>;
-  /** Timer events to describe even if they had no visible effect. */
-  readonly timers?: ReadonlySet<number>;
+  /**
+   * Given for a run of programs: the steps that ran their own code. Such a timer is described even if it had no visible
+   * effect. All changes of exposed state are listed, because a program exposes only what matters.
+   */
+  readonly ownCode?: ReadonlySet<number>;
   /** The operations named in the violation, by the history `index` of their invocation. */
   readonly named?: ReadonlySet<number>;
 }
@@ -70,6 +73,8 @@ export class Narrator {
   private readonly effective = new Set<number>();
   /** Maps the id of a response event to the history index of its invocation. */
   private readonly responses = new Map<number, number>();
+  /** In a run of programs, the deliveries of messages that had already been delivered. */
+  private readonly secondDeliveries = new Set<number>();
   private readonly usual: Micros;
 
   /** @param ids the events that will be described; state changes are collected only for these */
@@ -82,6 +87,7 @@ export class Narrator {
       for (const { cause } of trace.events(['send', 'mark', 'timer', 'sync'])) this.effective.add(cause);
     this.gatherMarks();
     if (options.named !== undefined) this.gatherResponses();
+    if (options.ownCode !== undefined) this.gatherSecondDeliveries();
     this.gatherChanges(ids);
     const times = [...ids].map((id) => this.latencyOf(trace.event(id)) ?? 0);
     const latencies = times.filter((time) => time > 0);
@@ -99,6 +105,14 @@ export class Narrator {
     }
     for (const { step, name, peers } of duplicated.values())
       add(step, `its ${name} to ${peers.join(', ')} is duplicated`);
+  }
+
+  private gatherSecondDeliveries(): void {
+    const delivered = new Set<number>();
+    for (const { id, cause } of this.trace.events(['deliver'])) {
+      if (delivered.has(cause)) this.secondDeliveries.add(id);
+      delivered.add(cause);
+    }
   }
 
   private gatherResponses(): void {
@@ -125,7 +139,7 @@ export class Narrator {
       const lost = kind === 'start' ? changesBetween(before, after).filter(({ path }) => path[0] === 'durable') : null;
       const step = { changes: lost ?? changes, before, after, marked: this.marks.get(id)?.join(' ') };
       const message = this.message(this.trace.event(id))?.says ?? '';
-      const isAll = lost === null && this.isDetailed(id);
+      const isAll = lost === null && (this.isDetailed(id) || this.options.ownCode !== undefined);
       this.changes.set(
         id,
         isAll ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' }) : changesInWords(step),
@@ -161,7 +175,7 @@ export class Narrator {
     if (did === '' && message?.from[0] === node) return null;
     if (message !== null) return linkOf({ event: id, time, at, message, did });
     const happened = this.happened(event);
-    if (did === '' && (happened === null || (event.kind === 'timer' && this.options.timers?.has(id) !== true)))
+    if (did === '' && (happened === null || (event.kind === 'timer' && this.options.ownCode?.has(id) !== true)))
       return null;
     return linkOf({
       event: id,
@@ -198,8 +212,9 @@ export class Narrator {
     if (kind !== 'deliver' || name.startsWith('reply:')) return null;
     const took = this.latencyOf(event)!;
     const late = took > DELAY_FACTOR * this.usual ? `, ${formatDuration(took)} in flight` : '';
+    const again = this.secondDeliveries.has(id) ? ', duplicate' : '';
     const decisive = this.options.decisive?.has(id) === true ? ', decisive' : '';
-    return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive };
+    return { from: [peer!], says: contentInWords(name, this.trace.event(cause).body) + late + decisive + again };
   }
 
   /**

@@ -1,7 +1,9 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../scenarios/index.js';
 import type { Repro } from '../../repro/repro.js';
+import { outcomeOf } from '../../shrink/outcome.js';
 import { collapseRepeats, mergeParallel } from '../fewer-links.js';
+import { failingStep } from '../last-causes.js';
 import { Narrator, type ChainLink } from '../narrator.js';
 import { codePositions } from './code-positions.js';
 import { isSocketPacket } from './packet-in-words.js';
@@ -14,7 +16,7 @@ const FAULTS_MAX = 4;
 const CHAIN_MAX = 60;
 
 /** How much a link adds to a story. It is multiplied by the event's relevance. */
-const INTEREST = { effect: 1, unusualMessage: 1, ownCode: 0.8, payload: 0.6, withClient: 0.4, other: 0.3 } as const;
+const INTEREST = { effect: 1, unusualMessage: 1, ownCode: 0.8, payload: 0.6, other: 0.3 } as const;
 
 const FAULT_KINDS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
@@ -24,16 +26,16 @@ const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop']
  *
  * @param scenario the scenario with the repro's plan applied
  * @param run the repro's run, with states
- * @param last the id of the event in which the failure showed
  */
 export function programStory(
   scenario: Scenario,
   repro: Repro,
   run: ScenarioRun,
-  last: number,
   options: Pick<RunOptions, 'host'>,
-): { readonly links: ChainLink[]; readonly keySteps: ChainLink[] } {
+): { readonly events: number; readonly links: ChainLink[]; readonly keySteps: ChainLink[] } {
   const trace = run.result.trace!;
+  if (run.verdict !== 'violation') return { events: trace.length, links: [], keySteps: [] };
+  const last = outcomeOf(run).isMissing ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
   const relevance = relevanceOf(run, last);
   const positions = codePositions(scenario, repro, last, options);
   const events = [...trace.events([...FAULT_KINDS, ...OTHER_KINDS])].filter(
@@ -41,7 +43,7 @@ export function programStory(
   );
   const isFault = (id: number): boolean => FAULT_KINDS.some((kind) => kind === trace.event(id).kind);
   const ids = events.map(({ id }) => id).filter((id) => events.length <= CHAIN_MAX || relevance.has(id) || isFault(id));
-  const narrator = new Narrator(trace, new Set(ids), { timers: new Set(ids.filter((id) => positions.has(id))) });
+  const narrator = new Narrator(trace, new Set(ids), { ownCode: new Set(positions.keys()) });
   const described = ids.flatMap((id) => {
     const [link, source] = [narrator.describe(id), positions.get(id)];
     return link === null ? [] : [{ ...link, ...(source && { source }) }];
@@ -50,7 +52,16 @@ export function programStory(
   const score = (link: ChainLink): number => (relevance.get(link.event) ?? 0) * interestOf(link, trace);
   const faults = links.filter(({ event }) => isFault(event)).slice(-FAULTS_MAX);
   const steps = links.filter((link) => !isFault(link.event) && score(link) > 0).sort((a, b) => score(b) - score(a));
-  return { links, keySteps: [...faults, ...steps].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event) };
+  return {
+    events: last,
+    links,
+    keySteps: [...faults, ...steps].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event),
+  };
+}
+
+/** A property that is checked after the run reports only the time of the last mark in its counterexample. */
+function lastMarkingStep({ result, violations }: ScenarioRun): number | undefined {
+  return [...result.trace!.events(['mark'])].findLast(({ time }) => time === violations[0]!.time)?.cause;
 }
 
 /** Leaves out the handshakes and retransmissions of TCP, unless the program's own code reacted to them. */
@@ -75,13 +86,13 @@ function isCrashFault({ kind, why = '' }: TraceEvent): boolean {
 }
 
 function interestOf({ event, message, did, source, says }: ChainLink, trace: TraceLog): number {
-  const { kind, name, node, peer } = trace.event(event);
+  const { kind, name, node } = trace.event(event);
   if (kind === 'invoke') return INTEREST.other;
   if (kind === 'timer' && !did.includes('; ')) return name === 'io' ? INTEREST.ownCode : INTEREST.other;
   if (message === undefined || did !== '') return INTEREST.effect;
   if (message.isLost === true || /(in flight|duplicate)$/.test(says)) return INTEREST.unusualMessage;
-  // An operation's result says what its client sent and received.
-  if ([node, peer].some((end) => /^c\d+$/.test(end!))) return INTEREST.withClient;
+  // The operation's result already says what its client received.
+  if (/^c\d+$/.test(node!)) return INTEREST.other;
   if (source !== undefined) return INTEREST.ownCode;
   return message.says === name ? INTEREST.other : INTEREST.payload;
 }

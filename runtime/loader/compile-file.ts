@@ -35,7 +35,7 @@ export interface CompiledEsModule {
   readonly isCommonJsLike: boolean;
 }
 
-export type CompiledFile = CompiledCommonJs | CompiledEsModule | { readonly format: 'json'; readonly text: string };
+export type CompiledFile = CompiledCommonJs | CompiledEsModule | { readonly format: 'json'; create(): unknown };
 
 /** The format that the file's extension or its package declares. Without one, the syntax decides. */
 type Declared = 'module' | 'commonjs' | undefined;
@@ -71,10 +71,7 @@ function declaredFormat(file: string): Declared {
 }
 
 function compileSource(file: string, source: string, declared: Declared): CompiledFile {
-  if (file.endsWith('.json')) {
-    parseJson(file, source);
-    return { format: 'json', text: source };
-  }
+  if (file.endsWith('.json')) return compileJson(file, source);
   const plain = source.replace(/^#!/, '//');
   const text = isTypeScript(file) ? stripTypes(file, plain, declared === 'module') : plain;
   if (declared === 'module') return compileEsModule(file, text, false);
@@ -93,6 +90,15 @@ function compileSource(file: string, source: string, declared: Declared): Compil
       throw hasModuleSyntax ? moduleError : error;
     }
   }
+}
+
+function compileJson(file: string, text: string): CompiledFile {
+  // V8 copies an object literal eight times faster than it parses JSON, but in a literal this key sets the prototype.
+  const isLiteral = !JSON.stringify(parseJson(file, text)).includes('"__proto__"');
+  return {
+    format: 'json',
+    create: isLiteral ? compile(file, '', `return (${text})`, []) : () => JSON.parse(text) as unknown,
+  };
 }
 
 /** @throws LoadFailure for a syntax error */

@@ -65,7 +65,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     }
     const module = (this.cache[id] = this.createModule(id, parent));
     try {
-      if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
+      if (compiled.format === 'json') module.exports = compiled.create();
       else this.run(module, compiled, id);
     } catch (error) {
       delete this.cache[id];

@@ -46,11 +46,18 @@ function stripWithBabel(file: string, source: string): string {
   };
   const output = transform({ source, filename: file, ts: true, retainLines: true, babel });
   if (output.error !== undefined) throw failure(file, output.error as ParseError, 1);
-  // For a decorated field, Babel leaves a placeholder to a plugin that jiti does not include.
-  return output.code.replace(
-    /(function _initializerWarningHelper\d*)\(.*?\) ?\{/,
-    '$1(field, self) {return field?.initializer?.call(self);',
-  );
+  return repairDecoratedFields(output.code);
+}
+
+/** In jiti's output, a decorated field throws when it is initialised, or loses its value. */
+function repairDecoratedFields(code: string): string {
+  // Babel leaves this placeholder to a plugin that jiti does not include.
+  const placeholder = /(function _initializerWarningHelper\d*)\(.*?\) ?\{/;
+  // Without reflect-metadata, this stand-in decorator returns the prototype, which is then taken for a descriptor.
+  const standIn = /(Reflect\.metadata\?\.\("design:type", .*?\) \|\| )\(\(t\) => t\)/g;
+  return code
+    .replace(placeholder, '$1(field, self) {return field?.initializer?.call(self);')
+    .replace(standIn, '$1(() => {})');
 }
 
 function failure(file: string, { message, loc }: ParseError, columnShift: number): LoadFailure {

@@ -9,10 +9,10 @@ describe('the modules of a program', () => {
     const files = {
       'main.mjs': `
         import { next } from './a.mjs'; import b from './b.cjs'; import c from './c.json' with { type: 'json' };
-        console.log(next(), ++b.n, ++c.n, import.meta.main);`,
+        console.log(next(), ++b.n, ++c.list[0].n, import.meta.main);`,
       'a.mjs': 'let n = 0; export const next = () => ++n;',
       'b.cjs': 'exports.n = 0;',
-      'c.json': '{ "n": 0 }',
+      'c.json': '{ "list": [{ "n": 0 }] }',
     };
     expect(printed(await runPrograms(files, { nodes: 2 }))).toEqual(['1 1 1 true', '1 1 1 true']);
   });

@@ -138,15 +138,11 @@ export class Lifecycle {
     nodes.paused[node] = 0;
     nodes.volatiles[node] = {};
     this.timers.cancelAll(node);
-    if (programs === null) this.dropInbox(node);
+    this.dropInbox(node);
     const { recorder } = kernel;
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
-    if (programs !== null) {
-      programs.crashed(node, scope, event);
-      // The fate of a packet that was waiting depends on the scope, so the operating system must know that first.
-      this.dropInbox(node);
-    }
+    programs?.crashed(node, scope, event);
     this.connectionsChanged(event);
   }
 

@@ -113,7 +113,7 @@ export class TcpStack implements Device, ConnectionStack {
 
   dropped(packet: Packet, to: Host, isReceiverDown: boolean): void {
     const segment = packet as Segment;
-    if (isReceiverDown && to.isPowered) {
+    if (isReceiverDown && to.isPowered && !to.device(TcpStack).hasOpenSockets()) {
       // Only the process is down, so its kernel answers.
       const stack = to.device(TcpStack);
       stack.receive(packet, this.host);
@@ -136,6 +136,16 @@ export class TcpStack implements Device, ConnectionStack {
       else connection.vanish();
     }
     this.flush();
+  }
+
+  /**
+   * The packets that were waiting for a paused process are dropped just before its crash is reported, when its sockets
+   * are still open and the scope of the crash is unknown. They count as lost, and their retransmissions get the answer.
+   */
+  private hasOpenSockets(): boolean {
+    if (this.listeners.length > 0) return true;
+    for (const connection of this.connections.values()) if (!connection.isOrphan) return true;
+    return false;
   }
 
   private answerSyn(client: TcpConnection, from: Host): void {

@@ -43,6 +43,8 @@ function adoptTimeout(process: SimulatedProcess, real: RealTimeout): void {
   const name = real._repeat === null ? 'setTimeout' : 'setInterval';
   const delay = Math.trunc(real._idleTimeout) * US_PER_MS;
   const timer = new Timeout(process.timers, name, delay, () => callback.apply(real, real._timerArgs ?? []));
+  // Node 24 reuses the cleared timer of a socket for its next timeout, but only if this field is null.
+  Object.assign(real, { _repeat: real._repeat ?? 0 });
   let isUnlisting = false;
   // Node clears a timer by setting its callback to null.
   Object.defineProperty(real, '_onTimeout', {

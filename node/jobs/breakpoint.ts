@@ -52,7 +52,8 @@ function withPause(handler: AnyHandler, step: string): AnyHandler {
   process.stderr.write(`splitbrain: pausing before ${step}\n`);
   if (!isDebugged()) waitForDebugger();
   return function beforeHandler(node, input, more) {
-    // The run is paused by --break-at. Step into the next line to enter the handler.
+    // The run is paused by --break-at. Step into the next line to enter the handler. For a program, set a breakpoint in
+    // its code, and continue.
     debugger;
     return handler(node, input, more);
   };

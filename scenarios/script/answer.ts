@@ -26,10 +26,12 @@ export class Answers {
   /**
    * @param termName the protocol's word for a term, such as `view` or `epoch`
    * @param leftOut the names of fields to omit
+   * @param hasPrograms true if the nodes and clients are programs, whose packets are neither requests nor replies
    */
   constructor(
     private readonly termName: string,
     private readonly leftOut: ReadonlySet<string>,
+    private readonly hasPrograms: boolean,
   ) {}
 
   /** @param quietly if true, prints only role changes, replies to clients, halted nodes and violations */
@@ -42,7 +44,9 @@ export class Answers {
   private linesOf(event: TraceEvent): Line[] {
     const { kind, node, role } = event;
     if (kind !== 'mark' && kind !== 'send') this.became = role?.name ?? '';
-    return [...this.told(event), ...(role === undefined ? [] : [this.roleLine(node!, role)])];
+    const printed = event.output?.trimEnd().split('\n') ?? [];
+    const output = printed.map((line) => ({ text: `${node} prints ${valueText(line)}`, isEffect: true }));
+    return [...this.told(event), ...output, ...(role === undefined ? [] : [this.roleLine(node!, role)])];
   }
 
   private told(event: TraceEvent): Line[] {
@@ -79,6 +83,9 @@ export class Answers {
         ];
       case 'info':
         return [{ text: `${node} gives up: ${(body as { readonly error: string }).error}`, matters: true }];
+      case 'ok':
+      case 'fail':
+        return this.hasPrograms ? [this.completion(event)] : [];
       case 'sync':
         return [{ text: `the disk of ${node} has synced` }];
       case 'invoke':
@@ -92,6 +99,12 @@ export class Answers {
       default:
         return [];
     }
+  }
+
+  private completion({ kind, node, name, body }: TraceEvent): Line {
+    const { value, error } = body as { readonly value: Plain; readonly error?: string };
+    const text = kind === 'ok' ? `completes ${name}${this.detail(value)}` : `fails to ${name}: ${valueText(error)}`;
+    return { text: `${node} ${text}`, isEffect: true, matters: true };
   }
 
   private sending(event: TraceEvent): Line[] {
@@ -108,7 +121,9 @@ export class Answers {
     if (name === 'reply:fail') return answer(`refuses ${peer}: ${String(reason)}`);
     if (name === 'reply:redirect') return answer(`sends ${peer} ${to === null ? 'away' : `to ${String(to)}`}`);
     const { type: _, ...fields } = body as Readonly<Record<string, Plain>>;
-    return [{ text: `${link}#${count}${this.detail(fields)}`, isEffect: true }];
+    return [
+      { text: `${link}#${count}${this.detail(this.hasPrograms ? { data: fields['data'] } : fields)}`, isEffect: true },
+    ];
   }
 
   private arrival(event: TraceEvent): Line[] {

@@ -60,7 +60,11 @@ const INDENT = '    ';
 export function runScript(text: string, { file = 'script', protocolNamed, host }: ScriptOptions = {}): ScriptOutcome {
   const { scenario, seed, bug, leftOut, steps, lines } = readScript(text, file, protocolNamed);
   const run = new StillRun(scenario, { seed, ...(bug === undefined ? {} : { bug }), ...(host && { host }) });
-  const answers = new Answers(scenario.protocol.termName ?? 'term', new Set(leftOut));
+  const answers = new Answers(
+    scenario.protocol.termName ?? 'term',
+    new Set(leftOut),
+    scenario.protocol.programs !== undefined,
+  );
   answers.tell(run.news(), false);
   const written: string[] = [];
   let difference: ScriptDifference | null = null;

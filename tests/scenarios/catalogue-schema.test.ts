@@ -4,9 +4,10 @@ import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { protocols } from '../../scenarios/index.js';
+import { programsSchema } from '../../scenarios/schema/programs-schema.js';
 import { scenarioSchema } from '../../scenarios/schema/schema.js';
 
-/** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name. */
+/** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name, or programs. */
 function scenarioFileSchema(): string {
   const { properties, required, ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input' });
   const protocol = {
@@ -17,8 +18,9 @@ function scenarioFileSchema(): string {
   const schema = {
     ...rest,
     title: 'A splitbrain scenario',
-    properties: { protocol, ...properties },
-    required: ['protocol', ...(required ?? [])],
+    properties: { protocol, ...z.toJSONSchema(programsSchema, { io: 'input' }).properties, ...properties },
+    required,
+    oneOf: [{ required: ['protocol'] }, { required: ['programs'] }],
     allOf: protocols.map(optionsCondition),
     $defs: {
       ...rest.$defs,
@@ -65,7 +67,9 @@ describe('the JSON Schema of scenario files', () => {
       readonly properties: Readonly<Record<string, unknown>>;
       readonly required: readonly string[];
     };
-    expect(Object.keys(schema.properties).sort()).toEqual(['protocol', ...Object.keys(scenarioSchema.shape)].sort());
-    expect([...schema.required].sort()).toEqual(['name', 'nodes', 'protocol', 'summary', 'until']);
+    expect(Object.keys(schema.properties).sort()).toEqual(
+      ['protocol', ...Object.keys(programsSchema.shape), ...Object.keys(scenarioSchema.shape)].sort(),
+    );
+    expect([...schema.required].sort()).toEqual(['name', 'nodes', 'summary', 'until']);
   });
 });

@@ -101,7 +101,7 @@ describe('a handler', () => {
     expect(violationOf(late)).toMatchObject({
       property: 'no-waiting',
       message:
-        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing (in probe's onTimer.act at n2)",
+        "probe's onTimer.act at n2 returned a promise; handlers must be synchronous and return nothing; to run ordinary JavaScript, use splitbrain/runtime: see docs/guides/programs.md (in probe's onTimer.act at n2)",
     });
     await new Promise((resolve) => setTimeout(resolve, 5));
     process.off('unhandledRejection', listener);
@@ -254,7 +254,11 @@ describe('non-plain data', () => {
   });
 
   it.each([
-    ['volatile', 'volatile', /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]/],
+    [
+      'volatile',
+      'volatile',
+      /n2's volatile state must be plain data, but contains an instance of Entry at list\[0\]; .*splitbrain\/runtime/,
+    ],
     ['durable', 'durable', /n2's durable state must be plain data, but contains an instance of Entry at log\[0\]/],
   ] as const)('in the %s state is detected at the end of the run', (_, half, message) => {
     const protocol = doing((node) => void node[half][half === 'durable' ? 'log' : 'list'].push(new Entry()));

@@ -12,7 +12,7 @@ import type {
   Packet,
 } from '../engine/programs/operating-system.js';
 import { FileSystem } from './fs/file-system.js';
-import { enterSimulatedWorld } from './globals/simulated-world.js';
+import { SimulatedWorld } from './globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './host.js';
 import { NETWORK_DEVICES } from './net/devices.js';
 import { callClient } from './process/client-calls.js';
@@ -36,6 +36,7 @@ export class ProgramSystem implements OperatingSystem {
   private readonly clientExports: Promise<unknown>[] = [];
   private readonly devices: Readonly<Record<string, DeviceClass>>;
   private readonly codeTracker: AsyncHook | null;
+  private readonly world = new SimulatedWorld();
   private restoreWorld: (() => void) | null = null;
 
   constructor(
@@ -59,7 +60,7 @@ export class ProgramSystem implements OperatingSystem {
   enter(): void {
     if (entered !== null)
       throw new UsageError('nested-run', 'a simulation of programs cannot be started from within another');
-    this.restoreWorld = enterSimulatedWorld();
+    this.restoreWorld = this.world.enter();
     this.codeTracker?.enable();
     // eslint-disable-next-line @typescript-eslint/no-this-alias
     entered = this;

@@ -71,6 +71,6 @@ function diagnosticsChannelModule(process: SimulatedProcess): object {
     subscribe: (name: string, subscriber: Subscriber) => channel(name).subscribe(subscriber),
     unsubscribe: (name: string, subscriber: Subscriber) => channel(name).unsubscribe(subscriber),
     tracingChannel: (given: string | object) =>
-      channels.tracingChannel((typeof given === 'string' ? tracingChannels(given) : given) as string),
+      channels.tracingChannel((typeof given === 'string' ? tracingChannels(given) : given) as never),
   });
 }

@@ -19,7 +19,7 @@ export function cryptoModule(process: SimulatedProcess): object {
     (...args: unknown[]): void => {
       const callback = requireFunction(args.pop());
       const result = twin(...(args as never[]));
-      afterJob(process, () => callback(null, result));
+      afterJob(process, 'crypto', () => callback(null, result));
     };
   const eitherWay =
     (twin: AnyFunction) =>
@@ -76,7 +76,7 @@ function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => 
   const generatePair = (...args: unknown[]): void => {
     const callback = requireFunction(args.pop());
     const { publicKey, privateKey } = generateKeyPairSync(...(args as [string]));
-    afterJob(process, () => callback(null, publicKey, privateKey));
+    afterJob(process, 'crypto', () => callback(null, publicKey, privateKey));
   };
   // A symbol tells `util.promisify` the names of the two results.
   for (const key of Object.getOwnPropertySymbols(crypto.generateKeyPair)) {

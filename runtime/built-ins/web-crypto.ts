@@ -1,7 +1,7 @@
 import crypto, { type KeyObject, type webcrypto } from 'node:crypto';
 import { types } from 'node:util';
 import { bytesOf, fillRandomly, randomBytes, randomUuid } from '../globals/randomness.js';
-import { jobResult } from '../globals/thread-pool.js';
+import { afterJob } from '../globals/thread-pool.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { generateKeyPair, requireDeterministicSignature } from './crypto-keys.js';
 import { refusedMembers } from './module-copy.js';
@@ -82,7 +82,10 @@ function subtleCrypto(process: SimulatedProcess): object {
   };
   const jobs = Object.entries(operations).map(([name, operation]) => [
     name,
-    async (...args: unknown[]) => jobResult(process, await (operation as (...args: unknown[]) => unknown)(...args)),
+    async (...args: unknown[]) => {
+      const result = await (operation as (...args: unknown[]) => unknown)(...args);
+      return new Promise((resolve) => afterJob(process, 'crypto', () => resolve(result)));
+    },
   ]);
   return {
     ...(Object.fromEntries(jobs) as object),

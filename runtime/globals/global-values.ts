@@ -1,21 +1,37 @@
 import { messaging } from '../built-ins/messaging.js';
+import { timerFunctions } from '../built-ins/timers.js';
 import { webCrypto } from '../built-ins/web-crypto.js';
 import { processModule } from '../modules/built-ins.js';
 import { programHooks } from '../process/hooks.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
 import { consoleObject } from './console.js';
 import { patchFunction, patchGetter, type Patch } from './patch.js';
+import { processObject } from './process-globals.js';
 import { randomDouble } from './randomness.js';
+
+type Create = (process: SimulatedProcess) => object;
 
 /** The globals of which each process has its own instance. */
 export function globalValuePatches(): Patch[] {
+  const own = (name: string, create: Create): Patch =>
+    patchGetter(globalThis, name, (process) => process.local(create));
+  const members = (create: Create, names: string): Patch[] =>
+    names
+      .split(' ')
+      .map((name) => patchGetter(globalThis, name, (process) => Reflect.get(process.local(create), name)));
   return [
-    patchGetter(globalThis, 'splitbrain', (process) => process.local(programHooks)),
-    patchGetter(globalThis, 'process', (process) => process.local(processModule)),
-    patchGetter(globalThis, 'console', (process) => process.local(consoleObject)),
-    patchGetter(globalThis, 'crypto', (process) => process.local(webCrypto)),
-    ...['MessageChannel', 'MessagePort', 'BroadcastChannel'].map((name) =>
-      patchGetter(globalThis, name, (process) => process.local(messaging)[name]),
-    ),
+    own('splitbrain', programHooks),
+    own('process', processModule),
+    own('console', consoleObject),
+    own('crypto', webCrypto),
+    ...('navigator' in globalThis ? [own('navigator', navigatorObject)] : []),
+    ...members(timerFunctions, 'setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate'),
+    ...members(messaging, 'MessageChannel MessagePort BroadcastChannel'),
     patchFunction(Math, 'random', ({ process }) => randomDouble(process)),
   ];
+}
+
+function navigatorObject(process: SimulatedProcess): object {
+  const userAgent = `Node.js/${parseInt(process.local(processObject).versions.node)}`;
+  return { hardwareConcurrency: 1, language: 'en-US', languages: ['en-US'], platform: 'linux', userAgent };
 }

@@ -9,6 +9,9 @@ export interface Patch {
   install(): () => void;
 }
 
+/** The real global object. In a step, `globalThis` is the process's view of it. */
+export const realGlobal = globalThis;
+
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 /** One call of a patched function. */
@@ -38,36 +41,46 @@ export function patchFunction<This = unknown, Args extends unknown[] = unknown[]
 /** Replaces a value. `replace` is called again only if something else has changed the original in the meantime. */
 export function patchValue(owner: object, key: PropertyKey, replace: (original: unknown) => unknown): Patch {
   let known: { readonly original: unknown; readonly value: unknown } | undefined;
-  return patchProperty(owner, key, (original) => {
-    if (known === undefined || known.original !== original) known = { original, value: replace(original) };
-    return { value: known.value, writable: true };
-  });
+  return {
+    install() {
+      // Reading comes first, because it turns one of Node's lazy globals into an ordinary property.
+      const original: unknown = Reflect.get(owner, key);
+      if (known === undefined || known.original !== original) known = { original, value: replace(original) };
+      const before = Object.getOwnPropertyDescriptor(owner, key);
+      if (before?.writable !== true) return redefine(owner, key, before, { value: known.value, writable: true });
+      // An assignment is several times faster than a definition.
+      Reflect.set(owner, key, known.value);
+      return () => void Reflect.set(owner, key, original);
+    },
+  };
 }
 
 /** Replaces a property with one whose value depends on the running process. */
 export function patchGetter(owner: object, key: PropertyKey, simulated: (process: SimulatedProcess) => unknown): Patch {
   const assigned = (): { value?: unknown } => ({});
-  return patchProperty(owner, key, (original) => ({
-    get() {
+  let before: PropertyDescriptor | undefined;
+  const accessor = {
+    get(): unknown {
       const { process } = running;
-      if (process === null) return original;
+      if (process === null) return before?.get ? before.get.call(this) : before?.value;
       const own = process.local(assigned);
       return 'value' in own ? own.value : simulated(process);
     },
-    set(value: unknown) {
+    set(value: unknown): void {
       if (running.process !== null) running.process.local(assigned).value = value;
     },
-  }));
-}
-
-function patchProperty(owner: object, key: PropertyKey, describe: (original: unknown) => PropertyDescriptor): Patch {
+  };
   return {
     install() {
-      // Reading comes first, because it turns one of Node's lazy globals into an ordinary property.
-      const replacement = describe(Reflect.get(owner, key));
-      const before = Object.getOwnPropertyDescriptor(owner, key);
-      Object.defineProperty(owner, key, { ...replacement, configurable: true });
-      return () => void (before ? Object.defineProperty(owner, key, before) : Reflect.deleteProperty(owner, key));
+      // A lazy global would overwrite the patch when it is first read.
+      if (owner === realGlobal) Reflect.get(owner, key);
+      before = Object.getOwnPropertyDescriptor(owner, key);
+      return redefine(owner, key, before, accessor);
     },
   };
+}
+
+function redefine(owner: object, key: PropertyKey, before: PropertyDescriptor | undefined, after: PropertyDescriptor) {
+  Object.defineProperty(owner, key, { ...after, configurable: true });
+  return (): void => void (before ? Object.defineProperty(owner, key, before) : Reflect.deleteProperty(owner, key));
 }

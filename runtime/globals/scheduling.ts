@@ -1,52 +1,52 @@
 import realProcess from 'node:process';
 import { US_PER_MS } from '../../engine/time.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { Immediate, Timeout, type Callback } from '../process/timers.js';
-import { patchFunction, type Patch, type PatchedCall } from './patch.js';
+import { Timeout, type Callback } from '../process/timers.js';
+import { requireFunction } from './node-error.js';
+import { patchFunction, type Patch } from './patch.js';
+import { processObject, toWarning } from './process-globals.js';
 
 /** Node sets a longer delay to 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-type Call = PatchedCall<unknown>;
+/** Node emits these once per thread, so only the first run would see them. */
+const ONE_TIME_WARNINGS = ['DeprecationWarning', 'ExperimentalWarning'];
 
-/** Timers, immediates, ticks, microtasks and unhandled rejections. */
+// Captured here, because fake timers can replace it.
+const { nextTick: realNextTick } = realProcess;
+
+/** Ticks, microtasks, and the errors and warnings that Node reports to the real process. */
 export function schedulingPatches(): Patch[] {
   return [
-    ...(['setTimeout', 'setInterval'] as const).map((name) =>
-      patchFunction(globalThis, name, ({ process }, callback: unknown, ms: unknown, ...args: unknown[]) => {
-        const delayMs = Number(ms) >= 1 && Number(ms) <= DELAY_MS_MAX ? Math.trunc(Number(ms)) : 1;
-        return new Timeout(process.timers, name, delayMs * US_PER_MS, checked(callback), args);
-      }),
-    ),
-    patchFunction(globalThis, 'clearTimeout', clearTimer),
-    patchFunction(globalThis, 'clearInterval', clearTimer),
-    patchFunction(globalThis, 'setImmediate', ({ process }, callback: unknown, ...args: unknown[]) =>
-      process.setImmediate(checked(callback), args),
-    ),
-    patchFunction(globalThis, 'clearImmediate', ({ original }, immediate: unknown) => {
-      if (immediate instanceof Immediate) immediate._destroyed = true;
-      else original(immediate);
-    }),
-    patchFunction(realProcess, 'nextTick', ({ process, original }, callback: unknown, ...args: unknown[]) => {
-      original(runGuarded, process, checked(callback), args);
+    patchFunction(realProcess, 'nextTick', ({ process }, callback: unknown, ...args: unknown[]) => {
+      realNextTick(runGuarded, process, requireFunction(callback), args);
     }),
     patchFunction(globalThis, 'queueMicrotask', ({ process }, callback: unknown) => {
-      const microtask = checked(callback);
+      const microtask = requireFunction(callback);
       void Promise.resolve().then(() => runGuarded(process, microtask, []));
     }),
-    patchFunction(realProcess, 'emit', emitProcessEvent),
+    // Node reports an unhandled rejection at the end of a drain, while the process that caused it is still running.
+    patchFunction(realProcess, 'emit', ({ process }, name: string, reason: unknown) => {
+      if (name === 'unhandledRejection' || name === 'uncaughtException') process.uncaught(reason, name);
+      // The listeners of the real process must not see any of a program's events.
+      return true;
+    }),
+    patchFunction(realProcess, 'emitWarning', ({ process }, ...args: Parameters<typeof toWarning>) => {
+      const warning = toWarning(...args);
+      if (!ONE_TIME_WARNINGS.includes(warning.name)) process.local(processObject).emitWarning(warning);
+    }),
   ];
 }
 
-function checked(callback: unknown): Callback {
-  if (typeof callback === 'function') return callback as Callback;
-  const error = new TypeError(`The "callback" argument must be of type function. Received ${typeof callback}`);
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
-}
-
-function clearTimer({ process }: Call, timer: unknown): void {
-  if (typeof timer === 'number' || typeof timer === 'string') process.timers.find(Number(timer))?.close();
-  else (timer as Partial<Timeout> | null | undefined)?.close?.();
+export function startTimer(
+  process: SimulatedProcess,
+  name: 'setTimeout' | 'setInterval',
+  callback: unknown,
+  ms: unknown,
+  args?: readonly unknown[],
+): Timeout {
+  const delayMs = Number(ms) >= 1 && Number(ms) <= DELAY_MS_MAX ? Math.trunc(Number(ms)) : 1;
+  return new Timeout(process.timers, name, delayMs * US_PER_MS, requireFunction(callback), args);
 }
 
 /** An exception that escaped from a tick or a microtask would end the real process. */
@@ -57,11 +57,4 @@ function runGuarded(process: SimulatedProcess, callback: Callback, args: unknown
   } catch (error) {
     process.uncaught(error);
   }
-}
-
-/** Node reports an unhandled rejection at the end of a drain, while the process that caused it is still running. */
-function emitProcessEvent({ process }: Call, name: string, reason: unknown): boolean {
-  if (name === 'unhandledRejection') process.uncaught(reason, name);
-  // The listeners of the real process must not see any of a program's events.
-  return true;
 }

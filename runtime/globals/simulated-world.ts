@@ -1,37 +1,50 @@
-import type { AsyncHook } from 'node:async_hooks';
 import realProcess from 'node:process';
 import { cryptoKeyPatches } from '../built-ins/crypto-keys.js';
+import { zlibPatches } from '../built-ins/zlib.js';
 import { httpPatches } from '../http/patches.js';
 import { netPatches } from '../net/patches.js';
 import { createAudit } from '../process/audit.js';
 import { requireMacrotask } from '../process/macrotask.js';
 import { clockPatches } from './clocks.js';
+import { garbageCollectionPatches } from './garbage-collection.js';
 import { globalValuePatches } from './global-values.js';
+import { guardPatches } from './guards.js';
+import { localePatches } from './locale.js';
+import { ownGlobalPatches, shadowGlobals } from './own-globals.js';
 import type { Patch } from './patch.js';
 import { schedulingPatches } from './scheduling.js';
+import { noChanges, SharedObjects } from './shared-objects.js';
+import { webAssemblyPatches } from './web-assembly.js';
 
-let prepared: { readonly patches: readonly Patch[]; readonly audit: AsyncHook } | undefined;
+let prepared: { readonly patches: readonly Patch[]; readonly shared: SharedObjects } | undefined;
 
-/**
- * Replaces everything through which a program could reach real time, randomness or I/O.
- *
- * @returns a function that restores the real world
- * @throws UsageError if the caller is not in a macrotask
- */
-export function enterSimulatedWorld(): () => void {
-  requireMacrotask();
+function prepare(): NonNullable<typeof prepared> {
   // `pipe` compares its destination with these streams, which open their real handles on first use.
   void [realProcess.stdout, realProcess.stderr];
-  const { patches, audit } = (prepared ??= {
-    patches: [schedulingPatches, clockPatches, globalValuePatches, cryptoKeyPatches, netPatches, httpPatches].flatMap(
-      (list) => list(),
-    ),
-    audit: createAudit(),
-  });
-  const restores = patches.map((patch) => patch.install()).reverse();
-  audit.enable();
-  return () => {
-    audit.disable();
-    for (const restore of restores) restore();
-  };
+  const shared = new SharedObjects();
+  const lists = [
+    ...[schedulingPatches, clockPatches, localePatches, globalValuePatches, garbageCollectionPatches],
+    ...[webAssemblyPatches, cryptoKeyPatches, zlibPatches, guardPatches, netPatches, httpPatches, ownGlobalPatches],
+  ];
+  return { shared, patches: [...lists.flatMap((list) => list()), createAudit(), ...shared.patches()] };
+}
+
+/** The globals and the standard classes, as the programs of one run see them. */
+export class SimulatedWorld {
+  private readonly changes = noChanges();
+  private readonly replacedGlobals = new Set<string>();
+
+  /**
+   * Replaces everything through which a program could reach real time, randomness or I/O.
+   *
+   * @returns a function that restores the real world
+   * @throws UsageError if the caller is not in a macrotask
+   */
+  enter(): () => void {
+    requireMacrotask();
+    const { patches, shared } = (prepared ??= prepare());
+    const restores = patches.map((patch) => patch.install());
+    restores.push(shared.enter(this.changes), shadowGlobals(this.replacedGlobals));
+    return () => restores.reverse().forEach((restore) => restore());
+  }
 }

@@ -8,11 +8,10 @@ const JOB_TIME_MIN: Micros = 100;
 const JOB_TIME_SPREAD: Micros = 900;
 
 /** Calls back when a job of the thread pool would have finished. Concurrent jobs can finish in any order. */
-export function afterJob(process: SimulatedProcess, callback: () => void): void {
-  process.after(JOB_TIME_MIN + Math.floor(process.host.machine.draw('process.job') * JOB_TIME_SPREAD), callback);
-}
-
-/** Returns a promise that a job of the thread pool resolves with `result`. */
-export function jobResult<T>(process: SimulatedProcess, result: T): Promise<T> {
-  return new Promise((resolve) => afterJob(process, () => resolve(result)));
+export function afterJob(process: SimulatedProcess, module: 'crypto' | 'zlib', callback: () => void): void {
+  process.after(
+    JOB_TIME_MIN + Math.floor(process.host.machine.draw('process.job') * JOB_TIME_SPREAD),
+    callback,
+    module,
+  );
 }

@@ -6,10 +6,13 @@ import { computerModules } from '../built-ins/computer.js';
 import { cryptoModule } from '../built-ins/crypto.js';
 import { moduleCopy } from '../built-ins/module-copy.js';
 import { refusedModules } from '../built-ins/refused-modules.js';
+import { timerPromisesModule, timersModule } from '../built-ins/timers.js';
 import { utilityModules } from '../built-ins/utilities.js';
+import { vmModule } from '../built-ins/vm.js';
 import { fsModules } from '../fs/modules.js';
 import { consoleObject } from '../globals/console.js';
 import { nodeError } from '../globals/node-error.js';
+import { performanceModule } from '../globals/performance.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { httpModules } from '../http/modules.js';
 import { netModules } from '../net/modules.js';
@@ -20,7 +23,7 @@ import { realModule, type BuiltInModules } from './built-in-module.js';
 const SHARED = [
   ...['assert', 'assert/strict', 'events', 'stream'],
   ...['_stream_duplex', '_stream_passthrough', '_stream_readable', '_stream_transform', '_stream_writable'],
-  ...'net dgram dns dns/promises http https tls fs fs/promises timers timers/promises perf_hooks vm'.split(' '), // PENDING
+  ...'net dgram dns dns/promises http https tls fs fs/promises'.split(' '), // PENDING
 ];
 
 /** Real modules of which each process gets a shallow copy. */
@@ -45,7 +48,11 @@ function createTable(): NonNullable<typeof table> {
     ...fsModules,
     console: consoleObject,
     crypto: cryptoModule,
+    perf_hooks: (process) => moduleCopy('perf_hooks', process.local(performanceModule)),
     process: processModule,
+    timers: timersModule,
+    'timers/promises': timerPromisesModule,
+    vm: vmModule,
   };
   return new Map(Object.entries(modules));
 }

@@ -1,7 +1,11 @@
 import { createHook, type AsyncHook } from 'node:async_hooks';
 import * as asyncHooks from 'node:async_hooks';
 import { clearTimeout as realClearTimeout } from 'node:timers';
+import { promiseHooks } from 'node:v8';
+import type { UsageError } from '../../engine/errors.js';
 import { US_PER_MS } from '../../engine/time.js';
+import type { Patch } from '../globals/patch.js';
+import { stackSites } from './call-site.js';
 import { running, type SimulatedProcess } from './simulated-process.js';
 import { Timeout } from './timers.js';
 
@@ -16,26 +20,92 @@ interface RealImmediate {
   readonly _argv?: unknown[];
   readonly _destroyed: boolean;
 }
+interface CryptoJob {
+  run: () => unknown;
+  ondone: () => void;
+}
 
-/** Native resources that never call back from the real event loop. */
-const HARMLESS = ['PROMISE', 'HTTPINCOMINGMESSAGE', 'HTTPCLIENTREQUEST'];
+const NODE_FRAMES_MAX = 30;
+
+/** Native resources that never call back from the real event loop, or whose methods are patched. */
+const HARMLESS = ['PROMISE', 'HTTPINCOMINGMESSAGE', 'HTTPCLIENTREQUEST', 'BLOBREADER', 'ZLIB'];
+/** The jobs of `node:crypto` that use OpenSSL's randomness, and the others, which are harmless if synchronous. */
+const RANDOM_JOB = /^(KEYPAIRGEN|KEYGEN|RANDOM\w+)REQUEST$/;
+const CRYPTO_JOB = /REQUEST$/;
+
+const IMPORT_ADVICE = 'import the module in the program itself, not in the scenario file';
+
+/** The APIs behind the types of native resources, and what to do about each. */
+const APIS: readonly (readonly [type: RegExp, api: string, advice: string])[] = [
+  [/^(FSEVENTWRAP|STATWATCHER)/, 'a real file watcher', 'skip watching files in simulations'],
+  [/^(FS|FILE|DIR)/, 'the real file system', IMPORT_ADVICE],
+  [/^(GET\w+INFO|QUERY|DNS)/, 'a real DNS query', IMPORT_ADVICE],
+  [/^(TCP|UDP|JSUDP|PIPE|WRITE|SHUTDOWN|JSSTREAM|STREAMPIPE|QUIC)/, 'a real socket or pipe', IMPORT_ADVICE],
+  [/^TLS/, 'real TLS', 'use tls.connect or tls.createServer, which are simulated as plaintext'],
+  [/^HTTP2/, 'HTTP/2', 'use HTTP/1.1 in simulations'],
+  [/^PROCESS/, 'a child process', 'run the other program on a node of its own'],
+  [/^(WORKER|LOCKS)/, 'a worker thread', "run the worker's code in the main thread in simulations"],
+  [
+    /^MESSAGEPORT/,
+    'a real MessagePort, such as that of a transferred stream',
+    'pass the object without transferring it',
+  ],
+  [/^(TTY|SIG)/, 'the real terminal or its signals', "use the program's own process object"],
+  [CRYPTO_JOB, 'a real job of node:crypto', IMPORT_ADVICE],
+];
 
 /**
  * Creates the hook that watches what a step hands to the real event loop. Node's own modules start real timers, which
  * become simulated ones. Anything else would complete outside the simulation, and is refused.
  */
-export function createAudit(): AsyncHook {
+export function createAudit(): Patch {
   const { asyncWrapProviders } = asyncHooks as unknown as { readonly asyncWrapProviders: object };
   const native = new Set(Object.keys(asyncWrapProviders).filter((type) => !HARMLESS.includes(type)));
-  return createHook({
+  const hook = createHook({
     init(_id, type, _trigger, resource) {
       const { process } = running;
-      if (process === null || type === 'PROMISE') return;
+      if (process === null) return;
       if (type === 'Timeout') adoptTimeout(process, resource as RealTimeout);
       else if (type === 'Immediate') adoptImmediate(process, resource as RealImmediate);
-      else if (native.has(type)) process.refuse(`a real ${type} handle`, 'replace this call in simulations');
+      else if (!native.has(type)) return;
+      else if (CRYPTO_JOB.test(type) && !RANDOM_JOB.test(type)) auditJob(process, type, resource as CryptoJob);
+      else refuse(process, type);
     },
   });
+  return { install: () => (enableWithoutPromises(hook), () => void hook.disable()) };
+}
+
+/**
+ * Enabling any hook makes Node track all promises, which triples the cost of an `await`. The audit has no use for that,
+ * so it hides the function with which Node starts the tracking, unless another hook already depends on it.
+ */
+function enableWithoutPromises(hook: AsyncHook): void {
+  const isTracking = Object.getOwnPropertySymbols(new Promise(() => {})).length > 0;
+  const { createHook: trackPromises } = promiseHooks;
+  if (!isTracking) Reflect.set(promiseHooks, 'createHook', () => () => {});
+  hook.enable();
+  Reflect.set(promiseHooks, 'createHook', trackPromises);
+}
+
+function refuse(process: SimulatedProcess, type: string): UsageError {
+  const [, api = `a native ${type} handle`, advice = 'skip this call in simulations'] =
+    APIS.find(([pattern]) => pattern.test(type)) ?? [];
+  // The stack has this file's frames, then Node's, and then the caller's. The last of Node's is the function called.
+  const sites = stackSites(NODE_FRAMES_MAX, refuse);
+  const isNode = sites.map((site) => site.getFileName()?.startsWith('node:') ?? true);
+  const called = sites[isNode.indexOf(false, isNode.indexOf(true)) - 1]?.getFunctionName();
+  return process.refuse(called ? `${api} (in ${called})` : api, advice);
+}
+
+/** Only the result of `run` shows whether a job is synchronous. */
+function auditJob(process: SimulatedProcess, type: string, job: CryptoJob): void {
+  const { run } = job;
+  job.run = () => {
+    const result = run.call(job);
+    if (Array.isArray(result)) return result;
+    job.ondone = () => {};
+    throw refuse(process, type);
+  };
 }
 
 function adoptTimeout(process: SimulatedProcess, real: RealTimeout): void {

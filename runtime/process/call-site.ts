@@ -14,13 +14,20 @@ export function shownPath(path: string): string {
   return inside.startsWith(`..${sep}`) ? path : inside;
 }
 
+/** Returns at most `limit` frames of the current stack, starting with the caller of `callee`. */
+export function stackSites(limit: number, callee: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Object.assign(Error, { stackTraceLimit: limit, prepareStackTrace: (_: unknown, sites: unknown) => sites });
+  const holder = {} as { readonly stack: readonly NodeJS.CallSite[] };
+  Error.captureStackTrace(holder, callee);
+  const sites = holder.stack;
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return sites;
+}
+
 /** Returns the frames of program code on the current stack, innermost first. */
 function programFrames(includesAwaiting: boolean): StackFrame[] {
-  const { stackTraceLimit, prepareStackTrace } = Error;
-  Object.assign(Error, { stackTraceLimit: FRAMES_MAX, prepareStackTrace: (_: unknown, sites: unknown) => sites });
-  const sites = new Error('call site').stack as unknown as readonly NodeJS.CallSite[];
-  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  return sites.flatMap((site) => {
+  return stackSites(FRAMES_MAX, programFrames).flatMap((site) => {
     const name = site.getFileName() ?? '';
     const file = name.startsWith('file:') ? fileURLToPath(name) : name;
     if (!programFiles.has(file) || (site.isAsync() && !includesAwaiting)) return [];

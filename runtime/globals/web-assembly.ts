@@ -1,0 +1,52 @@
+import { running, type SimulatedProcess } from '../process/simulated-process.js';
+import { patchFunction, patchValue, type Patch } from './patch.js';
+import { bytesOf } from './randomness.js';
+
+const CACHED_MODULES_MAX = 16;
+
+type Source = ArrayBuffer | ArrayBufferView;
+
+/** The synchronous part of the global `WebAssembly`, which has no types without the DOM's. */
+interface WebAssemblyApi {
+  readonly Module: new (source: Source) => object;
+  readonly Instance: new (module: object, imports: unknown) => object;
+}
+
+/** V8 compiles asynchronously in other threads. Here it compiles at once, and each module only once per thread. */
+export function webAssemblyPatches(): Patch[] {
+  const api = Reflect.get(globalThis, 'WebAssembly') as WebAssemblyApi | undefined;
+  if (api === undefined) return [];
+  const { Module, Instance } = api;
+  const cache: { readonly bytes: Buffer; readonly module: object }[] = [];
+  const compile = (source: Source): object => {
+    const known = cache.find(({ bytes }) => bytes.equals(bytesOf(source)));
+    if (known !== undefined) return known.module;
+    const module = new Module(source);
+    if (cache.push({ bytes: Buffer.from(bytesOf(source)), module }) > CACHED_MODULES_MAX) cache.shift();
+    return module;
+  };
+  const instantiate = (source: object, imports: unknown): object => {
+    if (source instanceof Module) return new Instance(source, imports);
+    const module = compile(source as Source);
+    return { module, instance: new Instance(module, imports) };
+  };
+  const cachedModule = new Proxy(Module, {
+    construct: (_, args: [Source], subclass): object =>
+      running.process !== null && subclass === cachedModule
+        ? compile(args[0])
+        : (Reflect.construct(Module, args, subclass) as object),
+  });
+  return [
+    patchValue(api, 'Module', () => cachedModule),
+    ...Object.entries({ compile, instantiate }).flatMap(([name, work]) => [
+      patchFunction(api, name, async ({ process }, source: Source, imports) => soon(process, work(source, imports))),
+      patchFunction(api, `${name}Streaming`, async ({ process }, response: Response | Promise<Response>, imports) =>
+        soon(process, work(await (await response).arrayBuffer(), imports)),
+      ),
+    ]),
+  ];
+}
+
+function soon<T>(process: SimulatedProcess, result: T): Promise<T> {
+  return new Promise((resolve) => process.soon(() => resolve(result)));
+}

@@ -1,9 +1,11 @@
-import { running } from '../process/simulated-process.js';
-import { patchFunction, patchValue, type Patch } from './patch.js';
+import { patchFunction, patchGetter, type Patch } from './patch.js';
 
 const LOCALE = 'en-US';
 const SERVICES =
   'Collator DateTimeFormat DisplayNames DurationFormat ListFormat NumberFormat PluralRules RelativeTimeFormat Segmenter';
+
+// Captured here, because fake timers replace it.
+const RealIntl = Intl;
 
 type Service = new (...args: unknown[]) => object;
 
@@ -11,7 +13,7 @@ type Service = new (...args: unknown[]) => object;
 function withDefault(locales: unknown): unknown {
   // V8 caches the formatter for a single string.
   if (locales === undefined || locales === LOCALE) return LOCALE;
-  return [...Intl.getCanonicalLocales(locales as string), LOCALE];
+  return [...RealIntl.getCanonicalLocales(locales as string), LOCALE];
 }
 
 function inUtc(options: unknown): object {
@@ -25,7 +27,6 @@ export function localePatches(): Patch[] {
     patchFunction(owner, name, ({ self, original }, locales, options) =>
       original.call(self, withDefault(locales), adjust(options)),
     );
-  const services = SERVICES.split(' ').filter((name) => name in Intl);
   return [
     ...['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString'].map((name) =>
       method(Date.prototype, name, inUtc),
@@ -35,14 +36,21 @@ export function localePatches(): Patch[] {
     patchFunction(String.prototype, 'localeCompare', ({ self, original }, other, locales, options) =>
       original.call(self, other, withDefault(locales), options),
     ),
-    ...services.map((name) => patchValue(Intl, name, (real) => simulatedService(real as Service, name))),
+    patchGetter(globalThis, 'Intl', (process) => process.local(intlObject)),
   ];
+}
+
+function intlObject(): object {
+  const members = Object.getOwnPropertyDescriptors<object>(RealIntl);
+  for (const name of SERVICES.split(' ')) {
+    if (members[name]) members[name].value = simulatedService(members[name].value as Service, name);
+  }
+  return Object.defineProperties({}, members);
 }
 
 function simulatedService(real: Service, name: string): Service {
   const isDateFormat = name === 'DateTimeFormat';
   const create = (make: (args: unknown[]) => object, args: unknown[]): object => {
-    if (running.process === null) return make(args);
     const made = make([withDefault(args[0]), isDateFormat ? inUtc(args[1]) : args[1]]);
     return isDateFormat ? withSimulatedNow(made as Intl.DateTimeFormat) : made;
   };

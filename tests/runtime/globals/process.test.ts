@@ -102,7 +102,7 @@ describe('output', () => {
       console.log({ [Symbol.for('nodejs.util.inspect.custom')]() { throw new Error('formatted'); } });
       process.stdout.write = (text) => { throw new Error(text); };
       console.log('captured');`;
-    const { violations } = await runPrograms(text, {}, { trace: 'none' });
+    const { violations } = await runPrograms(text, {}, { trace: 'off' });
     expect(violations[0]!.message).toContain('captured');
   });
 });

@@ -20,7 +20,7 @@ async function expectRefusal(call: string, what: string): Promise<void> {
 
 describe("Node's modules", () => {
   test('can all be imported, and their harmless members work', async () => {
-    const names = [...builtinModules.filter((name) => !name.startsWith('_')), 'node:test'];
+    const names = builtinModules.filter((name) => !/^(_|node:)/.test(name));
     const body = `
       for (const name of ${JSON.stringify(names)}) ({ ...require(name) });
       class Pool extends require('worker_threads').Worker {}

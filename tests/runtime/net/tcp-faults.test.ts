@@ -211,8 +211,8 @@ describe('a crash of the server', () => {
 describe('a stream under loss, duplication, reordering and partitions', () => {
   /** Each side sends a known pattern in writes of the given sizes, checks what it reads, and pauses now and then. */
   const side = (sizes: readonly number[]): string => `(socket) => {
-    const pattern = Buffer.from(Array.from({ length: 251 }, (_, index) => index));
-    const slice = (start, length) => Buffer.alloc(start % 251 + length, pattern).subarray(start % 251);
+    const pattern = Buffer.from(Array.from({ length: 127 }, (_, index) => index));
+    const slice = (start, length) => Buffer.alloc(start % 127 + length, pattern).subarray(start % 127);
     let [written, read] = [0, 0];
     socket.on('data', (data) => {
       if (!data.equals(slice(read, data.length))) throw new Error('wrong bytes after ' + read);

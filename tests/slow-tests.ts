@@ -65,6 +65,7 @@ const LONG_RUNNING = [
   'tests/cli/not-checked.test.ts',
   'tests/cli/outputs.test.ts',
   'tests/cli/planted-bug.test.ts',
+  'tests/cli/programs.test.ts',
   'tests/cli/screens.test.ts',
   'tests/cli/seeds-and-files.test.ts',
   'tests/cli/start-up.test.ts',

@@ -12,8 +12,8 @@ import { isYaml, readText } from './files.js';
  */
 export function locatedInFile(error: unknown, file: string, text: string | null): unknown {
   if (!(error instanceof UsageError) || error.message.startsWith(file)) return error;
-  // This error already names a line of a program.
-  if (error.code === 'not-simulated') return error;
+  // These errors already name a line of a program.
+  if (error.code === 'not-simulated' || error.code === 'program-code') return error;
   let place = null;
   try {
     const searched = text ?? (isYaml(file) ? readText(file) : null);

@@ -2,7 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, readFileSync, symlinkSync, mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type * as Testing from '../../api/testing.js';
 import type { RunReport } from '../../report/json/reports.js';
+import type { Scenario } from '../../scenarios/index.js';
+import { node } from '../node/built.js';
 import { ended, Workplace } from './workplace.js';
 
 // These tests take an HTTP counter with a lost update through the commands, in a folder that lacks the package.
@@ -131,6 +134,13 @@ it('reports endless microtasks, and reruns with --watch once the program is fixe
   );
 });
 
+it('writes the page of a failing test', async () => {
+  const { expectNoFailure } = (await import(`${root}dist/api/testing.js`)) as typeof Testing;
+  const scenario = await node.loadScenario(place.path(scenarioWith('throws', "throw new Error('boom');")));
+  await expect(expectNoFailure(scenario as Scenario, { page: place.path('test.html') })).rejects.toThrow('boom');
+  expect(read('test.html')).toContain('"readOnly":"A browser cannot run programs');
+});
+
 it('drives programs from a script', async () => {
   const actions = [
     'ask web add key: x, value: 1',
@@ -149,6 +159,7 @@ it('drives programs from a script', async () => {
 
 it('measures programs in a study', async () => {
   place.write('study.yaml', 'name: Counter\nscenarios: [counter.yaml]\nset: { options.RACE: false }\nseeds: 2\n');
-  const { status, stderr } = await place.run(['study', 'study.yaml', '--workers', '1']);
+  const { status, stderr } = await place.run(['study', 'study.yaml']);
   expect(status, stderr).toBe(0);
+  expect(read('study/runs.csv')).toContain('counter.yaml');
 });

@@ -10,12 +10,17 @@ const SYSTEM_DIRECTORIES = [
   ...['/var', '/var/lib', '/var/log', '/var/run', '/var/tmp'],
 ];
 const SYSTEM_PATHS = [...SYSTEM_DIRECTORIES, ...DEVICE_NAMES.map((name) => `/dev/${name}`)];
-/** Names that probably hold the state of an earlier, real run of the program, which no simulated node should find. */
-const STATE_NAME =
-  /^(data|db|logs?|snapshots?|state|storage|store|te?mp|wal)(\.|$)|\.(db|lock|log|pid|sqlite3?|tmp|wal)$/;
+// A real run of the program may have left its state in the project, and no simulated node should find that. The working
+// directory therefore offers only the files that look like code or configuration, and no directory with a typical name.
+const STATE_DIRECTORY = /^\.?(cache|data|db|logs?|snapshots?|state|storage|store|te?mp|uploads|wal)([-_.\d]|$)/;
+const RESOURCE_NAME = /^\.env|^package\.json$|config|settings|schema|openapi/;
+const RESOURCE_EXTENSION =
+  /\.([cm]?[jt]s|lua|wasm|html|css|ejs|hbs|md|sql|proto|graphql|ya?ml|toml|ini|conf|pem|crt|key)$/;
 
 export type BaseEntry =
   | { readonly kind: 'system directory' | 'directory' }
+  /** The project has this entry, but the working directory does not offer it. */
+  | { readonly kind: 'withheld' }
   | { readonly kind: 'device'; readonly name: DeviceName }
   | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer };
 
@@ -23,8 +28,8 @@ const images = new Map<string, BaseImage>();
 
 /**
  * The files of a new machine: a few empty directories and devices, and the program's project. The project appears at
- * its real path. Its entries can also be opened in the working directory, so that `./config.json` works, but they are
- * not listed there. This is the only code that touches the real disk, and it only reads.
+ * its real path. Most of its entries can also be opened in the working directory, so that `./config.json` works, but
+ * they are not listed there. This is the only part of the file system that touches the real disk, and it only reads.
  */
 export class BaseImage {
   /** The real files and directories that are visible. */
@@ -51,33 +56,43 @@ export class BaseImage {
   }
 
   find(path: string): BaseEntry | undefined {
-    const real = this.mounts.some((mount) => isWithin(path, mount)) ? path : undefined;
-    if (real === undefined) {
-      if (SYSTEM_DIRECTORIES.includes(path)) return { kind: 'system directory' };
-      if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: basename(path) as DeviceName };
-      if (this.mounts.some((mount) => isWithin(mount, path))) return { kind: 'system directory' };
-    }
-    const source = real ?? this.inProject(path);
-    const stats = source === undefined ? undefined : realStat(source);
-    if (stats?.isDirectory() === true) return { kind: 'directory' };
-    if (stats?.isFile() !== true) return undefined;
-    return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(source!)) };
+    if (this.isMounted(path)) return realEntry(path);
+    if (SYSTEM_DIRECTORIES.includes(path)) return { kind: 'system directory' };
+    if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: basename(path) as DeviceName };
+    if (this.mounts.some((mount) => isWithin(mount, path))) return { kind: 'system directory' };
+    const source = this.inProject(path);
+    const entry = source === undefined ? undefined : realEntry(source);
+    if (entry === undefined || dirname(path) !== WORKING_DIRECTORY) return entry;
+    const name = basename(path);
+    const isOffered =
+      entry.kind === 'file' ? RESOURCE_NAME.test(name) || RESOURCE_EXTENSION.test(name) : !STATE_DIRECTORY.test(name);
+    return isOffered ? entry : { kind: 'withheld' };
   }
 
   /** Lists a directory. The directories that only lead to the project are left out: they differ between machines. */
   list(path: string): string[] {
-    const source = this.mounts.some((mount) => isWithin(path, mount)) ? path : this.inProject(path);
+    const source = this.isMounted(path) ? path : this.inProject(path);
     if (source !== undefined && realStat(source)?.isDirectory() === true)
       return outsideProcess(() => readdirSync(source));
     return SYSTEM_PATHS.filter((one) => dirname(one) === path).map((one) => basename(one));
   }
 
+  private isMounted(path: string): boolean {
+    return this.mounts.some((mount) => isWithin(path, mount));
+  }
+
   /** Maps a path below the working directory to the project. */
   private inProject(path: string): string | undefined {
     if (this.project === undefined || !path.startsWith(`${WORKING_DIRECTORY}/`)) return undefined;
-    const inside = path.slice(WORKING_DIRECTORY.length + 1);
-    return STATE_NAME.test(inside.split('/')[0]!) ? undefined : join(this.project, inside);
+    return join(this.project, path.slice(WORKING_DIRECTORY.length));
   }
+}
+
+function realEntry(path: string): BaseEntry | undefined {
+  const stats = realStat(path);
+  if (stats?.isDirectory() === true) return { kind: 'directory' };
+  if (stats?.isFile() !== true) return undefined;
+  return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(path)) };
 }
 
 function isWithin(path: string, directory: string): boolean {

@@ -73,7 +73,7 @@ export class Descriptors {
 
   /** True if the file was opened with `O_SYNC` or `O_DSYNC`. */
   syncsWrites(fd: number): boolean {
-    return ((this.table[fd]?.flags ?? 0) & (constants.O_SYNC | constants.O_DSYNC)) !== 0 && !this.isDevice(fd);
+    return ((this.table[fd]?.flags ?? 0) & (constants.O_SYNC | constants.O_DSYNC)) !== 0;
   }
 
   /**
@@ -118,7 +118,7 @@ export class Descriptors {
   /** Begins a sync, and returns the function that ends it. Changes between the two are not covered. */
   beginSync(fd: number): () => void {
     const { inode } = this.get(fd);
-    if (!(inode instanceof RegularFile || inode instanceof Directory)) throw new Errno('EINVAL');
+    if (!(inode instanceof RegularFile || inode instanceof Directory)) return () => {};
     const log = inode instanceof RegularFile ? inode.unsynced : this.paths.tree.journal;
     const mark = inode instanceof RegularFile ? log.mark : inode.journalMark;
     return () => {

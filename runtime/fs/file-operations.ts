@@ -86,7 +86,7 @@ function* fsync(files: Descriptors, descriptor: unknown): Task {
     yield waitFor(files, fd);
     throw error;
   }
-  yield 'fsync';
+  yield waitFor(files, fd, 'fsync');
   endSync();
 }
 

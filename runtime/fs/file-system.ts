@@ -17,7 +17,7 @@ export class FileSystem implements Device {
 
   /** Returns the host's files. A new or wiped disk starts with the base image. */
   mount(base: BaseImage): FileTree {
-    return (this.tree ??= new FileTree(base));
+    return (this.tree ??= new FileTree(base, (text) => this.host.machine.print(text)));
   }
 
   crashed(scope: CrashScope): void {

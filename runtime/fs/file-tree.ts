@@ -41,7 +41,10 @@ export class FileTree {
   private readonly root = new Directory(1, 0o755, BASE_TIME_MS);
   private inodeCount = 1;
 
-  constructor(private readonly base: BaseImage) {
+  constructor(
+    private readonly base: BaseImage,
+    private readonly print: (text: string) => void,
+  ) {
     this.root.basePath = '/';
   }
 
@@ -126,7 +129,12 @@ export class FileTree {
     return inode;
   }
 
-  private fromBase(entry: BaseEntry, basePath: string): Inode {
+  private fromBase(entry: BaseEntry, basePath: string): Inode | undefined {
+    if (entry.kind === 'withheld') {
+      const name = posix.basename(basePath);
+      this.print(`note: ./${name} starts absent on simulated hosts; to read the project's own, use an absolute path\n`);
+      return undefined;
+    }
     if (entry.kind === 'device') return new CharacterDevice(entry.name);
     // The depth of the project differs between machines, so the directories above it must not use up numbers.
     const number = entry.kind === 'system directory' ? 1 : this.nextInodeNumber();

@@ -34,9 +34,13 @@ describe('the files of a new machine', () => {
 
   test('exclude the rest of the real disk, and the state of earlier real runs', async () => {
     const elsewhere = folderWith({ 'package.json': '{}' });
-    const paths = [elsewhere, '/etc/passwd', '/proc/self', './data/log', 'app.db'];
+    const paths = [elsewhere, '/etc/passwd', '/proc/self', './data/log', 'likes.txt'];
     const body = `console.log(${JSON.stringify(paths)}.filter(fs.existsSync), fs.readdirSync('/tmp'), fs.readdirSync('.'));`;
-    expect(await output(body, { 'data/log': 'old', 'app.db': 'old' })).toEqual(['[] [] []']);
+    expect(await output(body, { 'data/log': 'old', 'likes.txt': '7' })).toEqual([
+      expect.stringMatching(/^note: \.\/data starts absent/),
+      expect.stringMatching(/^note: \.\/likes\.txt starts absent/),
+      '[] [] []',
+    ]);
   });
 
   test('can be changed without touching the real ones', async () => {

@@ -35,7 +35,8 @@ function invalidValue(name: string, problem: string, value: unknown): TypeError 
 export function toInteger(value: unknown, name: string, min = 0, max = Number.MAX_SAFE_INTEGER): number {
   if (typeof value !== 'number') throw invalidType(name, 'of type number', value);
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  const message = `The value of "${name}" is out of range. It must be an integer >= ${min} && <= ${max}. Received ${value}`;
+  const range = `an integer >= ${min} && <= ${max}`;
+  const message = `The value of "${name}" is out of range. It must be ${range}. Received ${value}`;
   throw Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' });
 }
 

@@ -122,7 +122,7 @@ function projectRoots(file: string): string[] {
   return packages.length > 0 ? packages : directories.filter((one) => one === dirname(file));
 }
 
-/** Returns a `node_modules` folder and the targets of its links, because modules know themselves by their real paths. */
+/** Returns a `node_modules` folder and the targets of its links, because `__dirname` is a real path. */
 function packageFolders(folder: string): string[] {
   if (realStat(folder)?.isDirectory() !== true) return [];
   const linked = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {

@@ -66,7 +66,8 @@ function describeCall(files: Descriptors, name: string, [file, second]: readonly
   if (name.endsWith('File') && (wait === 'open' || wait === 'fsync')) return `${call} (${wait})`;
   if (/^(rename|link|symlink|copyFile)$/.test(name)) return `${call} → ${posix.basename(nameOf(second))}`;
   if (wait !== 'write' || typeof second !== 'string') return call;
-  return `${call} ${JSON.stringify(second.length > SHOWN_LENGTH_MAX ? `${second.slice(0, SHOWN_LENGTH_MAX)}…` : second)}`;
+  const shown = second.length > SHOWN_LENGTH_MAX ? `${second.slice(0, SHOWN_LENGTH_MAX)}…` : second;
+  return `${call} ${JSON.stringify(shown)}`;
 }
 
 /** Unlike `toPath`, it accepts every value: a traced run must not fail where an untraced one continues. */

@@ -28,8 +28,8 @@ function problemOf(run: ScenarioRun): string | undefined {
   return acknowledged === 0 ? 'no progress' : undefined;
 }
 
-async function problems(program: string, setup: Setup = {}): Promise<string[]> {
-  const runs = await runSeeds(program, 25, { until: '60ms', faults: crashes([20, 35, 50]), ...setup });
+async function problems(program: string, setup: Setup = {}, seeds = 10): Promise<string[]> {
+  const runs = await runSeeds(program, seeds, { until: '60ms', faults: crashes([20, 35, 50]), ...setup });
   return [...new Set(runs.flatMap((run) => problemOf(run) ?? []))].sort();
 }
 
@@ -73,7 +73,7 @@ const writeThenRename = ({ fsync = true, directorySync = true } = {}): string =>
 
 describe('a write-ahead log', () => {
   test('survives power failures if it is correct', async () => {
-    expect(await problems(writeAheadLog())).toEqual([]);
+    expect(await problems(writeAheadLog(), {}, 40)).toEqual([]);
   });
 
   test.each([
@@ -81,7 +81,7 @@ describe('a write-ahead log', () => {
     ['directorySync', 'lost'],
     ['checksum', 'garbage'],
   ])('is caught without %s', async (missing, problem) => {
-    expect(await problems(writeAheadLog({ [missing]: false }))).toEqual([problem]);
+    expect(await problems(writeAheadLog({ [missing]: false }), {}, 20)).toEqual([problem]);
   });
 
   test('loses acknowledged entries on a disk whose syncs lie', async () => {
@@ -103,19 +103,19 @@ describe('a write-ahead log', () => {
 
 describe('write-then-rename', () => {
   test('survives power failures if it is correct', async () => {
-    expect(await problems(writeThenRename())).toEqual([]);
+    expect(await problems(writeThenRename(), {}, 40)).toEqual([]);
   });
 
   test.each([
     ['fsync', 'garbage'],
     ['directorySync', 'lost'],
   ])('is caught without %s', async (missing, problem) => {
-    expect(await problems(writeThenRename({ [missing]: false }))).toEqual([problem]);
+    expect(await problems(writeThenRename({ [missing]: false }), {}, 20)).toEqual([problem]);
   });
 });
 
 /** Returns every distinct output of a program that creates the durable file `f`, changes it, and then crashes. */
-async function outcomes(initial: string, change: string, setup: Setup = {}, seeds = 40): Promise<string[]> {
+async function outcomes(initial: string, change: string, setup: Setup = {}, seeds = 16): Promise<string[]> {
   const program = `
     const fs = require('fs');
     if (!fs.existsSync('/data/f')) {

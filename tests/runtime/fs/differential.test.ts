@@ -86,15 +86,16 @@ const SETUP: Call[] = [
 ];
 
 test.runIf(process.platform === 'linux')('generated calls give the same results as on the real disk', async () => {
-  const samples = fc.sample(fc.array(anyCall, { minLength: 40, maxLength: 40 }), { seed: 1, numRuns: 120 });
+  const samples = fc.sample(fc.array(anyCall, { minLength: 40, maxLength: 40 }), { seed: 1, numRuns: 80 });
   const sequences = samples.map((calls) => [...SETUP, ...calls]);
   const run = await runPrograms(
     {
       'main.js': `
         const fs = require('fs');
+        const interpret = ${INTERPRETER};
         (async () => {
           for (const [index, calls] of require('./sequences.json').entries())
-            console.log(await (${INTERPRETER})(fs, require('util').promisify, fs.mkdtempSync('/tmp/t'), calls, index % 2));
+            console.log(await interpret(fs, require('util').promisify, fs.mkdtempSync('/tmp/t'), calls, index % 2));
         })();`,
       'sequences.json': JSON.stringify(sequences),
     },

@@ -16,7 +16,9 @@ async function output(body: string, files: Record<string, string> = {}, setup: S
 
 describe('the files of a new machine', () => {
   test('are private to each node', async () => {
-    const body = `fs.appendFileSync('log', 'x'); console.log(fs.readFileSync('/data/log', 'utf8'), fs.readdirSync('.'));`;
+    const body = `
+      fs.appendFileSync('log', 'x');
+      console.log(fs.readFileSync('/data/log', 'utf8'), fs.readdirSync('.'));`;
     expect(await output(body, {}, { nodes: 2 })).toEqual(["x [ 'log' ]", "x [ 'log' ]"]);
   });
 
@@ -35,7 +37,9 @@ describe('the files of a new machine', () => {
   test('exclude the rest of the real disk, and the state of earlier real runs', async () => {
     const elsewhere = folderWith({ 'package.json': '{}' });
     const paths = [elsewhere, '/etc/passwd', '/proc/self', './data/log', 'likes.txt'];
-    const body = `console.log(${JSON.stringify(paths)}.filter(fs.existsSync), fs.readdirSync('/tmp'), fs.readdirSync('.'));`;
+    const body = `
+      const paths = ${JSON.stringify(paths)};
+      console.log(paths.filter(fs.existsSync), fs.readdirSync('/tmp'), fs.readdirSync('.'));`;
     expect(await output(body, { 'data/log': 'old', 'likes.txt': '7' })).toEqual([
       expect.stringMatching(/^note: \.\/data starts absent/),
       expect.stringMatching(/^note: \.\/likes\.txt starts absent/),
@@ -73,13 +77,14 @@ describe('the files of a new machine', () => {
 describe('node:fs', () => {
   test("shapes errors like Node's", async () => {
     const body = `
-      await fsp.rename('a', 'b').catch((error) => console.log(error.message, JSON.stringify(error)));
+      await fsp.rename('a', 'b').catch((error) => console.log(error.message + '\\n' + JSON.stringify(error)));
       for (const call of [() => fs.readFile({}, () => {}), () => fs.stat('a'), () => fs.openSync('a', 'q')])
         try { call(); } catch (error) { console.log(error.code); }
       await fsp.writeFile('a', '', { signal: AbortSignal.abort() }).catch((error) => console.log(error.name));
       console.log(fs.statSync('a', { throwIfNoEntry: false }));`;
     expect(await output(body)).toEqual([
-      `ENOENT: no such file or directory, rename 'a' -> 'b' {"errno":-2,"code":"ENOENT","syscall":"rename","path":"a","dest":"b"}`,
+      "ENOENT: no such file or directory, rename 'a' -> 'b'",
+      `{"errno":-2,"code":"ENOENT","syscall":"rename","path":"a","dest":"b"}`,
       'ERR_INVALID_ARG_TYPE',
       'ERR_INVALID_ARG_TYPE',
       'ERR_INVALID_ARG_VALUE',
@@ -95,13 +100,15 @@ describe('node:fs', () => {
       await fsp.writeFile('d/a', ['one\\n', 'two\\n']);
       await pipeline(fs.createReadStream('d/a', { start: 1 }), fs.createWriteStream('d/e/b', { flush: true }));
       const handle = await fsp.open('d/e/b');
-      console.log((await handle.read(Buffer.alloc(2), 0, 2, 3)).buffer.toString(), (await handle.stat({ bigint: true })).size);
+      const { buffer } = await handle.read(Buffer.alloc(2), 0, 2, 3);
+      console.log(buffer.toString(), (await handle.stat({ bigint: true })).size);
       for await (const line of handle.readLines()) console.log(line);
       await handle.close();
       await handle.stat().catch((error) => console.log(error.code));
       for await (const entry of await fsp.opendir('d', { recursive: true })) console.log(entry.parentPath, entry.name);
       await fsp.utimes('d/a', 1, new Date(2500));
-      console.log(fs.statSync('d/a').mtimeMs, await require('util').promisify(fs.exists)('d'), fs.realpathSync.native('d/../d'));`;
+      const exists = require('util').promisify(fs.exists);
+      console.log(fs.statSync('d/a').mtimeMs, await exists('d'), fs.realpathSync.native('d/../d'));`;
     expect(await output(body)).toEqual(['tw 7n', 'ne', 'two', 'EBADF', 'd a', 'd e', 'd/e b', '2500 true /data/d']);
   });
 
@@ -123,7 +130,9 @@ describe('node:fs', () => {
     const scenario = scenarioOf({
       'main.js': `
         const fs = require('fs/promises');
-        Promise.all(['a', 'b'].map((text) => fs.appendFile('f', text))).then(() => fs.readFile('f', 'utf8')).then(console.log);`,
+        Promise.all(['a', 'b'].map((text) => fs.appendFile('f', text)))
+          .then(() => fs.readFile('f', 'utf8'))
+          .then(console.log);`,
     });
     const seeds = ['1', '2', '3', '4', '5', '6', '7', '8'];
     const traced = await inMacrotask(() => seeds.map((seed) => runScenario(scenario, { seed, trace: 'events' })));

@@ -80,7 +80,7 @@ export class DatagramHandle {
   send(_request: unknown, parts: readonly ArrayBufferView[], _count: number, port: number, address?: string): number {
     if (address !== undefined && isIpv6(address) !== this.#isIpv6) return errnoOf('EINVAL');
     const to = address === undefined ? this.#socket.peer! : { address: destinationOf(address), port };
-    const bytes = Buffer.concat(parts.map((part) => new Uint8Array(part.buffer, part.byteOffset, part.byteLength)));
+    const bytes = parts.length === 1 ? viewOf(parts[0]!) : Buffer.concat(parts.map(viewOf));
     if (bytes.length > (isIpv6(to.address) ? IPV6_BYTES_MAX : IPV4_BYTES_MAX)) return errnoOf('EMSGSIZE');
     if (isBroadcast(to.address) && !this.#mayBroadcast) return errnoOf('EACCES');
     // Ticks that were already queued still run after the process has ended.
@@ -191,4 +191,8 @@ export class DatagramHandle {
       if (this.#isReceiving) this.#scope.runInAsyncScope(() => this.onmessage(size, this, bytes, source));
     });
   }
+}
+
+function viewOf(part: ArrayBufferView): Buffer {
+  return Buffer.isBuffer(part) ? part : Buffer.from(part.buffer, part.byteOffset, part.byteLength);
 }

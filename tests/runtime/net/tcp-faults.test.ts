@@ -259,6 +259,6 @@ describe('a stream under loss, duplication, reordering and partitions', () => {
       );
       expect([printed(run, 'server'), printed(run, 'client')]).toEqual([[sum(up)], [sum(down)]]);
     });
-    await fc.assert(property, { seed: 1, numRuns: Number(process.env['RUNS'] ?? 30) });
+    await fc.assert(property, { seed: 1, numRuns: 30 });
   });
 });

@@ -6,7 +6,8 @@ import { assignsClassFields } from './tsconfig.js';
 
 /** Sucrase drops namespaces together with their values, and leaves decorators in place. */
 const NEEDS_BABEL = /^\s*(export\s+)?(namespace|module)\s+[\w$.]+\s*\{|(^|[(,{])\s*@[\w$.]+(\(|\s*$|\s+[\w$#])/m;
-const COMMENTS = /\/\*[^]*?\*\/|^\s*\/\/.*/gm;
+/** Only comments that start a line, because a string such as the route `'/*'` can look like the start of one. */
+const COMMENTS = /^\s*(\/\*[^]*?\*\/|\/\/.*)/gm;
 /** The plugins with which jiti would also convert the module to CommonJS. */
 const MODULE_PLUGINS = /modules-commonjs|import-meta|export-namespace/;
 

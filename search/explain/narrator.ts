@@ -13,7 +13,7 @@ import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { faultEventInWords } from './partition-in-words.js';
 import { isSocketPacket, packetInWords } from './programs/packet-in-words.js';
-import { inWords, isEmpty, repeats, swapInWords, valueInWords } from './words.js';
+import { inWords, isEmpty, isRecord, repeats, swapInWords, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
 export interface PlacedEvent {
@@ -304,6 +304,7 @@ export function markInWords({ name = '', body, why }: TraceEvent): string {
 export function contentInWords(name: string, content: Plain): string {
   if (name.startsWith('reply:')) return inWords(name === 'reply:redirect' ? 'redirect' : 'response', content);
   if (isSocketPacket(content)) return packetInWords(name, content);
+  if (isRecord(content) && content['via'] === 'maelstrom') return inWords(name, content['body']);
   const [, request] = /^request:(.*)$/.exec(name) ?? [];
   if (request === undefined) return inWords(name, content);
   const args = valueInWords((content as { args: Plain }).args);

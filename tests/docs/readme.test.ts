@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
+import { newProgramFiles } from '../../cli/templates/new-program.js';
 import { catalogue, protocols } from '../../scenarios/index.js';
 import { Workplace } from '../cli/workplace.js';
 import { fencesOf, type Fence } from '../tidy/repository.js';
@@ -30,13 +31,24 @@ describe('README.md', () => {
   writeFilesOf(fences, place);
   for (const fence of fences) itMatchesShownOutput(fence, place);
 
-  it('shows a failure and a custom protocol', () => expect(fences.flatMap(commandsOf)).toHaveLength(2));
+  it('shows a failure, a program and a protocol', () => expect(fences.flatMap(commandsOf)).toHaveLength(3));
+
+  it('shows the files that `new program` creates', () => {
+    const files = newProgramFiles('likes');
+    for (const name of ['server.js', 'client.js', 'scenario.yaml']) expect(readme).toContain(files[name]);
+  });
 
   it('gives the test command', () => expect(readme).toContain('`npm ci && npm test`'));
 
   const lines = linesOf(fences);
   it('shows commands', () => expect(lines.length).toBeGreaterThan(5));
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
+});
+
+describe('docs/guides/programs.md', () => {
+  const fences = fencesOf('docs/guides/programs.md', readFileSync(`${root}docs/guides/programs.md`, 'utf8'));
+  writeFilesOf(fences, place);
+  for (const fence of fences) itMatchesShownOutput(fence, place);
 });
 
 describe('docs/reference/scenarios.md', () => {

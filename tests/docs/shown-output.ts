@@ -19,7 +19,7 @@ export async function splitbrain(command: string, place: Workplace): Promise<Out
 /** Writes each block whose first line is a file name, such as `// echo.ts` or `# mine.yaml`. */
 export function writeFilesOf(fences: readonly Fence[], place: Workplace): void {
   for (const { text } of fences) {
-    const name = /^(?:\/\/|#) (\S+\.(?:ts|yaml))\n/.exec(text)?.[1];
+    const name = /^(?:\/\/|#) (\S+\.(?:ts|js|yaml))\n/.exec(text)?.[1];
     if (name !== undefined) place.write(name, text);
   }
 }

@@ -46,12 +46,13 @@ function httpBody(message: string): string {
 
 /** Lists the values in a RESP message, except for the command's name, which is already in the label. */
 function redisWords(message: string, label: string): string {
-  const words = message.split('\r\n').flatMap((line) => {
-    if (/^([*$]-1|_)$/.test(line)) return ['nil'];
-    if (line === '' || /^[*$%>]\d+$/.test(line)) return [];
-    return /^[:+-]/.test(line)
-      ? [line.slice(1)]
-      : [/^[0-9a-f-]{20,}$|\n/.test(line) ? shorten(line.trim(), WORD_MAX) : line];
+  const lines = message.split('\r\n');
+  const words = lines.flatMap((line, i) => {
+    // The content of a bulk string follows its length, and has no type prefix.
+    if (/^\$\d+$/.test(lines[i - 1] ?? ''))
+      return /^[0-9a-f-]{20,}$|\n/.test(line) ? shorten(line.trim(), WORD_MAX) : line;
+    if (/^([*$]-1|_)$/.test(line)) return 'nil';
+    return line === '' || /^[*$%>]\d+$/.test(line) ? [] : line.slice(1);
   });
   return (words[0]?.toUpperCase() === label ? words.slice(1) : words).join(' ');
 }

@@ -1,0 +1,93 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { inMacrotask } from '../../runtime/index.js';
+import { runScenario, type Scenario } from '../../scenarios/index.js';
+import { packetInWords } from '../../search/explain/programs/packet-in-words.js';
+import { chainOf, makeRepro, writtenOut } from '../../search/index.js';
+import { scenarioOf } from '../runtime/programs.js';
+
+const failureOf = (scenario: Scenario) => inMacrotask(() => makeRepro(runScenario(scenario, { seed: '1' }), {}));
+
+async function keySteps(scenario: Scenario): Promise<string[]> {
+  const repro = await failureOf(scenario);
+  const { keySteps = [] } = await inMacrotask(() => chainOf(scenario, repro));
+  return keySteps.map(({ says, source }) => (source === undefined ? says : `${says} @${source.line}`));
+}
+
+describe('the key steps of a failure of programs', () => {
+  test('show a delayed message, the fault that delayed it, and the line that reacted to it', async () => {
+    const files = {
+      'server.js': `require('http').createServer((_, response) => response.end('granted')).listen(80);`,
+      'worker.js': [
+        `setInterval(() => console.log('unrelated'), 70);`,
+        `fetch('http://server/lease').then((response) => response.text()).then(() => {`,
+        `  if (performance.now() > 100) throw new Error('the lease has expired');`,
+        `});`,
+      ].join('\n'),
+    };
+    const steps = await keySteps(
+      scenarioOf(files, {
+        nodes: ['server', 'worker'],
+        define: { programs: { server: 'server.js', worker: 'worker.js' } },
+        faults: [{ do: 'link', types: ['200 GET /lease'], rule: { loss: 1 }, at: 0, for: '500ms' }],
+      }),
+    );
+    expect(steps[0]).toContain('200 GET /lease');
+    expect(steps).toContain('worker → server  GET /lease @1');
+    expect(steps.join('\n')).toMatch(/server → worker {2}200 GET \/lease granted, 6\d\d(\.\d+)? ms in flight/);
+    expect(steps.join('\n')).not.toMatch(/SYN|unrelated/);
+  });
+
+  test('show a crash with its scope, and the operations around it', async () => {
+    const files = {
+      'server.js': `let n = 0; require('http').createServer((q, r) => r.end(String(q.method === 'POST' ? ++n : n))).listen(80);`,
+      'client.js': `export const add = () => fetch('http://n1', { method: 'POST' }).then(() => {});
+        export const read = () => fetch('http://n1').then((response) => response.json());`,
+    };
+    const steps = await keySteps(
+      scenarioOf(files, {
+        define: { client: 'client.js' },
+        script: [
+          { at: 0, client: 'c1', request: 'add', args: { value: 1 } },
+          { at: '1s', client: 'c1', request: 'read' },
+        ],
+        faults: [{ do: 'crash', scope: 'process', target: 'n1', at: '200ms', for: '100ms' }],
+        check: { model: 'counter', consistency: 'linearizable' },
+      }),
+    );
+    expect(steps.filter((step) => /^\w+: (completes|crashes|restarts)/.test(step))).toEqual([
+      'c1: completes add = 1',
+      'n1: crashes (process killed)',
+      'n1: restarts @1',
+      'c1: completes read = 0',
+    ]);
+  });
+});
+
+test('the shrinker keeps every node of programs', async () => {
+  const scenario = scenarioOf({ 'main.js': 'throw new Error("boom");' }, { nodes: 3 });
+  const repro = await failureOf(scenario);
+  expect((await inMacrotask(() => writtenOut(scenario, repro))).special).toEqual(['n1', 'n2', 'n3']);
+});
+
+describe('a packet in words', () => {
+  test.each([
+    ['PUT /a', 'PUT /a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n42', 'PUT /a 42'],
+    ['200 GET /', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\n', '200 GET / hi'],
+    ['SET', '*3\r\n$3\r\nset\r\n$1\r\nk\r\n$2\r\n-1\r\n', 'SET k -1'],
+    ['GET reply', '$-1\r\n', 'GET reply nil'],
+    ['vote', '{"type":"vote","term":2}', 'vote (term 2)'],
+    ['data', new Uint8Array(3), 'data (3 bytes)'],
+  ])('%s', (label, data, words) => expect(packetInWords(label, { via: 'tcp', data })).toBe(words));
+
+  test('is one short line for any text', () => {
+    const part = fc.oneof(
+      fc.string(),
+      fc.constantFrom('\r\n', '$3', '*1', ':', 'HTTP/1.1 200', 'Transfer-Encoding: chunked'),
+    );
+    const property = fc.property(fc.array(part), (parts) =>
+      /^.{4,600}$/.test(packetInWords('data', { data: parts.join('') })),
+    );
+    fc.assert(property, { seed: 1, numRuns: 500 });
+  });
+});

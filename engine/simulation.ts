@@ -243,6 +243,15 @@ export class Simulation {
     return this.system.kernel.queue.size;
   }
 
+  /**
+   * The time of the next scheduled event, or Infinity if there is none.
+   *
+   * @internal
+   */
+  get nextTime(): Micros {
+    return this.system.kernel.queue.peekTime();
+  }
+
   /** Lists the pending events in order, each with its cause and anything that blocks it. */
   pendingEvents(): readonly PendingLook[] {
     return pendingOf(this.system);

@@ -61,7 +61,7 @@ export class System {
     checkConfig(config);
     const ids = nodeNames(config.nodes).map(nodeId);
     const groups = new NodeGroups(ids.length, config.groupSize ?? ids.length);
-    this.nodes = new NodeTable(ids, new ProtocolCode(config.host), groups);
+    this.nodes = new NodeTable(ids, new ProtocolCode(config.host), groups, config.protocol.programs?.services);
     const types = new Interner();
     const timerNames = new Interner();
     const runtime = new Runtime(config.protocol, types, timerNames);

@@ -1,7 +1,8 @@
+import type { Micros } from '../../engine/time.js';
 import { operationsOf, type Operation } from '../history/operation.js';
 import { amountOf, numberRead, requireAdd } from './counter-bounds.js';
 import { eachKey } from './each-key.js';
-import { endOf, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
+import { endOf, NO_SETTLED_READ, operationsNamed, WorkloadFindings, type Workload } from './workload.js';
 
 /** The estimated size in bytes of one sum in a set. */
 const SUM_BYTES = 40;
@@ -27,7 +28,7 @@ export const pnCounter: Workload = eachKey({
       if (!findings.take(possible.size, SUM_BYTES * possible.size)) break;
       for (const one of [...possible]) possible.add(one + amountOf(add));
     }
-    const final = findings.take(operations.length) ? finalReads(operations) : [];
+    const final = findings.take(operations.length) ? finalReads(operations, options.settledAtUs) : [];
     for (const read of final) {
       const shown = numberRead(read);
       if (possible.has(shown)) continue;
@@ -37,15 +38,19 @@ export const pnCounter: Workload = eachKey({
       });
     }
     requireAdd(operations, findings);
-    if (final.length === 0) findings.comparedNothing('there are no reads after the last add ended');
+    if (final.length === 0)
+      findings.comparedNothing(
+        options.settledAtUs === undefined ? 'there are no reads after the last add ended' : NO_SETTLED_READ,
+      );
     return findings.result('pn-counter', operations.length);
   },
 });
 
-function finalReads(operations: readonly Operation[]): Operation[] {
+function finalReads(operations: readonly Operation[], settledAt: Micros = -Infinity): Operation[] {
   const end = endOf(operations.filter(({ f }) => f === 'add'));
   const last = new Map<Operation['process'], Operation>();
   for (const one of operations)
-    if (one.f === 'read' && one.outcome === 'ok' && one.call > end) last.set(one.process, one);
+    if (one.f === 'read' && one.outcome === 'ok' && one.call > end && one.invokedAt >= settledAt)
+      last.set(one.process, one);
   return [...last.values()];
 }

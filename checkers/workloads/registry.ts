@@ -2,6 +2,7 @@ import type { History } from '../../engine/history.js';
 import { CheckError } from '../check-error.js';
 import { bank } from './bank.js';
 import { counterBounds } from './counter-bounds.js';
+import { echo } from './echo.js';
 import { kafka } from './kafka.js';
 import { longFork } from './long-fork.js';
 import { pnCounter } from './pn-counter.js';
@@ -18,6 +19,7 @@ export const workloads: readonly Workload[] = Object.freeze([
   pnCounter,
   totalQueue,
   kafka,
+  echo,
 ]);
 
 /** Thrown when a workload is given a parameter that it does not support. */

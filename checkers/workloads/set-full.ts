@@ -5,7 +5,14 @@ import { operationsOf, type Operation } from '../history/operation.js';
 import { showValue } from '../values.js';
 import { ValueMap } from '../value-map.js';
 import { eachKey } from './each-key.js';
-import { badOperation, itemsOf, operationsNamed, WorkloadFindings } from './workload.js';
+import {
+  badOperation,
+  itemsOf,
+  NO_SETTLED_READ,
+  operationsNamed,
+  WorkloadFindings,
+  type WorkloadOptions,
+} from './workload.js';
 
 /** The options of the `setFull` workload. */
 export interface SetFullOptions {
@@ -71,12 +78,16 @@ export const setFull = eachKey<SetFullOptions>({
       );
     noteAbsence(all, reads, findings);
     const tally: Tally = { latencies: [], stale: 0, neverRead: 0, recovered: 0 };
-    for (const element of all) checkElement(element, options.linearizable === true, findings, tally);
+    for (const element of all) checkElement(element, options, findings, tally);
+    tally.latencies.sort((a, b) => a - b);
     findings.notes.push(...notesOf(tally));
     if (tally.latencies.length === 0) {
       findings.comparedNothing(reads.length === 0 ? 'the set was never read' : 'no element became stable');
     }
-    return findings.result('set-full', operations.length);
+    const { settledAtUs } = options;
+    if (settledAtUs !== undefined && !reads.some(({ invokedAt }) => invokedAt >= settledAtUs))
+      findings.comparedNothing(NO_SETTLED_READ);
+    return { ...findings.result('set-full', operations.length), stableLatenciesUs: tally.latencies };
   },
 });
 
@@ -92,17 +103,24 @@ interface Tally {
   recovered: number;
 }
 
-function checkElement(element: Element, linearizable: boolean, findings: WorkloadFindings, tally: Tally): void {
+function checkElement(
+  element: Element,
+  { linearizable = false, settledAtUs }: SetFullOptions & WorkloadOptions,
+  findings: WorkloadFindings,
+  tally: Tally,
+): void {
   const { add, known, present, absent } = element;
   const missed = known !== undefined && absent !== undefined && absent.call > known.at ? absent : undefined;
-  if (present !== undefined && (absent === undefined || absent.call < present.call)) {
+  const isStable = present !== undefined && (absent === undefined || absent.call < present.call);
+  const isLost = missed !== undefined && (settledAtUs === undefined ? !isStable : missed.invokedAt >= settledAtUs);
+  if (isStable && !isLost) {
     tally.recovered += add.outcome === 'ok' ? 0 : 1;
     tally.latencies.push(missed === undefined ? 0 : missed.invokedAt - (known as Known).time);
     if (missed === undefined) return;
     tally.stale++;
     if (!linearizable) return;
     findings.add('stale', [add.id, missed.id], () => `${named(add)} already existed, but read ${missed.id} missed it`);
-  } else if (missed !== undefined) {
+  } else if (isLost) {
     findings.add('lost', [add.id, missed.id], () => {
       const { by } = known as Known;
       const surely = by === add ? 'was acknowledged' : `was seen by read ${by.id}`;
@@ -110,13 +128,12 @@ function checkElement(element: Element, linearizable: boolean, findings: Workloa
         present === undefined ? ' but never read' : present === by ? '' : ` and last seen by read ${present.id}`;
       return `${named(add)} ${surely}${last}; it is missing from read ${missed.id}`;
     });
-  } else if (known !== undefined) tally.neverRead++;
+  } else if (known !== undefined && missed === undefined) tally.neverRead++;
 }
 
 function notesOf({ latencies, stale, neverRead, recovered }: Tally): string[] {
-  const rising = latencies.sort((a, b) => a - b);
-  const after = (place: number): string => formatMillis(rising[Math.floor(place)] as Micros);
-  const last = rising.length - 1;
+  const after = (place: number): string => formatMillis(latencies[Math.floor(place)] as Micros);
+  const last = latencies.length - 1;
   return [
     ...(stale === 0
       ? []

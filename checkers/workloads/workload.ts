@@ -1,4 +1,5 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
+import type { Micros } from '../../engine/time.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { Operation } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
@@ -35,6 +36,11 @@ export interface WorkloadOptions {
   readonly budget?: Partial<Budget>;
   /** Polled every few thousand steps. Return true to cancel the check. */
   readonly shouldStop?: () => boolean;
+  /**
+   * For `set-full` and `pn-counter`: the time by which all replicas must have converged. Every read that begins at or
+   * after this time is a final read, and earlier reads may be stale. By default, only the latest reads are final.
+   */
+  readonly settledAtUs?: Micros;
 }
 
 /** One anomaly found in a workload. */
@@ -59,6 +65,8 @@ export interface WorkloadResult extends Spent {
   readonly counts: Readonly<Record<string, number>>;
   /** Observations that are not violations, such as `3 recovered: never acknowledged, but read`. */
   readonly notes: readonly string[];
+  /** For `set-full` without keys: the time that each element took to appear in all later reads, in ascending order. */
+  readonly stableLatenciesUs?: readonly Micros[];
   /** The reason for an `undecided` verdict. */
   readonly open?: string;
   /**
@@ -69,6 +77,9 @@ export interface WorkloadResult extends Spent {
   /** The resource that ran out, if that is why the verdict is `undecided`. */
   readonly exhausted?: Exhausted;
 }
+
+/** The reason why a check with `settledAtUs` had no final read to examine. */
+export const NO_SETTLED_READ = 'no read succeeded after the replicas had had time to converge';
 
 const SHOWN_OF_EACH = 4;
 

@@ -33,7 +33,7 @@ export class ClientTargets {
     const { groups } = nodes;
     this.everyNode = Array.from({ length: groups.count }, (_, group) => {
       const [from, to] = groups.range(group);
-      return Array.from({ length: to - from }, (__, i) => from + i);
+      return nodes.withoutServices(Array.from({ length: to - from }, (__, i) => from + i));
     });
     this.named = typeof policy === 'object' ? nodesByName(policy.nodes, nodes) : null;
   }

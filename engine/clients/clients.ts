@@ -41,6 +41,8 @@ export class Clients {
   private readonly openingEnd: Micros;
   private processes: number;
   private issued = 0;
+  /** True while an open-loop arrival waits for one of the serial clients to become free. */
+  private isArrivalWaiting = false;
 
   constructor(
     private readonly kernel: Kernel,
@@ -56,7 +58,15 @@ export class Clients {
     this.opening = opening === undefined ? this.usual : clientPhase(kernel, config, zones, opening);
     this.openingEnd = opening?.until ?? 0;
     const isOpen = kernel.config.live === true || (kernel.config.interventions ?? []).length > 0;
-    this.workload = new Workload(config, kernel.nodes, kernel.choices, kernel.config.protocol, script, isOpen);
+    this.workload = new Workload(
+      config,
+      kernel.nodes,
+      kernel.choices,
+      kernel.config.protocol,
+      script,
+      isOpen,
+      (name, client) => kernel.programs?.variable(name, client),
+    );
     this.processes = kernel.clientNames.length;
     this.clients = kernel.clientNames.map(newClient);
     for (const operation of script) this.schedule(operation);
@@ -238,11 +248,19 @@ export class Clients {
    */
   private arrive(event: EventId): void {
     if (!this.mayIssue()) return;
-    const index = this.issued % this.config.count;
+    const isSerial = this.kernel.config.protocol.programs?.hasSerialClients === true;
+    const index = isSerial ? this.anyFreeClient() : this.issued % this.config.count;
+    this.isArrivalWaiting = index === undefined;
+    if (index === undefined) return;
     const client = this.clients[index]!;
     const process = client.open.size === 0 ? client.process : this.processes++;
     this.invoke(index, process, this.workload.next(client.name, this.phase.keys)!, BY_POLICY, event);
     this.later(this.kernel.now + this.untilArrival(), event, CALL.clientAsks, NONE, (next) => this.arrive(next));
+  }
+
+  private anyFreeClient(): ClientIndex | undefined {
+    const free = this.clients.slice(0, this.config.count).flatMap(({ open }, index) => (open.size === 0 ? index : []));
+    return free.length === 0 ? undefined : free[toInteger(this.draw('client.free', ''), 0, free.length - 1)];
   }
 
   private invoke(
@@ -410,6 +428,9 @@ export class Clients {
       this.later(this.kernel.now, event, CALL.clientAsks, open.client, (at) => this.nextOfScript(open.client, at));
     } else if (this.config.operations.length > 0 && this.config.rate === undefined) {
       this.plan(open.client, this.kernel.now, event);
+    } else if (this.isArrivalWaiting) {
+      this.isArrivalWaiting = false;
+      this.later(this.kernel.now, event, CALL.clientAsks, NONE, (next) => this.arrive(next));
     }
   }
 

@@ -83,6 +83,8 @@ export class Workload {
     script: readonly ScriptedOperation[],
     /** True if interventions may add requests that are in neither the workload nor the script. */
     isOpen: boolean,
+    /** Returns the value of a variable that a run of programs defines, or undefined. */
+    private readonly programVariable: (name: string, client: string) => Plain,
   ) {
     this.courses = config.operations.map((spec) =>
       compileOperation(spec, (request) => usualArguments(request, kindsOf(protocol, request))),
@@ -206,13 +208,16 @@ export class Workload {
         return this.contexts.get(`${client} ${key}`) ?? null;
       case '$node':
         return this.anyNode(client);
-      default:
+      default: {
         if (this.kept.has(name)) return name;
+        const value = this.programVariable(name, client);
+        if (value !== undefined) return value;
         throw new UsageError(
           'unknown-variable',
           `an operation's arguments use the unknown variable ${JSON.stringify(name)}`,
           `known variables: ${Object.keys(ARGUMENT_VARIABLES).join(', ')}`,
         );
+      }
     }
   }
 

@@ -24,7 +24,7 @@ export interface WhomContext {
  * @throws UsageError for an unknown node, client or zone
  */
 export function resolveWhom(whom: Whom, context: WhomContext): readonly number[] {
-  return ascending(resolve(whom, context));
+  return context.nodes.withoutServices(ascending(resolve(whom, context)));
 }
 
 /**
@@ -87,7 +87,7 @@ function range(ids: readonly string[]): string {
 }
 
 function all({ nodes }: WhomContext): number[] {
-  return nodes.ids.map((_, i) => i);
+  return nodes.withoutServices(nodes.ids.map((_, i) => i));
 }
 
 function running(context: WhomContext): number[] {

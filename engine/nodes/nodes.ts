@@ -58,6 +58,7 @@ export class NodeTable {
     members: 'items',
     runtimes: 'items',
     ids: 'itself',
+    services: 'itself',
   };
   readonly count: number;
   readonly status: Uint8Array;
@@ -84,6 +85,8 @@ export class NodeTable {
     /** Runs protocol code other than handlers. */
     readonly code = new ProtocolCode(),
     readonly groups = new NodeGroups(ids.length, ids.length),
+    /** See `Programs.services`. */
+    private readonly services: readonly string[] = [],
   ) {
     this.count = ids.length;
     this.durables = new Array<object>(this.count);
@@ -100,6 +103,12 @@ export class NodeTable {
         throw new UsageError('duplicate-node', `two nodes are named ${JSON.stringify(ids[i])}`);
       this.indices.set(ids[i]!, i);
     }
+  }
+
+  /** Removes the services from a list of endpoints. */
+  withoutServices<List extends readonly Endpoint[]>(endpoints: List): List | Endpoint[] {
+    const { services, ids } = this;
+    return services.length === 0 ? endpoints : endpoints.filter((index) => !services.includes(ids[index]!));
   }
 
   /** @returns -1 if there is no node with this name */

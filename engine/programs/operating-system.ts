@@ -105,12 +105,21 @@ export interface OperatingSystem {
   damage(node: Machine, how: DiskDamage, file: string | undefined): string | null;
 }
 
+/** Functions that generate request arguments, by the name of a variable such as `$transaction`. */
+export type Variables = Readonly<Record<string, (client: Machine) => Plain>>;
+
 /** The part of a protocol that `definePrograms` adds. */
 export interface Programs {
   /** The scope of a crash whose fault does not specify one. Default: a random choice for each crash. */
   readonly crashScope?: CrashScope;
   /** The absolute paths of the program files. */
   readonly files: readonly string[];
+  /** Nodes that are reliable parts of the environment. No fault affects them, and no target policy chooses them. */
+  readonly services?: readonly string[];
+  /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
+  readonly hasSerialClients?: boolean;
+  /** Creates the variables that one run's requests can use in addition to the built-in ones. */
+  createVariables?(): Variables;
   /** Creates the operating system for one run. */
   boot(cluster: Cluster): OperatingSystem;
 }

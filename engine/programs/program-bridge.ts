@@ -13,14 +13,16 @@ import type {
   OperatingSystem,
   Packet,
   Programs,
+  Variables,
 } from './operating-system.js';
 import type { ProgramHooks } from './program-hooks.js';
 import { programStepName } from './step-name.js';
 
 /** Connects the engine to the operating system of a run of programs (see `splitbrain/runtime`). */
 export class ProgramBridge implements ProgramHooks, MachineContext {
-  static readonly immutable: Immutable = { booted: 'itself', machines: 'items' };
+  static readonly immutable: Immutable = { booted: 'itself', variables: 'itself', machines: 'items' };
   private booted: OperatingSystem | null = null;
+  private variables: Variables | null = null;
   private readonly machines: Machine[] = [];
   /** The event that is being handled between the steps of nodes. */
   private handled: EventId = 0;
@@ -58,6 +60,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   close(): void {
     this.booted?.close();
     this.booted = null;
+    this.variables = null;
     this.machines.length = 0;
   }
 
@@ -85,6 +88,12 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
 
   call(client: Endpoint, call: ClientCall, event: EventId): void {
     this.clientStep(client, event, (machine) => this.system.call(machine, call));
+  }
+
+  variable(name: string, client: string): Plain {
+    const { nodes, clientNames } = this.kernel;
+    this.variables ??= this.programs.createVariables?.() ?? {};
+    return this.variables[name]?.(this.machineAt(nodes.count + clientNames.indexOf(client)));
   }
 
   /** Handles a packet that has reached a client. */

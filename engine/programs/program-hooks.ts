@@ -12,6 +12,8 @@ export interface ProgramHooks {
   dropped(packet: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void;
   /** Runs a client's function in place of sending a request. */
   call(client: Endpoint, call: ClientCall, event: EventId): void;
+  /** Returns the value of one of `Programs.createVariables`, or undefined if there is no such variable. */
+  variable(name: string, client: string): Plain;
   /** The event that the operating system is handling. */
   readonly cause: EventId;
 }

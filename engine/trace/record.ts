@@ -161,6 +161,8 @@ export interface TraceHeader {
     readonly network?: object;
     readonly disk?: object;
   };
+  /** Present if the nodes were real processes, so that the run can be viewed but not replayed. */
+  readonly realTime?: true;
   readonly level: TraceLevel;
   readonly nodes: readonly string[];
   readonly clients: readonly string[];

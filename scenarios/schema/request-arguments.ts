@@ -25,7 +25,8 @@ export function argumentProblems(
   kept: readonly string[] = [],
 ): Problem[] {
   const kinds = kindsOf(protocol, request);
-  const known = [...Object.keys(ARGUMENT_VARIABLES), ...kept.map((name) => `$${name}`)];
+  const variables = { ...ARGUMENT_VARIABLES, ...protocol.programs?.createVariables?.() };
+  const known = [...Object.keys(variables), ...kept.map((name) => `$${name}`)];
   const unknownVariables = args === undefined ? [] : variablesIn(args, [...path, 'args'], known);
   if (kinds === undefined || unknownVariables.length > 0) return unknownVariables;
   const at = args === undefined ? path : [...path, 'args'];

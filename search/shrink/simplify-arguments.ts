@@ -3,7 +3,7 @@ import type { RunPlan } from '../../scenarios/index.js';
 import { edit } from './edit.js';
 
 /** One micro-operation of a transaction, in Jepsen's format: `["append", "x", 1]`. */
-type Step = readonly [f: string, key: string, value: Plain];
+type Step = readonly [f: string, key: string | number, value: Plain];
 
 /** Returns plans with one step removed from a transaction. */
 export function fewerSteps(plan: RunPlan): RunPlan[] {
@@ -76,7 +76,8 @@ const VALUES: ReadonlySet<string> = new Set(['from', 'to', 'value']);
  */
 function withArguments(plan: RunPlan, { key = same, value = same }: Renaming): RunPlan[] {
   const renamed = (args: Plain | undefined): Plain | undefined => {
-    if (isTransaction(args)) return args.map(([f, name, given]) => [f, key(name), value(given)]);
+    if (isTransaction(args))
+      return args.map(([f, name, given]) => [f, typeof name === 'string' ? key(name) : name, value(given)]);
     if (typeof args !== 'object' || args === null || Array.isArray(args)) return args;
     return Object.fromEntries(
       Object.entries(args).map(([field, given]) => {
@@ -101,6 +102,6 @@ function isTransaction(args: Plain | undefined): args is readonly Step[] {
   return (
     Array.isArray(args) &&
     args.length > 0 &&
-    args.every((step) => Array.isArray(step) && step.length === 3 && typeof step[1] === 'string')
+    args.every((step) => Array.isArray(step) && step.length === 3 && ['string', 'number'].includes(typeof step[1]))
   );
 }

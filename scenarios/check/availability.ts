@@ -1,0 +1,19 @@
+import type { History, Violation } from '../../engine/index.js';
+import { counted } from '../../checkers/values.js';
+
+/**
+ * Checks that at least the required fraction of the completed operations succeeded. As in Maelstrom, every `fail` and
+ * `info` counts against it, including a compare-and-set that found a different value.
+ */
+export function checkAvailability(required: number | undefined, history: History): Violation[] {
+  if (required === undefined) return [];
+  const completed = history.filter(({ type }) => type !== 'invoke');
+  const unsuccessful = completed.filter(({ type }) => type !== 'ok');
+  const ok = completed.length - unsuccessful.length;
+  const [first] = unsuccessful;
+  if (first === undefined || ok / completed.length >= required) return [];
+  const message =
+    `availability: ${ok} of ${counted(completed.length, 'operation')} succeeded, ` +
+    `but ${Number((100 * required).toFixed(6))} % must; the first to fail was a ${first.f}: ${first.error}`;
+  return [{ property: 'availability', message, time: first.time }];
+}

@@ -63,6 +63,9 @@ function scenarioChecks(
     if (checked === undefined) return optional(name ?? property, 'the events of the run were not collected');
     return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
   });
+  const hasOutcome = (): boolean => result.history.some(({ type }) => type !== 'invoke');
+  if (scenario.availability !== undefined)
+    own.push(required('availability', hasOutcome() ? null : 'no operation completed'));
   if (progress === null) return [...level, ...own];
   // The progress check applies to the period after the last fault. It is disabled if faults last until the end of the
   // run, as they do in a replayed failure trace.
@@ -74,18 +77,21 @@ function scenarioChecks(
   ];
 }
 
-type Checks = Pick<Scenario['input'] | Scenario, 'check' | 'properties' | 'progress'>;
+type Checks = Pick<Scenario['input'] | Scenario, 'check' | 'properties' | 'availability' | 'progress'>;
 
 /** Returns the names of the checks that a scenario requests, in addition to its protocol's invariants. */
-export function namesOfChecks({ check, properties = [], progress }: Checks): string[] {
+export function namesOfChecks({ check, properties = [], availability, progress }: Checks): string[] {
   return [
     ...(check === undefined ? [] : [levelOf(check)]),
     ...properties.map(({ name, property }) => name ?? property),
+    ...(availability === undefined ? [] : ['availability']),
     ...(progress === undefined ? [] : ['progress']),
   ];
 }
 
-function levelOf(check: { readonly isolation: string } | { readonly consistency?: string | undefined }): string {
+/** Returns the name of the level or the workload that a check asks for. */
+export function levelOf(check: NonNullable<Checks['check']>): string {
+  if ('workload' in check) return check.workload;
   return 'isolation' in check ? check.isolation : (check.consistency ?? 'linearizable');
 }
 

@@ -24,7 +24,9 @@ import {
 import { workloadClients } from '../../engine/clients/client-phase.js';
 import type { ProcessId } from '../../engine/history.js';
 import { addedBy, type Added } from './added.js';
-import { coverageOf, notCheckedIn, type CheckCoverage } from '../check/coverage.js';
+import { checkAvailability } from '../check/availability.js';
+import { judgeWorkload } from '../check/workload-check.js';
+import { coverageOf, levelOf, notCheckedIn, type CheckCoverage } from '../check/coverage.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/quiescence.js';
@@ -243,7 +245,7 @@ function bothObservers(first: Observer | undefined, second: Observer | undefined
 
 /** Builds the error for a history with operations or arguments that the check's model does not support. */
 function inapplicableCheckError({ check }: Scenario, { problems }: HistoryError): UsageError {
-  const asked = check !== undefined && 'model' in check ? check.model : check?.isolation;
+  const asked = check && ('model' in check ? check.model : levelOf(check));
   const [{ message, expected, hint }] = problems as [(typeof problems)[0]];
   return new UsageError(
     'unfit-check',
@@ -272,6 +274,7 @@ export function judge(
     violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
   const judgement = judgeHistory(scenario, result, options.evidence !== false);
   violations.push(...(judgement?.breaches ?? []).map((breach) => asViolation(breach, result)));
+  if (result.ending === 'finished') violations.push(...checkAvailability(scenario.availability, result.history));
   const recoveryFrom = recoveryStart(result.quietSince, scenario.network, options);
   const properties = checkProperties(watch === undefined ? [] : (scenario.properties ?? []), {
     events: watch?.events ?? [],
@@ -368,6 +371,7 @@ function judgeHistory(scenario: Scenario, result: RunResult, evidence: boolean):
   if (check === undefined) return null;
   const history = judgedHistory(scenario, result);
   if ('isolation' in check) return checkTransactions(history, { consistency: check.isolation });
+  if ('workload' in check) return judgeWorkload(check, history, result);
   const model = modelOf(scenario);
   if (model === null || history.length === 0) return null;
   return checkSingleOperations(history, model, check.consistency, {

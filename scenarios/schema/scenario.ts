@@ -2,6 +2,7 @@ import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
+import { workloadNamed, workloads } from '../../checkers/workloads/registry.js';
 import { withWhomKey } from './fault-target.js';
 import { unknownNames, unknownName, unknownRequest } from './known-names.js';
 import { missingNodes } from './missing-nodes.js';
@@ -115,7 +116,13 @@ function asWritten(problem: Problem, input: ScenarioInput): Problem {
 }
 
 /** With `history: measured`, no history is kept, so the checks that need one are removed. */
-function withoutHistoryChecks({ check: _, properties: __, progress: ___, ...data }: ScenarioData): ScenarioData {
+function withoutHistoryChecks({
+  check: _,
+  properties: __,
+  progress: ___,
+  availability: ____,
+  ...data
+}: ScenarioData): ScenarioData {
   return data;
 }
 
@@ -165,14 +172,23 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
     }
   });
   problems.push(...unknownNames(data, [protocol, ...versions]), ...missingNodes(data));
-  if (data.check !== undefined && 'model' in data.check) {
-    try {
-      modelNamed(data.check.model);
-    } catch (error) {
-      problems.push({ path: ['check', 'model'], message: (error as Error).message });
+  return [...problems, ...checkProblems(data)];
+}
+
+/** Finds an unknown model or workload in a scenario's `check`. */
+function checkProblems({ check }: ScenarioData): Problem[] {
+  if (check === undefined || 'isolation' in check) return [];
+  const path = ['check', 'model' in check ? 'model' : 'workload'];
+  try {
+    if ('model' in check) modelNamed(check.model);
+    else if (workloadNamed(check.workload) === undefined) {
+      const known = workloads.map(({ name }) => name);
+      return unknownName(check.workload, path, { what: 'workload', owner: 'splitbrain', known });
     }
+    return [];
+  } catch (error) {
+    return [{ path, message: (error as Error).message }];
   }
-  return problems;
 }
 
 /** Returns the names of a scenario's nodes. */
@@ -186,7 +202,7 @@ export function stalenessOf({ check }: Scenario): StalenessBound {
   return { ...(versions === undefined ? {} : { versions }), ...(time === undefined ? {} : { us: time }) };
 }
 
-/** Returns the model that the history is checked against; null if there is no check, or it is an isolation check. */
+/** Returns the model that the history is checked against; null if there is no check, or the check has no model. */
 export function modelOf(scenario: Scenario): AnyModel | null {
   return scenario.check !== undefined && 'model' in scenario.check ? modelNamed(scenario.check.model) : null;
 }

@@ -217,6 +217,16 @@ const transactionsCheck = z.strictObject({
   requireInput,
 });
 
+/** A check for the history of one of the Jepsen and Maelstrom workloads. */
+const workloadCheck = z.strictObject({
+  workload: name.describe('The workload to check, such as set-full, pn-counter or kafka'),
+  settle: duration
+    .optional()
+    .describe('For set-full and pn-counter: how soon after the last update and the last fault all reads must agree'),
+  leaveOut,
+  requireInput,
+});
+
 const expectation = z.union([
   z.literal('ok'),
   z.strictObject({ violation: name.describe('The property that this scenario is expected to violate') }),
@@ -340,9 +350,11 @@ export const scenarioSchema = z.strictObject({
   until: duration.describe('The length of the run in virtual time'),
   budget: budget.optional().describe('Resource limits. A run that exceeds one stops and is undecided'),
   check: z
-    .union([operationsCheck, transactionsCheck])
+    .union([operationsCheck, transactionsCheck, workloadCheck])
     .optional()
-    .describe('The consistency or isolation check for the client history. Default: the history is not checked'),
+    .describe(
+      'The consistency, isolation or workload check for the client history. Default: the history is not checked',
+    ),
   history: z
     .enum(['kept', 'measured'])
     .optional()
@@ -363,6 +375,7 @@ export const scenarioSchema = z.strictObject({
     .describe(
       'Requires some request to be served within this time after the last fault ends, if a majority is reachable',
     ),
+  availability: probability.optional().describe('Requires at least this fraction of the operations to succeed'),
   expects: expectation.optional().describe('The expected outcome. Default: ok'),
   swarm: swarm.optional().describe('The faults and other variations that fuzzing may add. Default: none'),
 });

@@ -1,0 +1,53 @@
+import type { AnyProtocol } from '../../engine/index.js';
+import { definePrograms } from '../define-programs.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { clientProgram, type MaelstromWorkload } from './clients.js';
+import { MAELSTROM_DEVICES, type Body } from './port.js';
+import { servicePrograms } from './services.js';
+import { topologyOf, type MaelstromTopology } from './topology.js';
+import { workloadVariables, type RequestLimits } from './variables.js';
+
+/** A way to run the node under test. */
+export interface NodeLauncher {
+  /** The name that messages use for the node's program. */
+  readonly name: string;
+  /** The program's file, if it is simulated. */
+  readonly files: readonly string[];
+  /** Starts the program and connects it to a `NodeSession` with these setup requests. */
+  start(process: SimulatedProcess, setup: readonly Body[]): unknown;
+}
+
+export interface MaelstromSystem extends RequestLimits {
+  readonly workload: MaelstromWorkload;
+  readonly topology: MaelstromTopology;
+}
+
+/** Defines the programs of a Maelstrom test: the nodes under test, the services and the workload's clients. */
+export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLauncher): AnyProtocol {
+  const { workload, topology } = system;
+  const servicesByName = servicePrograms();
+  const services = Object.keys(servicesByName);
+  const start = (process: SimulatedProcess): unknown => {
+    const { name, cluster } = process.host;
+    const nodes = cluster.nodes.filter((node) => !services.includes(node));
+    return launcher.start(process, [
+      { type: 'init', node_id: name, node_ids: nodes },
+      ...(workload === 'broadcast' ? [{ type: 'topology', topology: topologyOf(topology, nodes) }] : []),
+    ]);
+  };
+  const protocol = definePrograms({
+    name: 'maelstrom',
+    programs: { ...servicesByName, '*': { name: launcher.name, start, devices: MAELSTROM_DEVICES } },
+    client: clientProgram(workload),
+    // Partitions are the only faults that Maelstrom injects, so its nodes are not written to survive others.
+    faultModel: { families: ['partition'], duplicates: false, disk: false, permanent: false },
+  });
+  const programs = {
+    ...protocol.programs!,
+    files: launcher.files,
+    services,
+    hasSerialClients: true,
+    createVariables: () => workloadVariables(system),
+  };
+  return { ...protocol, programs } as AnyProtocol;
+}

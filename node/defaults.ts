@@ -7,3 +7,19 @@ export const FUZZ_RUNS = 1_000;
 
 /** The default budget for shrinking. Most planted bugs in the catalogue are fully minimized within 1,000 runs. */
 export const SHRINK_RUNS = 5_000;
+
+/** The defaults of Maelstrom's flags. */
+export const MAELSTROM_DEFAULTS = {
+  workload: 'lin-kv',
+  nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
+  timeLimit: 60,
+  rate: 5,
+  concurrency: '1n',
+  latency: 0,
+  latencyDist: 'constant',
+  nemesisInterval: 10,
+  topology: 'grid',
+  consistencyModels: ['strict-serializable'],
+  maxTxnLength: 4,
+  maxWritesPerKey: 16,
+} as const;

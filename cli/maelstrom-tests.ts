@@ -1,0 +1,119 @@
+import { seedsFrom } from '../node/campaign/seeds.js';
+import { checkOutputs } from '../node/files/files.js';
+import type { MaelstromTest } from '../node/maelstrom/maelstrom-test.js';
+import { nodeProgram } from '../node/maelstrom/node-program.js';
+import { settingsOf, type MaelstromOptions } from '../node/maelstrom/options.js';
+import type { LogFlags } from '../node/maelstrom/trace-log.js';
+import type { JobResults } from '../node/pool/jobs.js';
+import type { RunawayReport } from '../report/json/reports.js';
+import { shellWord } from '../report/reproduce.js';
+import { widthOf } from '../report/text/layout.js';
+import { maelstromScreen } from '../report/text/maelstrom-screen.js';
+import { runawayScreen } from '../report/text/runaway-screen.js';
+import { exitOf, publicReport } from './commands/run.js';
+import type { CommandContext } from './context.js';
+import type { ExitCode } from './exit.js';
+import { rememberRun } from './latest-failure.js';
+import { RunProgress } from './run-progress.js';
+import { runawayReport } from './runaway-report.js';
+
+export interface MaelstromFlags extends MaelstromOptions, LogFlags {
+  readonly testCount: number;
+  readonly seed: string;
+  readonly realTime?: boolean;
+  readonly trace?: string;
+  readonly history?: string;
+  readonly html?: string;
+  readonly json?: boolean;
+}
+
+type Report = JobResults['maelstrom'] | RunawayReport;
+
+/** Runs tests until one does not pass, and prints the report of the last one. */
+export async function runMaelstromTests(
+  args: readonly string[],
+  flags: MaelstromFlags,
+  context: CommandContext,
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const { testCount, seed: first, realTime = false, trace, history, html, json = false, ...rest } = flags;
+  const { logStderr = false, logNetSend = false, logNetRecv = false, ...given } = rest;
+  const options = { ...given, ...(args.length > 0 && { args }) };
+  const name = `maelstrom/${settingsOf(options, flagOf).workload}`;
+  const isSimulated = nodeProgram(options).isScript && !realTime;
+  checkOutputs([trace, history, html], [options.bin]);
+  const outputs = {
+    colour: terminal.colour && !json,
+    columns: widthOf(terminal, 4),
+    ...(trace !== undefined && { traceFile: trace }),
+    ...(history !== undefined && { historyFile: history }),
+    ...(html !== undefined && { htmlFile: html }),
+  };
+  const seeds = seedsFrom(first, testCount);
+  for (let passed = 0; ; passed++) {
+    const seed = seeds[passed]!;
+    const reproduce = commandLine(options, seed, realTime);
+    const test = { options, seed, reproduce, outputs, log: { logStderr, logNetSend, logNetRecv } };
+    const progress = new RunProgress(`${name}   seed ${seed}`, terminal, json);
+    const report = await (isSimulated
+      ? simulate(test, name, progress, context)
+      : runInRealTime(test, progress, context));
+    if (report.expected && passed + 1 < testCount) continue;
+    terminal.settle();
+    const shown =
+      report.kind === 'stray' || passed === 0
+        ? report
+        : { ...report, notes: [`${passed} of ${testCount} tests passed before this one`, ...report.notes] };
+    if (json) terminal.out(JSON.stringify(publicReport(shown), null, 2));
+    else terminal.out(shown.kind === 'stray' ? runawayScreen(shown, terminal) : maelstromScreen(shown, terminal));
+    return exitOf(report);
+  }
+}
+
+async function simulate(
+  test: MaelstromTest,
+  scenario: string,
+  progress: RunProgress,
+  { pool }: CommandContext,
+): Promise<Report> {
+  const report = await pool
+    .submit({ kind: 'maelstrom', ...test }, { onProgress: (...soFar) => progress.update(...soFar) })
+    .catch((error: unknown) => runawayReport(error, { scenario, seed: test.seed, settings: {} }, test.reproduce));
+  if (report.kind === 'scenario' && report.repro !== undefined) await rememberRun(report.repro);
+  return report;
+}
+
+/** Child processes are started from this thread, because a worker that is terminated could not end them. */
+async function runInRealTime(
+  test: MaelstromTest,
+  progress: RunProgress,
+  { terminal, signal }: CommandContext,
+): Promise<Report> {
+  const { testInRealTime } = await import('../node/maelstrom/real-time-test.js');
+  return testInRealTime(
+    test,
+    signal,
+    (line) => terminal.err(line),
+    (done, events) => progress.update(done, events),
+  );
+}
+
+/** Converts `timeLimit` to `--time-limit`. */
+function flagOf(option: string): string {
+  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+function commandLine({ args = [], ...options }: MaelstromOptions, seed: string, realTime: boolean): string {
+  const words = Object.entries({ ...options, seed }).flatMap(([option, value]) => [
+    flagOf(option),
+    shellWord(String(value)),
+  ]);
+  // The command would take a first argument `test` for the subcommand.
+  const head = args[0] === 'test' ? 'npx splitbrain maelstrom test' : 'npx splitbrain maelstrom';
+  return [
+    head,
+    ...words,
+    ...(realTime ? ['--real-time'] : []),
+    ...(args.length > 0 ? ['--', ...args.map(shellWord)] : []),
+  ].join(' ');
+}

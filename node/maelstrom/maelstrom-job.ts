@@ -1,0 +1,32 @@
+import type { HostServices } from '../../engine/index.js';
+import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
+import { commandLine } from '../../report/reproduce.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { runScenario } from '../../scenarios/index.js';
+import { makeRepro, type Repro } from '../../search/repro/repro.js';
+import { drawableOutputs, forPage, reportOf } from '../jobs/run-job.js';
+import type { MaelstromTest } from './maelstrom-test.js';
+import { settingsOf } from './options.js';
+import { maelstromReport } from './report.js';
+import { writeScenarioFile } from './scenario-file.js';
+import { maelstromScenario } from './scenario.js';
+import { traceLogger } from './trace-log.js';
+
+/** Simulates a test of a JavaScript or TypeScript node, writes the requested files, and returns the report. */
+export async function executeMaelstrom(
+  { options, seed, reproduce, log, outputs: asked }: MaelstromTest,
+  host: HostServices,
+): Promise<MaelstromReport & { readonly repro?: Repro }> {
+  const file = writeScenarioFile(options);
+  const scenario = { ...maelstromScenario(options), file };
+  const page = await forPage(scenario, asked.htmlFile);
+  const outputs = { ...(await inMacrotask(() => drawableOutputs(asked, scenario, { seed, host }))), ...page };
+  const trace = outputs.htmlFile === undefined ? 'events' : 'states';
+  const speed = trace === 'states' ? 'recorded' : 'direct';
+  const choices = { record: outputs.traceFile !== undefined };
+  const run = await inMacrotask(() => runScenario(scenario, { seed, host, trace, speed, choices }));
+  traceLogger(log, (line) => process.stderr.write(`${line}\n`))(run.result.trace!);
+  const look = file === undefined ? `${reproduce} --html run.html` : commandLine('open', file, seed, {});
+  const report = maelstromReport(reportOf(run, {}, trace, outputs, { reproduce, look }), run, settingsOf(options));
+  return run.verdict === 'violation' && file !== undefined ? { ...report, repro: makeRepro(run, {}) } : report;
+}

@@ -1,0 +1,56 @@
+import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { UsageError } from '../../engine/errors.js';
+import { shellWord } from '../../report/reproduce.js';
+import { extensionOf, fileProblem, shown } from '../files/files.js';
+import type { MaelstromOptions } from './options.js';
+
+const SCRIPT_EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'];
+const NODE_SHEBANG = /^#!.*[/ ](node|nodejs)(\s|$)/;
+const SHEBANG_BYTES_MAX = 256;
+
+/** The program of the node under test. */
+export interface NodeProgram {
+  /** An absolute path. */
+  readonly file: string;
+  readonly args: readonly string[];
+  /** True for JavaScript and TypeScript, which can be simulated. */
+  readonly isScript: boolean;
+  readonly isExecutable: boolean;
+}
+
+/** @throws UsageError if the file does not exist, or is neither a script nor executable */
+export function nodeProgram({ bin, base = './scenario', args = [] }: MaelstromOptions): NodeProgram {
+  const file = resolve(String(base).startsWith('file:') ? fileURLToPath(base) : String(base), '..', bin);
+  let isScript: boolean;
+  try {
+    if (!statSync(file).isFile()) throw new UsageError('file', `cannot run ${shown(file) || '.'}: it is not a file`);
+    isScript = SCRIPT_EXTENSIONS.includes(extensionOf(file)) || NODE_SHEBANG.test(firstLine(file));
+  } catch (error) {
+    throw error instanceof UsageError ? error : fileProblem('cannot run', shown(file), error);
+  }
+  const isExecutable = mayExecute(file);
+  if (isScript || isExecutable) return { file, args, isScript, isExecutable };
+  const hint = `give a compiled program, or a script that starts with #! after: chmod +x ${shellWord(shown(file))}`;
+  throw new UsageError('file', `cannot run ${shown(file)}: it is not executable`, hint);
+}
+
+function firstLine(file: string): string {
+  const handle = openSync(file, 'r');
+  try {
+    const bytes = Buffer.alloc(SHEBANG_BYTES_MAX);
+    return bytes.toString('latin1', 0, readSync(handle, bytes)).split('\n')[0]!;
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function mayExecute(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,139 @@
+import { Simulation, type Micros, type Observer, type TraceLog } from '../../engine/index.js';
+import { US_PER_MS } from '../../engine/time.js';
+import type { NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
+import { NodeSession, SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
+import { inMacrotask } from '../../runtime/process/macrotask.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../scenarios/index.js';
+import { judge, simulationConfig } from '../../scenarios/run/run.js';
+import { shown } from '../files/files.js';
+import { ChildNode } from './child-node.js';
+import type { NodeProgram } from './node-program.js';
+import type { MaelstromSettings } from './options.js';
+import { scenarioWith } from './scenario.js';
+
+/**
+ * The most that the run's clock advances at once. If this process is held up for longer, requests must not time out
+ * while their replies wait in a pipe.
+ */
+const TICK_MAX: Micros = 100 * US_PER_MS;
+/** The trace is kept in memory, so a run ends as undecided after this many events. */
+const EVENTS_MAX = 2_500_000;
+
+/** Observes a run after each tick. `done` is the fraction of the run's time that has passed. */
+export type OnTick = (trace: TraceLog, done: number) => void;
+
+/**
+ * A test of nodes that are child processes. The engine provides the clients, the services, the network and the trace as
+ * in a simulation, but its clock follows the real one, and the children's output is injected as it arrives.
+ */
+export class RealTimeRun {
+  private readonly scenario: Scenario;
+  private readonly children = new Map<string, ChildNode>();
+  private openOperations = 0;
+  private isAwake = false;
+  private endSleep = (): void => {};
+
+  constructor(
+    private readonly settings: MaelstromSettings,
+    private readonly program: NodeProgram,
+    private readonly signal: AbortSignal,
+  ) {
+    const launcher: NodeLauncher = {
+      name: shown(program.file),
+      files: [],
+      isRealTime: true,
+      start: (process, setup) => {
+        const child = this.children.get(process.host.name)!;
+        child.session = new NodeSession(process, setup, child.write);
+      },
+    };
+    this.scenario = { ...scenarioWith(settings, launcher), budget: { events: EVENTS_MAX } };
+  }
+
+  /** @throws UsageError if the program cannot be started, or the signal's reason if it is aborted */
+  async run(options: RunOptions, onTick: OnTick): Promise<ScenarioRun> {
+    const simulation = new Simulation({ ...simulationConfig(this.scenario, options), observer: this.countOperations });
+    // A second Ctrl-C and an uncaught error end this process without running `finally`.
+    process.on('exit', this.stopChildren);
+    this.signal.addEventListener('abort', this.stopChildren);
+    try {
+      for (const name of this.settings.nodes) this.children.set(name, new ChildNode(this.program, this.wake));
+      await this.awaitStart(simulation);
+      await this.followClock(simulation, onTick);
+    } finally {
+      this.stopChildren();
+      process.off('exit', this.stopChildren);
+      this.signal.removeEventListener('abort', this.stopChildren);
+    }
+    const result = await inMacrotask(() => simulation.run());
+    onTick(result.trace!, 1);
+    return judge(this.scenario, options, result);
+  }
+
+  /** Sends `init`, and stops the clock until the nodes respond, so that a slow start does not use up the time limit. */
+  private async awaitStart(simulation: Simulation): Promise<void> {
+    const children = [...this.children.values()];
+    await this.advance(simulation, 0);
+    const deadline = realTime() + SETUP_TIMEOUT;
+    while (realTime() < deadline && !children.every(({ hasResponded }) => hasResponded)) await this.sleep(TICK_MAX);
+    const failed = children.find(({ error }) => error !== undefined);
+    if (failed !== undefined) throw failed.error!;
+    children.find(({ hasResponded }) => !hasResponded)?.inject(0, true);
+  }
+
+  private async followClock(simulation: Simulation, onTick: OnTick): Promise<void> {
+    const { clients, script = [] } = this.scenario;
+    const lastRequest = script.at(-1)?.at ?? clients!.stop!;
+    const isBusy = (): boolean =>
+      this.openOperations > 0 || [...this.children.values()].some(({ session }) => !session!.isReady);
+    let time = 0;
+    for (let ticked = realTime(); time <= lastRequest || isBusy();) {
+      const now = realTime();
+      time += Math.min(now - ticked, TICK_MAX);
+      ticked = now;
+      for (const child of this.children.values()) child.inject(time);
+      if (simulation.nextTime <= time && !(await this.advance(simulation, time))) return;
+      onTick(simulation.trace!, Math.min(1, time / lastRequest));
+      await this.sleep(Math.min(simulation.nextTime - time - (realTime() - now), TICK_MAX / 2));
+    }
+  }
+
+  /** @returns false if the run has ended */
+  private async advance(simulation: Simulation, time: Micros): Promise<boolean> {
+    const isRunning = await inMacrotask(() => simulation.goTo({ time }));
+    for (const child of this.children.values()) child.flush();
+    return isRunning;
+  }
+
+  /** Waits for the given time, or until a child has done something. */
+  private async sleep(duration: Micros): Promise<void> {
+    if (!this.isAwake && duration > 0) {
+      let timer: NodeJS.Timeout;
+      await new Promise<void>((resolve) => {
+        this.endSleep = resolve;
+        timer = setTimeout(resolve, duration / US_PER_MS);
+      });
+      clearTimeout(timer!);
+    }
+    this.isAwake = false;
+    this.signal.throwIfAborted();
+  }
+
+  private readonly wake = (): void => {
+    this.isAwake = true;
+    this.endSleep();
+  };
+
+  private readonly stopChildren = (): void => {
+    for (const child of this.children.values()) child.stop();
+  };
+
+  private readonly countOperations: Observer = ({ kind }) => {
+    if (kind === 'invoke') this.openOperations++;
+    else if (kind === 'ok' || kind === 'fail' || kind === 'info') this.openOperations--;
+  };
+}
+
+function realTime(): Micros {
+  return Math.round(performance.now() * US_PER_MS);
+}

@@ -1,0 +1,12 @@
+import { deflateRawSync } from 'node:zlib';
+import { join } from 'node:path';
+import { readTrace } from '../../engine/index.js';
+import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
+import { fileLines } from '../../report/reproduce.js';
+import { reportOf } from '../jobs/run-job.js';
+import type { MaelstromTest } from './maelstrom-test.js';
+import { nodeProgram } from './node-program.js';
+import { settingsOf } from './options.js';
+import { RealTimeRun } from './real-time-run.js';
+import { maelstromReport } from './report.js';
+import { traceLogger } from './trace-log.js';

@@ -1,0 +1,70 @@
+import { shorten } from '../../engine/content/format-plain.js';
+import type { TraceLog } from '../../engine/index.js';
+import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
+import type { RunReport } from '../../report/json/reports.js';
+import type { ScenarioRun } from '../../scenarios/index.js';
+import { clientsOf } from '../../scenarios/run/run.js';
+import type { MaelstromSettings } from './options.js';
+
+const STDERR_LINES_MAX = 12;
+const STDERR_LINE_LENGTH_MAX = 200;
+/** The errors with which a correct store answers a request that it has carried out. */
+const ANSWER = /^(precondition-failed|key-does-not-exist)\b/;
+
+/** Adds Maelstrom's measurements to the report of a traced run. */
+export function maelstromReport(report: RunReport, run: ScenarioRun, settings: MaelstromSettings): MaelstromReport {
+  const { scenario, result, violations } = run;
+  const unserved = report.verdict === 'ok' ? neverServed(run) : undefined;
+  const culprit = violations[0]?.node;
+  return {
+    ...report,
+    ...(unserved !== undefined && { verdict: 'undecided', expected: false, undecided: `no ${unserved} succeeded` }),
+    nodes: settings.nodes.length,
+    maelstrom: {
+      workload: settings.workload,
+      realTime: scenario.protocol.programs!.isRealTime === true,
+      scenarioFile: scenario.file ?? null,
+      messages: messageCounts(run, report.operations.total),
+      stableLatencyUs: stableLatencies(run),
+      stderr: culprit === undefined ? [] : lastOutput(result.trace!, culprit),
+    },
+  };
+}
+
+/** Returns a request that always failed. A node that rejects every `cas` is linearizable, but has not been tested. */
+function neverServed({ result: { history } }: ScenarioRun): string | undefined {
+  const served = new Set(
+    history.filter(({ type, error = '' }) => type === 'ok' || ANSWER.test(error)).map(({ f }) => f),
+  );
+  return history.find(({ f }) => !served.has(f))?.f;
+}
+
+function messageCounts(
+  { scenario, result }: ScenarioRun,
+  operations: number,
+): MaelstromReport['maelstrom']['messages'] {
+  const clients = new Set(clientsOf(scenario));
+  let servers = 0;
+  for (const { node, peer } of result.trace!.events(['send']))
+    if (!clients.has(node!) && !clients.has(peer!)) servers++;
+  const counted = (count: number) => ({ count, perOperation: operations === 0 ? null : count / operations });
+  return { all: counted(result.statistics.sent), servers: counted(servers) };
+}
+
+function stableLatencies({ judgement }: ScenarioRun): MaelstromReport['maelstrom']['stableLatencyUs'] {
+  const sorted = (judgement?.kind === 'workload' ? judgement.result.stableLatenciesUs : undefined) ?? [];
+  if (sorted.length === 0) return null;
+  const at = (quantile: number): number => sorted[Math.min(sorted.length - 1, Math.floor(quantile * sorted.length))]!;
+  return { min: at(0), p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
+}
+
+/** Returns the last lines that a node wrote to stderr. */
+function lastOutput(trace: TraceLog, node: string): string[] {
+  let text = '';
+  for (let id = trace.length; id > 0 && text.split('\n').length <= STDERR_LINES_MAX + 1; id--) {
+    const event = trace.event(id);
+    if (event.node === node) text = (event.output ?? '') + text;
+  }
+  const lines = text.trim() === '' ? [] : text.trimEnd().split('\n');
+  return lines.slice(-STDERR_LINES_MAX).map((line) => shorten(line, STDERR_LINE_LENGTH_MAX));
+}

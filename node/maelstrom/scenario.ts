@@ -1,0 +1,114 @@
+import { UsageError, type Distribution, type Fault, type Micros, type PartitionShape } from '../../engine/index.js';
+import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
+import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
+import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
+import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
+import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
+import { defineScenario, type Scenario, type ScenarioDefinition } from '../../scenarios/index.js';
+import { shown } from '../files/files.js';
+import { nodeProgram } from './node-program.js';
+import { settingsOf, type MaelstromOptions, type MaelstromSettings } from './options.js';
+import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
+
+/**
+ * The time that a simulated message takes in addition to the latency. It stands for the pipes and the scheduling of real
+ * processes. Without it, requests would never overlap, and a node that retries at once would stop the clock.
+ */
+const TRANSIT_TIME: Micros = 200;
+const REQUEST_TIMEOUT: Micros = 5 * US_PER_SECOND;
+const FINAL_REQUEST_INTERVAL: Micros = 100 * US_PER_MS;
+
+/**
+ * Makes a scenario that tests a JavaScript or TypeScript node written for Maelstrom. The scenario works with `run`,
+ * `fuzz`, `shrink`, `explain`, `replay` and the test runners. Fuzzing adds partitions to it.
+ *
+ * @throws UsageError if an option is invalid, or if `bin` is missing or in another language
+ */
+export function maelstromScenario(options: MaelstromOptions): Scenario {
+  const settings = settingsOf(options);
+  const { file, args, isScript } = nodeProgram(options);
+  if (isScript) return scenarioWith(settings, simulatedNode(file, args));
+  const message = `cannot simulate ${shown(file)}: it is not JavaScript or TypeScript`;
+  throw new UsageError('programs', message, 'to run it in real time, use: splitbrain maelstrom');
+}
+
+/** Makes the scenario of a test, for either kind of node. */
+export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher): Scenario {
+  const { workload, nodes, clients, rate, availability, isolation } = settings;
+  const { operations, final = [], check } = WORKLOADS[workload];
+  const stop = Math.round(settings.timeLimit * US_PER_SECOND);
+  const timeout = requestTimeout(settings);
+  const script = (rate === 0 ? [] : final).flatMap((request, i) =>
+    Array.from({ length: clients }, (_, client) => ({
+      ...request,
+      at: stop + RECOVERY_TIME + i * FINAL_REQUEST_INTERVAL,
+      client: `c${client + 1}`,
+    })),
+  );
+  const transit = launcher.isRealTime === true ? 0 : TRANSIT_TIME;
+  const direct = { latency: { constant: transit } };
+  return defineScenario({
+    protocol: maelstromPrograms(settings, launcher),
+    name: `maelstrom/${workload}`,
+    summary: `Maelstrom's ${workload} workload on ${launcher.name}.`,
+    nodes: [...nodes, ...SERVICE_NAMES],
+    clocks: true,
+    // As in Maelstrom, clients have no latency, which would hide anomalies.
+    network: {
+      latency: latencyOf(settings, transit),
+      links: [
+        { from: 'clients', ...direct },
+        { to: 'clients', ...direct },
+      ],
+    },
+    clients: {
+      count: clients,
+      operations,
+      ...(rate === 0 ? { operationsMax: 0 } : { rate }),
+      target: 'sticky',
+      timeout,
+      stop,
+      // An empty opening phase keeps the fuzzer from shortening the timeout, which would count as unavailability.
+      ...((availability !== undefined || workload === 'echo') && { opening: { until: 0 } }),
+    },
+    script,
+    faults: settings.hasPartitions ? partitions(settings, stop) : [],
+    until: Math.max((script.at(-1)?.at ?? stop) + timeout, SETUP_TIMEOUT),
+    check: check(isolation),
+    ...(availability !== undefined && { availability }),
+    swarm: {},
+  } as ScenarioDefinition);
+}
+
+/** Maelstrom's `lin-kv` clients give up sooner than the others. */
+function requestTimeout({ workload, latency }: MaelstromSettings): Micros {
+  return workload === 'lin-kv' ? Math.max(Math.round(10 * latency * US_PER_MS), US_PER_SECOND) : REQUEST_TIMEOUT;
+}
+
+function latencyOf({ latency, latencyDist }: MaelstromSettings, transit: Micros): Distribution {
+  const mean = Math.round(latency * US_PER_MS);
+  if (latencyDist === 'constant' || mean === 0) return { constant: transit + mean };
+  if (latencyDist === 'uniform') return { uniform: [transit, transit + 2 * mean] };
+  return { exponential: { mean: transit + mean, min: transit } };
+}
+
+/** Returns partitions that alternate with equally long pauses. Even a short test has one, and all end by `stop`. */
+function partitions({ nodes, nemesisInterval }: MaelstromSettings, stop: Micros): Fault[] {
+  if (nodes.length === 1) return [];
+  const interval = Math.round(nemesisInterval * US_PER_SECOND);
+  const shapes: PartitionShape[] = [
+    ...(nodes.length > 2 ? [{ halves: true } as const] : []),
+    { isolate: { random: 1 } },
+    ...(nodes.length > 3 ? [{ ring: 'majorities' } as const] : []),
+    ...(nodes.length > 6 ? [{ isolate: { random: Math.floor((nodes.length - 1) / 3) } }] : []),
+  ];
+  const faults: Fault[] = [];
+  for (let at = Math.floor(Math.min(interval / 2, stop / 4)); at < stop; at += 2 * interval)
+    faults.push({
+      do: 'partition',
+      shape: shapes[faults.length % shapes.length]!,
+      at,
+      for: Math.min(interval, stop - at),
+    });
+  return faults;
+}

@@ -1,0 +1,32 @@
+import { legible } from '../../checkers/report/legible.js';
+import type { TraceEvent, TraceLog } from '../../engine/index.js';
+import { formatSeconds } from '../../engine/time.js';
+import { stringifyExactly } from '../../runtime/maelstrom/exact-json.js';
+
+/** Selects what to print about a run. */
+export interface LogFlags {
+  readonly logStderr?: boolean;
+  readonly logNetSend?: boolean;
+  readonly logNetRecv?: boolean;
+}
+
+/** Returns a function that prints the log lines of the events that a trace has gained since the last call. */
+export function traceLogger(flags: LogFlags, print: (line: string) => void): (trace: TraceLog) => void {
+  let logged = 0;
+  return (trace) => {
+    if (!flags.logStderr && !flags.logNetSend && !flags.logNetRecv) return;
+    while (logged < trace.length) {
+      const event = trace.event(++logged);
+      for (const line of linesOf(event, flags)) print(`${formatSeconds(event.time, 4)} ${event.node} ${legible(line)}`);
+    }
+  };
+}
+
+function linesOf({ kind, peer, body, output }: TraceEvent, flags: LogFlags): string[] {
+  const content = (): string => stringifyExactly((body as { readonly body: unknown }).body);
+  return [
+    ...(kind === 'send' && flags.logNetSend ? [`sends to ${peer}: ${content()}`] : []),
+    ...(kind === 'deliver' && flags.logNetRecv ? [`receives from ${peer}: ${content()}`] : []),
+    ...(output !== undefined && flags.logStderr ? output.trimEnd().split('\n') : []),
+  ];
+}

@@ -90,12 +90,11 @@ async function runInRealTime(
   { terminal, signal }: CommandContext,
 ): Promise<Report> {
   const { testInRealTime } = await import('../node/maelstrom/real-time-test.js');
-  return testInRealTime(
-    test,
+  return testInRealTime(test, {
     signal,
-    (line) => terminal.err(line),
-    (done, events) => progress.update(done, events),
-  );
+    print: (line) => terminal.err(line),
+    progress: (...soFar) => progress.update(...soFar),
+  });
 }
 
 /** Converts `timeLimit` to `--time-limit`. */

@@ -25,7 +25,7 @@ export const TIMER_MS_MAX = 2_147_483_647;
 
 const SEED_LENGTH_MAX = 200;
 
-function rule(expected: string, isValid: (value: unknown) => boolean): Rule {
+export function rule(expected: string, isValid: (value: unknown) => boolean): Rule {
   return (value) => (isValid(value) ? null : `expected ${expected}, got ${formatPlain(value)}`);
 }
 
@@ -84,12 +84,19 @@ export function checkArgument(name: string, value: unknown, check: Rule): void {
   if (problem !== null) throw new UsageError('option', `${name}: ${problem}`);
 }
 
-/** @throws UsageError if an option is unknown or invalid; an option that is undefined counts as absent */
-export function checkOptions(options: object, known: Readonly<Record<string, Rule>>): void {
+/**
+ * @param nameOf returns the name by which the user knows an option
+ * @throws UsageError if an option is unknown or invalid; an option that is undefined counts as absent
+ */
+export function checkOptions(
+  options: object,
+  known: Readonly<Record<string, Rule>>,
+  nameOf = (option: string) => option,
+): void {
   checkArgument('options', options, rule('an object', isRecord));
   for (const [name, value] of Object.entries(options)) {
     if (!Object.hasOwn(known, name))
       throw new UsageError('option', `unknown option ${JSON.stringify(name)}`, nearest(name, Object.keys(known)));
-    if (value !== undefined) checkArgument(name, value, known[name]!);
+    if (value !== undefined) checkArgument(nameOf(name), value, known[name]!);
   }
 }

@@ -17,6 +17,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   script: async () => (await import('./script.js')).addScript,
   follow: async () => (await import('./follow.js')).addFollow,
   verify: async () => (await import('./verify.js')).addVerify,
+  maelstrom: async () => (await import('./maelstrom.js')).addMaelstrom,
   mutate: async () => (await import('./mutate.js')).addMutate,
   cap: async () => (await import('./cap.js')).addCap,
   zoo: async () => (await import('./zoo.js')).addZoo,

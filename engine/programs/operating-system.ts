@@ -118,6 +118,8 @@ export interface Programs {
   readonly services?: readonly string[];
   /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
   readonly hasSerialClients?: boolean;
+  /** True if the nodes are real processes, so that a seed does not determine the run. */
+  readonly isRealTime?: boolean;
   /** Creates the variables that one run's requests can use in addition to the built-in ones. */
   createVariables?(): Variables;
   /** Creates the operating system for one run. */

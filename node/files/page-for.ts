@@ -5,6 +5,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../scenarios/index.js';
 import type { Executor } from '../pool/executor.js';
 import { extensionOf, readText } from './files.js';
+import { TextPieces } from './text-pieces.js';
 import { pageHtml } from './page-html.js';
 
 /** The options that select which run to show when the target is a scenario. */
@@ -40,7 +41,15 @@ export async function pageFor(
   return () => embedLesson(pageHtml(), { file: basename(target), text: text() });
 }
 
+/** True if the file is the trace of a run that cannot be repeated, so that its own events have to be shown. */
+function isRealTimeTrace(file: string): boolean {
+  const [beginning = ''] = new TextPieces(file);
+  return /^.*"realTime":true,"level"/.test(beginning);
+}
+
 async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
+  if (TRACES.has(extensionOf(target)) && isRealTimeTrace(target))
+    return (await import('../maelstrom/real-time-page.js')).pageOfRealTimeTrace(target);
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
   const htmlFile = join(folder, 'run.html');
   const shape = { htmlFile, colour: false, columns: 100 };

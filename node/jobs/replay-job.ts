@@ -81,6 +81,10 @@ async function replayTrace(
   };
   const trace = inFile(nameOf(job.file), () => readTraceEvents(linesOf(text), collectMessage));
   const { header, footer } = trace;
+  if (header.realTime === true) {
+    const message = `cannot replay ${nameOf(job.file)}: its nodes ran as child processes in real time, not from a seed`;
+    throw new UsageError('real-time', message, `to view the recording, use: ${fileLines(job.file).look}`);
+  }
   const known = await inFileLater(nameOf(job.file), () =>
     scenarioNamed(header.file ?? header.scenario, header.settings, load),
   );

@@ -1,5 +1,3 @@
-import { shorten } from '../../engine/content/format-plain.js';
-import type { TraceLog } from '../../engine/index.js';
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import type { RunReport } from '../../report/json/reports.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
@@ -7,26 +5,24 @@ import { clientsOf } from '../../scenarios/run/run.js';
 import type { MaelstromSettings } from './options.js';
 
 const STDERR_LINES_MAX = 12;
-const STDERR_LINE_LENGTH_MAX = 200;
 /** The errors with which a correct store answers a request that it has carried out. */
 const ANSWER = /^(precondition-failed|key-does-not-exist)\b/;
 
 /** Adds Maelstrom's measurements to the report of a traced run. */
 export function maelstromReport(report: RunReport, run: ScenarioRun, settings: MaelstromSettings): MaelstromReport {
-  const { scenario, result, violations } = run;
+  const { scenario } = run;
   const unserved = report.verdict === 'ok' ? neverServed(run) : undefined;
-  const culprit = violations[0]?.node;
   return {
     ...report,
     ...(unserved !== undefined && { verdict: 'undecided', expected: false, undecided: `no ${unserved} succeeded` }),
     nodes: settings.nodes.length,
+    story: withLessOutput(report),
     maelstrom: {
       workload: settings.workload,
       realTime: scenario.protocol.programs!.isRealTime === true,
       scenarioFile: scenario.file ?? null,
       messages: messageCounts(run, report.operations.total),
       stableLatencyUs: stableLatencies(run),
-      stderr: culprit === undefined ? [] : lastOutput(result.trace!, culprit),
     },
   };
 }
@@ -58,13 +54,9 @@ function stableLatencies({ judgement }: ScenarioRun): MaelstromReport['maelstrom
   return { min: at(0), p50: at(0.5), p95: at(0.95), p99: at(0.99), max: at(1) };
 }
 
-/** Returns the last lines that a node wrote to stderr. */
-function lastOutput(trace: TraceLog, node: string): string[] {
-  let text = '';
-  for (let id = trace.length; id > 0 && text.split('\n').length <= STDERR_LINES_MAX + 1; id--) {
-    const event = trace.event(id);
-    if (event.node === node) text = (event.output ?? '') + text;
-  }
-  const lines = text.trim() === '' ? [] : text.trimEnd().split('\n');
-  return lines.slice(-STDERR_LINES_MAX).map((line) => shorten(line, STDERR_LINE_LENGTH_MAX));
+/** Nodes log a lot, so the story keeps only the last output of the node that caused a violation, if one did. */
+function withLessOutput({ story, violations }: RunReport): RunReport['story'] {
+  const output = story.filter(({ kind, node }) => kind === 'output' && node === violations[0]?.node);
+  const kept = new Set(output.slice(-STDERR_LINES_MAX));
+  return story.filter((line) => line.kind !== 'output' || kept.has(line));
 }

@@ -45,7 +45,7 @@ export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher
       client: `c${client + 1}`,
     })),
   );
-  const transit = launcher.isRealTime === true ? 0 : TRANSIT_TIME;
+  const transit = launcher.isRealTime ? 0 : TRANSIT_TIME;
   const direct = { latency: { constant: transit } };
   return defineScenario({
     protocol: maelstromPrograms(settings, launcher),

@@ -105,6 +105,8 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     }
     case 'script':
       return (await import('../jobs/script-job.js')).executeScript(job, load, host);
+    case 'maelstrom':
+      return (await import('../maelstrom/maelstrom-job.js')).executeMaelstrom(job, host);
     case 'follow':
       return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
     case 'measure':

@@ -8,6 +8,7 @@ import type {
   RunReport,
   VerifyReport,
 } from '../../report/json/reports.js';
+import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
 import type { CapReport, Settings } from '../../scenarios/index.js';
 import type { ControlResult, Limits, TimeToFailure } from '../../search/benchmark/time-to-failure.js';
@@ -16,6 +17,7 @@ import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut 
 import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { Assignment, Findings } from '../grade/assignment.js';
+import type { MaelstromTest } from '../maelstrom/maelstrom-test.js';
 import type { TimerRule } from '../study/mark-timer.js';
 import type { Measurements } from '../study/measured.js';
 
@@ -136,6 +138,8 @@ export type Job =
   /** Fuzzes the generic scenario with no bug enabled. */
   | { readonly kind: 'generic-control'; readonly protocol: string; readonly seed: string; readonly seeds: number }
   | { readonly kind: 'script'; readonly file: string; readonly traceFile?: string; readonly htmlFile?: string }
+  /** Simulates a test of a Maelstrom node. */
+  | ({ readonly kind: 'maelstrom' } & MaelstromTest)
   /** Drives a protocol through the steps of a model. */
   | { readonly kind: 'follow'; readonly trace: string; readonly mapping: string; readonly bug?: string }
   /** Runs one seed of one configuration of a study. */
@@ -208,6 +212,7 @@ export interface JobResults {
   /** Null if the job was cancelled. */
   grade: Findings | null;
   script: ScriptReport;
+  maelstrom: MaelstromReport & { readonly repro?: Repro };
   follow: FollowReport;
   measure: Measurements;
   mutants: MutantList;

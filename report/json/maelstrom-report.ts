@@ -16,7 +16,6 @@ const details = z.object({
     .object({ min: micros, p50: micros, p95: micros, p99: micros, max: micros })
     .nullable()
     .describe('For broadcast and g-set: the time from the acknowledgement of an element to the last read without it'),
-  stderr: z.array(z.string()).readonly().describe('The last lines on stderr of the node that caused the violation'),
 });
 
 /** The output of `maelstrom --json`: the report of the first test that did not pass, or else of the last test. */

@@ -1,19 +1,13 @@
 import type { MaelstromReport } from '../json/maelstrom-report.js';
 import { shellWord } from '../reproduce.js';
 import { durationText, flowed, grouped, label } from './layout.js';
-import { legibleReport } from './legible-report.js';
 import { runScreen } from './run-screen.js';
 import type { Terminal } from './terminal.js';
 
 /** Formats the output of `maelstrom`: that of `run`, with Maelstrom's measurements and the command to try next. */
 export function maelstromScreen(report: MaelstromReport, terminal: Terminal): string {
-  const shown = legibleReport(report);
-  const { stderr } = shown.maelstrom;
-  const details = [
-    ...measurementLines(shown, terminal),
-    ...stderr.map((line, i) => label(i === 0 ? 'stderr' : '', line, terminal)),
-  ];
-  return [runScreen(report, terminal, details), ...nextStep(report, terminal)].join('\n');
+  const details = measurementLines(report, terminal);
+  return [runScreen(report, terminal, false, details), ...nextStep(report, terminal)].join('\n');
 }
 
 function measurementLines({ maelstrom, latencies, operations }: MaelstromReport, terminal: Terminal): string[] {

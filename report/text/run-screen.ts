@@ -30,10 +30,16 @@ const LONG_SILENCE = 0.15;
  *
  * @param logs true to show the whole timeline, with all console output
  */
-export function runScreen(report: RunReport, terminal: Terminal, logs = false): string {
+export function runScreen(
+  report: RunReport,
+  terminal: Terminal,
+  logs = false,
+  details: readonly string[] = [],
+): string {
   const shown = legibleReport(report);
   const failed = shown.verdict === 'violation';
-  return (failed ? failureScreen(shown, terminal, logs) : summaryScreen(shown, terminal, logs)).join('\n');
+  const lines = failed ? failureScreen(shown, terminal, logs) : summaryScreen(shown, terminal, logs);
+  return [...lines, ...details, ...closing(shown, terminal)].join('\n');
 }
 
 function headline(report: RunReport, terminal: Terminal): string {
@@ -84,7 +90,7 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
   if (report.published !== undefined && waited) lines.push('', ...clientLines(report, terminal));
   if (report.causes !== undefined)
     lines.push('', `  ${paint('bold', 'causal chain')}`, ...report.causes.flatMap((one) => eventLines(one, terminal)));
-  lines.push('', failureFigures(report, terminal), ...onlineLines(report, terminal), ...closing(report, terminal));
+  lines.push('', failureFigures(report, terminal), ...onlineLines(report, terminal));
   return lines;
 }
 
@@ -148,7 +154,7 @@ function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): st
   lines.push(...flowed('network', network(report), terminal));
   const marks = Object.entries(report.marks).map(([name, count]) => `${name} ×${count}`);
   if (marks.length > 0) lines.push(...wrapped('marks', marks, terminal));
-  lines.push(...flowed('run', figures(report, terminal), terminal), ...closing(report, terminal));
+  lines.push(...flowed('run', figures(report, terminal), terminal));
   return lines;
 }
 

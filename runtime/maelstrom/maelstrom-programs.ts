@@ -3,7 +3,7 @@ import { definePrograms } from '../define-programs.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { clientProgram, type MaelstromWorkload } from './clients.js';
 import { MAELSTROM_DEVICES, type Body } from './port.js';
-import { servicePrograms } from './services.js';
+import { SERVICE_NAMES, servicePrograms } from './services.js';
 import { topologyOf, type MaelstromTopology } from './topology.js';
 import { workloadVariables, type RequestLimits } from './variables.js';
 
@@ -13,6 +13,8 @@ export interface NodeLauncher {
   readonly name: string;
   /** The program's file, if it is simulated. */
   readonly files: readonly string[];
+  /** True if the program runs as a child process. */
+  readonly isRealTime: boolean;
   /** Starts the program and connects it to a `NodeSession` with these setup requests. */
   start(process: SimulatedProcess, setup: readonly Body[]): unknown;
 }
@@ -25,11 +27,9 @@ export interface MaelstromSystem extends RequestLimits {
 /** Defines the programs of a Maelstrom test: the nodes under test, the services and the workload's clients. */
 export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLauncher): AnyProtocol {
   const { workload, topology } = system;
-  const servicesByName = servicePrograms();
-  const services = Object.keys(servicesByName);
   const start = (process: SimulatedProcess): unknown => {
     const { name, cluster } = process.host;
-    const nodes = cluster.nodes.filter((node) => !services.includes(node));
+    const nodes = cluster.nodes.filter((node) => !SERVICE_NAMES.includes(node));
     return launcher.start(process, [
       { type: 'init', node_id: name, node_ids: nodes },
       ...(workload === 'broadcast' ? [{ type: 'topology', topology: topologyOf(topology, nodes) }] : []),
@@ -37,7 +37,7 @@ export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLaunche
   };
   const protocol = definePrograms({
     name: 'maelstrom',
-    programs: { ...servicesByName, '*': { name: launcher.name, start, devices: MAELSTROM_DEVICES } },
+    programs: { ...servicePrograms(), '*': { name: launcher.name, start, devices: MAELSTROM_DEVICES } },
     client: clientProgram(workload),
     // Partitions are the only faults that Maelstrom injects, so its nodes are not written to survive others.
     faultModel: { families: ['partition'], duplicates: false, disk: false, permanent: false },
@@ -45,7 +45,8 @@ export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLaunche
   const programs = {
     ...protocol.programs!,
     files: launcher.files,
-    services,
+    isRealTime: launcher.isRealTime,
+    services: SERVICE_NAMES,
     hasSerialClients: true,
     createVariables: () => workloadVariables(system),
   };

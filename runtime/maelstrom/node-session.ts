@@ -9,7 +9,7 @@ import { excerpt, Port, violate, type Body, type Message } from './port.js';
 /** The time that a node has for answering `init` and `topology`. */
 export const SETUP_TIMEOUT = 10 * US_PER_SECOND;
 /** The sender of `init` and `topology`. The workload's clients are `c1`, `c2`, … */
-export const SETUP_CLIENT = 'c0';
+const SETUP_CLIENT = 'c0';
 const LINE_LENGTH_MAX = 16_000_000;
 
 /**
@@ -63,6 +63,12 @@ export class NodeSession {
         ? 'it must print its reply to stdout and flush it'
         : `its output lacks a final line break: ${excerpt(this.unfinishedLine)}`;
     this.fail(`did not answer ${request} within ${SETUP_TIMEOUT / US_PER_SECOND} s; ${advice}`);
+  }
+
+  /** @param how such as `status 1` */
+  failExit(how: string): void {
+    const rest = this.unfinishedLine === '' ? '' : `; its stdout ends with: ${excerpt(this.unfinishedLine)}`;
+    this.fail(`exited with ${how}, but a node must run until the test ends${rest}`, 'no-exceptions');
   }
 
   /** @param what completes a sentence that starts with the node's name */

@@ -99,7 +99,15 @@ function timestampOracle(): Service {
   return ({ type }) => (type === 'ts' ? { type: 'ts_ok', ts: next++ } : errorBody('not-supported', 'expected ts'));
 }
 
-function serviceProgram(name: string, create: (machine: Machine) => Service): [string, BuiltInProgram] {
+const SERVICES: Readonly<Record<string, (machine: Machine) => Service>> = {
+  'lin-kv': linearizableStore,
+  'seq-kv': sequentialStore,
+  'lww-kv': lastWriteWinsStore,
+  'lin-tso': timestampOracle,
+};
+export const SERVICE_NAMES: readonly string[] = Object.keys(SERVICES);
+
+function serviceProgram(name: string, create: (machine: Machine) => Service): BuiltInProgram {
   const start: BuiltInProgram['start'] = ({ host }) => {
     const answer = create(host.machine);
     const port = host.device(Port);
@@ -109,15 +117,10 @@ function serviceProgram(name: string, create: (machine: Machine) => Service): [s
       port.send(src, { ...answer(body, src), in_reply_to: body['msg_id'] ?? null });
     };
   };
-  return [name, { name, start, devices: MAELSTROM_DEVICES }];
+  return { name, start, devices: MAELSTROM_DEVICES };
 }
 
 /** Maelstrom's services, by node name. */
 export function servicePrograms(): Record<string, BuiltInProgram> {
-  return Object.fromEntries([
-    serviceProgram('lin-kv', linearizableStore),
-    serviceProgram('seq-kv', sequentialStore),
-    serviceProgram('lww-kv', lastWriteWinsStore),
-    serviceProgram('lin-tso', timestampOracle),
-  ]);
+  return Object.fromEntries(SERVICE_NAMES.map((name) => [name, serviceProgram(name, SERVICES[name]!)]));
 }

@@ -14,6 +14,7 @@ export function simulatedNode(file: string, args: readonly string[]): NodeLaunch
   return {
     name: shownPath(file),
     files: [file],
+    isRealTime: false,
     start(process, setup) {
       const stdin = process.local(standardInput);
       // A write can be caused by the node's own output, and must not call the node's listeners from there.

@@ -419,6 +419,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     settings,
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...(Object.keys(run.added).length === 0 ? {} : { added: run.added }),
+    ...(scenario.protocol.programs?.isRealTime === true && { realTime: true }),
     level,
     nodes: nodesOf(scenario),
     clients: clientsOf(scenario, run.added),

@@ -8,6 +8,8 @@ import type { NodeProgram } from './node-program.js';
 /** The most characters that a node may leave unread on stdin, and may write to stdout. The trace keeps all messages. */
 const UNREAD_MAX = 64_000_000;
 const STDOUT_MAX = 256_000_000;
+/** The most characters of stdout that wait for the next step. */
+const BACKLOG_MAX = 1_000_000;
 /** Beyond this many characters of stderr, only the end is kept, for the report of a crash. */
 const STDERR_MAX = 16_000_000;
 const STDERR_TAIL = 4_000;
@@ -52,7 +54,7 @@ export class ChildNode {
       this.stdout += text;
       this.stdoutLength += text.length;
       // A node that floods stdout must wait for the engine.
-      child.stdout.pause();
+      if (this.stdout.length > BACKLOG_MAX) child.stdout.pause();
       wake();
     });
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -70,7 +72,8 @@ export class ChildNode {
 
   /** True once the node has written a line to stdout, or has ended. */
   get hasResponded(): boolean {
-    return this.stdout.includes('\n') || this.exit !== undefined || this.error !== undefined;
+    const { stdout, exit, error } = this;
+    return stdout.includes('\n') || stdout.length > BACKLOG_MAX || (exit ?? error) !== undefined;
   }
 
   /** Takes the text that a step delivers to the node. */

@@ -67,7 +67,12 @@ export class RealTimeRun {
     }
     const result = await inMacrotask(() => simulation.run());
     onTick(result.trace!, 1);
-    return judge(this.scenario, options, result);
+    // The engine says which callback a violation occurred in, which for a child process is always that of `inject`.
+    const violations = result.violations.map((one) => ({
+      ...one,
+      message: one.message.replace(/ \(in [^()]*\)$/, ''),
+    }));
+    return judge(this.scenario, options, { ...result, violations });
   }
 
   /** Sends `init`, and stops the clock until the nodes respond, so that a slow start does not use up the time limit. */

@@ -4,7 +4,7 @@ import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/ma
 import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
 import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
 import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
-import { defineScenario, type Scenario, type ScenarioDefinition } from '../../scenarios/index.js';
+import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
 import { shown } from '../files/files.js';
 import { nodeProgram } from './node-program.js';
 import { settingsOf, type MaelstromOptions, type MaelstromSettings } from './options.js';
@@ -47,8 +47,7 @@ export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher
   );
   const transit = launcher.isRealTime ? 0 : TRANSIT_TIME;
   const direct = { latency: { constant: transit } };
-  return defineScenario({
-    protocol: maelstromPrograms(settings, launcher),
+  const input = {
     name: `maelstrom/${workload}`,
     summary: `Maelstrom's ${workload} workload on ${launcher.name}.`,
     nodes: [...nodes, ...SERVICE_NAMES],
@@ -77,7 +76,8 @@ export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher
     check: check(isolation),
     ...(availability !== undefined && { availability }),
     swarm: {},
-  } as ScenarioDefinition);
+  };
+  return defineScenario({ ...(input as ScenarioInput), protocol: maelstromPrograms(settings, launcher) });
 }
 
 /** Maelstrom's `lin-kv` clients give up sooner than the others. */

@@ -29,6 +29,7 @@ const LONG_SILENCE = 0.15;
  * Formats the output of `run`: the evidence for any violation, then the timeline, then the statistics.
  *
  * @param logs true to show the whole timeline, with all console output
+ * @param details lines to show after the statistics
  */
 export function runScreen(
   report: RunReport,

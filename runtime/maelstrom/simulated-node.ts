@@ -1,6 +1,6 @@
 import { processObject } from '../globals/process-globals.js';
 import { redirectOutput, standardInput } from '../globals/standard-streams.js';
-import { runMain } from '../modules/load-module.js';
+import { runMain } from '../loader/module-loader.js';
 import { shownPath } from '../process/call-site.js';
 import type { NodeLauncher } from './maelstrom-programs.js';
 import { NodeSession } from './node-session.js';

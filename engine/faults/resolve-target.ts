@@ -67,7 +67,7 @@ function named(name: string, context: WhomContext): number[] {
   if (name === 'clients') return clients.map((_, i) => nodes.count + i);
   if (name === 'subject' || name === 'peer') {
     const index = context[name];
-    return index === undefined || index < 0 ? [] : [index];
+    return index === undefined || index < 0 || nodes.isSparedClient(index) ? [] : [index];
   }
   const client = clients.indexOf(name);
   if (client >= 0) return [nodes.count + client];

@@ -105,6 +105,11 @@ export class NodeTable {
     }
   }
 
+  /** True for a client, if `Programs.services` lists `clients`. */
+  isSparedClient(endpoint: Endpoint): boolean {
+    return endpoint >= this.count && this.services.includes('clients');
+  }
+
   /** Removes the services from a list of endpoints. */
   withoutServices<List extends readonly Endpoint[]>(endpoints: List): List | Endpoint[] {
     const { services, ids } = this;

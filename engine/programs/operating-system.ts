@@ -114,7 +114,10 @@ export interface Programs {
   readonly crashScope?: CrashScope;
   /** The absolute paths of the program files. */
   readonly files: readonly string[];
-  /** Nodes that are reliable parts of the environment. No fault affects them, and no target policy chooses them. */
+  /**
+   * Nodes that are reliable parts of the environment. No selector matches them, and no target policy chooses them. If
+   * the list includes `clients`, the selectors `subject` and `peer` do not match clients either.
+   */
   readonly services?: readonly string[];
   /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
   readonly hasSerialClients?: boolean;

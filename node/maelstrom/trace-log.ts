@@ -1,5 +1,6 @@
 import { legible } from '../../checkers/report/legible.js';
 import type { TraceEvent, TraceLog } from '../../engine/index.js';
+import type { Packet } from '../../engine/programs/operating-system.js';
 import { formatSeconds } from '../../engine/time.js';
 import { stringifyExactly } from '../../runtime/maelstrom/exact-json.js';
 
@@ -17,13 +18,15 @@ export function traceLogger(flags: LogFlags, print: (line: string) => void): (tr
     if (!flags.logStderr && !flags.logNetSend && !flags.logNetRecv) return;
     while (logged < trace.length) {
       const event = trace.event(++logged);
-      for (const line of linesOf(event, flags)) print(`${formatSeconds(event.time, 4)} ${event.node} ${legible(line)}`);
+      for (const line of linesOf(event, trace, flags))
+        print(`${formatSeconds(event.time, 4)} ${event.node} ${legible(line)}`);
     }
   };
 }
 
-function linesOf({ kind, peer, body, output }: TraceEvent, flags: LogFlags): string[] {
-  const content = (): string => stringifyExactly((body as { readonly body: unknown }).body);
+function linesOf({ kind, peer, body, cause, output }: TraceEvent, trace: TraceLog, flags: LogFlags): string[] {
+  // Only the event that sends a message has its content.
+  const content = (): string => stringifyExactly(((body ?? trace.event(cause).body) as Packet)['body']);
   return [
     ...(kind === 'send' && flags.logNetSend ? [`sends to ${peer}: ${content()}`] : []),
     ...(kind === 'deliver' && flags.logNetRecv ? [`receives from ${peer}: ${content()}`] : []),

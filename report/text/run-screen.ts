@@ -80,7 +80,7 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
   }
-  if (report.drawing !== null) lines.push(...evidence(report.drawing).map((line) => `  ${line}`.trimEnd()));
+  if (report.drawing !== null) lines.push(...evidence(report.drawing, report).map((line) => `  ${line}`.trimEnd()));
   const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
   const story = storyLines(described, report.published, terminal, logs);
   if (story.length > 0) lines.push('', ...story);
@@ -100,10 +100,11 @@ export function withoutCauses({ causes: _, ...report }: RunReport): RunReport {
   return report;
 }
 
-/** Removes the drawing's headline, which would repeat the report's headline. */
-function evidence(drawing: string): string[] {
+/** Removes the lines of a drawing that would repeat the report's headline or one of its violations. */
+function evidence(drawing: string, { violations }: RunReport): string[] {
   const lines = drawing.split('\n');
-  return lines[0]!.includes('✗') ? lines.slice(1) : lines;
+  const body = lines[0]!.includes('✗') ? lines.slice(1) : lines;
+  return body.filter((line) => !violations.some(({ message }) => line === `  ${message}`));
 }
 
 /** Returns the timeline up to the last violation, since later events cannot have caused it. */

@@ -46,7 +46,7 @@ export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLaunche
     ...protocol.programs!,
     files: launcher.files,
     isRealTime: launcher.isRealTime,
-    services: SERVICE_NAMES,
+    services: [...SERVICE_NAMES, 'clients'],
     hasSerialClients: true,
     createVariables: () => workloadVariables(system),
   };

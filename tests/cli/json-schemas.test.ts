@@ -7,6 +7,7 @@ import { capShape } from '../../report/json/cap-report.js';
 import { followShape } from '../../report/json/follow-report.js';
 import { genericZooShape } from '../../report/json/generic-zoo-report.js';
 import { gradeShape } from '../../report/json/grade-report.js';
+import { maelstromShape } from '../../report/json/maelstrom-report.js';
 import { mutateShape } from '../../report/json/mutate-report.js';
 import {
   checkShape,
@@ -34,6 +35,7 @@ const shapes = {
   cap: capShape,
   zoo: zooShape,
   'zoo --generic': genericZooShape,
+  maelstrom: maelstromShape,
   mutate: mutateShape,
   grade: gradeShape,
   script: scriptShape,

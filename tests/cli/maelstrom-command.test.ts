@@ -44,7 +44,7 @@ it('measures messages per operation and stable latencies', async () => {
 it('leaves a failure that the printed command and the other commands reproduce', async () => {
   const line = '-w broadcast --nodes a,b --time-limit 2 --nemesis partition --trace t.jsonl --log-net-recv';
   const { status, stdout, stderr } = await place.run(command(line, EXAMPLE));
-  expect([status, stdout.split('\n').at(-1)]).toEqual([1, '  shrink and explain: npx splitbrain explain']);
+  expect([status, stdout.trimEnd().split('\n').at(-1)]).toEqual([1, '  shrink and explain: npx splitbrain explain']);
   expect(stderr).toMatch(/^[\d.]+ s [ab] receives from c\d: \{"type":"read","msg_id":1\}$/m);
   const [digest] = /digest \w+/.exec(stdout)!;
   const again = /reproduce: npx splitbrain (.*)/.exec(stdout)![1]!.split(' ');

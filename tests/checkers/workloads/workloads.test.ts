@@ -339,6 +339,29 @@ test('an exhausted budget gives undecided and is reported', () => {
   });
 });
 
+test('with settledAtUs, every later read is final, and earlier reads may be stale', () => {
+  const sets = inTurn([0, 'add', 1], [1, 'read', null, []], [2, 'read', null, [1]]);
+  const sums = inTurn([0, 'add', 1], [1, 'read', null, 0], [2, 'read', null, 1]);
+  for (const [workload, events] of [
+    [setFull, sets],
+    [pnCounter, sums],
+  ] as const) {
+    const timed = events.map((event) => ({ ...event, time: event.index }));
+    const verdicts = [2, 3, 5].map((settledAtUs) => workload.judge(timed, { settledAtUs }).verdict);
+    expect(verdicts).toEqual(['violation', 'ok', 'undecided']);
+  }
+});
+
+test('echo requires every payload to come back', () => {
+  const { judge } = workloadNamed('echo')!;
+  expect(found(judge(inTurn([0, 'echo', 'a', 'a'], [0, 'echo', 'b', { type: 'echo_ok', echo: 'b' }])))).toEqual(['ok']);
+  expectFound(judge(inTurn([0, 'echo', 'a', { echo: 'b' }])), 'wrong-echo', 'operation 0 sent a, but got b back');
+  const timedOut = inTurn([0, 'echo', 'a', 'a']).map((event) =>
+    event.type === 'ok' ? { ...event, type: 'info' as const, error: 'timed out' } : event,
+  );
+  expectFound(judge(timedOut), 'no-echo', 'operation 0 sent a: timed out');
+});
+
 test('every anomaly is covered by a planted fault', () => {
   expectAllPlanted(workloads.filter(({ name }) => name !== 'kafka'));
 });

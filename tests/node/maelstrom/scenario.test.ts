@@ -11,7 +11,7 @@ import { folderWith, printed } from '../../runtime/programs.js';
 
 type Options = Partial<MaelstromOptions>;
 
-const SHORT = { base: import.meta.url, nodeCount: 3, timeLimit: 3, rate: 20 };
+const SHORT = { base: import.meta.url, nodeCount: 3, timeLimit: 2, rate: 20 };
 const BROADCAST = { workload: 'broadcast', bin: '../../../examples/maelstrom-broadcast.mjs' } as const;
 
 function run(options: Options, more: Partial<RunOptions> = {}, settings: Settings = {}) {
@@ -49,7 +49,7 @@ describe('workloads', () => {
     ['kafka', 'lww-kv', 'inconsistent-offsets'],
   ])('%s passes on lin-kv despite partitions, and fails on %s', async (workload, store, property) => {
     const correct = await runStore(workload, 'lin-kv', { nemesis: ['partition'], nemesisInterval: 0.5 });
-    expect([correct.verdict, correct.undecided, correct.result.strikes]).toEqual(['ok', null, [1, 1, 1]]);
+    expect([correct.verdict, correct.undecided, correct.result.strikes]).toEqual(['ok', null, [1, 1]]);
     expect(correct.result.history.filter(({ type }) => type === 'info')).toEqual([]);
     expect((await runStore(workload, store)).violations.map((one) => one.property)).toContain(property);
   });

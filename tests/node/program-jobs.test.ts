@@ -47,6 +47,8 @@ const JOBS: {
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],
   measure: [({ target }) => ({ target, listedAs: 'scenario', timers: [], ...ONE }), 'violation'],
   'program-files': [({ target }) => ({ target }), 'main.js'],
+  // This job writes to the working directory, so tests/cli/maelstrom-command.test.ts runs it instead.
+  maelstrom: null,
   planner: null,
   check: null,
   cap: null,

@@ -1,5 +1,6 @@
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import { trackCode } from '../process/code-tracker.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 
 /** The descriptor of standard output or standard error. */
@@ -34,6 +35,7 @@ class Output {
   write(data: string | Uint8Array): void {
     if (this.process.end !== null || !this.isObserved) return;
     const text = typeof data === 'string' ? data : (this.decoder ??= new StringDecoder()).write(data as Buffer);
+    trackCode(this.process);
     if (this.receiver !== null) this.receiver(text);
     else if (text !== '') this.process.host.machine.print(text);
   }

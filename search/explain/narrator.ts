@@ -89,7 +89,10 @@ export class Narrator {
     if (options.named !== undefined) this.gatherResponses();
     if (options.ownCode !== undefined) this.gatherSecondDeliveries();
     this.gatherChanges(ids);
-    const times = [...ids].map((id) => this.latencyOf(trace.event(id)) ?? 0);
+    // Few messages of programs are selected, and the delayed ones may be half of them.
+    const sample =
+      options.ownCode === undefined ? [...ids].map((id) => trace.event(id)) : [...trace.events(['deliver'])];
+    const times = sample.map((event) => this.latencyOf(event) ?? 0);
     const latencies = times.filter((time) => time > 0);
     this.usual = latencies.length === 0 ? 0 : median(latencies);
   }

@@ -27,7 +27,8 @@ export function codePositions(
       positions.set(event, { ...first, statement: positionOf(frame) });
     };
   };
-  runRepro(scenario, repro, { host: { ...host, codeReporter }, evidence: false });
+  // Without a trace, console calls return before they report their position.
+  runRepro(scenario, repro, { host: { ...host, codeReporter }, trace: 'events', evidence: false });
   return positions;
 }
 

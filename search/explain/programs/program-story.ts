@@ -12,6 +12,8 @@ import { relevanceOf } from './relevance.js';
 const KEY_STEPS_MAX = 12;
 /** The number of key steps that faults may take. */
 const FAULTS_MAX = 4;
+/** The relevance of the beginning of a fault. Its end, and the crash of an unrelated node, rank lower. */
+const FAULT_BEGIN = 0.8;
 /** A run with at most this many noteworthy events is listed in full. A longer one is listed by relevance. */
 const CHAIN_MAX = 60;
 
@@ -50,7 +52,12 @@ export function programStory(
   });
   const links = collapseRepeats(mergeParallel(described));
   const score = (link: ChainLink): number => (relevance.get(link.event) ?? 0) * interestOf(link, trace);
-  const faults = links.filter(({ event }) => isFault(event)).slice(-FAULTS_MAX);
+  const rank = ({ event }: ChainLink): number =>
+    relevance.get(event) ?? (trace.event(event).name === 'begin' ? FAULT_BEGIN : 0);
+  const faults = links
+    .filter(({ event }) => isFault(event))
+    .sort((a, b) => rank(a) - rank(b))
+    .slice(-FAULTS_MAX);
   const steps = links.filter((link) => !isFault(link.event) && score(link) > 0).sort((a, b) => score(b) - score(a));
   return {
     events: last,

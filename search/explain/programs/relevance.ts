@@ -4,7 +4,7 @@ import { nodesOf } from '../../../scenarios/schema/scenario.js';
 import { evidenceOf } from '../data-flow/symptoms.js';
 
 /** The relevance of a symptom, relative to the event in which the failure showed. */
-const WEIGHT = { operation: 0.95, namedNode: 0.95, neighbour: 0.7 } as const;
+const WEIGHT = { operation: 0.95, namedNode: 0.95, crash: 0.9, neighbour: 0.7 } as const;
 /** The factor by which relevance falls with each step away from a symptom. */
 const DECAY = 0.93;
 const RELEVANCE_MIN = 0.1;
@@ -45,6 +45,14 @@ export function relevanceOf(run: ScenarioRun, last: number): ReadonlyMap<number,
     const before = steps.filter(({ id, node, kind }) => node === symptom.node && id < symptom.id && kind === 'deliver');
     if (STEP_KINDS.some((kind) => kind === symptom.kind))
       for (const { id } of before.slice(-NEIGHBOURS_MAX)) follow(id, WEIGHT.neighbour);
+  }
+  // Data reaches a node's later steps through its disk, or fails to, so its crashes matter, and the steps before them.
+  const related = [...relevance.keys()].map((id) => trace.event(id));
+  for (const crash of trace.events(['crash', 'halt'])) {
+    if (!related.some(({ id, node }) => node === crash.node && id > crash.id)) continue;
+    const own = steps.filter(({ node }) => node === crash.node);
+    relevance.set(crash.id, WEIGHT.crash).set(own.find(({ id }) => id > crash.id)?.id ?? crash.id, WEIGHT.crash);
+    for (const { id } of own.filter(({ id }) => id < crash.id).slice(-NEIGHBOURS_MAX)) follow(id, WEIGHT.neighbour);
   }
   return relevance;
 }

@@ -1,6 +1,7 @@
 import crypto, { type KeyObject } from 'node:crypto';
 import { types } from 'node:util';
 import { nodeError, requireFunction } from '../globals/node-error.js';
+import { patchFunction, type Patch } from '../globals/patch.js';
 import { bytesOf, fillRandomly, randomBytes, randomDouble, randomUuid } from '../globals/randomness.js';
 import { afterJob } from '../globals/thread-pool.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -58,6 +59,15 @@ export function cryptoModule(process: SimulatedProcess): object {
       throw process.refuse('crypto.createDiffieHellman with a random prime', KEY_ADVICE);
     },
   });
+}
+
+/** Node's own copy of undici takes the boundaries of multipart bodies and its masks from the real module. */
+export function cryptoPatches(): Patch[] {
+  return ['randomBytes', 'randomFillSync', 'randomInt', 'randomUUID'].map((name) =>
+    patchFunction(crypto, name, ({ process }, ...args) =>
+      (Reflect.get(process.local(cryptoModule), name) as AnyFunction)(...(args as never[])),
+    ),
+  );
 }
 
 function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => AnyFunction): object {

@@ -41,7 +41,8 @@ function layoutOf(real: object): Layout {
       },
     };
   }
-  return layout;
+  // V8 copies an object faster if it is itself the result of a spread.
+  return { ...layout, values: { ...layout.values } };
 }
 
 /**

@@ -31,12 +31,6 @@ export const refusedModules: BuiltInModules = {
     }),
   ),
   domain: refused('domain', 'create createDomain Domain', 'use AsyncLocalStorage', () => ({ active: null })),
-  http2: refused(
-    'http2',
-    'connect createServer createSecureServer performServerHandshake Http2ServerRequest Http2ServerResponse',
-    'use HTTP/1.1 in simulations',
-    () => moduleCopy('http2'),
-  ),
   inspector,
   'inspector/promises': inspector,
   repl: refused('repl', 'start REPLServer', 'a simulated process has no terminal: skip this call in simulations'),

@@ -56,7 +56,6 @@ export function garbageCollectionPatches(): Patch[] {
   return [
     patchGetter(globalThis, 'WeakRef', () => WeakRef),
     patchGetter(globalThis, 'FinalizationRegistry', () => FinalizationRegistry),
-    patchGetter(globalThis, 'gc', () => undefined),
     patchFunction(AbortSignal, 'any', (_, sources: Iterable<AbortSignal>) => anySignal([...sources])),
   ];
 }

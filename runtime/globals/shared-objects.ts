@@ -46,6 +46,8 @@ export function noChanges(): SharedChanges {
 
 /** A record of an object's properties. */
 class Snapshot {
+  /** False until a program defines a property. Until then, reading a value cannot call one of its getters. */
+  isRedefined = false;
   private keys = new Set<PropertyKey>();
   private properties: Property[] = [];
 
@@ -58,13 +60,14 @@ class Snapshot {
   /** Returns the recorded state of the properties that have changed. */
   differences(): Property[] {
     const { owner, keys } = this;
-    const changed = this.properties.filter(hasChanged);
+    const changed = this.properties.filter(this.isRedefined ? hasChanged : hasOtherValue);
     const current = Reflect.ownKeys(owner);
     if (changed.length === 0 && current.length === keys.size) return changed;
     return [...changed, ...current.filter((key) => !keys.has(key)).map((key): Property => [owner, key, undefined])];
   }
 
   update(): void {
+    this.isRedefined = false;
     if (this.differences().length === 0) return;
     this.keys = new Set(Reflect.ownKeys(this.owner));
     this.properties = [...(this.compared ?? this.keys)].map((key) => propertyOf(this.owner, key));
@@ -78,6 +81,14 @@ function propertyOf(owner: object, key: PropertyKey): Property {
 function hasChanged([owner, key, before]: Property): boolean {
   const now = Object.getOwnPropertyDescriptor(owner, key);
   return !Object.is(now?.value, before?.value) || now?.get !== before?.get;
+}
+
+/** This is several times faster than `hasChanged`. */
+function hasOtherValue(property: Property): boolean {
+  const [owner, key, before] = property;
+  return before?.writable === true
+    ? (owner as Record<PropertyKey, unknown>)[key] !== before.value
+    : hasChanged(property);
 }
 
 function assign([owner, key, descriptor]: Property): void {
@@ -116,7 +127,10 @@ export class SharedObjects {
     const snapshots = [...this.snapshots.values()];
     const realSettings = SETTINGS.map(([, get]) => get());
     for (const snapshot of snapshots) snapshot.update();
-    changes.properties.forEach(assign);
+    for (const property of changes.properties) {
+      this.snapshots.get(property[0])!.isRedefined = true;
+      assign(property);
+    }
     SETTINGS.forEach(([, , set], i) => set(changes.settings[i]!));
     return () => {
       const originals = snapshots.flatMap((snapshot) => snapshot.differences());
@@ -134,6 +148,7 @@ export class SharedObjects {
       patchFunction(owner, 'defineProperty', ({ process, original }, target: object, key: string, given: object) => {
         if (!isShared(target)) return original(target, key, given);
         if (target === realGlobal) return original(process.local(globalObject), key, given);
+        this.snapshots.get(target)!.isRedefined = true;
         const configurable = Object.getOwnPropertyDescriptor(target, key)?.configurable ?? true;
         return original(target, key, { ...given, configurable });
       });

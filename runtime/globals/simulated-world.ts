@@ -1,5 +1,6 @@
 import realProcess from 'node:process';
 import { cryptoKeyPatches } from '../built-ins/crypto-keys.js';
+import { cryptoPatches } from '../built-ins/crypto.js';
 import { zlibPatches } from '../built-ins/zlib.js';
 import { httpPatches } from '../http/patches.js';
 import { netPatches } from '../net/patches.js';
@@ -24,7 +25,16 @@ function prepare(): NonNullable<typeof prepared> {
   const shared = new SharedObjects();
   const lists = [
     ...[schedulingPatches, clockPatches, localePatches, globalValuePatches, garbageCollectionPatches],
-    ...[webAssemblyPatches, cryptoKeyPatches, zlibPatches, guardPatches, netPatches, httpPatches, ownGlobalPatches],
+    ...[
+      webAssemblyPatches,
+      cryptoPatches,
+      cryptoKeyPatches,
+      zlibPatches,
+      guardPatches,
+      netPatches,
+      httpPatches,
+      ownGlobalPatches,
+    ],
   ];
   return { shared, patches: [...lists.flatMap((list) => list()), createAudit(), ...shared.patches()] };
 }

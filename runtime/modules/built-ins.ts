@@ -23,7 +23,6 @@ import { realModule, type BuiltInModules } from './built-in-module.js';
 const SHARED = [
   ...['assert', 'assert/strict', 'events', 'stream'],
   ...['_stream_duplex', '_stream_passthrough', '_stream_readable', '_stream_transform', '_stream_writable'],
-  ...'net dgram dns dns/promises http https tls fs fs/promises'.split(' '), // PENDING
 ];
 
 /** Real modules of which each process gets a shallow copy. */

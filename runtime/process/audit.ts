@@ -22,7 +22,6 @@ interface RealImmediate {
 }
 interface CryptoJob {
   run: () => unknown;
-  ondone: () => void;
 }
 
 const NODE_FRAMES_MAX = 30;
@@ -69,7 +68,7 @@ export function createAudit(): Patch {
       else if (type === 'Immediate') adoptImmediate(process, resource as RealImmediate);
       else if (!native.has(type)) return;
       else if (CRYPTO_JOB.test(type) && !RANDOM_JOB.test(type)) auditJob(process, type, resource as CryptoJob);
-      else refuse(process, type);
+      else refuse(process, type, resource);
     },
   });
   return { install: () => (enableWithoutPromises(hook), () => void hook.disable()) };
@@ -87,7 +86,10 @@ function enableWithoutPromises(hook: AsyncHook): void {
   Reflect.set(promiseHooks, 'createHook', trackPromises);
 }
 
-function refuse(process: SimulatedProcess, type: string): UsageError {
+function refuse(process: SimulatedProcess, type: string, resource: object): UsageError {
+  // The request may already be under way. Its callback must not run program code outside the simulation.
+  const silenced = { get: () => () => {}, set() {} };
+  for (const name of ['oncomplete', 'ondone']) Reflect.defineProperty(resource, name, silenced);
   const [, api = `a native ${type} handle`, advice = 'skip this call in simulations'] =
     APIS.find(([pattern]) => pattern.test(type)) ?? [];
   // The stack has this file's frames, then Node's, and then the caller's. The last of Node's is the function called.
@@ -103,8 +105,7 @@ function auditJob(process: SimulatedProcess, type: string, job: CryptoJob): void
   job.run = () => {
     const result = run.call(job);
     if (Array.isArray(result)) return result;
-    job.ondone = () => {};
-    throw refuse(process, type);
+    throw refuse(process, type, job);
   };
 }
 
@@ -112,7 +113,9 @@ function adoptTimeout(process: SimulatedProcess, real: RealTimeout): void {
   const callback = real._onTimeout;
   const name = real._repeat === null ? 'setTimeout' : 'setInterval';
   const delay = Math.trunc(real._idleTimeout) * US_PER_MS;
-  const timer = new Timeout(process.timers, name, delay, () => callback.apply(real, real._timerArgs ?? []));
+  // Node 24 discards the arguments when the real timer is cleared.
+  const args = real._timerArgs ?? [];
+  const timer = new Timeout(process.timers, name, delay, () => callback.apply(real, args));
   // Node 24 reuses the cleared timer of a socket for its next timeout, but only if this field is null.
   Object.assign(real, { _repeat: real._repeat ?? 0 });
   let isUnlisting = false;

@@ -58,9 +58,9 @@ describe('a refusal names the API and the line', () => {
     ['child_process.execSync', "real.children.execSync('true')"],
     ['worker_threads.Worker', "new real.threads.Worker('', { eval: true })"],
     ['the real fs.writeFileSync', "real.fs.writeFileSync(real.file, '')"],
-    ['the real file system (in stat)', 'real.fs.stat(real.file, () => {})'],
+    ['the real file system (in stat)', 'real.fs.stat(real.file, () => real.fs.mkdirSync(real.file))'],
     ['a real job of node:crypto (in pbkdf2)', "real.crypto.pbkdf2('a', 'b', 1, 1, 'sha1', () => {})"],
-    ['a real job of node:crypto (in randomBytes)', 'real.crypto.randomBytes(1)'],
+    ['a real job of node:crypto (in generateKey)', "real.crypto.generateKey('aes', { length: 128 }, () => {})"],
   ])('%s, from a real module', async (what, call) => {
     const file = join(folderWith({}), 'written');
     vi.stubGlobal('real', { children, threads, fs, crypto, file });

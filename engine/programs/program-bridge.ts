@@ -24,7 +24,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   private booted: OperatingSystem | null = null;
   private variables: Variables | null = null;
   private readonly machines: Machine[] = [];
-  /** The event that is being handled between the steps of nodes. */
+  /** The event that is being handled, or 0 if it is the one that began the step of a node. */
   private handled: EventId = 0;
   private isEntered = false;
 
@@ -35,7 +35,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   ) {}
 
   get cause(): EventId {
-    return this.kernel.current === 0 ? this.handled : this.kernel.current;
+    return this.handled === 0 ? this.kernel.current : this.handled;
   }
 
   private get system(): OperatingSystem {

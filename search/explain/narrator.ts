@@ -12,7 +12,7 @@ import { changesBetween } from '../../engine/trace/changes.js';
 import { allChangesInWords, changesInWords } from './changes-in-words.js';
 import type { StepSource } from './data-flow/source-position.js';
 import { faultEventInWords } from './partition-in-words.js';
-import { isSocketPacket, packetInWords } from './programs/packet-in-words.js';
+import { isSocketPacket, packetInWords, segmentKey } from './programs/packet-in-words.js';
 import { inWords, isEmpty, isRecord, repeats, swapInWords, valueInWords } from './words.js';
 
 /** A description of one event in a trace. */
@@ -75,6 +75,8 @@ export class Narrator {
   private readonly responses = new Map<number, number>();
   /** In a run of programs, the deliveries of messages that had already been delivered. */
   private readonly secondDeliveries = new Set<number>();
+  /** In a run of programs, the time at which each TCP segment was first sent. */
+  private readonly firstAttempts = new Map<string | undefined, Micros>();
   private readonly usual: Micros;
 
   /** @param ids the events that will be described; state changes are collected only for these */
@@ -87,7 +89,7 @@ export class Narrator {
       for (const { cause } of trace.events(['send', 'mark', 'timer', 'sync'])) this.effective.add(cause);
     this.gatherMarks();
     if (options.named !== undefined) this.gatherResponses();
-    if (options.ownCode !== undefined) this.gatherSecondDeliveries();
+    if (options.ownCode !== undefined) this.gatherRepeats();
     this.gatherChanges(ids);
     // Few messages of programs are selected, and the delayed ones may be half of them.
     const sample =
@@ -110,7 +112,11 @@ export class Narrator {
       add(step, `its ${name} to ${peers.join(', ')} is duplicated`);
   }
 
-  private gatherSecondDeliveries(): void {
+  private gatherRepeats(): void {
+    for (const sent of this.trace.events(['send'])) {
+      const key = segmentKey(sent);
+      if (key !== undefined && !this.firstAttempts.has(key)) this.firstAttempts.set(key, sent.time);
+    }
     const delivered = new Set<number>();
     for (const { id, cause } of this.trace.events(['deliver'])) {
       if (delivered.has(cause)) this.secondDeliveries.add(id);
@@ -155,14 +161,10 @@ export class Narrator {
   }
 
   /** Returns the time since a delivered message was sent. For a retransmission, that is the first attempt. */
-  private latencyOf({ kind, cause, time, name }: TraceEvent): Micros | null {
+  private latencyOf({ kind, cause, time }: TraceEvent): Micros | null {
     if (kind !== 'deliver') return null;
-    let sent = this.trace.event(cause);
-    for (;;) {
-      const before = sent.cause > 0 ? this.trace.event(sent.cause) : undefined;
-      if (before?.kind !== 'drop' || before.name !== name) return time - sent.time;
-      sent = this.trace.event(before.cause);
-    }
+    const sent = this.trace.event(cause);
+    return time - (this.firstAttempts.get(segmentKey(sent)) ?? sent.time);
   }
 
   /** Describes the event with this id. Returns null if there is nothing worth reporting. */

@@ -1,5 +1,5 @@
 import { shorten } from '../../../engine/content/format-plain.js';
-import type { Plain } from '../../../engine/index.js';
+import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { inWords, isRecord } from '../words.js';
 
 type Fields = Readonly<Record<string, Plain>>;
@@ -12,6 +12,12 @@ const HTTP_HEAD = /^(?:HTTP\/1\.[01] \d{3}|[A-Z]+ \S+ HTTP\/1\.[01])/;
 /** True for a packet of a program's TCP or UDP socket. */
 export function isSocketPacket(content: Plain): boolean {
   return isRecord(content) && (content['via'] === 'tcp' || content['via'] === 'udp');
+}
+
+/** Identifies the TCP segment of a `send` event across its retransmissions. Returns undefined for other messages. */
+export function segmentKey({ node, body }: TraceEvent): string | undefined {
+  const { connection, seq } = isSocketPacket(body) ? (body as Fields) : ({} as Fields);
+  return typeof connection === 'string' && typeof seq === 'number' ? `${node} ${connection} ${seq}` : undefined;
 }
 
 /** Formats a packet as its label and its payload, without headers and framing: `PUT /stock 4`. */

@@ -1,0 +1,133 @@
+import { VERSION } from '../config.js';
+import { matchesGlob } from '../glob.js';
+import { parseInt64 } from '../numbers.js';
+import { fail, failArity, mapOf, OK, setOf, status, verbatim, type Reply } from '../reply.js';
+import type { Command, RedisServer } from '../server.js';
+import { control, count, inPairs, read, type Definitions, type Handler } from './define.js';
+import { replicasOf } from './replication.js';
+
+type Section = Record<string, string | number | undefined>;
+
+function replicationSection(server: RedisServer): Section {
+  const { upstream, offset } = server;
+  const replicas = replicasOf(server).map(([ip, port, acked, lag], index): [string, string] => [
+    `slave${index}`,
+    `ip=${ip},port=${port},state=online,offset=${acked},lag=${lag}`,
+  ]);
+  return {
+    role: upstream ? 'slave' : 'master',
+    ...(upstream && {
+      master_host: upstream.primary.host,
+      master_port: upstream.primary.port,
+      master_link_status: upstream.isSynced ? 'up' : 'down',
+      master_last_io_seconds_ago: upstream.isSynced ? server.secondsSince(upstream.lastContactMs) : -1,
+      master_sync_in_progress: 0,
+      slave_repl_offset: offset,
+      slave_read_only: 1,
+    }),
+    connected_slaves: replicas.length,
+    ...Object.fromEntries(replicas),
+    master_repl_offset: offset,
+  };
+}
+
+function sectionsOf(server: RedisServer): Record<string, Section> {
+  const { config, clients, settings, databases, broker } = server;
+  const keyspace = [...databases.values()]
+    .filter(({ values }) => values.size > 0)
+    .sort((a, b) => a.index - b.index)
+    .map(({ index, values, deadlines }) => [`db${index}`, `keys=${values.size},expires=${deadlines.size},avg_ttl=0`]);
+  return {
+    Server: {
+      redis_version: VERSION,
+      redis_mode: 'standalone',
+      arch_bits: 64,
+      tcp_port: settings.port,
+      uptime_in_seconds: server.secondsSince(0),
+    },
+    Clients: {
+      connected_clients: clients.size - server.replicas.size,
+      blocked_clients: count([...clients], ({ blocked }) => blocked !== null),
+    },
+    Memory: { maxmemory: config.get('maxmemory'), maxmemory_policy: config.get('maxmemory-policy') },
+    Persistence: { loading: 0, aof_enabled: Number(settings.appendFsync !== undefined) },
+    Stats: { pubsub_channels: broker.subscribers.channel.size, pubsub_patterns: broker.subscribers.pattern.size },
+    Replication: replicationSection(server),
+    Cluster: { cluster_enabled: 0 },
+    Keyspace: Object.fromEntries(keyspace) as Section,
+  };
+}
+
+const info: Handler = ({ server }, args) => {
+  const wanted = args.map((name) => name.toLowerCase());
+  const isAll = wanted.length === 0 || wanted.some((name) => ['all', 'default', 'everything'].includes(name));
+  const sections = Object.entries(sectionsOf(server)).filter(([name]) => isAll || wanted.includes(name.toLowerCase()));
+  const lines = (section: Section): string[] => Object.entries(section).map(([name, value]) => `${name}:${value}\r\n`);
+  return verbatim(sections.map(([name, section]) => `# ${name}\r\n${lines(section).join('')}`).join('\r\n'));
+};
+
+const EVENT_CLASSES = [...'g$lshzxetd'];
+
+function canonicalEvents(flags: string, reject: (problem: string) => never): string {
+  if (/[^Ag$lshzxeKEtmdn]/.test(flags)) reject("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+  const present = (letters: Iterable<string>): string => [...letters].filter((one) => flags.includes(one)).join('');
+  const isAll = flags.includes('A') || present(EVENT_CLASSES).length === EVENT_CLASSES.length;
+  return (isAll ? 'A' : present([...EVENT_CLASSES, 'n'])) + present('KEm');
+}
+
+/** Validates a parameter's new value, and returns it in the form that CONFIG GET reports. */
+function checkParameter({ env, config }: RedisServer, name: string, value: string): string {
+  const reject = (problem: string): never =>
+    fail(`CONFIG SET failed (possibly related to argument '${name}') - ${problem}`);
+  if (name === 'notify-keyspace-events' && !value.includes('m')) return canonicalEvents(value, reject);
+  if (name.startsWith('min-replicas-') && config.has(name)) {
+    const number = parseInt64(value) ?? reject("argument couldn't be parsed into an integer");
+    return number >= 0 && number < 2 ** 31 ? value : reject('argument must be between 0 and 2147483647 inclusive');
+  }
+  // Without a memory limit, the eviction policy has no effect.
+  if (['requirepass', 'masterauth', 'maxmemory-policy'].includes(name) || value === config.get(name)) return value;
+  throw env.refuse(`the Redis command CONFIG SET ${name} ${value}`, 'leave this parameter at its default');
+}
+
+const setConfig: Handler = ({ server }, args) => {
+  if (args.length % 2 !== 0) failArity('config|set');
+  const entries = inPairs(args).map(([name, value]) => [name.toLowerCase(), value] as const);
+  const checked = entries.map(([name, value]) => [name, checkParameter(server, name, value)] as const);
+  for (const [name, value] of checked) server.config.set(name, value);
+  return OK;
+};
+
+/** Describes a command without the positions of its keys, which only cluster clients need. */
+function describe({ name, arity, isWrite, isScriptable }: Command): Reply {
+  const flags = [...(isWrite ? ['write'] : []), ...(isScriptable ? [] : ['noscript'])];
+  return [name, arity, setOf(flags.map(status)), 0, 0, 0, setOf([]), setOf([]), setOf([]), setOf([])];
+}
+
+function topLevel({ commands }: RedisServer): Command[] {
+  return [...commands.byName.values()].filter(({ name }) => !name.includes('|'));
+}
+
+const commandInfo: Handler = ({ server }, names) => {
+  const found = names.map((name) => server.commands.byName.get(name.toLowerCase()));
+  return (names.length === 0 ? topLevel(server) : found).map((command) => (command ? describe(command) : null));
+};
+
+export function administrationCommands(): Definitions {
+  const noCluster = read(1, () => fail('This instance has cluster support disabled'));
+  return {
+    info: read(-1, info),
+    time: read(1, ({ server: { nowMs } }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]),
+    'config|get': control(-3, ({ server }, patterns) =>
+      mapOf([...server.config].filter(([name]) => patterns.some((one) => matchesGlob(one.toLowerCase(), name))).flat()),
+    ),
+    'config|set': control(-4, setConfig),
+    command: read(-1, commandInfo),
+    'command|info': read(-2, commandInfo),
+    'command|count': read(2, ({ server }) => topLevel(server).length),
+    'command|docs': read(-2, () => mapOf([])),
+    cluster: { ...noCluster, arity: -2 },
+    asking: noCluster,
+    readonly: noCluster,
+    readwrite: noCluster,
+  };
+}

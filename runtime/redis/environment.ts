@@ -1,0 +1,42 @@
+// Throughout this folder, binary data is held in strings with one character per byte (Latin-1). Such strings can be
+// keys of a Map, and `<` orders them as memcmp does.
+
+/** Converts text to its UTF-8 bytes. */
+export const toBytes = (text: string): string => Buffer.from(text).toString('latin1');
+/** Decodes UTF-8 bytes. */
+export const toText = (bytes: string): string => Buffer.from(bytes, 'latin1').toString();
+
+/** The sending side of a connection. */
+export interface Link {
+  write(bytes: string): void;
+  close(): void;
+}
+
+/** The receiving side of a connection. */
+export interface Receiver {
+  receive(bytes: string): void;
+  closed(): void;
+}
+
+/** The append-only file. A record is a snapshot or a batch of effects, in the format of the replication stream. */
+export interface AppendOnlyFile {
+  readonly records: readonly string[];
+  append(record: string): void;
+  /** Replaces all records, durably. */
+  rewrite(record: string): void;
+}
+
+/** Everything that the server needs from its surroundings. */
+export interface Environment {
+  readonly file?: AppendOnlyFile | undefined;
+  wallMs(): number;
+  uptimeMs(): number;
+  /** Returns a number in [0, 1). */
+  random(): number;
+  /** Starts a timer, and returns a function that cancels it. */
+  after(delayMs: number, callback: () => void): () => void;
+  connect(host: string, port: number, receiver: Receiver): Link;
+  log(line: string): void;
+  /** Returns the error to throw when a client uses a feature of Redis that this server lacks. */
+  refuse(what: string, advice: string): Error;
+}

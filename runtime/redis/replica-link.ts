@@ -1,0 +1,107 @@
+import type { Environment, Link } from './environment.js';
+import { encode } from './reply.js';
+import { RequestParser } from './request-parser.js';
+
+const HEARTBEAT_MS = 1000;
+/** The default of Redis's `repl-timeout`. */
+const TIMEOUT_MS = 60_000;
+/** A replica with `promoteAfterMs` checks on its primary at least this many times in that period. */
+const HEARTBEATS_PER_PROMOTION = 4;
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The part of the server that a replica's link uses. */
+export interface Follower {
+  readonly env: Environment;
+  readonly settings: { readonly port: number; readonly promoteAfterMs?: number | undefined };
+  readonly config: ReadonlyMap<string, string>;
+  readonly offset: number;
+  /** Applies a FULLRESYNC or REPLICATE record. */
+  apply(record: string[]): void;
+  follow(primary: null): void;
+  /** Runs `body` as one iteration of the server's event loop. */
+  turn(body: () => void): void;
+}
+
+/**
+ * A replica's connection to its primary. The replica sends PSYNC and receives a snapshot, followed by the effects of
+ * each write. It acknowledges its offset regularly, and the primary answers each heartbeat with PING.
+ */
+export class ReplicaLink {
+  isSynced = false;
+  /** The uptime at which the primary last sent something. */
+  lastContactMs: number;
+  private link: Link | null = null;
+  private connectedAtMs = 0;
+  private stopHeartbeat = (): void => {};
+
+  constructor(
+    private readonly server: Follower,
+    readonly primary: Address,
+  ) {
+    this.lastContactMs = server.env.uptimeMs();
+    this.beat();
+  }
+
+  stop(): void {
+    this.stopHeartbeat();
+    this.disconnect();
+  }
+
+  private beat(): void {
+    const { server } = this;
+    const { promoteAfterMs = Infinity } = server.settings;
+    const nowMs = server.env.uptimeMs();
+    const untilPromotionMs = this.lastContactMs + promoteAfterMs - nowMs;
+    if (untilPromotionMs <= 0) return server.follow(null);
+    if (nowMs - Math.max(this.lastContactMs, this.connectedAtMs) > TIMEOUT_MS) this.disconnect();
+    if (this.link === null) this.connect();
+    else if (this.isSynced) this.link.write(encode(['REPLCONF', 'ACK', String(server.offset), 'PING']));
+    const delayMs = Math.min(HEARTBEAT_MS, promoteAfterMs / HEARTBEATS_PER_PROMOTION, untilPromotionMs);
+    this.stopHeartbeat = server.env.after(Math.ceil(delayMs), () => server.turn(() => this.beat()));
+  }
+
+  private connect(): void {
+    const { server, primary } = this;
+    const parser = new RequestParser();
+    const link = server.env.connect(primary.host, primary.port, {
+      receive: (bytes) => {
+        parser.feed(bytes);
+        server.turn(() => {
+          for (let record = parser.next(); record && this.link === link; record = parser.next()) this.handle(record);
+        });
+      },
+      closed: () => this.link === link && this.disconnect(),
+    });
+    this.link = link;
+    this.connectedAtMs = server.env.uptimeMs();
+    const password = server.config.get('masterauth')!;
+    const login = password === '' ? '' : encode(['AUTH', password]);
+    link.write(login + encode(['PSYNC', '?', String(server.settings.port)]));
+  }
+
+  /** Status and error replies arrive here as inline commands. */
+  private handle(record: string[]): void {
+    const { server } = this;
+    const [name = ''] = record;
+    if (name.startsWith('-')) {
+      server.env.log(`cannot replicate ${this.primary.host}: ${record.join(' ').slice(1)}`);
+      return this.disconnect();
+    }
+    this.lastContactMs = server.env.uptimeMs();
+    if (name === 'FULLRESYNC' || name === 'REPLICATE') server.apply(record);
+    if (name === 'FULLRESYNC') this.isSynced = true;
+    if (name === 'FULLRESYNC' || name === 'GETACK')
+      this.link!.write(encode(['REPLCONF', 'ACK', String(server.offset)]));
+  }
+
+  private disconnect(): void {
+    const { link } = this;
+    this.link = null;
+    this.isSynced = false;
+    link?.close();
+  }
+}

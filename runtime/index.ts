@@ -3,3 +3,4 @@ export type { ProgramHooks } from './process/hooks.js';
 export { inMacrotask } from './process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
 export type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+export { redis, type RedisOptions } from './redis/redis.js';

@@ -71,9 +71,12 @@ interface Modules {
     readonly LClosure: new (L: State, upvalueCount: number) => { p: Prototype; upvals: TValue[] };
     pushobj2s(L: State, value: TValue): void;
     luaO_str2num(bytes: Uint8Array, result: TValue): number;
-    luaO_tostring(L: State, value: TValue): void;
   };
-  lstring: { readonly TString: new (L: State, bytes: Uint8Array) => TString; luaS_hashlongstr(text: TString): string };
+  lstring: {
+    readonly TString: new (L: State, bytes: Uint8Array) => TString;
+    luaS_hash(bytes: Uint8Array): string;
+    luaS_hashlongstr(text: TString): string;
+  };
   ltable: {
     luaH_new(L: State): Table;
     luaH_get(L: State, table: Table, key: TValue): TValue;
@@ -82,6 +85,7 @@ interface Modules {
     luaH_setfrom(L: State, table: Table, key: TValue, value: TValue): void;
   };
   ldebug: { luaG_runerror(L: State, format: Uint8Array): never };
+  luaconf: { LUA_COMPAT_FLOATSTRING: boolean; lua_number2str(value: number): string };
   llimits: { luai_nummod(L: State, a: number, b: number): number };
   lopcodes: { readonly OpCodesI: Readonly<Record<string, number>> };
   lvm: { tonumber(value: TValue): number | false; tointeger(value: TValue): number | false };
@@ -111,9 +115,12 @@ export function parseNumber(text: string): number | undefined {
 
 export function loadFengari(): Fengari {
   const fengari = privateCopy();
-  // These two come first, because other modules copy them while loading. Fengari's own hash of a string omits leading
+  // These come first, because other modules copy them while loading. Fengari's own hash of a string omits leading
   // zeros, so that "\1\35" and "\18\3" would be the same key.
-  fengari('lstring').luaS_hashlongstr = (text) => (text.hash ??= `|${textOf(text.realstring)}`);
+  const lstring = fengari('lstring');
+  lstring.luaS_hash = (bytes) => `|${textOf(bytes)}`;
+  lstring.luaS_hashlongstr = (text) => (text.hash ??= lstring.luaS_hash(text.realstring));
+  Object.assign(fengari('luaconf'), { LUA_COMPAT_FLOATSTRING: true, lua_number2str: formatNumber });
   fengari('llimits').luai_nummod = (_L, a, b) => a - Math.floor(a / b) * b;
   fengari('lua');
   useOnlyDoubles(fengari);
@@ -139,7 +146,7 @@ function privateCopy(): Fengari {
 }
 
 function useOnlyDoubles(fengari: Fengari): void {
-  const [lobject, lvm, { TString }] = [fengari('lobject'), fengari('lvm'), fengari('lstring')];
+  const [lobject, lvm] = [fengari('lobject'), fengari('lvm')];
   // If no value admits to being an integer, the compiler and the interpreter use floating point throughout.
   const { prototype } = lobject.TValue;
   prototype.ttisinteger = () => false;
@@ -149,9 +156,6 @@ function useOnlyDoubles(fengari: Fengari): void {
     if (value === undefined) return 0;
     Object.assign(result, { type: TAG.number, value });
     return bytes.length + 1;
-  };
-  lobject.luaO_tostring = (L, number) => {
-    Object.assign(number, { type: TAG.string, value: new TString(L, bytesOf(formatNumber(number.value as number))) });
   };
   // Library functions truncate a fractional index, as in `s:sub(1, #s / 2)`.
   lvm.tointeger = (value) => {

@@ -144,8 +144,10 @@ function load(lua: LuaState, source: string, name: string): TValue | string {
 
 function call(lua: LuaState, callee: LuaValue, ...args: LuaValue[]): LuaValue {
   for (const value of [callee, ...args]) lua.push(value);
-  assert(lua.api.lua_pcall(lua.L, args.length, 1, 0) === 0, "Lua's libraries could not be opened");
-  return lua.pop();
+  const status = lua.api.lua_pcall(lua.L, args.length, 1, 0);
+  const result = lua.pop();
+  assert(status === 0, `Lua's libraries could not be opened: ${asString(result)}`);
+  return result;
 }
 
 function createGlobals(lua: LuaState, context: () => ScriptContext): LuaTable {

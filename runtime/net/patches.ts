@@ -3,7 +3,6 @@ import type * as Dgram from 'node:dgram';
 import type * as Dns from 'node:dns';
 import type * as Net from 'node:net';
 import realProcess from 'node:process';
-import { getDefaultHighWaterMark, setDefaultHighWaterMark } from 'node:stream';
 import { patchFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { realModule } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -21,7 +20,6 @@ type Chunk = string | Uint8Array;
 
 /** libuv's `UV_TCP_IPV6ONLY`. */
 const IPV6_ONLY = 1;
-const HIGH_WATER_MARK_BYTES = 64 * 1024;
 
 /**
  * Gives Node's real sockets and servers simulated handles. Only the methods that would create or need a native handle
@@ -41,17 +39,9 @@ export function netPatches(): Patch[] {
     patchFunction(realModule('dns'), 'lookup', ({ process }, name: unknown, ...rest: unknown[]) =>
       lookup(process, name, ...rest),
     ),
-    { install: fixHighWaterMark },
     ...datagramGuards(),
     ...resolverGuards(),
   ];
-}
-
-/** The default decides when `write` returns false. It is 16 KiB on Node 20, and digests must not depend on that. */
-function fixHighWaterMark(): () => void {
-  const before = getDefaultHighWaterMark(false);
-  setDefaultHighWaterMark(false, HIGH_WATER_MARK_BYTES);
-  return () => setDefaultHighWaterMark(false, before);
 }
 
 /** Stops a real UDP socket, which the scenario file might have created, before it binds or sends. */

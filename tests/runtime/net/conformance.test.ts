@@ -12,6 +12,9 @@ const SOURCES = Object.fromEntries(
   ['conversations.ts', 'local-programs.ts'].map((name) => [name, readFileSync(new URL(name, import.meta.url), 'utf8')]),
 );
 
+/** The simulation follows Linux, and other systems report some errors differently. */
+const onLinux = describe.runIf(process.platform === 'linux');
+
 /** Runs a program that may import the shared ones. */
 async function simulate(main: string, setup: Setup = {}) {
   const run = await runPrograms({ 'main.ts': main, ...SOURCES }, { network: { latency: '1ms' }, ...setup });
@@ -19,7 +22,7 @@ async function simulate(main: string, setup: Setup = {}) {
   return run;
 }
 
-describe('a conversation has the same events on real sockets and in the simulation', () => {
+onLinux('a conversation has the same events on real sockets and in the simulation', () => {
   test.each(Object.keys(CONVERSATIONS))('%s', async (name) => {
     const real = { server: [] as string[], client: [] as string[] };
     const server = serve(name, (line) => real.server.push(line)).listen(0, '127.0.0.1');
@@ -41,7 +44,7 @@ describe('a conversation has the same events on real sockets and in the simulati
   });
 });
 
-describe('a program prints the same on real sockets and in the simulation', () => {
+onLinux('a program prints the same on real sockets and in the simulation', () => {
   test.each(Object.keys(LOCAL_PROGRAMS))('%s', async (name) => {
     const real: string[] = [];
     await LOCAL_PROGRAMS[name]!((line) => real.push(line), join(folderWith({}), 'test.sock'));
@@ -51,7 +54,7 @@ describe('a program prints the same on real sockets and in the simulation', () =
   });
 });
 
-describe('the client of a killed process sees the same events', () => {
+onLinux('the client of a killed process sees the same events', () => {
   test.each([
     ['if the process has read everything', false],
     ['if the process leaves data unread', true],

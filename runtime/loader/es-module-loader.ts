@@ -1,3 +1,4 @@
+import { isBuiltin } from 'node:module';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { realModule } from '../modules/built-in-module.js';
@@ -122,7 +123,7 @@ export class EsModuleLoader {
         ? () => (keys ??= new Set(Object.keys(load() as object)))
         : () => detectedExports(id);
       const isReal = (name: string): boolean =>
-        id.startsWith('node:') && Object.hasOwn(realModule(id.slice('node:'.length)), name);
+        isBuiltin(id) && Object.hasOwn(realModule(id.slice('node:'.length)), name);
       this.records.set(key, (record = new ForeignModule({ load, names, isReal, isLenient })));
     }
     return record;

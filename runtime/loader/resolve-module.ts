@@ -17,17 +17,19 @@ interface Request {
 }
 
 const EXTENSIONS = ['.js', '.json', '.node'];
+/** The built-in modules that need the prefix. The list is fixed, because Node's depends on its version. */
+const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
 const RELATIVE = /^\.\.?([/\\]|$)/;
 const PACKAGE_AND_SUBPATH = /^((?:@[^/]*\/)?[^/]*)(.*)$/s;
 
-/** Omits modules such as `node:sqlite` that exist only with the prefix, because they depend on the Node version. */
+/** Omits modules such as `node:sqlite` that exist only with the prefix, as Node 20 and 22 do. */
 export function builtInNames(): string[] {
   return builtinModules.filter((name) => !name.startsWith('node:'));
 }
 
 export function isBuiltIn(specifier: string): boolean {
   const name = specifier.replace(/^node:/, '');
-  return !name.startsWith('node:') && builtinModules.includes(name);
+  return PREFIXED.includes(specifier) || (!name.startsWith('node:') && builtinModules.includes(name));
 }
 
 export function isPath(specifier: string): boolean {
@@ -55,7 +57,7 @@ function resolveRequest(request: Request): string {
   const { specifier, importer, mode } = request;
   if (isBuiltIn(specifier)) return specifier.replace(/^(node:)?/, 'node:');
   if (specifier.startsWith('node:')) {
-    const hint = 'check the name; node:sqlite, node:test and node:sea cannot be simulated';
+    const hint = 'check the name; modules that only later versions of Node have are not available';
     throw new LoadFailure(`No such built-in module: ${specifier}`, { code: 'ERR_UNKNOWN_BUILTIN_MODULE', hint });
   }
   if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));

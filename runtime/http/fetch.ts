@@ -28,11 +28,11 @@ export async function simulatedFetch(
   input: string | URL | Request,
   init?: RequestInit,
 ): Promise<Response> {
-  const request = new Request(input, init);
   // A Request follows the caller's signal only until it is garbage-collected, so use the original.
+  const request = new Request(input, init?.signal ? { ...init, signal: null } : init);
   const signal = init?.signal ?? (input instanceof Request ? input.signal : null);
   try {
-    let hop = await firstHop(process, request, init?.body);
+    let hop = await firstHop(request, init?.body);
     for (let redirects = 0; ; redirects++) {
       signal?.throwIfAborted();
       if (hop.url.protocol === 'data:' && redirects === 0) return dataResponse(hop.url);
@@ -54,21 +54,12 @@ export async function simulatedFetch(
   }
 }
 
-async function firstHop(process: SimulatedProcess, request: Request, given: unknown): Promise<Hop> {
+async function firstHop(request: Request, given: unknown): Promise<Hop> {
   const headers = Object.fromEntries(request.headers);
   const hop = { url: new URL(request.url), method: request.method, headers };
   if (typeof given === 'string') return { ...hop, body: given };
   if (request.body === null || Symbol.asyncIterator in Object(given)) return { ...hop, body: request.body };
-  const body = Buffer.from(await request.arrayBuffer());
-  const [, boundary] = /; boundary=(-+formdata-undici-\d+)$/.exec(headers['content-type'] ?? '') ?? [];
-  if (boundary === undefined) return { ...hop, body };
-  // Node has drawn the boundary of a FormData body from real randomness, and only some versions end it with a newline.
-  const seeded = `----formdata-${Math.floor(process.random() * 1e9)}`;
-  headers['content-type'] = `multipart/form-data; boundary=${seeded}`;
-  return {
-    ...hop,
-    body: Buffer.from(`${body.toString('latin1').replaceAll(boundary, seeded).trimEnd()}\r\n`, 'latin1'),
-  };
+  return { ...hop, body: new Uint8Array(await request.arrayBuffer()) };
 }
 
 /** Fetch Standard, section 4.4, "HTTP-redirect fetch". */

@@ -1,45 +1,32 @@
 import type * as Http from 'node:http';
+import { moduleCopy, refusedMembers } from '../built-ins/module-copy.js';
 import { realModule, type BuiltInModules } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { secureServerExports, tlsModule } from './tls.js';
 import { WebSocket } from './websocket.js';
 
-const HTTP2_FUNCTIONS = ['connect', 'createServer', 'createSecureServer', 'performServerHandshake'];
-
-/** Each process gets its own copy of the exports, because packages that trace or mock requests replace them. */
-function copyOf(name: string, replacements: object): object {
-  const descriptors = Object.getOwnPropertyDescriptors(realModule(name));
-  return Object.defineProperties({}, { ...descriptors, ...Object.getOwnPropertyDescriptors(replacements) });
+/** Copies `http` or `https`. Node's client reads `globalAgent` from the real module, where it is kept per process. */
+function copyWithAgent(name: string, replacements: object): object {
+  const real = realModule<{ globalAgent: unknown }>(name);
+  return Object.defineProperty(moduleCopy(name, replacements), 'globalAgent', {
+    get: () => real.globalAgent,
+    set: (agent: unknown) => (real.globalAgent = agent),
+  });
 }
 
 function httpModule(process: SimulatedProcess): object {
-  return copyOf('http', {
-    WebSocket,
-    setMaxIdleHTTPParsers() {},
-    setGlobalProxyFromEnv() {
-      throw process.refuse('http.setGlobalProxyFromEnv', 'connect to the other nodes directly');
-    },
-  });
+  const refused = refusedMembers(process, 'http', 'setGlobalProxyFromEnv', 'connect to the other nodes directly');
+  return copyWithAgent('http', { ...refused, WebSocket, setMaxIdleHTTPParsers() {} });
 }
 
 function httpsModule(): object {
-  const real = realModule<{ globalAgent: unknown }>('https');
-  return copyOf('https', {
-    ...secureServerExports(realModule<typeof Http>('http').Server, 'request', { ALPNProtocols: ['http/1.1'] }),
-    get globalAgent() {
-      return real.globalAgent;
-    },
-    set globalAgent(agent) {
-      real.globalAgent = agent;
-    },
-  });
+  const { Server } = realModule<typeof Http>('http');
+  return copyWithAgent('https', secureServerExports(Server, 'request', { ALPNProtocols: ['http/1.1'] }));
 }
 
 function http2Module(process: SimulatedProcess): object {
-  const refusal = (name: string) => (): never => {
-    throw process.refuse(`http2.${name}`, 'use HTTP/1.1 in simulations');
-  };
-  return copyOf('http2', Object.fromEntries(HTTP2_FUNCTIONS.map((name) => [name, refusal(name)])));
+  const names = 'connect createServer createSecureServer performServerHandshake';
+  return moduleCopy('http2', refusedMembers(process, 'http2', names, 'use HTTP/1.1 in simulations'));
 }
 
 export const httpModules: BuiltInModules = { http: httpModule, https: httpsModule, http2: http2Module, tls: tlsModule };

@@ -5,15 +5,14 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 
 /** Node's native HTTP parser. Its callbacks are stored under numeric keys. */
 interface Parser {
-  [callback: number]: (() => void) | null;
+  [callback: number]: ((...args: unknown[]) => unknown) | null;
   initialize(type: number, resource: object, headerBytesMax: number, leniency: number, list?: object): void;
-  headersCompleted(): boolean;
   close(): void;
 }
 
 interface HttpCommon {
   readonly parsers: { ctor(): Parser };
-  readonly HTTPParser: { readonly kOnMessageBegin: number; readonly kOnMessageComplete: number };
+  readonly HTTPParser: Readonly<Record<'kOnMessageBegin' | 'kOnHeadersComplete' | 'kOnMessageComplete', number>>;
 }
 
 interface ServerConnection {
@@ -21,6 +20,7 @@ interface ServerConnection {
   readonly list: object;
   /** The time at which the request that is being received began, or null between requests. */
   requestStart: Micros | null;
+  hasHeaders: boolean;
 }
 
 /**
@@ -49,46 +49,34 @@ class ParserPool {
   }
 
   private create(): Parser {
-    const { kOnMessageBegin, kOnMessageComplete } = this.common.HTTPParser;
+    const { kOnMessageBegin, kOnHeadersComplete, kOnMessageComplete } = this.common.HTTPParser;
     const parser = this.common.parsers.ctor();
-    const { initialize, [kOnMessageComplete]: onMessageComplete } = parser;
+    const { initialize, [kOnHeadersComplete]: onHeaders, [kOnMessageComplete]: onComplete } = parser;
+    const update = (change: Partial<ServerConnection>): unknown =>
+      Object.assign(this.connections.get(parser) ?? {}, change);
     parser.initialize = (type, resource, headerBytesMax, leniency, list) => {
       initialize.call(parser, type, resource, headerBytesMax, leniency);
       if (list === undefined) return;
-      const connection = this.track(parser, list);
-      parser[kOnMessageBegin] = () => void (connection.requestStart = this.process.uptime());
+      this.connections.set(parser, { list, requestStart: this.process.uptime(), hasHeaders: false });
+      if (!Object.hasOwn(list, 'all')) this.takeOver(list);
+      parser[kOnMessageBegin] = () => update({ requestStart: this.process.uptime(), hasHeaders: false });
     };
-    parser[kOnMessageComplete] = () => {
-      const connection = this.connections.get(parser);
-      if (connection !== undefined) connection.requestStart = null;
-      onMessageComplete!.call(parser);
-    };
+    parser[kOnHeadersComplete] = (...args) => (update({ hasHeaders: true }), onHeaders!.apply(parser, args));
+    parser[kOnMessageComplete] = () => (update({ requestStart: null }), onComplete!.call(parser));
     this.process.onDispose(() => parser.close());
     return parser;
   }
 
-  private track(parser: Parser, list: object): ServerConnection {
-    const connection = { list, requestStart: this.process.uptime() };
-    this.connections.set(parser, connection);
-    if (!Object.hasOwn(list, 'all')) this.takeOver(list);
-    return connection;
-  }
-
   private takeOver(list: object): void {
-    const select = (isSelected: (start: Micros | null, parser: Parser) => boolean): Parser[] =>
-      [...this.connections]
-        .filter(([parser, connection]) => connection.list === list && isSelected(connection.requestStart, parser))
-        .map(([parser]) => parser);
-    const exceeds = (start: Micros, limitMs: number): boolean =>
-      limitMs > 0 && this.process.uptime() - start > limitMs * US_PER_MS;
+    const select = (isSelected: (connection: ServerConnection) => boolean): Parser[] =>
+      [...this.connections].flatMap(([parser, one]) => (one.list === list && isSelected(one) ? [parser] : []));
+    const exceeds = ({ requestStart }: ServerConnection, limitMs: number): boolean =>
+      requestStart !== null && limitMs > 0 && this.process.uptime() - requestStart > limitMs * US_PER_MS;
     Object.assign(list, {
       all: () => select(() => true),
-      idle: () => select((start) => start === null),
+      idle: () => select(({ requestStart }) => requestStart === null),
       expired: (headersMs: number, requestMs: number) =>
-        select(
-          (start, parser) =>
-            start !== null && (exceeds(start, requestMs) || (!parser.headersCompleted() && exceeds(start, headersMs))),
-        ),
+        select((one) => exceeds(one, requestMs) || (!one.hasHeaders && exceeds(one, headersMs))),
     });
   }
 }

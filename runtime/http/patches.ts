@@ -5,6 +5,7 @@ import { patchFunction, patchGetter, type Patch, type PatchedCall } from '../glo
 import { realModule } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { simulatedFetch } from './fetch.js';
+import { formDataPatches } from './form-data.js';
 import { parserPatches } from './parsers.js';
 import { connectTls } from './tls.js';
 import { WebSocket } from './websocket.js';
@@ -28,6 +29,7 @@ export function httpPatches(): Patch[] {
   void new Headers();
   return [
     ...parserPatches(),
+    ...formDataPatches(),
     patchGetter(realModule('_http_agent'), 'globalAgent', (process) => process.local(httpAgent)),
     patchGetter(https, 'globalAgent', (process) => process.local(httpsAgent)),
     patchGetter(http.Agent, 'defaultMaxSockets', () => Infinity),

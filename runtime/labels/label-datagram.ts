@@ -6,6 +6,8 @@ export const SEARCHED_BYTES_MAX = 1024;
 /** A binary length field of up to this size may precede a JSON message. */
 const LENGTH_PREFIX_BYTES_MAX = 4;
 const OPENING_BRACE = 0x7b;
+/** Most messages start with their type, and need not be split into tokens. */
+const LEADING_TYPE = /^\{"type":"([^"]*)"/;
 /** A string, with its value if it is the key `type`, or a bracket. */
 const JSON_TOKEN = /"type"\s*:\s*"([^"]*)"|"(?:[^"\\]|\\.)*"|[{}[\]]/g;
 /** A type with several digits in a row is probably an identifier, and would make a new label for each message. */
@@ -18,11 +20,17 @@ export function jsonType(bytes: Buffer): string | undefined {
     if (++start > LENGTH_PREFIX_BYTES_MAX) return undefined;
   }
   const text = bytes.toString('latin1', start, SEARCHED_BYTES_MAX);
+  const [, leading] = LEADING_TYPE.exec(text) ?? [];
+  const type = leading ?? topLevelType(text);
+  return type !== undefined && TYPE_NAME.test(type) ? type : undefined;
+}
+
+function topLevelType(text: string): string | undefined {
   let depth = 0;
   JSON_TOKEN.lastIndex = 0;
   for (let match = JSON_TOKEN.exec(text); match !== null; match = JSON_TOKEN.exec(text)) {
     const [token, type] = match;
-    if (type !== undefined && depth === 1) return TYPE_NAME.test(type) ? type : undefined;
+    if (type !== undefined && depth === 1) return type;
     if (token === '{' || token === '[') depth++;
     else if ((token === '}' || token === ']') && --depth === 0) break;
   }

@@ -6,7 +6,7 @@ import { InThreadRunner } from '../../node/pool/in-thread-runner.js';
 import type { RunningJob } from '../../node/pool/job-runner.js';
 import type { Job } from '../../node/pool/jobs.js';
 import { definePrograms, inMacrotask, type BuiltInProgram } from '../../runtime/index.js';
-import { defineScenario, readYamlScenario, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, readYamlScenario, runScenario, type Scenario } from '../../scenarios/index.js';
 import type { Repro } from '../../search/index.js';
 import { folderWith } from '../runtime/programs.js';
 
@@ -105,10 +105,26 @@ describe('a YAML scenario with programs', () => {
 
   it.each([
     ['programs: { n1: ./other.js }', /test\.yaml:3:17: programs\.n1: there is no file .*other\.js$/],
+    ['programs: { n1: { redis: { replicaof: db } } }', /test\.yaml:3:28: .*did you mean replicaOf\?/],
+    ['programs: { n1: { redis: { promoteAfterMs: 5 } } }', /test\.yaml:3:17: .*applies only to a replica; add/],
     ['programs: main.js\nclient: 3', /test\.yaml:4:9: client: expected a string, got 3/],
     ['programs: main.js\nonFailure: restrat', /test\.yaml:4:12: .*did you mean restart\?/],
     ['programs: main.js\nprotocol: raft', /test\.yaml:4:11: protocol: expected either protocol or programs/],
   ])('locates the error in %j', (fields, message) => expect(load(fields)).rejects.toThrow(message));
+
+  it('passes its options to a Redis server', async () => {
+    const main = `const socket = require('node:net').connect(7000, 'db');
+      socket.on('data', (reply) => splitbrain.mark(String(reply).trim())).write('PING\\r\\n');`;
+    const text = YAML.replace('main.js', '{ app: main.js, db: { redis: { port: 7000 } } }').replace(
+      's: 1\n',
+      's: [db, app]\n',
+    );
+    const scenario = (await loadScenario(
+      `${folderWith({ 'main.js': main, 'test.yaml': text })}/test.yaml`,
+    )) as Scenario;
+    const { result } = await inMacrotask(() => runScenario(scenario, { seed: '1' }));
+    expect([...result.marks.keys()]).toEqual(['+PONG']);
+  });
 
   it('is rejected where programs cannot run', () => {
     expect(() => readYamlScenario(YAML, 'test.yaml')).toThrow('test.yaml:3:11: programs: programs run only in Node');

@@ -20,3 +20,10 @@ export const GOALS: Readonly<Partial<Record<Peer, Readonly<Record<Mode, GoalRow>
 
 /** Upper limits on memory use, in bytes. */
 export const MEMORY_GOALS = { bytesPerNode: 300, bytesPerMessage: 100, totalBytesMax: 500e6 } as const;
+
+export const PROGRAM_GOALS = {
+  /** The goal is a third of the built-in Raft's event rate if that is lower. */
+  stepsPerSecond: 100_000,
+  expressSpeedUp: 50,
+  heapGrowthBytesMax: 2_000_000,
+} as const;

@@ -22,10 +22,15 @@ export interface Timing {
   readonly clock: CpuClock;
 }
 
+/** A task that cannot run inside the benchmark's own promise callbacks, such as a simulation of programs. */
+interface AsyncTask extends Omit<BenchTask, 'run'> {
+  runAsync(): Promise<number>;
+}
+
 /** @param earlier the results of earlier tasks, one of which may be this task's baseline. */
 export async function timeTask(
   suite: string,
-  task: BenchTask,
+  task: BenchTask | AsyncTask,
   { timeMs, runsMin, clock }: Timing,
   earlier: readonly TaskResult[],
 ): Promise<TaskResult> {
@@ -39,13 +44,9 @@ export async function timeTask(
     warmupIterations: Math.ceil(runsMin / 2),
     throws: true,
   });
-  bench.add(
-    task.name,
-    () => {
-      unitsPerRun = task.run();
-    },
-    { async: false, beforeEach: () => task.prepare?.() },
-  );
+  const isAsync = 'runAsync' in task;
+  const run = isAsync ? async () => void (unitsPerRun = await task.runAsync()) : () => void (unitsPerRun = task.run());
+  bench.add(task.name, run, { async: isAsync, beforeEach: () => task.prepare?.() });
   const [done] = await bench.run();
   if (done?.result.state !== 'completed') throw new Error(`${suite}: ${task.name} did not complete`);
   const { p50, p75, min, samplesCount } = done.result.latency;

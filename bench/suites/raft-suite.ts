@@ -6,7 +6,7 @@ const NODES = 5;
 const LONG_LOG = 10_000;
 
 /** Five clients, together a hundred operations a second, half of them reads. */
-const HUNDRED_PER_SECOND: ClientsConfig = {
+export const HUNDRED_PER_SECOND: ClientsConfig = {
   count: 5,
   rate: 100,
   keys: 5,

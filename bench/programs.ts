@@ -1,0 +1,116 @@
+// Measures the speed and the memory use of simulated programs: `npm run bench:programs -- [steps] [express] [heap]`.
+import { setImmediate as nextMacrotask } from 'node:timers/promises';
+import { ms, Simulation, type RunResult, type SimulationConfig } from '../engine/index.js';
+import { raft } from '../protocols/raft/protocol.js';
+import { definePrograms, inMacrotask } from '../runtime/index.js';
+import { cpuClock } from './cpu-clock.js';
+import { PROGRAM_GOALS } from './goals.js';
+import { HUNDRED_PER_SECOND } from './suites/raft-suite.js';
+import { table } from './report.js';
+import { timeTask } from './time-task.js';
+
+type Workload = Omit<SimulationConfig, 'seed'>;
+type Row = [subject: string, measured: string, goal: string];
+
+/** This file runs from `dist/bench`. */
+const base = new URL('../../bench/programs.ts', import.meta.url);
+const WARM_UP_RUNS = 300;
+const HEAP_RUNS = 3_000;
+
+let runs = 0;
+
+/** Each run has a new seed, as in fuzzing. */
+async function run(workload: Workload): Promise<RunResult> {
+  const result = await inMacrotask(() => new Simulation({ ...workload, seed: `bench ${runs++}` }).run());
+  if (result.ending !== 'finished')
+    throw new Error(`${result.ending}: ${result.violations[0]?.message ?? result.endingMessage}`);
+  return result;
+}
+
+async function perCpuSecond(name: string, workload: Workload, count: (result: RunResult) => number): Promise<number> {
+  const counts: number[] = [];
+  const runAsync = async (): Promise<number> => {
+    counts.push(count(await run(workload)));
+    return 1;
+  };
+  const task = { name, unit: 'run', runAsync };
+  const { unitsPerSecond } = await timeTask('programs', task, { timeMs: 3000, runsMin: 10, clock: cpuClock() }, []);
+  return (unitsPerSecond * counts.reduce((sum, one) => sum + one)) / counts.length;
+}
+
+const whole = (value: number): string => Math.round(value).toLocaleString('en');
+const verdict = (isMet: boolean, goal: string): string => `${isMet ? '✓' : '✗'} ${goal}`;
+
+async function steps(): Promise<Row[]> {
+  const busyRaft = { protocol: raft, nodes: 5, until: ms(10_000), clients: HUNDRED_PER_SECOND };
+  const raftRate = await perCpuSecond('raft', busyRaft, ({ events }) => events);
+  const goal = Math.min(PROGRAM_GOALS.stepsPerSecond, raftRate / 3);
+  const rows: Row[] = [['built-in Raft', `${whole(raftRate)} events/s`, '']];
+  for (const TRANSPORT of ['udp', 'tcp', 'http', 'fetch']) {
+    const protocol = definePrograms({ base, programs: 'programs/messages.cjs', env: { TRANSPORT } });
+    const rate = await perCpuSecond(TRANSPORT, { protocol, nodes: 5, until: ms(2_000) }, (one) => one.statistics.steps);
+    rows.push([`programs over ${TRANSPORT}`, `${whole(rate)} steps/s`, verdict(rate >= goal, `≥ ${whole(goal)}`)]);
+  }
+  return rows;
+}
+
+/** The express service, with a crash after a quarter of the time and a partition after half of it. */
+function expressService(nodes: number, durationMs: number, REPLICATE = false): Workload {
+  const operations = ['read', 'write'].map((request) => ({ request, weight: 1 }));
+  return {
+    protocol: definePrograms({
+      base,
+      programs: 'programs/express-server.cjs',
+      client: 'programs/express-client.cjs',
+      env: { REPLICATE },
+    }),
+    nodes,
+    until: ms(durationMs),
+    clients: { count: 3, rate: 10, keys: 5, operations },
+    faults: [
+      { do: 'crash', whom: 'n1', at: ms(durationMs / 4), for: ms(durationMs / 20) },
+      { do: 'partition', shape: { isolate: `n${nodes}` }, at: ms(durationMs / 2), for: ms(durationMs / 20) },
+    ],
+  };
+}
+
+async function express(): Promise<Row[]> {
+  const virtualSeconds = ({ history }: RunResult): number => {
+    const answered = history.filter(({ type }) => type === 'ok').length;
+    if (answered < 450) throw new Error(`express: only ${answered} of about 600 requests were answered`);
+    return 60;
+  };
+  const plain = await perCpuSecond('express', expressService(3, 60_000), virtualSeconds);
+  const replicated = await perCpuSecond('replicated', expressService(3, 60_000, true), virtualSeconds);
+  const goal = PROGRAM_GOALS.expressSpeedUp;
+  return [
+    ['three express nodes, 10 requests/s', `${whole(plain)} × real time`, verdict(plain >= goal, `≥ ${goal}`)],
+    ['with replication, 20 requests/s', `${whole(replicated)} × real time`, ''],
+  ];
+}
+
+async function heapAfter(workload: Workload, count: number): Promise<number> {
+  for (let i = 0; i < count; i++) await run(workload);
+  // Weak references and native wrappers are released only between macrotasks.
+  for (let i = 0; i < 3; i++) await nextMacrotask().then(() => globalThis.gc!());
+  return process.memoryUsage().heapUsed;
+}
+
+async function heap(): Promise<Row[]> {
+  const workload = expressService(1, 1_000);
+  const before = await heapAfter(workload, WARM_UP_RUNS);
+  const growth = (await heapAfter(workload, HEAP_RUNS)) - before;
+  const goal = PROGRAM_GOALS.heapGrowthBytesMax;
+  const subject = `heap growth in ${whole(HEAP_RUNS)} runs`;
+  return [[subject, `${(growth / 1e6).toFixed(2)} MB`, verdict(growth < goal, `< ${goal / 1e6}`)]];
+}
+
+const PARTS = new Map(Object.entries({ steps, express, heap }));
+const names = process.argv.length > 2 ? process.argv.slice(2) : [...PARTS.keys()];
+if (!names.every((name) => PARTS.has(name)) || globalThis.gc === undefined) {
+  process.stderr.write('usage: npm run bench:programs -- [steps] [express] [heap]\n');
+  process.exit(2);
+}
+const rows: Row[] = [];
+for (const name of names) rows.push(...(await PARTS.get(name)!()));
+process.stdout.write(`${table(rows)}\n`);

@@ -1,0 +1,4 @@
+const { post, serve } = require('./plain-http.cjs');
+const { start } = require('./stack.cjs');
+
+start(serve, post);

@@ -56,8 +56,8 @@ export function hashCommands(): Definitions {
     hscan: read(-3, (call, [key, text, ...rest]) => {
       const [cursor, fields] = [parseCursor(text), fieldsOf(call, key)];
       if (fields.size === 0) return ['0', []];
-      const valueOf = (field: string): string => fields.get(field)!;
-      return scan(cursor, rest, { names: [...fields.keys()], isCompact: fields.size <= COMPACT_MAX, valueOf });
+      const valueFor = (field: string): string => fields.get(field)!;
+      return scan(cursor, rest, { names: [...fields.keys()], isCompact: fields.size <= COMPACT_MAX, valueFor });
     }),
   };
 }

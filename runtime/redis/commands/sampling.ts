@@ -44,7 +44,7 @@ export interface Scan {
   /** True to return everything at once. */
   readonly isCompact?: boolean;
   /** Returns the value to list after a name. */
-  readonly valueOf?: (name: string) => string;
+  readonly valueFor?: (name: string) => string;
   /** Enables the TYPE option. */
   readonly typeOf?: (name: string) => string | undefined;
 }
@@ -53,7 +53,7 @@ export interface Scan {
  * Returns one page of a scan. Names are visited in the order of their hashes, and a cursor is the next hash. So an
  * element that exists throughout a scan is returned, whatever else is added or removed.
  */
-export function scan(cursor: number, args: readonly string[], { names, isCompact, valueOf, typeOf }: Scan): Reply {
+export function scan(cursor: number, args: readonly string[], { names, isCompact, valueFor, typeOf }: Scan): Reply {
   const options = new Options(args);
   let [count, pattern, type] = [10, '*', ''];
   while (options.remaining > 0) {
@@ -65,7 +65,7 @@ export function scan(cursor: number, args: readonly string[], { names, isCompact
   }
   const [next, page] = isCompact ? [0, names] : pageOf(names, cursor, count);
   const matches = page.filter((name) => matchesGlob(pattern, name) && (type === '' || typeOf!(name) === type));
-  return [String(next), valueOf ? matches.flatMap((name) => [name, valueOf(name)]) : matches];
+  return [String(next), valueFor ? matches.flatMap((name) => [name, valueFor(name)]) : matches];
 }
 
 function pageOf(names: readonly string[], cursor: number, count: number): [next: number, page: string[]] {

@@ -204,8 +204,8 @@ function algebra(operation: SetOperation): Definitions {
 const scanMembers: Handler = ({ db }, [key, text, ...rest]) => {
   const [cursor, { order, scores }] = [parseCursor(text), db.view(key, 'zset')];
   if (order.length === 0) return ['0', []];
-  const valueOf = (member: string): string => formatDouble(scores.get(member)!);
-  return scan(cursor, rest, { names: order.map(([name]) => name), isCompact: order.length <= COMPACT_MAX, valueOf });
+  const valueFor = (member: string): string => formatDouble(scores.get(member)!);
+  return scan(cursor, rest, { names: order.map(([name]) => name), isCompact: order.length <= COMPACT_MAX, valueFor });
 };
 
 export function sortedSetCommands(): Definitions {

@@ -1,7 +1,7 @@
 import { integer } from '../numbers.js';
 import { fail, failSyntax, mapOf, NULL_ARRAY, type Reply } from '../reply.js';
 import type { Call } from '../server.js';
-import type { StreamId } from '../values.js';
+import type { Stream, StreamEntry, StreamId } from '../values.js';
 import { block, timeoutInMs } from './block.js';
 import { groupOf, touchConsumer } from './consumer-groups.js';
 import { Options, read, write, type Definitions, type Handler } from './define.js';
@@ -44,10 +44,8 @@ function parseRequest({ command, client, effect }: Call, args: readonly string[]
       request.needsAck = false;
     } else failSyntax();
   }
-  if (options.remaining % 2 !== 0) {
-    const [name, newest] = command.isWrite ? ['xreadgroup', '>'] : ['xread', '$'];
-    fail(`Unbalanced '${name}' list of streams: for each stream key an ID or '${newest}' must be specified.`);
-  }
+  if (options.remaining % 2 !== 0)
+    fail("Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
   const keys = options.rest();
   return { ...request, ids: keys.splice(keys.length / 2), keys };
 }
@@ -70,6 +68,11 @@ function respond(
   return block(call, { keys, timeoutMs, attempt: (key) => collect([keys.indexOf(key)], true) });
 }
 
+/** As in Redis, a new entry wakes a reader even if it has already been removed again. */
+function isReadable(entries: StreamEntry[], hasWaited: boolean, { lastId }: Stream, after: StreamId): boolean {
+  return entries.length > 0 || (hasWaited && lastId > after);
+}
+
 const readStreams: Handler = (call, args) => {
   const { db } = call;
   const request = parseRequest(call, args);
@@ -80,19 +83,25 @@ const readStreams: Handler = (call, args) => {
       fail('The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.');
     return text === '$' ? lastId : parseId(text);
   });
-  return respond(call, request, (index) => {
-    const value = db.find(keys[index]!);
-    const entries = value?.type === 'stream' ? entriesFrom(value, after[index]! + 1n, limit) : [];
-    return entries.length === 0 ? undefined : entries.map(entryReply);
+  return respond(call, request, (index, hasWaited) => {
+    const [stream, id] = [db.find(keys[index]!), after[index]!];
+    if (stream?.type !== 'stream') return undefined;
+    const entries = entriesFrom(stream, id + 1n, limit);
+    return isReadable(entries, hasWaited, stream, id) ? entries.map(entryReply) : undefined;
   });
 };
 
 /** Delivers the entries that the group has not yet seen. */
-function readNew(call: Call, key: string, { member, limit, needsAck }: Request): Reply[] | undefined {
+function readNew(
+  call: Call,
+  key: string,
+  { member, limit, needsAck }: Request,
+  hasWaited: boolean,
+): Reply[] | undefined {
   const [name, consumer] = member!;
   const [stream, group] = groupOf(call, key, name);
   const entries = entriesFrom(stream, group.lastId + 1n, limit);
-  if (entries.length === 0) return undefined;
+  if (!isReadable(entries, hasWaited, stream, group.lastId)) return undefined;
   touchConsumer(call, key, group, consumer);
   for (const [id] of entries) {
     const { entriesRead } = group;
@@ -140,7 +149,7 @@ const readGroup: Handler = (call, args) => {
         fail('the consumer group this client was blocked on no longer exists', 'NOGROUP');
       call.effect = [call.command.name, ...args.slice(0, -2 * keys.length), key, '>'];
     }
-    return id === null ? readNew(call, key, request) : readPending(call, key, request, id);
+    return id === null ? readNew(call, key, request, hasWaited) : readPending(call, key, request, id);
   });
 };
 

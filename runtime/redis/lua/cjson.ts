@@ -9,7 +9,7 @@ const SPARSE_SAFE_LENGTH = 10;
 
 const STRING_BODY = /(?:[^"\\\0]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*/y;
 const TOKEN =
-  /[ \t\r\n]*(?:([{}[\]:,"]|true|false|null|$)|([+-]?(?:0x[\da-fA-F]+|\d+\.?\d*(?:[eE][+-]?\d+)?|[iI]nf(?:inity)?|[nN]a[nN])))?/y;
+  /[ \t\r\n]*(?:([{}[\]:,"]|true|false|null|$)|([+-]?(?:0x[\da-fA-F]+|\d+\.?\d*(?:[eE][+-]?\d+)?|[iI]nf|[nN]a[nN]))|)/y;
 const TOKEN_NAMES: Readonly<Record<string, string>> = {
   '{': 'T_OBJ_BEGIN',
   '}': 'T_OBJ_END',

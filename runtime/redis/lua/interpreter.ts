@@ -15,7 +15,7 @@ const INSTRUCTIONS_MAX = 5_000_000;
 const INSTRUCTIONS_PER_CHECK = 1000;
 const CACHED_SCRIPTS_MAX = 1000;
 const CHUNK_NAME = '@user_script';
-const OPERATORS_OF_5_3 = { IDIV: '//', BAND: '&', BOR: '|', BXOR: '~', BNOT: '~', SHL: '<<', SHR: '>>' };
+const OPERATORS_OF_5_3 = { IDIV: '/', BAND: '&', BOR: '|', BXOR: '~', BNOT: '~', SHL: '<', SHR: '>' };
 const CJSON_SETTINGS = /^(new|(en|de)code_\w+)$/;
 
 interface Execution {

@@ -1,4 +1,5 @@
 import { formatFloat } from '../printf.js';
+import { fail } from '../reply.js';
 import { parseNumber, READ_ONLY } from './fengari.js';
 import { asString, LuaError, LuaTable, toInt64, type Arguments, type Library, type LuaValue } from './lua-state.js';
 
@@ -15,7 +16,7 @@ export function oldWording(message: string): string {
 }
 
 function writable(table: LuaTable): LuaTable {
-  if (table.raw.isReadOnly) throw new LuaError(READ_ONLY);
+  if (table.raw.isReadOnly) fail(READ_ONLY);
   return table;
 }
 

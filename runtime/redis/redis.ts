@@ -92,13 +92,19 @@ function invalid(message: string, hint?: string): UsageError {
   return new UsageError('programs', `redis: ${message}`, hint);
 }
 
+function checkPrimary(process: SimulatedProcess, name: string): void {
+  const { host } = process;
+  const primary = host.resolve(name);
+  if (primary !== undefined && primary !== host) return;
+  const problem = primary === host ? 'itself' : `${name}, which is not a node`;
+  throw process.abort(
+    invalid(`${host.name} is a replica of ${problem}`, `the nodes: ${host.cluster.nodes.join(', ')}`),
+  );
+}
+
 function start(process: SimulatedProcess, settings: Settings): void {
   const { host } = process;
-  const primary = settings.replicaOf?.host;
-  if (primary !== undefined && host.resolve(primary) === undefined) {
-    const hint = `the nodes: ${host.cluster.nodes.join(', ')}`;
-    throw process.abort(invalid(`${host.name} is a replica of ${primary}, which is not a node`, hint));
-  }
+  if (settings.replicaOf) checkPrimary(process, settings.replicaOf.host);
   const net = builtIn(process, 'net') as typeof Net;
   const env: Environment = {
     file: settings.appendFsync && openFile(process, settings.appendFsync),

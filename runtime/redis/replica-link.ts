@@ -1,5 +1,5 @@
 import type { Environment, Link } from './environment.js';
-import { encode } from './reply.js';
+import { encode, orError, RedisError } from './reply.js';
 import { RequestParser } from './request-parser.js';
 
 const HEARTBEAT_MS = 1000;
@@ -67,12 +67,10 @@ export class ReplicaLink {
   private connect(): void {
     const { server, primary } = this;
     const parser = new RequestParser();
-    const link = server.env.connect(primary.host, primary.port, {
+    const link: Link = server.env.connect(primary.host, primary.port, {
       receive: (bytes) => {
         parser.feed(bytes);
-        server.turn(() => {
-          for (let record = parser.next(); record && this.link === link; record = parser.next()) this.handle(record);
-        });
+        server.turn(() => this.read(parser, link));
       },
       closed: () => this.link === link && this.disconnect(),
     });
@@ -83,14 +81,22 @@ export class ReplicaLink {
     link.write(login + encode(['PSYNC', '?', String(server.settings.port)]));
   }
 
-  /** Status and error replies arrive here as inline commands. */
+  /** Status and error replies are parsed as inline commands, which fails if they contain an apostrophe. */
+  private read(parser: RequestParser, link: Link): void {
+    while (this.link === link) {
+      const record = orError(() => parser.next());
+      if (record === undefined) return;
+      if (record instanceof RedisError || record[0]!.startsWith('-')) {
+        const reason = record instanceof RedisError ? '' : `: ${record.join(' ').slice(1)}`;
+        this.server.env.log(`${this.primary.host} has refused to be replicated${reason}`);
+        this.disconnect();
+      } else this.handle(record);
+    }
+  }
+
   private handle(record: string[]): void {
     const { server } = this;
-    const [name = ''] = record;
-    if (name.startsWith('-')) {
-      server.env.log(`cannot replicate ${this.primary.host}: ${record.join(' ').slice(1)}`);
-      return this.disconnect();
-    }
+    const [name] = record;
     this.lastContactMs = server.env.uptimeMs();
     if (name === 'FULLRESYNC' || name === 'REPLICATE') server.apply(record);
     if (name === 'FULLRESYNC') this.isSynced = true;

@@ -2,7 +2,7 @@ import { atLeast, integer } from '../numbers.js';
 import { fail, failSyntax, NULL_ARRAY, OK, record, type Reply } from '../reply.js';
 import type { Call } from '../server.js';
 import type { ConsumerGroup, Delivery, Stream, StreamId } from '../values.js';
-import { count, Options, read, write, type Definitions, type Handler } from './define.js';
+import { count, keyword, Options, read, write, type Definitions, type Handler } from './define.js';
 import {
   acknowledge,
   deliver,
@@ -13,6 +13,7 @@ import {
   firstId,
   formatId,
   hasGapFrom,
+  NODE_ENTRIES,
   parseBound,
   parseEnd,
   parseId,
@@ -216,10 +217,10 @@ const consumerInfo: Handler = (call, [key, groupName]) => {
 
 const streamInfo: Handler = (call, [key, ...rest]) => {
   const stream = inspected(call, key);
-  if (rest.length > 0)
+  if (rest.length > 0 && keyword(rest[0], 'full'))
     throw call.server.env.refuse('the Redis command XINFO STREAM FULL', 'use XINFO GROUPS and XRANGE');
   const { entries } = stream;
-  const nodes = Math.ceil(entries.length / 100);
+  const nodes = Math.ceil(entries.length / NODE_ENTRIES);
   return record({
     length: entries.length,
     'radix-tree-keys': nodes,

@@ -36,7 +36,8 @@ export function samplePairs(call: Call, args: string[], flag: string, entries: (
 }
 
 export function parseCursor(text: string): number {
-  return /^([+-]?\d{1,20})?$/.test(text) ? Number(BigInt.asUintN(64, BigInt(text))) : fail('invalid cursor');
+  const isValid = /^([+-]?\d+)?$/.test(text) && BigInt(text.replace('-', '')) >> 64n === 0n;
+  return isValid ? Number(BigInt.asUintN(64, BigInt(text))) : fail('invalid cursor');
 }
 
 export interface Scan {

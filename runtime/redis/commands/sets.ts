@@ -59,7 +59,7 @@ const pop: Handler = (call, [key, ...rest]) => {
   if (rest.length > 1) failSyntax();
   const wanted = rest.length === 0 ? 1 : atLeast(0, rest[0]);
   const popped = sample(call, listed(membersOf(call, key)), wanted);
-  call.effect = ['srem', key, ...popped];
+  if (popped.length > 0) call.effect = ['srem', key, ...popped];
   remove(call, key, popped, 'spop');
   return rest.length === 0 ? (popped[0] ?? null) : setOf(popped);
 };

@@ -8,7 +8,9 @@ import {
   type StreamId,
 } from '../values.js';
 
-export const SEQUENCE_MAX = 0xffff_ffff_ffff_ffffn;
+/** Redis stores entries in nodes of up to this many, and trimming with `~` removes only whole nodes. */
+export const NODE_ENTRIES = 100;
+const SEQUENCE_MAX = 0xffff_ffff_ffff_ffffn;
 export const ID_MAX: StreamId = 0xffff_ffff_ffff_ffff_ffff_ffff_ffff_ffffn;
 
 export const formatId = (id: StreamId): string => `${id >> 64n}-${id & SEQUENCE_MAX}`;

@@ -3,10 +3,18 @@ import { fail, failArity, failSyntax, NULL_ARRAY } from '../reply.js';
 import type { Call } from '../server.js';
 import type { Stream, StreamId } from '../values.js';
 import { count, Options, read, write, type Definitions, type Handler } from './define.js';
-import { entryIndex, entryReply, findEntry, formatId, ID_MAX, parseEnd, parseId, parseStart } from './stream.js';
+import {
+  entryIndex,
+  entryReply,
+  findEntry,
+  formatId,
+  ID_MAX,
+  NODE_ENTRIES,
+  parseEnd,
+  parseId,
+  parseStart,
+} from './stream.js';
 
-/** Redis stores entries in nodes of up to this many, and trimming with `~` removes only whole nodes. */
-const NODE_ENTRIES = 100;
 const APPROXIMATE_LIMIT = 100 * NODE_ENTRIES;
 
 /** Returns the number of entries to remove from the start of a stream. */

@@ -21,6 +21,7 @@ const POOLS: Readonly<Record<string, string>> = {
   lex: '- + - + [a (a [b (c [d',
   ttl: '50000000 70000000 0 -5',
   at: '4000000000000 5000000000000 1000',
+  later: '4000000000000 5000000000000',
   glob: '* ?1 [sl]* [^a-h]2 \\a *1* [a-c]',
   channel: 'a1 b1 z',
   pattern: 'a* [bc]?',
@@ -35,7 +36,7 @@ const JUNK = ['', 'junk', '-1', '0', '7000.5', '99999999999999999999', 'nx', 'co
 
 export const TEMPLATES = {
   strings: `
-    set $s $value ?nx|xx ?GET ?ex,$ttl|px,$ttl|pxat,$at|exat,$at|keepttl; set|setnx|getset|append $s $value
+    set $s $value ?nx|xx ?GET ?ex,$ttl|px,$ttl|pxat,$later|exat,$later|keepttl; set|setnx|getset|append $s $value
     get|getdel|strlen|incr|decr $s; setex|psetex $s $ttl $value; getex $s ?ex,$ttl|pxat,$at|persist; mget +$key
     mset|msetnx +$s,$value; incrby|decrby $s $amount; incrbyfloat $s $float; getrange|substr $s $int $int
     setrange $s $count $value; setbit $s $int 0|1; getbit $s $int; bitcount $s ?$int,$int ?bit|byte`,

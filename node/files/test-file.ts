@@ -5,6 +5,7 @@ import type { Repro } from '../../search/index.js';
 import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
 import { loadScenario } from '../loading/load.js';
+import { mayHavePrograms } from '../loading/program-files.js';
 import { extensionOf, isYaml, readText, writeAtomically } from './files.js';
 
 /** @throws UsageError if vitest would not recognize the file name as a test */
@@ -35,7 +36,7 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
     .split(sep)
     .join('/');
   const path = relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
-  if (isYaml(source) && (await loadScenario(source)).protocol.programs !== undefined) {
+  if (isYaml(source) && mayHavePrograms(source) && (await loadScenario(source)).protocol.programs !== undefined) {
     return {
       named: ['type Scenario'],
       local: [`import { fileURLToPath } from 'node:url';`, `import { loadScenario } from 'splitbrain/node';`],

@@ -6,6 +6,10 @@ import { sourceTexts } from './code-version.js';
  * may hang, and this thread could not reload it after a change.
  */
 export async function programFiles(target: string, executor: Executor): Promise<readonly string[]> {
-  const mayHavePrograms = sourceTexts([target]).some((text) => /programs/i.test(text));
-  return mayHavePrograms ? executor.submit({ kind: 'program-files', target }) : [];
+  return mayHavePrograms(target) ? executor.submit({ kind: 'program-files', target }) : [];
+}
+
+/** Returns false, without loading the scenario, if neither its file nor a file that it imports mentions programs. */
+export function mayHavePrograms(target: string): boolean {
+  return sourceTexts([target]).some((text) => /programs/i.test(text));
 }

@@ -52,13 +52,21 @@ function httpBody(message: string): string {
 
 /** Lists the values in a RESP message, except for the command's name, which is already in the label. */
 function redisWords(message: string, label: string): string {
-  const lines = message.split('\r\n');
-  const words = lines.flatMap((line, i) => {
-    // The content of a bulk string follows its length, and has no type prefix.
-    if (/^\$\d+$/.test(lines[i - 1] ?? ''))
-      return /^[0-9a-f-]{20,}$|\n/.test(line) ? shorten(line.trim(), WORD_MAX) : line;
-    if (/^([*$]-1|_)$/.test(line)) return 'nil';
-    return line === '' || /^[*$%>]\d+$/.test(line) ? [] : line.slice(1);
-  });
+  const words: string[] = [];
+  for (let at = 0, end = message.indexOf('\r\n'); end >= 0; end = message.indexOf('\r\n', at)) {
+    const [type, text] = [message[at]!, message.slice(at + 1, end)];
+    at = end + 2;
+    if (type === '_' || (text === '-1' && '$*'.includes(type))) {
+      words.push('nil');
+    } else if (type === '$') {
+      // The length counts bytes, so the content may end sooner than this suggests.
+      const length = Number(text) || 0;
+      const content = message.slice(at, at + length).replace(/\r\n[$*]?\d*$/, '');
+      words.push(/^[0-9a-f-]{20,}$|\n/.test(content) ? shorten(content.trim(), WORD_MAX) : content);
+      at += content.length + 2;
+    } else if (!'*%>~'.includes(type)) {
+      words.push(text);
+    }
+  }
   return (words[0]?.toUpperCase() === label ? words.slice(1) : words).join(' ');
 }

@@ -4,7 +4,7 @@ import { nodesOf } from '../../../scenarios/schema/scenario.js';
 import { evidenceOf } from '../data-flow/symptoms.js';
 
 /** The relevance of a symptom, relative to the event in which the failure showed. */
-const WEIGHT = { operation: 0.95, namedNode: 0.95, crash: 0.9, neighbour: 0.7 } as const;
+const WEIGHT = { operation: 0.95, namedNode: 0.95, crash: 0.9, change: 0.85, neighbour: 0.7 } as const;
 /** The factor by which relevance falls with each step away from a symptom. */
 const DECAY = 0.93;
 const RELEVANCE_MIN = 0.1;
@@ -45,6 +45,13 @@ export function relevanceOf(run: ScenarioRun, last: number): ReadonlyMap<number,
     const before = steps.filter(({ id, node, kind }) => node === symptom.node && id < symptom.id && kind === 'deliver');
     if (STEP_KINDS.some((kind) => kind === symptom.kind))
       for (const { id } of before.slice(-NEIGHBOURS_MAX)) follow(id, WEIGHT.neighbour);
+  }
+  // Exposed state is shared between requests, so a change can matter without being a cause. The latest matter most.
+  let weight: number = WEIGHT.change;
+  for (const { id, kind, changes } of steps.toReversed()) {
+    if (kind === 'start' || changes === undefined || changes.length === 0) continue;
+    relevance.set(id, Math.max(weight, relevance.get(id) ?? 0));
+    if ((weight *= DECAY) < RELEVANCE_MIN) break;
   }
   // Data reaches a node's later steps through its disk, or fails to, so its crashes matter, and the steps before them.
   const related = [...relevance.keys()].map((id) => trace.event(id));

@@ -1,0 +1,25 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, test } from 'vitest';
+import { Workplace } from '../cli/workplace.js';
+
+const examples = fileURLToPath(new URL('../../examples/programs/', import.meta.url));
+const place = new Workplace();
+afterAll(() => place.remove());
+
+describe.each([
+  { name: 'redlock', seed: '12', property: 'mutual exclusion', control: 'CHECK_EXPIRY' },
+  { name: 'liferaft', seed: '42', property: 'one leader a term', control: 'DROP_DUPLICATES' },
+])('the example $name', ({ name, seed, property, control }) => {
+  const isMissing = !existsSync(`${examples}${name}/node_modules`) && process.env['CI'] === undefined;
+  const fuzz = (...flags: string[]) =>
+    place.run(['fuzz', `${examples}${name}/scenario.js`, '--seed', seed, '--no-shrink', '--workers', '1', ...flags]);
+
+  test.skipIf(isMissing)(`violates ${property}, and its control does not`, async () => {
+    const failing = await fuzz('--runs', '1');
+    expect(failing.stdout).toContain(`violation: ${property}`);
+    const passing = await fuzz('--runs', '5', '--set', `options.${control}=true`);
+    expect(passing.stdout).toContain(`checked      ${property}`);
+    expect(passing.status).toBe(0);
+  });
+});

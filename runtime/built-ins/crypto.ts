@@ -61,13 +61,16 @@ export function cryptoModule(process: SimulatedProcess): object {
   });
 }
 
-/** Node's own copy of undici takes the boundaries of multipart bodies and its masks from the real module. */
+/** Node's own `Request` and `Response` take the boundary of a multipart body from the real `randomInt`. */
 export function cryptoPatches(): Patch[] {
-  return ['randomBytes', 'randomFillSync', 'randomInt', 'randomUUID'].map((name) =>
-    patchFunction(crypto, name, ({ process }, ...args) =>
-      (Reflect.get(process.local(cryptoModule), name) as AnyFunction)(...(args as never[])),
-    ),
+  const patch = patchFunction(crypto, 'randomInt', ({ process }, ...args) =>
+    (process.local(cryptoModule) as typeof crypto).randomInt(...(args as [number])),
   );
+  // On Node 24 they keep the function that they find when they are loaded, which reading the global does.
+  const restore = patch.install();
+  Reflect.get(globalThis, 'Response');
+  restore();
+  return [patch];
 }
 
 function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => AnyFunction): object {

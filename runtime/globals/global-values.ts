@@ -1,3 +1,4 @@
+import realProcess from 'node:process';
 import { messaging } from '../built-ins/messaging.js';
 import { timerFunctions } from '../built-ins/timers.js';
 import { webCrypto } from '../built-ins/web-crypto.js';
@@ -27,6 +28,8 @@ export function globalValuePatches(): Patch[] {
     ...('navigator' in globalThis ? [own('navigator', navigatorObject)] : []),
     ...members(timerFunctions, 'setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate'),
     ...members(messaging, 'MessageChannel MessagePort BroadcastChannel'),
+    // `node:assert` colours its messages if the real standard error is a terminal.
+    patchGetter(realProcess.stderr, 'isTTY', () => false),
     patchFunction(Math, 'random', ({ process }) => randomDouble(process)),
   ];
 }

@@ -7,7 +7,7 @@ import { patchFunction, patchValue, type Patch } from './patch.js';
 const FILE_CHANGES = 'appendFile copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink writeFile';
 
 /**
- * Refuses calls that would block the thread. It also guards the real modules, which a program can reach through an
+ * Refuses globals that cannot be simulated. It also guards the real modules, which a program can reach through an
  * object that the scenario file has stored in a global.
  */
 export function guardPatches(): Patch[] {
@@ -29,6 +29,7 @@ export function guardPatches(): Patch[] {
       'Worker',
       (real) => new Proxy(real as typeof Object, { construct: startWorker }),
     ),
+    refuse(URL, 'createObjectURL', 'URL.createObjectURL', 'pass the Blob itself'),
     ...['wait', 'waitAsync'].map(atomicsPatch),
   ];
 }

@@ -12,6 +12,12 @@ import { patchGetter, realGlobal, type Patch } from './patch.js';
 
 type Own = Record<PropertyKey, unknown>;
 
+/** The result of `Object.keys(globalThis)` is fixed, because some generators of ids hash it as a fingerprint. */
+const ENUMERABLE = [
+  ...['global', 'clearImmediate', 'setImmediate', 'clearInterval', 'clearTimeout', 'setInterval', 'setTimeout'],
+  ...['queueMicrotask', 'structuredClone', 'atob', 'btoa', 'performance', 'fetch', 'crypto'],
+];
+
 const ownGlobals = (): Own => Object.create(null) as Own;
 
 /** The names of the real globals that a process of the entered run has replaced. */
@@ -28,7 +34,7 @@ export function globalObject(process: SimulatedProcess): typeof globalThis {
   const own = process.local(ownGlobals);
   const describeReal = (key: PropertyKey): PropertyDescriptor | undefined => {
     if (!isVisible(key) || !Object.hasOwn(realGlobal, key)) return undefined;
-    const enumerable = Object.prototype.propertyIsEnumerable.call(realGlobal, key);
+    const enumerable = ENUMERABLE.includes(key as string);
     return { value: Reflect.get(realGlobal, key), writable: true, enumerable, configurable: true };
   };
   const define = (key: PropertyKey, descriptor: PropertyDescriptor): boolean => {
@@ -49,7 +55,9 @@ export function globalObject(process: SimulatedProcess): typeof globalThis {
     deleteProperty: (_, key) =>
       describeReal(key) === undefined ? Reflect.deleteProperty(own, key) : define(key, { value: undefined }),
     getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(own, key) ?? describeReal(key),
-    ownKeys: () => [...new Set([...Reflect.ownKeys(realGlobal).filter(isVisible), ...Reflect.ownKeys(own)])],
+    ownKeys: () => [
+      ...new Set([...ENUMERABLE, ...Reflect.ownKeys(realGlobal).filter(isVisible), ...Reflect.ownKeys(own)]),
+    ],
     getPrototypeOf: () => Object.prototype,
   }) as unknown as typeof globalThis;
 }

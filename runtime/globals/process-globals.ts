@@ -38,9 +38,6 @@ export function hostUptime(process: SimulatedProcess): number {
  */
 export function processObject(process: SimulatedProcess): NodeJS.Process {
   const self = Object.assign(new ProcessObject(), identity(process), resources(process));
-  const refused = (name: string, advice: string) => (): never => {
-    throw process.refuse(`process.${name}`, advice);
-  };
   let umask = 0o022;
   Object.assign(self, exitMembers(process, self), {
     env: environment(process),
@@ -54,15 +51,25 @@ export function processObject(process: SimulatedProcess): NodeJS.Process {
     emitWarning: (...args: Parameters<typeof toWarning>) => warn(process, self, toWarning(...args)),
     openStdin: () => process.local(standardInput).resume(),
     setSourceMapsEnabled() {},
-    binding: (name: string) => refused(`binding('${name}')`, "use Node's public modules instead")(),
-    dlopen: refused('dlopen', 'replace the native addon with a package written in JavaScript or WebAssembly'),
-    execve: refused('execve', 'run the other program on a node of its own'),
+    binding: (name: string) => deny(process, `binding('${name}')`, "use Node's public modules instead"),
+    dlopen: () => deny(process, 'dlopen', 'replace the native addon with JavaScript or WebAssembly'),
+    execve(): never {
+      throw process.refuse('process.execve', 'run the other program on a node of its own');
+    },
   });
   return Object.defineProperties(self, {
     stdin: { get: () => process.local(standardInput), enumerable: true, configurable: true },
     stdout: { get: () => outputOf(process, 1).stream, enumerable: true, configurable: true },
     stderr: { get: () => outputOf(process, 2).stream, enumerable: true, configurable: true },
   }) as unknown as NodeJS.Process;
+}
+
+/** Packages probe for native code and fall back to JavaScript, so this ends the run only if nothing catches it. */
+function deny(process: SimulatedProcess, call: string, advice: string): never {
+  const error = new Error(`process.${call} is not available in a simulation`);
+  const refusal = process.refusal(`process.${call}`, advice);
+  process.abortIfUncaught(error, () => refusal);
+  throw error;
 }
 
 class ProcessObject extends EventEmitter {

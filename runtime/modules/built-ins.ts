@@ -29,7 +29,7 @@ const SHARED = [
 const COPIED = [
   ...['buffer', 'constants', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib'],
   ...['stream/consumers', 'stream/promises', 'stream/web'],
-  ...['_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
+  ...['_http_agent', '_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
 ];
 
 let table: ReadonlyMap<string, BuiltInModules[string]> | undefined;

@@ -52,8 +52,8 @@ describe('globals', () => {
   test("hide the symbols of the host's packages", async () => {
     Reflect.set(globalThis, Symbol.for('host'), 1);
     onTestFinished(() => void Reflect.deleteProperty(globalThis, Symbol.for('host')));
-    const body = `return [Symbol.for('host') in global, global === globalThis.global, global.Object === Object, String(global)];`;
-    expect(await evaluate(body)).toEqual([false, true, true, '[object global]']);
+    const body = `return [Symbol.for('host') in global, global === globalThis.global, global.Object === Object, String(global), Object.keys(global).length];`;
+    expect(await evaluate(body)).toEqual([false, true, true, '[object global]', 14]);
   });
 
   test('cannot be created by an assignment in strict mode', async () => {

@@ -20,7 +20,7 @@ async function expectRefusal(call: string, what: string): Promise<void> {
 
 describe("Node's modules", () => {
   test('can all be imported, and their harmless members work', async () => {
-    const names = builtinModules.filter((name) => !/^(_|node:)/.test(name));
+    const names = [...builtinModules.filter((name) => !name.startsWith('_')), 'node:test', 'node:sqlite'];
     const body = `
       for (const name of ${JSON.stringify(names)}) ({ ...require(name) });
       class Pool extends require('worker_threads').Worker {}
@@ -43,8 +43,7 @@ describe('a refusal names the API and the line', () => {
     ['child_process.spawn', "require('child_process').spawn('true')"],
     ['worker_threads.Worker', "new (require('worker_threads').Worker)('', { eval: true })"],
     ['cluster.fork', "require('cluster').fork()"],
-    ["process.binding('fs')", "process.binding('fs')"],
-    ['process.dlopen', "process.dlopen({}, 'a.node')"],
+    ['URL.createObjectURL', 'URL.createObjectURL(new Blob([]))'],
     ['Atomics.wait', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)'],
     ['Atomics.waitAsync', 'Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'],
     ['crypto.generateKeyPair for rsa keys', "require('crypto').generateKeyPairSync('rsa', { modulusLength: 512 })"],
@@ -52,6 +51,11 @@ describe('a refusal names the API and the line', () => {
     ['crypto.Sign with a randomized', `require('crypto').createSign('sha256').sign(${pem})`],
     ['generateKeys of crypto.ECDH', "require('crypto').createECDH('prime256v1').generateKeys()"],
   ])('%s', (what, call) => expectRefusal(call, what));
+
+  test.each(['binding', 'dlopen'])('process.%s, unless the program has a fallback', async (name) => {
+    expect(await evaluate(`try { process.${name}('fs'); } catch { return 'fallback'; }`)).toBe('fallback');
+    await expect(runPrograms(`\nprocess.${name}('fs');`)).rejects.toThrow(`main.js:2: n1 uses process.${name}`);
+  });
 
   test.each([
     ['a child process', "real.children.spawn('true')"],

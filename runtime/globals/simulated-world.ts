@@ -24,17 +24,19 @@ function prepare(): NonNullable<typeof prepared> {
   void [realProcess.stdout, realProcess.stderr];
   const shared = new SharedObjects();
   const lists = [
-    ...[schedulingPatches, clockPatches, localePatches, globalValuePatches, garbageCollectionPatches],
-    ...[
-      webAssemblyPatches,
-      cryptoPatches,
-      cryptoKeyPatches,
-      zlibPatches,
-      guardPatches,
-      netPatches,
-      httpPatches,
-      ownGlobalPatches,
-    ],
+    schedulingPatches,
+    clockPatches,
+    localePatches,
+    globalValuePatches,
+    garbageCollectionPatches,
+    webAssemblyPatches,
+    cryptoPatches,
+    cryptoKeyPatches,
+    zlibPatches,
+    guardPatches,
+    netPatches,
+    httpPatches,
+    ownGlobalPatches,
   ];
   return { shared, patches: [...lists.flatMap((list) => list()), createAudit(), ...shared.patches()] };
 }

@@ -34,6 +34,8 @@ export interface Table {
   metatable: Table | null;
   flags: number;
   isReadOnly?: boolean;
+  /** The number of items in the table's constructor, including any nil. */
+  arraySize?: number;
 }
 export interface Prototype {
   readonly p: readonly Prototype[];
@@ -82,10 +84,11 @@ interface Modules {
     luaH_get(L: State, table: Table, key: TValue): TValue;
     luaH_getn(table: Table): number;
     luaH_next(L: State, table: Table, keyIndex: number): boolean;
+    luaH_setint(table: Table, index: number, value: TValue): void;
     luaH_setfrom(L: State, table: Table, key: TValue, value: TValue): void;
   };
   ldebug: { luaG_runerror(L: State, format: Uint8Array): never };
-  luaconf: { LUA_COMPAT_FLOATSTRING: boolean; lua_number2str(value: number): string };
+  luaconf: object;
   llimits: { luai_nummod(L: State, a: number, b: number): number };
   lopcodes: { readonly OpCodesI: Readonly<Record<string, number>> };
   lvm: { tonumber(value: TValue): number | false; tointeger(value: TValue): number | false };
@@ -100,6 +103,8 @@ export type Fengari = <Name extends keyof Modules>(name: Name) => Modules[Name];
 
 /** Fengari's type tags. The lowest four bits of a tag give the type that Lua code sees. */
 export const TAG = { nil: 0, boolean: 1, pointer: 2, number: 3, table: 5, closure: 6, string: 20, native: 22 } as const;
+/** Enough for about as many nested calls as Lua 5.1 allows. Fengari's own limit takes seconds to reach. */
+const STACK_SLOTS_MAX = 100_000;
 export const READ_ONLY = 'Attempt to modify a readonly table';
 
 export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
@@ -120,7 +125,11 @@ export function loadFengari(): Fengari {
   const lstring = fengari('lstring');
   lstring.luaS_hash = (bytes) => `|${textOf(bytes)}`;
   lstring.luaS_hashlongstr = (text) => (text.hash ??= lstring.luaS_hash(text.realstring));
-  Object.assign(fengari('luaconf'), { LUA_COMPAT_FLOATSTRING: true, lua_number2str: formatNumber });
+  Object.assign(fengari('luaconf'), {
+    LUA_COMPAT_FLOATSTRING: true,
+    LUAI_MAXSTACK: STACK_SLOTS_MAX,
+    lua_number2str: formatNumber,
+  });
   fengari('llimits').luai_nummod = (_L, a, b) => a - Math.floor(a / b) * b;
   fengari('lua');
   useOnlyDoubles(fengari);
@@ -166,7 +175,24 @@ function useOnlyDoubles(fengari: Fengari): void {
 
 function adaptTables(fengari: Fengari): void {
   const ltable = fengari('ltable');
-  const { luaH_next: next, luaH_setfrom: set } = ltable;
+  const { luaH_next: next, luaH_setfrom: set, luaH_setint: setItem, luaH_getn: length } = ltable;
+  // The length of a table with holes is unspecified, but scripts rely on `unpack({ 1, nil, 3 })` returning three values.
+  // Lua's answer depends on the size that the constructor has allocated, and only constructors call `luaH_setint`.
+  ltable.luaH_setint = (table, index, value) => {
+    table.arraySize = Math.max(table.arraySize ?? 0, index);
+    setItem(table, index, value);
+  };
+  ltable.luaH_getn = (table) => {
+    const { strong, arraySize = 0 } = table;
+    if (arraySize === 0 || strong.has(arraySize + 1)) return length(table);
+    let [low, high] = [strong.has(arraySize) ? arraySize : 0, arraySize];
+    while (high - low > 1) {
+      const middle = (low + high) >>> 1;
+      if (strong.has(middle)) low = middle;
+      else high = middle;
+    }
+    return low;
+  };
   ltable.luaH_setfrom = (L, table, key, value) =>
     table.isReadOnly ? fengari('ldebug').luaG_runerror(L, bytesOf(READ_ONLY)) : set(L, table, key, value);
   ltable.luaH_next = (L, table, keyIndex) => {

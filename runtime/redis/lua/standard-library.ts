@@ -209,9 +209,11 @@ end
 string.gfind = string.gmatch
 
 local function substitute(replacement, whole, ...)
-  local kind, values = type(replacement), { ... }
+  local kind = type(replacement)
   if kind == 'function' then return replacement(...) end
   if kind == 'table' then return replacement[...] end
+  if not find(replacement, '%', 1, true) then return replacement end
+  local values = { ... }
   return gsub(replacement, '%%(.)', function(escaped)
     if escaped == '0' then return whole end
     return find(escaped, '%d') and (values[escaped + 0] or error('invalid capture index', 0)) or escaped
@@ -221,6 +223,7 @@ end
 function string.gsub(text, pattern, replacement, limit)
   find(text, '')
   text = text .. ''
+  limit = tonumber(limit or math.huge)
   local parts, start, count = {}, 1, 0
   local function replace(from, to, ...)
     if not from then return false end
@@ -231,7 +234,7 @@ function string.gsub(text, pattern, replacement, limit)
     if to < from then parts[#parts + 1], start = sub(text, from, from), from + 1 end
     return sub(pattern, 1, 1) ~= '^'
   end
-  while start <= #text + 1 and count < tonumber(limit or math.huge) and replace(find(text, pattern, start)) do end
+  while start <= #text + 1 and count < limit and replace(find(text, pattern, start)) do end
   return concat(parts) .. sub(text, start), count
 end
 

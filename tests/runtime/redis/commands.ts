@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { CONNECTIONS, type Step } from './compare.js';
+import { CONNECTIONS, mayBlock, type Step } from './compare.js';
 
 // In a template, `$name` is a word from a pool, `a|b` is a choice, `a,b` is two words, `?a` is optional, and `+a` occurs
 // up to three times. Deadlines and timeouts are either in the past or hours away, so no reply depends on timing.
@@ -44,7 +44,7 @@ export const TEMPLATES = {
     set $s $value; rpush $l $value; del|unlink|exists|touch +$key; type|ttl|pttl|expiretime|pexpiretime|persist $key
     expire|pexpire $key $ttl ?nx|xx; expireat|pexpireat $key $at ?nx|xx|gt|lt ?xx|gt; rename|renamenx $key $key
     keys $glob; scan 0 count,1000 ?match,$glob ?type,list|type,string; randomkey|dbsize; copy $key $key ?db,1 ?replace
-    move $key 0|1|16; select 0|0|1|16; swapdb 0|1 0|1|16; flushdb|flushall ?async`,
+    move $key 0|1|16; select 0|0|0|1|16; swapdb,0,1|swapdb,1,16|flushdb|flushall,async; mset +$key,$value; pexpireat $key $later`,
   lists: `
     lpush|rpush $l +$member; lpush|rpush|lpushx|rpushx $l +$member; lpop|rpop $l ?$count; llen $l; lindex $l $int
     lrange|ltrim $l $int $int; lset|lrem $l $int $member; linsert $l before|after $member $member
@@ -89,6 +89,10 @@ export const TEMPLATES = {
     ping ?$value; echo $value; reset; hello 2|3|4; get $s; client getname|setname,$value|nonsense; auth ?default $value`,
 };
 
+const INITIAL_DATA = `set s1 10; rpush l1 a b 1 a c a 2; hset h1 a 1 b x 1 2.5; sadd t1 a b 1 2; sadd t2 1 10;
+  zadd z1 0 a 1 b 1 c 2.5 d 3 1; zadd z2 2 a -1 2; zadd lex 0 a 0 b 0 c 0 d; xadd x1 1-1 a 1; xadd x1 2-1 a 2;
+  xadd x1 3 a 3; xadd x1 4 a 4; xgroup create x1 g 0; xreadgroup group g ann count 2 streams x1 >`;
+
 /** Wraps a command in a script, which tests the conversions of its arguments and replies in both directions. */
 const SCRIPTS = [
   'return redis.call(unpack(ARGV))',
@@ -126,9 +130,12 @@ function commandOf(templates: string): fc.Arbitrary<string[]> {
   return fc.oneof({ weight: 15, arbitrary: valid }, { weight: 4, arbitrary: invalid }, scripted);
 }
 
-/** Generates sequences of commands. Connection 1 speaks RESP3, and at the end connection 0 reads all keys. */
+/** Generates sequences of commands. Connection 1 speaks RESP3. Connection 0 never blocks, and finally reads all keys. */
 export function sequencesOf(templates: string): fc.Arbitrary<Step[]> {
-  const step = fc.tuple(fc.noBias(fc.nat(CONNECTIONS - 1)), commandOf(templates));
+  const step = fc
+    .tuple(fc.noBias(fc.nat(CONNECTIONS - 1)), commandOf(templates))
+    .map(([at, words]): Step => [at || Number(mayBlock(words)), words]);
+  const opening = INITIAL_DATA.split(/;\s*/).map((command): Step => [0, command.split(' ')]);
   const reads = Object.entries({
     s: 'get',
     l: 'lrange 0 -1',
@@ -142,5 +149,5 @@ export function sequencesOf(templates: string): fc.Arbitrary<Step[]> {
   );
   return fc
     .noBias(fc.array(step, { maxLength: 120, size: 'max' }))
-    .map((steps): Step[] => [[1, ['hello', '3']], ...steps, ...ending]);
+    .map((steps): Step[] => [[1, ['hello', '3']], ...opening, ...steps, ...ending]);
 }

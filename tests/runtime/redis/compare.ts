@@ -12,6 +12,8 @@ export type Step = readonly [connection: number, command: string[] | string];
 export const CONNECTIONS = 3;
 const ROUND_TRIPS_MAX = 50;
 
+export const mayBlock = (command: Step[1]): boolean => /^b[lrz]/.test(command[0]!) || command.includes('block');
+
 type Mask = (reply: Parsed) => Parsed;
 
 const onElements =
@@ -70,12 +72,15 @@ export class Comparison {
       [CONNECTIONS, ['psubscribe', '__key*']],
     ];
     let replica: LocalServer | undefined;
-    for (const [index, [number, command]] of [...setup, ...steps].entries()) {
+    for (const [index, [preferred, command]] of [...setup, ...steps].entries()) {
       if (index >= steps.length / 2) (replica ??= new LocalServer({ primary: local })).catchUp();
       const text = typeof command === 'string' ? '' : command.join(' ').toLowerCase();
       const mask = MASKS.find(([pattern]) => pattern.test(text))?.[1];
+      // Connection 0 takes over from blocked connections.
+      const number = clients[preferred]!.blocked ? 0 : preferred;
       const { blocked, transaction, isClosing } = clients[number]!;
-      if (blocked || isClosing || (transaction && (mask || /^(s?publish|[ps]?(un)?subscribe)/.test(text)))) continue;
+      if (blocked || isClosing || (number !== preferred && mayBlock(command))) continue;
+      if (transaction && (mask || /^(s?publish|[ps]?(un)?subscribe)/.test(text))) continue;
       const bytes = typeof command === 'string' ? command : encode(command);
       ours[number]!.write(bytes);
       theirs[number]!.write(bytes);

@@ -36,7 +36,7 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 60_00
         fc.asyncProperty(sequencesOf(templates), (steps) => comparison.run(steps)),
         { seed: 1, numRuns },
       );
-      expect(comparison.count - before).toBeGreaterThan(20 * numRuns);
+      expect(comparison.count - before).toBeGreaterThan(40 * numRuns);
     },
   );
 
@@ -71,6 +71,15 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 60_00
       ...['echo "a\r\n', 'echo "a"b\r\n', "echo 'a\r\n", '*x\r\n', '*1\r\n+a\r\n', '*1\r\n$-1\r\n', '*1\r\n$01\r\n'],
     ];
     for (const bytes of inputs) await comparison.run([[0, bytes], ...stepsOf('1 rpush none 1')]);
+  });
+
+  it('reacts alike to random bytes', async () => {
+    const fragment = fc.constantFrom(...'*$-12 "\'\\x\xff\v\t\r\n', 'echo ', '\r\n', '*2\r\n$4\r\necho\r\n', '$1\r\n');
+    const inputs = fc.array(fragment, { maxLength: 12 }).map((parts) => `${parts.join('')}\r\n`);
+    await fc.assert(
+      fc.asyncProperty(inputs, (bytes) => comparison.run([[0, bytes]])),
+      { seed: 1, numRuns: 5 * numRuns },
+    );
   });
 
   it('runs Lua as 5.1 does', async () => {

@@ -36,6 +36,9 @@ string.gsub('a b', '%a', { a = 1.0 }), string.gsub('k=v', '(%w)=(%w)', function(
 (function() local t = {} table.insert(t, 3, 'x') return t[3], table.remove({}), table.maxn(t), table.getn({ 1, 2 }) end)()
 table.concat({ 1, 2.5, 2^40, 'x' }, ','), table.foreach({ 4 }, function(k, v) return k + v end), select('#', unpack({}, 1, 3))
 unpack({ 1, 2, 3 }, 2, 5/2), select(-1, 1, 2), rawequal(1, 1.0), type(next), _VERSION, table.unpack, math.type, #{ 1, nil, 3 }
+(function() local n = 0 for i = '1', ARGV[1] / 1e12 + 2 do n = n + i end for i, v in ipairs(ARGV) do n = n + v end return n end)()
+(function() local t = {} for i = 1, 9 do t[i] = { i % 3, i } end table.sort(t, function(a, b) return a[1] < b[1] end) return cjson.encode(t) end)()
+(function() local t = { 1, 2, 3, 4 } t[#t] = nil t[2] = nil return #t, #{ nil, nil, 3 }, #{ 1, nil }, #{ 1, nil, nil, 4 } end)()
 select('#', unpack({}, 1, 7997))
 select('#', unpack({}, 1, 7998))
 pcall(error, 'x'), pcall(error, { err = 'E y' }), select(2, pcall(function() local a; return a.b end))

@@ -97,7 +97,8 @@ async function heapAfter(workload: Workload, count: number): Promise<number> {
 }
 
 async function heap(): Promise<Row[]> {
-  const workload = expressService(1, 1_000);
+  // The crash leaves open connections and unanswered requests behind.
+  const workload: Workload = { ...expressService(1, 400), faults: [{ do: 'crash', whom: 'n1', at: ms(300) }] };
   const before = await heapAfter(workload, WARM_UP_RUNS);
   const growth = (await heapAfter(workload, HEAP_RUNS)) - before;
   const goal = PROGRAM_GOALS.heapGrowthBytesMax;

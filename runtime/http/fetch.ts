@@ -1,9 +1,7 @@
 import type { IncomingMessage } from 'node:http';
-import type { Readable } from 'node:stream';
-import type * as Zlib from 'node:zlib';
-import { builtIn } from '../modules/built-ins.js';
-import { running, type SimulatedProcess } from '../process/simulated-process.js';
-import { exchange, networkError, type Hop } from './fetch-exchange.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { bodyStream } from './fetch-body.js';
+import { exchange, type Hop } from './fetch-exchange.js';
 
 // Node's own fetch has one connection pool and one timer wheel per thread, and loading a copy of it for each process
 // would take 20 ms. This one follows the Fetch Standard over node:http, with Node's Request, Response and Headers.
@@ -13,14 +11,6 @@ const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const NULL_BODY_STATUSES = [204, 205, 304];
 const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type', 'content-length'];
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie'];
-const DECODERS = new Map<string | undefined, 'createUnzip' | 'createBrotliDecompress'>([
-  ['gzip', 'createUnzip'],
-  ['x-gzip', 'createUnzip'],
-  ['deflate', 'createUnzip'],
-  ['br', 'createBrotliDecompress'],
-]);
-/** The bytes of a response body that are read ahead of the program. */
-const BUFFERED_BYTES_MAX = 64 * 1024;
 
 /** The global `fetch` of a simulated process. */
 export async function simulatedFetch(
@@ -100,41 +90,4 @@ function withOrigin(response: Response, url: URL, redirected: boolean): Response
     type: { value: 'basic', configurable: true },
     clone: { value: clone, configurable: true, writable: true },
   });
-}
-
-function bodyStream(process: SimulatedProcess, incoming: IncomingMessage, signal: AbortSignal | null): ReadableStream {
-  const decoder = DECODERS.get(incoming.headers['content-encoding']?.toLowerCase());
-  const source: Readable =
-    decoder === undefined ? incoming : incoming.pipe((builtIn(process, 'zlib') as typeof Zlib)[decoder]());
-  let isCancelled = false;
-  return new ReadableStream(
-    {
-      type: 'bytes',
-      start(controller) {
-        const fail = (error: Error): void =>
-          controller.error(
-            signal?.aborted ? signal.reason : new TypeError('terminated', { cause: networkError(error) }),
-          );
-        for (const stream of new Set([incoming, source])) stream.on('error', fail);
-        source.on('data', (chunk: Buffer) => {
-          // The stream takes over the memory of a chunk, which a Buffer may share with others.
-          if (!isCancelled) controller.enqueue(new Uint8Array(chunk));
-          if (controller.desiredSize! <= 0) source.pause();
-        });
-        source.on('end', () => {
-          if (isCancelled) return;
-          controller.close();
-          (controller.byobRequest as { respond(bytes: number): void } | null | undefined)?.respond(0);
-        });
-      },
-      pull: () => void source.resume(),
-      cancel() {
-        // Node also cancels the body of a cloned response that is garbage-collected, which happens outside any step.
-        if (running.process !== process) return;
-        isCancelled = true;
-        incoming.destroy();
-      },
-    },
-    { highWaterMark: BUFFERED_BYTES_MAX },
-  );
 }

@@ -43,7 +43,7 @@ function secure(socket: net.Socket, { ALPNProtocols: offered, servername }: Opti
 /** Secures a client's socket, or one that has already been used for plaintext, as after STARTTLS. */
 function startTls(process: SimulatedProcess, socket: net.Socket, options: Options): net.Socket {
   // The readers of the plaintext get no more data.
-  if (socket.listenerCount('data') > 0) Object.assign(socket.removeAllListeners('data'), { readableFlowing: null });
+  Object.assign(socket.removeAllListeners('data'), { readableFlowing: null });
   const announce = (): void => {
     if (socket.destroyed) return;
     socket.emit('secure');

@@ -112,7 +112,9 @@ export class WebSocket extends EventTarget {
 
   #receive(chunk: Buffer): void {
     this.#received = Buffer.concat([this.#received, chunk]);
-    for (let frame; this.#closeFrame === undefined && (frame = decodeFrame(this.#received)) !== undefined;) {
+    while (this.#closeFrame === undefined) {
+      const frame = decodeFrame(this.#received);
+      if (frame === undefined) return;
       this.#received = this.#received.subarray(frame.size);
       if (frame.opcode === OPCODES.close) {
         this.#closeFrame = frame.payload;

@@ -33,8 +33,8 @@ export interface Environment {
   uptimeMs(): number;
   /** Returns a number in [0, 1). */
   random(): number;
-  /** Starts a timer, and returns a function that cancels it. */
-  after(delayMs: number, callback: () => void): () => void;
+  /** Starts a timer, and returns a function that cancels it. `purpose` names the timer in traces. */
+  after(delayMs: number, purpose: string, callback: () => void): () => void;
   connect(host: string, port: number, receiver: Receiver): Link;
   log(line: string): void;
   /** Returns the error to throw when a client uses a feature of Redis that this server lacks. */

@@ -7,7 +7,7 @@ const KEYS_MAX = 32;
 const ELEMENTS_MAX = 8;
 const STRING_MAX_BYTES = 100;
 
-/** Returns a function that summarizes a server's role and its oldest keys. It recomputes the keys only after a change. */
+/** Returns a function that summarizes a server's role and its oldest keys. The keys are cached until a change. */
 export function keyView(server: RedisServer): () => { role: string; keys: Record<string, Plain> } {
   let keys: Record<string, Plain> = {};
   let changes = 0;

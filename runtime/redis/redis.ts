@@ -111,8 +111,8 @@ function start(process: SimulatedProcess, settings: Settings): void {
     wallMs: () => process.wallMs(),
     uptimeMs: () => process.uptime() / US_PER_MS,
     random: () => process.random(),
-    after(delayMs, callback) {
-      const timer = process.after(delayMs * US_PER_MS, callback);
+    after(delayMs, purpose, callback) {
+      const timer = process.after(delayMs * US_PER_MS, callback, purpose);
       return () => void timer.close();
     },
     connect: (name, port, receiver) => attach(net.connect(port, name), () => receiver),
@@ -168,7 +168,8 @@ function openFile(process: SimulatedProcess, fsync: 'always' | 'everysec'): Appe
       const wasSynced = disk.syncedCount === disk.records.length;
       disk.records.push(record);
       if (fsync === 'always') disk.sync();
-      else if (wasSynced) process.after(SYNC_INTERVAL_MS * US_PER_MS, () => disk.sync());
+      else if (wasSynced)
+        process.after(SYNC_INTERVAL_MS * US_PER_MS, () => disk.sync(), 'fsync of the append-only file');
     },
     rewrite(record) {
       disk.records.splice(0, Infinity, record);

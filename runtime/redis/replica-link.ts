@@ -61,7 +61,9 @@ export class ReplicaLink {
     if (this.link === null) this.connect();
     else if (this.isSynced) this.link.write(encode(['REPLCONF', 'ACK', String(server.offset), 'PING']));
     const delayMs = Math.min(HEARTBEAT_MS, promoteAfterMs / HEARTBEATS_PER_PROMOTION, untilPromotionMs);
-    this.stopHeartbeat = server.env.after(Math.ceil(delayMs), () => server.turn(() => this.beat()));
+    this.stopHeartbeat = server.env.after(Math.ceil(delayMs), 'a replication check', () =>
+      server.turn(() => this.beat()),
+    );
   }
 
   private connect(): void {

@@ -243,7 +243,8 @@ export class RedisServer implements DatabaseOwner, Follower {
     const atMs = Math.min(cycleMs, nowMs + EXPIRY_DELAY_MAX_MS);
     if (this.upstream !== null || atMs >= (this.expiryTimer?.atMs ?? Infinity)) return;
     this.expiryTimer?.cancel();
-    this.expiryTimer = { atMs, cancel: this.env.after(atMs - nowMs, () => this.turn(() => this.expireKeys())) };
+    const cancel = this.env.after(atMs - nowMs, 'the expiry cycle', () => this.turn(() => this.expireKeys()));
+    this.expiryTimer = { atMs, cancel };
   }
 
   private expireKeys(): void {

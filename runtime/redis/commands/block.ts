@@ -52,7 +52,9 @@ export function block(call: Call, { keys, queue, timeoutMs, attempt, timedOut = 
     if (reply !== undefined) finish(reply);
   };
   const isLimited = timeoutMs > 0 && timeoutMs < TIMEOUT_MAX_MS;
-  const stopTimer = isLimited ? server.env.after(timeoutMs, () => server.turn(finish)) : undefined;
+  const stopTimer = isLimited
+    ? server.env.after(timeoutMs, `the timeout of ${call.command.name.toUpperCase()}`, () => server.turn(finish))
+    : undefined;
   for (const key of keys) db.waiters.add(key, client);
   queue?.add(client);
   client.blocked = { retry, cancel, interrupt: finish };

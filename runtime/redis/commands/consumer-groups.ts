@@ -2,7 +2,7 @@ import { atLeast, integer } from '../numbers.js';
 import { fail, failSyntax, NULL_ARRAY, OK, record, type Reply } from '../reply.js';
 import type { Call } from '../server.js';
 import type { ConsumerGroup, Delivery, Stream, StreamId } from '../values.js';
-import { count, keyword, Options, read, write, type Definitions, type Handler } from './define.js';
+import { count, failSubcommand, Options, read, write, type Definitions, type Handler } from './define.js';
 import {
   acknowledge,
   deliver,
@@ -58,13 +58,13 @@ function existingGroup({ groups }: Stream, key: string, name: string): ConsumerG
   return groups.get(name) ?? fail(`No such consumer group '${name}' for key name '${key}'`, 'NOGROUP');
 }
 
-function parseGroupOptions({ command, effect }: Call, args: string[]) {
+function parseGroupOptions(call: Call, args: string[]) {
   const options = new Options(args);
   let [mayCreate, entriesRead] = [false, -1];
   while (options.remaining > 0) {
-    if (command.name === 'xgroup|create' && options.accept('mkstream')) mayCreate = true;
+    if (call.command.name === 'xgroup|create' && options.accept('mkstream')) mayCreate = true;
     else if (options.accept('entriesread', 1)) entriesRead = integer(options.next());
-    else fail(`unknown subcommand or wrong number of arguments for '${effect[1]}'. Try XGROUP HELP.`);
+    else failSubcommand(call);
     if (entriesRead < -1) fail('value for ENTRIESREAD must be positive or -1');
   }
   return { mayCreate, entriesRead: entriesRead < 0 ? null : entriesRead };
@@ -217,7 +217,8 @@ const consumerInfo: Handler = (call, [key, groupName]) => {
 
 const streamInfo: Handler = (call, [key, ...rest]) => {
   const stream = inspected(call, key);
-  if (rest.length > 0 && keyword(rest[0], 'full'))
+  if (rest.length > 0 && rest[0].toLowerCase() !== 'full') failSubcommand(call);
+  if (rest.length > 0)
     throw call.server.env.refuse('the Redis command XINFO STREAM FULL', 'use XINFO GROUPS and XRANGE');
   const { entries } = stream;
   const nodes = Math.ceil(entries.length / NODE_ENTRIES);

@@ -1,5 +1,5 @@
 import type { Args } from '../command.js';
-import { failSyntax, type Reply } from '../reply.js';
+import { fail, failSyntax, type Reply } from '../reply.js';
 import type { Call, Command } from '../server.js';
 
 export type Handler = (call: Call, args: Args) => Reply;
@@ -57,6 +57,10 @@ export class Options {
 /** Returns the keyword that an argument spells in any case. */
 export function keyword<T extends string>(arg: string, ...keywords: T[]): T {
   return keywords.find((one) => one === arg.toLowerCase()) ?? failSyntax();
+}
+
+export function failSubcommand({ effect: [name, subcommand] }: Call): never {
+  fail(`unknown subcommand or wrong number of arguments for '${subcommand}'. Try ${name!.toUpperCase()} HELP.`);
 }
 
 export function inPairs<T>(items: readonly T[]): [T, T][] {

@@ -1,7 +1,7 @@
 import type { Client, SubscriptionKind } from '../client.js';
 import { matchesGlob } from '../glob.js';
-import { fail, push, sequence, type Reply } from '../reply.js';
-import { control, read, type Definitions } from './define.js';
+import { push, sequence, type Reply } from '../reply.js';
+import { control, failSubcommand, read, type Definitions } from './define.js';
 
 function subscriptionCommands(prefix: string, kind: SubscriptionKind): Definitions {
   const confirm = ({ subscriptions: { channel, pattern, shard } }: Client, verb: string, name: string | null): Reply =>
@@ -26,9 +26,9 @@ function channelCommands(publish: string, prefix: string, kind: 'channel' | 'sha
       server.propagate(db, effect);
       return server.broker.publish(channel, message, kind);
     }),
-    [`pubsub|${prefix}channels`]: read(-2, ({ server, effect }, args) => {
-      if (args.length > 1) fail(`unknown subcommand or wrong number of arguments for '${effect[1]}'. Try PUBSUB HELP.`);
-      return [...server.broker.subscribers[kind].keys()].filter((channel) => matchesGlob(args[0] ?? '*', channel));
+    [`pubsub|${prefix}channels`]: read(-2, (call, args) => {
+      if (args.length > 1) failSubcommand(call);
+      return [...call.server.broker.subscribers[kind].keys()].filter((channel) => matchesGlob(args[0] ?? '*', channel));
     }),
     [`pubsub|${prefix}numsub`]: read(-2, ({ server }, channels) =>
       channels.flatMap((channel) => [channel, server.broker.subscribers[kind].get(channel)?.size ?? 0]),

@@ -4,10 +4,12 @@ import type { RedisServer } from '../server.js';
 import { block, timeoutInMs } from './block.js';
 import { control, count, type Definitions, type Handler } from './define.js';
 
+const hostOf = (address: string): string => address.slice(0, address.lastIndexOf(':'));
+
 /** Returns the host, port and acknowledged offset of each replica, and the seconds since its last acknowledgement. */
 export function replicasOf(server: RedisServer): [host: string, port: string, offset: string, lag: number][] {
   return [...server.replicas].map(([{ address }, { port, offset, ackedAtMs }]) => [
-    address.slice(0, address.lastIndexOf(':')),
+    hostOf(address),
     port,
     String(offset),
     server.secondsSince(ackedAtMs),
@@ -30,6 +32,8 @@ const replicaOf: Handler = ({ server }, [host, portText]) => {
 /** Replicas are simulated too, so the handshake is shorter than Redis's: the second argument is the replica's port. */
 const startReplication: Handler = ({ server, client }, [, port]) => {
   if (server.upstream?.isSynced === false) fail("Can't SYNC while not connected with my master", 'NOMASTERLINK');
+  // A replica that has lost its machine could not close its previous connection.
+  for (const old of server.replicas.keys()) if (hostOf(old.address) === hostOf(client.address)) server.disconnect(old);
   client.write(server.snapshot());
   server.replicas.set(client, { port, offset: -1, ackedAtMs: server.env.uptimeMs() });
   return NO_REPLY;

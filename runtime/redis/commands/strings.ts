@@ -126,6 +126,7 @@ const countBits: Handler = ({ db }, [key, ...rest]) => {
   if (bytes === null) return 0;
   if (rest.length === 1 || rest.length > 3) failSyntax();
   const [start, end] = rest.length === 0 ? [0, -1] : [integer(rest[0]), integer(rest[1])];
+  if (start < 0 && end < start) return 0;
   const width = keyword(rest[2] ?? 'byte', 'byte', 'bit') === 'bit' ? 1 : 8;
   const [from, to] = clampRange(start, end, (bytes.length * 8) / width);
   let ones = 0;

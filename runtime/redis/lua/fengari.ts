@@ -176,7 +176,7 @@ function useOnlyDoubles(fengari: Fengari): void {
 function adaptTables(fengari: Fengari): void {
   const ltable = fengari('ltable');
   const { luaH_next: next, luaH_setfrom: set, luaH_setint: setItem, luaH_getn: length } = ltable;
-  // The length of a table with holes is unspecified, but scripts rely on `unpack({ 1, nil, 3 })` returning three values.
+  // The length of a table with holes is unspecified, but scripts expect three values from `unpack({ 1, nil, 3 })`.
   // Lua's answer depends on the size that the constructor has allocated, and only constructors call `luaH_setint`.
   ltable.luaH_setint = (table, index, value) => {
     table.arraySize = Math.max(table.arraySize ?? 0, index);

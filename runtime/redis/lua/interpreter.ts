@@ -129,7 +129,8 @@ class Interpreter {
 
 function errorText(error: LuaValue): string {
   if (error instanceof LuaTable) return asString(error.get('err')) ?? 'ERR unknown error';
-  return `ERR ${standard.oldWording(asString(error) ?? (typeof error === 'boolean' ? String(error) : typeName(error)))}`;
+  const text = asString(error) ?? (typeof error === 'boolean' ? String(error) : typeName(error));
+  return `ERR ${standard.oldWording(text)}`;
 }
 
 function functionsIn(prototype: Prototype): Prototype[] {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { CONNECTIONS, mayBlock, type Step } from './compare.js';
 
-// In a template, `$name` is a word from a pool, `a|b` is a choice, `a,b` is two words, `?a` is optional, and `+a` occurs
-// up to three times. Deadlines and timeouts are either in the past or hours away, so no reply depends on timing.
+// In a template, `$name` is a word from a pool, `a|b` is a choice, `a,b` is two words, `?a` is optional, and `+a`
+// occurs up to three times. Deadlines and timeouts are in the past or hours away, so no reply depends on timing.
 
 const KEYS = { s: 's1 s2', l: 'l1 l2', h: 'h1 h2', t: 't1 t2', z: 'z1 z2', x: 'x1 x2' };
 const ALL_KEYS = Object.values(KEYS).join(' ');
@@ -44,7 +44,8 @@ export const TEMPLATES = {
     set $s $value; rpush $l $value; del|unlink|exists|touch +$key; type|ttl|pttl|expiretime|pexpiretime|persist $key
     expire|pexpire $key $ttl ?nx|xx; expireat|pexpireat $key $at ?nx|xx|gt|lt ?xx|gt; rename|renamenx $key $key
     keys $glob; scan 0 count,1000 ?match,$glob ?type,list|type,string; randomkey|dbsize; copy $key $key ?db,1 ?replace
-    move $key 0|1|16; select 0|0|0|1|16; swapdb,0,1|swapdb,1,16|flushdb|flushall,async; mset +$key,$value; pexpireat $key $later`,
+    move $key 0|1|16; select 0|0|0|1|16; swapdb,0,1|swapdb,1,16|flushdb|flushall,async
+    mset +$key,$value; pexpireat $key $later`,
   lists: `
     lpush|rpush $l +$member; lpush|rpush|lpushx|rpushx $l +$member; lpop|rpop $l ?$count; llen $l; lindex $l $int
     lrange|ltrim $l $int $int; lset|lrem $l $int $member; linsert $l before|after $member $member
@@ -86,7 +87,8 @@ export const TEMPLATES = {
   'pub/sub': `
     subscribe|ssubscribe +$channel; psubscribe +$pattern; unsubscribe|sunsubscribe ?$channel; punsubscribe ?$pattern
     publish $channel $value; publish|spublish $channel $value; pubsub numpat|channels|numsub,$channel|shardchannels
-    ping ?$value; echo $value; reset; hello 2|3|4; get $s; client getname|setname,$value|nonsense; auth ?default $value`,
+    ping ?$value; echo $value; reset; hello 2|3|4; get $s; client getname|setname,$value|nonsense
+    auth ?default $value`,
 };
 
 const INITIAL_DATA = `set s1 10; rpush l1 a b 1 a c a 2; hset h1 a 1 b x 1 2.5; sadd t1 a b 1 2; sadd t2 1 10;
@@ -130,7 +132,7 @@ function commandOf(templates: string): fc.Arbitrary<string[]> {
   return fc.oneof({ weight: 15, arbitrary: valid }, { weight: 4, arbitrary: invalid }, scripted);
 }
 
-/** Generates sequences of commands. Connection 1 speaks RESP3. Connection 0 never blocks, and finally reads all keys. */
+/** Generates command sequences. Connection 1 speaks RESP3. Connection 0 never blocks, and reads all keys last. */
 export function sequencesOf(templates: string): fc.Arbitrary<Step[]> {
   const step = fc
     .tuple(fc.noBias(fc.nat(CONNECTIONS - 1)), commandOf(templates))

@@ -54,8 +54,8 @@ export class Comparison {
   }
 
   /**
-   * Runs the steps on empty servers. An extra connection receives all keyspace notifications. At the end, a replica that
-   * joined halfway, and a server that has loaded the append-only file, must have the same data as ours.
+   * Runs the steps on empty servers. An extra connection receives all keyspace notifications. At the end, a replica
+   * that joined halfway, and a server that has loaded the append-only file, must have the same data as ours.
    *
    * @throws AssertionError at the first difference
    */

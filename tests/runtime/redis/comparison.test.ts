@@ -99,7 +99,8 @@ describe.skipIf(lacksRedis())('compared with redis-server 7.0', { timeout: 60_00
       [0, ['script', 'load', 'return redis.call("get", "a")']],
       [0, ['eval', 'return 1', '0']],
       [0, ['eval_ro', 'return redis.call("del", "a")', '0']],
-      ...stepsOf(`1 evalsha E0E1F9FABFC9D4800C877A703B823AC0578FF8DB 0; 1 script exists ${sha} e0e1f9fabfc9d4800c877a703b823ac0578ff8db;
+      ...stepsOf(`1 evalsha E0E1F9FABFC9D4800C877A703B823AC0578FF8DB 0;
+        1 script exists ${sha} e0e1f9fabfc9d4800c877a703b823ac0578ff8db;
         1 script flush x; 1 script flush; 1 evalsha e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0`),
     ]);
   });

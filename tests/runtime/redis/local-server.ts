@@ -75,7 +75,7 @@ export class LocalServer {
       wallMs: () => this.nowMs,
       uptimeMs: () => this.nowMs - startMs,
       random: () => (seed = (seed * 48_271) % 0x7fff_ffff) / 0x7fff_ffff,
-      after: (delayMs, callback) => {
+      after: (delayMs, _purpose, callback) => {
         const timer = { atMs: this.nowMs + delayMs, callback };
         this.timers.add(timer);
         return () => this.timers.delete(timer);

@@ -96,6 +96,14 @@ describe.skipIf(lacksPackages)('ioredis', () => {
     },
   );
 
+  it('counts a replica once after it has lost its machine', async () => {
+    const result = await run(`await until(5000); show(await connect('db').wait(2, 100));`, PAIR, {
+      faults: [{ at: '2s', do: 'crash', whom: 'replica', scope: 'machine', for: '500ms' }],
+    });
+    expect(printed(result, 'app')).toEqual(['1']);
+    expect(printed(result, 'backup')).toEqual(['replicating db:6379', 'replicating db:6379']);
+  });
+
   it('shows its role and keys to invariants', async () => {
     const seen = new Set<string>();
     const records: Invariant<ProgramsShape> = {

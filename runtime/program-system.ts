@@ -147,7 +147,12 @@ export class ProgramSystem implements OperatingSystem {
     host.isPowered = true;
     host.starts++;
     const options = Object.entries(machine.options()).map(([name, value]) => [name, String(value)] as const);
-    const env = { HOSTNAME: host.name, NODES: this.cluster.nodes.join(','), ...Object.fromEntries(options) };
+    const env = {
+      HOSTNAME: host.name,
+      NODES: this.cluster.nodes.join(','),
+      NODE_ENV: 'production',
+      ...Object.fromEntries(options),
+    };
     return (this.processes[machine.index] = new SimulatedProcess(host, program.name, env));
   }
 

@@ -15,6 +15,7 @@ import { ownGlobalPatches, shadowGlobals } from './own-globals.js';
 import type { Patch } from './patch.js';
 import { schedulingPatches } from './scheduling.js';
 import { noChanges, SharedObjects } from './shared-objects.js';
+import { stackTracePatches } from './stack-traces.js';
 import { webAssemblyPatches } from './web-assembly.js';
 
 let prepared: { readonly patches: readonly Patch[]; readonly shared: SharedObjects } | undefined;
@@ -34,6 +35,7 @@ function prepare(): NonNullable<typeof prepared> {
     cryptoKeyPatches,
     zlibPatches,
     guardPatches,
+    stackTracePatches,
     netPatches,
     httpPatches,
     ownGlobalPatches,

@@ -25,12 +25,18 @@ export function stackSites(limit: number, callee: (...args: never[]) => unknown)
   return sites;
 }
 
+/** Returns the path of a frame's file, if the frame is in a program or in one of its packages. */
+export function programFileOf(site: NodeJS.CallSite): string | undefined {
+  const name = site.getFileName() ?? '';
+  const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  return programFiles.has(file) ? file : undefined;
+}
+
 /** Returns the frames of program code on the current stack, innermost first. */
 function programFrames(includesAwaiting: boolean): StackFrame[] {
   return stackSites(FRAMES_MAX, programFrames).flatMap((site) => {
-    const name = site.getFileName() ?? '';
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name;
-    if (!programFiles.has(file) || (site.isAsync() && !includesAwaiting)) return [];
+    const file = programFileOf(site);
+    if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];
     return [
       {
         function: site.getFunctionName() ?? undefined,

@@ -76,6 +76,18 @@ describe('failures of a program', () => {
     expect(violation!.stack![0]!.file).toMatch(/main\.js$/);
   });
 
+  test('a stack trace lists only program code, so both execution modes can send it', async () => {
+    const scenario = scenarioOf({
+      'main.js': 'setTimeout(function late() { splitbrain.mark("stack", new Error("x").stack); });',
+    });
+    const run = (trace: 'events' | 'states') => inMacrotask(() => runScenario(scenario, { seed: '1', trace }).result);
+    const [direct, recorded] = [await run('events'), await run('states')];
+    expect([...direct.trace!.events(['mark'])][0]!.body).toMatch(
+      /^Error: x\n {4}at Timeout.late \(.*main\.js:1:\d+\)$/,
+    );
+    expect(recorded.digest).toBe(direct.digest);
+  });
+
   test('with onFailure: restart, the process starts again with fresh modules', async () => {
     const text =
       'let n = 0; setInterval(() => { splitbrain.mark("tick", ++n); if (n === 2) throw new Error("boom"); }, 100);';

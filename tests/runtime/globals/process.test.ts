@@ -11,7 +11,15 @@ describe('the process object', () => {
         process.getBuiltinModule('node:os') === os, typeof process.getBuiltinModule('module').createRequire,
         process.getBuiltinModule('express'), os.hostname(), os.networkInterfaces().eth0[0].address, os.cpus().length,
         require('tty').isatty(1), require('v8').getHeapStatistics().used_heap_size === process.memoryUsage().heapUsed];`;
-    const env = { PATH: expect.any(String), HOME: '/home/node', TZ: 'UTC', HOSTNAME: 'n1', NODES: 'n1', PORT: '80' };
+    const env = {
+      PATH: expect.any(String),
+      HOME: '/home/node',
+      TZ: 'UTC',
+      HOSTNAME: 'n1',
+      NODES: 'n1',
+      NODE_ENV: 'production',
+      PORT: '80',
+    };
     expect(await evaluate(body)).toEqual([
       ...[env, '/data', '[object process]', true, null],
       ...[true, 'function', null, 'n1', '198.18.0.1', 1, false, true],

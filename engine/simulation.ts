@@ -73,6 +73,8 @@ export interface RunResult {
   readonly statistics: Readonly<Statistics>;
   /** The number of messages, by type, that reached a node with no handler for them. */
   readonly notUnderstood: ReadonlyMap<string, number>;
+  /** The labels of the packets that were sent. Only a run of programs has this field. */
+  readonly labels?: ReadonlySet<string>;
   /** The number of times each fault was injected, by its index in the plan. */
   readonly strikes: readonly number[];
   /** Every fault injection, as a fault with a fixed time and named targets. */
@@ -329,6 +331,7 @@ export class Simulation {
       marks: kernel.recorder.marks,
       statistics: kernel.statistics,
       notUnderstood: kernel.notUnderstood,
+      ...(kernel.programs !== null && { labels: new Set(kernel.labels) }),
       strikes: faults.injectionCounts,
       struckFaults: faults.struckFaults,
       idleFaults: faults.idle(),

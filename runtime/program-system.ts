@@ -25,6 +25,9 @@ import type { ProgramsShape } from './programs-definition.js';
 
 type AnyNode = Node<ProgramsShape>;
 
+/** A program that has failed in its first step this many times, and has never done anything else, is broken. */
+const FAILED_STARTS_MAX = 3;
+
 let entered: ProgramSystem | null = null;
 
 /** The hosts and processes of one run. */
@@ -34,6 +37,8 @@ export class ProgramSystem implements OperatingSystem {
   private readonly processes: (SimulatedProcess | undefined)[] = [];
   /** The exports of each client's program. */
   private readonly clientExports: Promise<unknown>[] = [];
+  /** The number of processes of each host that have failed in their first step. */
+  private readonly failedStarts = new Map<Host, number>();
   private readonly devices: Readonly<Record<string, DeviceClass>>;
   private readonly codeTracker: AsyncHook | null;
   private readonly world = new SimulatedWorld();
@@ -82,6 +87,12 @@ export class ProgramSystem implements OperatingSystem {
     const program = this.table.programOf(node.id);
     const process = this.spawn(this.cluster.machine(node.id)!, program);
     this.nodeStep(node, () => void load(process, program));
+    const { end, host } = process;
+    if (end === null || isCleanExit(end) || host.machine.isDiskFull()) return;
+    // With `onFailure: restart`, a program that can never start would otherwise satisfy every invariant.
+    const count = (this.failedStarts.get(host) ?? 0) + 1;
+    this.failedStarts.set(host, count);
+    if (count === host.starts && count === FAILED_STARTS_MAX) throw failure(process, end);
   }
 
   deliver(node: AnyNode, packet: Packet, from: string): void {
@@ -165,8 +176,7 @@ export class ProgramSystem implements OperatingSystem {
     const end = process.end as ProcessEnd | null;
     if (end === null) return;
     const { restartDelay } = this.table;
-    const isCleanExit = end.kind === 'exit' && end.code === 0;
-    if (end.kind === 'refusal' || (restartDelay === null && !isCleanExit)) throw failure(process, end);
+    if (end.kind === 'refusal' || (restartDelay === null && !isCleanExit(end))) throw failure(process, end);
     if (restartDelay !== null) process.host.machine.restartAfter(restartDelay);
     // The reason is part of the digest, so it omits the error's message, which may differ between Node versions.
     if (end.kind === 'exception') process.host.machine.print(`${failure(process, end).message}\n`);
@@ -194,6 +204,10 @@ function load(process: SimulatedProcess, program: BuiltInProgram): Promise<unkno
   const loading = new Promise((resolve) => resolve(program.start(process)));
   loading.catch((error: unknown) => process.uncaught(error));
   return loading;
+}
+
+function isCleanExit(end: ProcessEnd): boolean {
+  return end.kind === 'exit' && end.code === 0;
 }
 
 function failure({ program }: SimulatedProcess, end: ProcessEnd): Error {

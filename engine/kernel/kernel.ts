@@ -44,6 +44,8 @@ export class Kernel {
   readonly trace: TraceLog | null;
   readonly recorder: Recorder;
   readonly notUnderstood = new Map<string, number>();
+  /** The labels of the packets that programs have sent. */
+  readonly labels = new Set<string>();
   readonly statistics: Statistics = { steps: 0, sent: 0, delivered: 0, dropped: 0, bytes: 0, syncs: 0 };
   /** True in recorded mode, in which every value that leaves a node is frozen. */
   readonly recorded: boolean;

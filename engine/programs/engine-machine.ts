@@ -71,6 +71,7 @@ export class EngineMachine implements Machine {
     walker.bytes = 0;
     const body = kernel.copy(packet, packet.type, () => `${this.name}'s message`);
     const type = kernel.types.index(packet.type);
+    kernel.labels.add(packet.type);
     context.parts.sender.send(this.index, to.index, type, body, taped, walker.bytes, context.cause);
   }
 

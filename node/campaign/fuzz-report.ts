@@ -2,6 +2,7 @@ import { byCause } from '../../search/fuzz/causes.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../search/index.js';
 import { notCheckedIn } from '../../scenarios/check/coverage.js';
+import { isRequestCoverage } from '../../scenarios/check/request-coverage.js';
 import { addedReport } from '../../report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
@@ -51,7 +52,9 @@ export function fuzzReport(
     // Rule of three: with no failure in n runs, the failure rate for this fault distribution is below 3/n at 95%
     // confidence.
     failingAtMost: failures.length > 0 || isUnchecked || decided < RULE_OF_THREE_RUNS_MIN ? null : 3 / decided,
-    checked: checks.filter((one) => one.runs > 0).map(({ check, runs }) => ({ check, runs })),
+    checked: checks
+      .filter((one) => one.runs > 0 && !isRequestCoverage(one))
+      .map(({ check, runs }) => ({ check, runs })),
     notChecked: notCheckedIn(checks.filter((one) => one.runs === 0)),
     ...{ marks, missed: tally.missed, faults, seconds },
   };

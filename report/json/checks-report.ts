@@ -1,4 +1,5 @@
 import { levelCoverage, notCheckedIn } from '../../scenarios/check/coverage.js';
+import { isRequestCoverage } from '../../scenarios/check/request-coverage.js';
 import type { ScenarioRun } from '../../scenarios/index.js';
 import type { RunReport } from './reports.js';
 
@@ -18,7 +19,7 @@ function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): 
   const violated = new Set(properties.filter(({ verdict }) => verdict === 'violation').map(({ property }) => property));
   const level = judgement === null ? undefined : levelCoverage(scenario, coverage);
   return coverage
-    .filter(({ reason }) => reason === null)
+    .filter((one) => one.reason === null && !isRequestCoverage(one))
     .flatMap((one) =>
       one === level ? judgement!.judged : violated.has(one.check) ? `${one.check} (violation)` : one.check,
     );

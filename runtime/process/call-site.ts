@@ -37,6 +37,8 @@ function programFrames(includesAwaiting: boolean): StackFrame[] {
   return stackSites(FRAMES_MAX, programFrames).flatMap((site) => {
     const file = programFileOf(site);
     if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];
+    // The code that the loader puts in front of a module's first line has no column.
+    if (site.getColumnNumber() === null) return [];
     return [
       {
         function: site.getFunctionName() ?? undefined,

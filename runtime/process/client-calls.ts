@@ -25,6 +25,11 @@ export async function callClient(
   try {
     const context = { host: target, client: process.host.name };
     const result = await (owner as Record<string, ClientFunction>)[request]!(toPlain(args, 'args'), context);
+    if (Object.prototype.toString.call(result) === '[object Response]') {
+      const message = `${process.program}: ${request} returned a Response, which a history cannot record`;
+      const hint = 'check response.ok, and then return nothing, or the body: await response.json()';
+      throw process.abort(new UsageError('programs', message, hint));
+    }
     outcome = { type: 'ok', result: toPlain(result, `the result of ${request}`) };
   } catch (error) {
     // No network failure raises this error. As an unknown outcome, a typo in the client would go unnoticed.

@@ -2,6 +2,7 @@ import type { Judgement } from '../../checkers/index.js';
 import type { History, NotChecked, RunResult } from '../../engine/index.js';
 import type { Progress } from './progress.js';
 import type { JudgedProperty } from './properties.js';
+import { requestCoverage } from './request-coverage.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
@@ -34,7 +35,8 @@ const FAULTS_TO_THE_END = 'the faults last until the run ends';
 export function coverageOf(scenario: Scenario, results: CheckResults): CheckCoverage[] {
   const idle = new Map(results.result.invariantsNotChecked.map(({ check, reason }) => [check, reason]));
   const invariants = (scenario.protocol.invariants ?? []).map(({ name }) => optional(name, idle.get(name) ?? null));
-  return withUniqueNames([...invariants, ...scenarioChecks(scenario, results)]);
+  const requests = requestCoverage(scenario, results.result.history);
+  return withUniqueNames([...invariants, ...scenarioChecks(scenario, results), ...requests]);
 }
 
 /**

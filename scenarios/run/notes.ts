@@ -2,6 +2,7 @@ import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { formatDuration } from '../../engine/time.js';
 import { nearestName } from '../../checkers/values.js';
+import { labelsHint } from './program-notes.js';
 
 /** Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages. */
 export function notesOf(result: RunResult): string[] {
@@ -30,16 +31,18 @@ function idleNote(idle: IdleFault, result: RunResult): string {
   return `fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`;
 }
 
-function whyIdle({ fault, came, stage, missing, roles }: IdleFault, { marks }: RunResult): string {
+function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {
   const { when } = fault;
   if ('whom' in fault && (fault.whom === 'clients' || /^c\d+$/.test(String(fault.whom))))
     return 'it applies only to nodes, not to clients (use a link or partition fault for clients)';
   if (stage === 'ahead') return 'its trigger fired, but the run ended during its "after" delay';
   if (when !== undefined && came === 0) {
-    if (when.mark === undefined)
-      return `no ${when.sent ?? when.delivered!} was ${when.sent === undefined ? 'delivered' : 'sent'}`;
+    if (when.mark === undefined) {
+      const type = when.sent ?? when.delivered!;
+      return `no ${type} was ${when.sent === undefined ? 'delivered' : 'sent'}${labelsHint(type, result)}`;
+    }
     if (when.mark === ANY_MARK) return 'no mark occurred';
-    const names = [...marks.keys()];
+    const names = [...result.marks.keys()];
     const like = nearestName(when.mark, names);
     const meant = like === undefined ? '' : `; did you mean ${like}?`;
     return `the mark "${when.mark}" never occurred (marks in this run: ${names.join(', ') || 'none'})${meant}`;

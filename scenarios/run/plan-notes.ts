@@ -1,5 +1,6 @@
 import { formatDuration, type Fault, type ScriptedOperation } from '../../engine/index.js';
 import { unansweredRequests } from '../check/progress.js';
+import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './run.js';
 import type { ScenarioInput } from '../schema/schema.js';
 
@@ -24,6 +25,7 @@ export function planNotes(run: ScenarioRun): string[] {
     ...(scenario.plan === undefined ? withoutUnit(scenario.input) : []),
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),
+    ...(scenario.protocol.programs === undefined ? [] : programNotes(run)),
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};
   if (start > scenario.until)
@@ -39,6 +41,15 @@ export function planNotes(run: ScenarioRun): string[] {
           `{ property: eventually, holds: { event: ok, name: ${request} }, within: ${formatDuration(scenario.progress!).replace(' ', '')} }`,
       );
   return notes;
+}
+
+function programNotes({ scenario, result, judgement }: ScenarioRun): string[] {
+  const unmatched = (scenario.faults ?? []).flatMap((fault, i) => {
+    const why = whyNoPacketMatched(fault, result);
+    return why === null ? [] : [`fault ${i + 1} (${fault.do}) had no effect: ${why}`];
+  });
+  const mistyped = judgement?.verdict === 'violation' ? stringResultNote(result.history) : null;
+  return mistyped === null ? unmatched : [...unmatched, mistyped];
 }
 
 function dueAt({ at, after, when }: Fault): number {

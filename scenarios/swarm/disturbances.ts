@@ -40,6 +40,8 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
   const node = typeof whom === 'string' ? whom : victim;
   const instant = random.logUniform(roundTrip / 20, roundTrip);
   const mayStraggle = isDatagram && scenario.swarm?.late !== false;
+  // Few protocols depend on clocks for their safety, but ordinary programs often trust `Date.now()`.
+  const clockWeight = scenario.protocol.programs === undefined ? 0.3 : 2;
   return random.weighted<() => Disturbance>([
     // The node is back while its messages, and the replies to them, are still in flight.
     [ifAllowed(frame, 'crash', 3), () => lasting({ do: 'crash', whom: orAll(0.12) }, instant)],
@@ -54,7 +56,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     // After a pause of all nodes, their overdue timers fire together, so several of them start an election at once.
     [ifAllowed(frame, 'pause', 0.9), () => lasting({ do: 'pause', whom: orAll(0.3) })],
     [ifAllowed(frame, 'pause', 0.1), () => lasting(slowAction(frame, whom))],
-    [ifAllowed(frame, 'clock', 0.3), () => lasting(clockAction(frame, whom))],
+    [ifAllowed(frame, 'clock', clockWeight), () => lasting(clockAction(frame, whom))],
     [ifAllowed(frame, 'disk', 1), () => lasting({ do: 'disk', whom, how: random.pick(DISK_FAULTS) })],
     [ifAllowed(frame, 'membership', 1), () => lasting({ do: 'restart', whom })],
   ])();

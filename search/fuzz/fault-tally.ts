@@ -3,6 +3,7 @@ import { familyOf } from '../../engine/faults/fault.js';
 import type { Scenario } from '../../scenarios/index.js';
 import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
 import { whyNeverStruck } from '../../scenarios/run/notes.js';
+import { whyNoPacketMatched } from '../../scenarios/run/program-notes.js';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {
@@ -39,6 +40,8 @@ export function faultOutcome(scenario: Scenario, swarm: Swarm, result: RunResult
   const own = planned.map((fault, number) => {
     const struck = result.strikes[number] ?? 0;
     const family = familyOf(fault);
+    const unmatched = whyNoPacketMatched(fault, result);
+    if (unmatched !== null) return { family, struck: 0, why: unmatched };
     return struck > 0 ? { family, struck } : { family, struck, why: whyNeverStruck(number, fault, result) };
   });
   const counts: Partial<Record<FaultFamily, FamilyCount>> = {};

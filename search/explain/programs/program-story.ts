@@ -54,8 +54,11 @@ export function programStory(
   const score = (link: ChainLink): number => (relevance.get(link.event) ?? 0) * interestOf(link, trace);
   const rank = ({ event }: ChainLink): number =>
     relevance.get(event) ?? (trace.event(event).name === 'begin' ? FAULT_BEGIN : 0);
+  // Every node starts at time 0, and most print a line when they do. That is neither a fault nor a step of the story.
+  const isFirstStart = (id: number): boolean =>
+    id !== last && trace.event(id).kind === 'start' && trace.event(id).time === 0;
   const faults = links
-    .filter(({ event }) => isFault(event))
+    .filter(({ event }) => isFault(event) && !isFirstStart(event))
     .sort((a, b) => rank(a) - rank(b))
     .slice(-FAULTS_MAX);
   const steps = links.filter((link) => !isFault(link.event) && score(link) > 0).sort((a, b) => score(b) - score(a));

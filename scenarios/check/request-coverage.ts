@@ -1,0 +1,45 @@
+import { isServed } from '../../engine/clients/is-served.js';
+import type { History, HistoryEvent } from '../../engine/index.js';
+import type { Scenario } from '../schema/scenario.js';
+
+const PREFIX = 'request ';
+/** A request is considered broken, rather than unlucky, once this many operations have ended without a success. */
+const ATTEMPTS_MIN = 5;
+
+/** The coverage of one request; see `CheckCoverage`. */
+interface RequestCoverage {
+  readonly check: string;
+  readonly reason: string | null;
+  readonly isRequired: boolean;
+}
+
+/**
+ * Reports whether each request of a workload of programs ever succeeded. An error in a client function only makes the
+ * outcome unknown, which no check objects to, so a server on the wrong port would otherwise pass every check.
+ */
+export function requestCoverage({ protocol, clients }: Scenario, history: History): RequestCoverage[] {
+  if (protocol.programs === undefined || clients === undefined) return [];
+  const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
+  const servesAny = history.some(isServed);
+  return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
+    const check = PREFIX + request;
+    const ended = history.filter(({ f, type }) => f === request && type !== 'invoke');
+    if (ended.length === 0) return [];
+    if (ended.some(isServed)) return [{ check, reason: null, isRequired: false }];
+    // A working system may reject every request of one kind, such as each withdrawal from an empty account.
+    const suspect = ended.filter(({ type }) => type === 'info' || !servesAny);
+    const reason = `never succeeded (${commonestError(ended)})`;
+    return [{ check, reason, isRequired: suspect.length >= ATTEMPTS_MIN }];
+  });
+}
+
+/** True for the entries of `requestCoverage`. They are preconditions, so reports list them only if they do not hold. */
+export function isRequestCoverage({ check }: Pick<RequestCoverage, 'check'>): boolean {
+  return check.startsWith(PREFIX);
+}
+
+function commonestError(ended: readonly HistoryEvent[]): string {
+  const counts = new Map<string, number>();
+  for (const { error = 'no answer' } of ended) counts.set(error, (counts.get(error) ?? 0) + 1);
+  return [...counts].reduce((best, next) => (next[1] > best[1] ? next : best))[0];
+}

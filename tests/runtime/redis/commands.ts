@@ -125,7 +125,9 @@ function commandOf(templates: string): fc.Arbitrary<string[]> {
     .tuple(valid, fc.nat(20), fc.nat(1), junk)
     // Without its count, SPOP would remove a random member.
     .filter(([[name]]) => name !== 'spop')
-    .map(([words, at, removed, added]) => words.toSpliced(1 + (at % words.length), removed, ...added));
+    .map(([words, at, removed, added]) => words.toSpliced(1 + (at % words.length), removed, ...added))
+    // The page at a cursor that the server never returned is unspecified.
+    .filter((words) => !(words[0]!.endsWith('scan') && words.includes('-1')));
   const scripted = fc
     .tuple(valid, fc.constantFrom(...SCRIPTS))
     .map(([words, script]) => (SCRIPTABLE.test(words[0]!) ? ['eval', script, '0', ...words] : words));

@@ -133,8 +133,13 @@ const { number } = fc.letrec<{ number: string }>((tie) => ({
   ),
 }));
 
-/** Generates scripts that compute a number, and convert it in every way that scripts do. */
+/**
+ * Generates scripts that compute a number, and convert it in every way that scripts do. Adding `#''` turns -0 into 0,
+ * because Lua 5.1's compiler confuses these two constants.
+ */
 export const arithmeticScripts: fc.Arbitrary<string> = number.map(
-  (expression) => `local n = ${expression} + 0 return { n, n .. '', string.format('%d %.3f %g %.17g %e', n, n, n, n, n),
+  (
+    expression,
+  ) => `local n = ${expression} + #'' return { n, n .. '', string.format('%d %.3f %g %.17g %e', n, n, n, n, n),
     redis.call('echo', n), cjson.encode(n), cmsgpack.pack(n) }`,
 );

@@ -1,4 +1,5 @@
 import { UsageError, type Distribution, type Fault, type Micros, type PartitionShape } from '../../engine/index.js';
+import type { RequestSpec, ScriptedOperation } from '../../engine/config.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
 import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
@@ -16,7 +17,7 @@ import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
  */
 const TRANSIT_TIME: Micros = 200;
 const REQUEST_TIMEOUT: Micros = 5 * US_PER_SECOND;
-const FINAL_REQUEST_INTERVAL: Micros = 100 * US_PER_MS;
+const SCRIPT_INTERVAL: Micros = 100 * US_PER_MS;
 
 /**
  * Makes a scenario that tests a JavaScript or TypeScript node written for Maelstrom. The scenario works with `run`,
@@ -35,16 +36,11 @@ export function maelstromScenario(options: MaelstromOptions): Scenario {
 /** Makes the scenario of a test, for either kind of node. */
 export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher): Scenario {
   const { workload, nodes, clients, rate, availability, isolation } = settings;
-  const { operations, final = [], check } = WORKLOADS[workload];
+  const { operations, initial = [], final = [], check } = WORKLOADS[workload];
   const stop = Math.round(settings.timeLimit * US_PER_SECOND);
   const timeout = requestTimeout(settings);
-  const script = (rate === 0 ? [] : final).flatMap((request, i) =>
-    Array.from({ length: clients }, (_, client) => ({
-      ...request,
-      at: stop + RECOVERY_TIME + i * FINAL_REQUEST_INTERVAL,
-      client: `c${client + 1}`,
-    })),
-  );
+  const script =
+    rate === 0 ? [] : [...fromEachClient(initial, 0, clients), ...fromEachClient(final, stop + RECOVERY_TIME, clients)];
   const transit = launcher.isRealTime ? 0 : TRANSIT_TIME;
   const direct = { latency: { constant: transit } };
   const input = {
@@ -78,6 +74,16 @@ export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher
     swarm: {},
   };
   return defineScenario({ ...(input as ScenarioInput), protocol: maelstromPrograms(settings, launcher) });
+}
+
+function fromEachClient(requests: readonly RequestSpec[], start: Micros, clients: number): ScriptedOperation[] {
+  return requests.flatMap((request, i) =>
+    Array.from({ length: clients }, (_, client) => ({
+      ...request,
+      at: start + i * SCRIPT_INTERVAL,
+      client: `c${client + 1}`,
+    })),
+  );
 }
 
 /** Maelstrom's `lin-kv` clients give up sooner than the others. */

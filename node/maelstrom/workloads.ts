@@ -12,12 +12,15 @@ const FINAL_POLLS = 20;
 /** The requests of a workload and their check. `runtime/maelstrom/variables.ts` defines the variables. */
 interface WorkloadPlan {
   readonly operations: readonly OperationSpec[];
+  /** The requests that every client sends first. */
+  readonly initial?: readonly RequestSpec[];
   /** The requests that every client sends after the recovery time. */
   readonly final?: readonly RequestSpec[];
   check(isolation: IsolationLevel): NonNullable<ScenarioInput['check']>;
 }
 
 const READ = { request: 'read', args: {} };
+const ASSIGN = { request: 'assign', args: { keys: '$activeLogs' } };
 const POLL = { request: 'poll', args: [['poll']] };
 
 function converging(update: string, value: string, workload: string): WorkloadPlan {
@@ -53,11 +56,8 @@ export const WORKLOADS: Readonly<Record<MaelstromWorkload, WorkloadPlan>> = {
   'txn-list-append': transactional('$appends'),
   'txn-rw-register': transactional('$writes'),
   kafka: {
-    operations: [
-      { request: 'send', args: [['send', '$log', '$unique']], weight: 4 },
-      { ...POLL, weight: 4 },
-      { request: 'assign', args: { keys: '$activeLogs' } },
-    ],
+    operations: [{ request: 'send', args: [['send', '$log', '$unique']], weight: 4 }, { ...POLL, weight: 4 }, ASSIGN],
+    initial: [ASSIGN],
     final: [
       { request: 'assign', args: { keys: '$allLogs', rewind: true } },
       ...Array.from({ length: FINAL_POLLS }, () => POLL),

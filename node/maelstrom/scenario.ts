@@ -12,8 +12,8 @@ import { settingsOf, type MaelstromOptions, type MaelstromSettings } from './opt
 import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
 
 /**
- * The time that a simulated message takes in addition to the latency. It stands for the pipes and the scheduling of real
- * processes. Without it, requests would never overlap, and a node that retries at once would stop the clock.
+ * The time that a simulated message takes in addition to the latency. It stands for the pipes and the scheduling of
+ * real processes. Without it, requests would never overlap, and a node that retries at once would stop the clock.
  */
 const TRANSIT_TIME: Micros = 200;
 const REQUEST_TIMEOUT: Micros = 5 * US_PER_SECOND;

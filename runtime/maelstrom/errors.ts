@@ -29,9 +29,8 @@ export class ErrorReply extends Error {
   /** @param isReadOnly true if the request cannot have an effect, whatever the code */
   constructor({ code, text }: Body, isReadOnly: boolean) {
     const [name] = Object.entries(ERROR_CODES).find(([, known]) => known === code) ?? [];
-    super(
-      `${name ?? `error ${typeof code === 'number' ? code : 'without a code'}`}${typeof text === 'string' ? `: ${text}` : ''}`,
-    );
+    const label = name ?? `error ${typeof code === 'number' ? code : 'without a code'}`;
+    super(typeof text === 'string' ? `${label}: ${text}` : label);
     this.definite = isReadOnly || (name !== undefined && name !== 'timeout' && name !== 'crash');
   }
 }

@@ -61,9 +61,8 @@ describe('workloads', () => {
   });
 
   it.each(['seq-kv', 'lww-kv'])('%s is linearizable with default choices', async (store) => {
-    const revise = (label: string, value: number): number => (label.includes('-kv.') ? 0 : value);
     const { choices } = (await runStore('lin-kv', store, {}, { choices: { record: true } })).result;
-    const overrides = new Map(Object.entries(choicesByKey(choices!)).map(([key, u]) => [key, revise(key, u)]));
+    const overrides = new Map(Object.entries(choicesByKey(choices!)).filter(([key]) => !key.includes('-kv.')));
     expect((await runStore('lin-kv', store)).verdict).toBe('violation');
     expect((await runStore('lin-kv', store, {}, { choices: { overrides, missing: 'dull' } })).verdict).toBe('ok');
   });

@@ -1,5 +1,5 @@
-// A node for all of Maelstrom's workloads, which keeps its whole state under one key. The arguments are the workload and
-// the store. With `lin-kv` the node is correct. A weaker service, or `local` for its own memory, is the planted fault.
+// A node for all of Maelstrom's workloads, which keeps its whole state under one key. The arguments are the workload
+// and the store. With `lin-kv` it is correct. A weaker service, or `local` for its own memory, is the planted fault.
 const [workload, store] = process.argv.slice(2);
 const waiting = new Map();
 const local = {};
@@ -73,6 +73,7 @@ require('node:readline')
   .on('line', async (line) => {
     const { src, body } = JSON.parse(line);
     if ('in_reply_to' in body) return waiting.get(body.in_reply_to)(body);
-    const fields = await (body.type in others ? others[body.type](body) : transact((state) => updates[body.type](state, body)));
+    const update = (state) => updates[body.type](state, body);
+    const fields = await (body.type in others ? others[body.type](body) : transact(update));
     send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields });
   });

@@ -58,7 +58,7 @@ export async function problemWith({ words, named }: ShownCommand): Promise<strin
     );
     return complaint;
   } catch (error) {
-    if (words.includes('--help') || (named && printed.includes('missing required argument'))) return null;
+    if (words.includes('--help') || (named && /missing required argument|required option/.test(printed))) return null;
     return printed.trim() || (error as Error).message;
   } finally {
     await pool.close();

@@ -1,3 +1,4 @@
+import { isBytes } from '../../engine/content/bytes.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import {
   formatDuration,
@@ -9,6 +10,7 @@ import {
   type Violation,
 } from '../../engine/index.js';
 import { formatFrame } from '../../engine/stack-frames.js';
+import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { withSettings } from '../../scenarios/index.js';
@@ -17,6 +19,9 @@ import type { LoadScenario } from '../loading/load.js';
 import { locateFrame } from '../loading/user-sources.js';
 import type { Job } from '../pool/jobs.js';
 import { withPoisonedGlobals } from './poison.js';
+
+/** The number of characters that are shown on each side of a difference. */
+const CONTEXT = 30;
 
 export async function executeVerify(
   job: Extract<Job, { kind: 'verify' }>,
@@ -60,7 +65,23 @@ function describeDifference(difference: Difference | null): string | null {
     return `${between}: the events are identical, but ${ends} = ${excerpt(state.left)} versus ${excerpt(state.right)}`;
   }
   if (event === null) return `${between}: the events are identical, but the digests differ (${digests.join(' and ')})`;
+  const hidden = show(left) === show(right) ? hiddenDifference(left?.body, right?.body) : undefined;
+  if (hidden !== undefined) return `${between} diverge at event ${event}, ${show(left)}: ${hidden}`;
   return `${between} diverge at event ${event}: ${show(left)} versus ${show(right)}`;
+}
+
+/** Describes a difference that the excerpts omit, such as one in the middle of a long packet. */
+function hiddenDifference(left: Plain, right: Plain): string | undefined {
+  const [change] = changesBetween(left, right);
+  if (change === undefined) return undefined;
+  const where = formatPath(['content', ...change.path]);
+  const values = [valueAt(left, change.path), change.to];
+  const [a, b] = values.map((value) => (isBytes(value) ? Buffer.from(value).toString('latin1') : value));
+  if (typeof a !== 'string' || typeof b !== 'string') return `${where} is ${excerpt(a)} versus ${excerpt(b)}`;
+  let offset = 0;
+  while (offset < a.length && a[offset] === b[offset]) offset++;
+  const around = (text: string): string => JSON.stringify(text.slice(Math.max(0, offset - CONTEXT), offset + CONTEXT));
+  return `${where} differs at offset ${offset}, ${around(a)} versus ${around(b)}`;
 }
 
 function show(event: TraceEvent | null): string {

@@ -48,7 +48,9 @@ describe('YAML and script blocks', () => {
   it.each(of('yaml').filter(isMapping))('%s is a model mapping', (place, text) => {
     expect(readMapping(text, place).actions.size).toBeGreaterThan(0);
   });
-  it.each(of('yaml').filter((block) => !isRepro(block) && !isMapping(block)))(
+  // readme.test.ts runs such a block, together with its programs.
+  const hasPrograms = ([, text]: readonly [string, string]): boolean => /^programs:/m.test(text);
+  it.each(of('yaml').filter((block) => !isRepro(block) && !isMapping(block) && !hasPrograms(block)))(
     '%s is a valid scenario or fragment',
     (place, text) => {
       const scenario = readYamlScenario(/^protocol:/m.test(text) ? text : around + text, place);

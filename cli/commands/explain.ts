@@ -54,7 +54,7 @@ async function explain(file: string, flags: ExplainFlags, context: CommandContex
   const { workers, html } = flags;
   if (html !== undefined) checkOutputs([html], [file]);
   const { explainWithRepro } = await import('../../node/campaign/explain.js');
-  const { explanation, repro } = await explainWithRepro(file, taskOptions(context, workers));
+  const { explanation, repro } = await explainWithRepro(file, taskOptions(context, workers), flags.full === true);
   if (html !== undefined) {
     const { explainPage } = await import('../../report/html/explain-page.js');
     writeAtomically(html, [explainPage(explanation, repro, (source) => hrefFrom(html, source))]);

@@ -30,17 +30,23 @@ export async function explain(file: string, options: TaskOptions = {}): Promise<
   return (await explainWithRepro(file, options)).explanation;
 }
 
-/** Like `explain`, but also returns the minimized repro that the explanation refers to. */
+/**
+ * Like `explain`, but also returns the minimized repro that the explanation refers to.
+ *
+ * @param isFull false to skip the search for a turning point in programs, where it takes minutes
+ */
 export function explainWithRepro(
   file: string,
   options: TaskOptions,
+  isFull = true,
 ): Promise<{ explanation: Explanation; repro: Repro }> {
   return runTask(options, {}, async (task) => {
     checkArgument('file', file, rules.string);
     const given = await readReproFile(file);
     const small = given.plan === undefined ? await shrinkOnWorkers(given, SHRINK_RUNS, task) : { repro: given };
     task.signal.throwIfAborted();
-    const explanation = small && (await explainRepro(file, small.repro, Infinity, task));
+    const turningEventsMax = !isFull && (await hasPrograms(given, task)) ? 0 : Infinity;
+    const explanation = small && (await explainRepro(file, small.repro, turningEventsMax, task));
     if (small === null || explanation === null) throw noFailure(file, 'explain');
     const sufficient = given.plan === undefined ? await sufficientFaults(given, task) : undefined;
     task.signal.throwIfAborted();
@@ -54,10 +60,13 @@ export function explainBriefly(file: string, options: TaskOptions): Promise<Expl
     const repro = await readReproFile(file);
     // A determinism failure means that the execution modes gave different results, so no single event explains it.
     if (repro.property === DETERMINISM) return null;
-    // Even a short run of programs is slow, because it starts their processes.
-    const hasPrograms = repro.file !== undefined && (await programFiles(repro.file, task.executor)).length > 0;
-    return explainRepro(file, repro, hasPrograms ? 0 : QUICK_EVENTS, task).catch(ignoreRunaway);
+    return explainRepro(file, repro, (await hasPrograms(repro, task)) ? 0 : QUICK_EVENTS, task).catch(ignoreRunaway);
   });
+}
+
+/** Even a short run of programs is slow, because it starts their processes. */
+async function hasPrograms({ file }: Repro, { executor }: Task): Promise<boolean> {
+  return file !== undefined && (await programFiles(file, executor)).length > 0;
 }
 
 /**

@@ -38,6 +38,30 @@ describe('the key steps of a failure of programs', () => {
     expect(steps.join('\n')).not.toMatch(/SYN|unrelated/);
   });
 
+  test('count identical messages, and omit the start of a node', async () => {
+    const files = {
+      'server.mjs': `import { createSocket } from 'node:dgram';
+        await new Promise((resolve) => setTimeout(resolve, 1));
+        let n = 0;
+        createSocket('udp4').bind(7).on('message', () => { if (++n === 3) throw new Error('too many'); });`,
+      'worker.js': `const socket = require('dgram').createSocket('udp4');
+        console.log('started');
+        for (const text of ['get', 'get', 'set']) socket.send(text, 7, 'server');`,
+    };
+    const scenario = scenarioOf(files, {
+      nodes: ['server', 'worker'],
+      network: { latency: '5ms' },
+      define: { programs: { server: 'server.mjs', worker: 'worker.js' } },
+    });
+    const repro = await failureOf(scenario);
+    const { keySteps = [], links } = await inMacrotask(() => chainOf(scenario, repro));
+    const text = keySteps.map(({ says }) => says).join('\n');
+    expect(text).toMatch(/get.* \(×2\)/);
+    expect(text).not.toContain('started');
+    // The loader's own code in a module with top-level await is not a position in the program.
+    expect(links.flatMap(({ source }) => source ?? []).filter(({ column }) => !column)).toEqual([]);
+  });
+
   test('show a crash with its scope, and the operations around it', async () => {
     const files = {
       'server.js': `let n = 0; require('http').createServer((q, r) => r.end(String(q.method === 'POST' ? ++n : n))).listen(80);`,

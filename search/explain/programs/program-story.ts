@@ -4,7 +4,7 @@ import type { Repro } from '../../repro/repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { collapseRepeats, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
-import { Narrator, type ChainLink } from '../narrator.js';
+import { linkOf, Narrator, type ChainLink } from '../narrator.js';
 import { codePositions } from './code-positions.js';
 import { isSocketPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
@@ -19,6 +19,9 @@ const CHAIN_MAX = 60;
 
 /** How much a link adds to a story. It is multiplied by the event's relevance. */
 const INTEREST = { effect: 1, unusualMessage: 1, ownCode: 0.8, payload: 0.6, other: 0.3 } as const;
+
+/** The labels of the commands with which Redis clients set up a connection, and of their replies. */
+const REDIS_HANDSHAKE = /^(HELLO|AUTH|CLIENT|INFO|SELECT)( reply)?$/;
 
 const FAULT_KINDS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
@@ -50,7 +53,7 @@ export function programStory(
     const [link, source] = [narrator.describe(id), positions.get(id)];
     return link === null ? [] : [{ ...link, ...(source && { source }) }];
   });
-  const links = collapseRepeats(mergeParallel(described));
+  const links = collapseRepeats(mergeParallel(countIdentical(described)));
   const score = (link: ChainLink): number => (relevance.get(link.event) ?? 0) * interestOf(link, trace);
   const rank = ({ event }: ChainLink): number =>
     relevance.get(event) ?? (trace.event(event).name === 'begin' ? FAULT_BEGIN : 0);
@@ -67,6 +70,24 @@ export function programStory(
     links,
     keySteps: [...faults, ...steps].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event),
   };
+}
+
+/**
+ * Replaces consecutive identical messages with one that has a count. `mergeParallel` would keep only one of them, but
+ * two `GET total` before the first `SET total` are the whole explanation of a lost update.
+ */
+function countIdentical(links: readonly ChainLink[]): ChainLink[] {
+  let count = 0;
+  return links.flatMap((link, i) => {
+    const { message } = link;
+    if (message === undefined) return link;
+    count++;
+    if (links[i + 1]?.says === link.says) return [];
+    const counted =
+      count === 1 ? link : linkOf({ ...link, message: { ...message, says: `${message.says} (×${count})` } });
+    count = 0;
+    return counted;
+  });
 }
 
 /** A property that is checked after the run reports only the time of the last mark in its counterexample. */
@@ -104,5 +125,5 @@ function interestOf({ event, message, did, source, says }: ChainLink, trace: Tra
   // The operation's result already says what its client received.
   if (/^c\d+$/.test(node!)) return INTEREST.other;
   if (source !== undefined) return INTEREST.ownCode;
-  return message.says === name ? INTEREST.other : INTEREST.payload;
+  return message.says === name || REDIS_HANDSHAKE.test(name!) ? INTEREST.other : INTEREST.payload;
 }

@@ -60,6 +60,8 @@ export interface NarratorOptions {
    * effect. All changes of exposed state are listed, because a program exposes only what matters.
    */
   readonly ownCode?: ReadonlySet<number>;
+  /** In a run of programs, the step in which the failure showed. It is described even if it only changed a counter. */
+  readonly failingStep?: number;
   /** The operations named in the violation, by the history `index` of their invocation. */
   readonly named?: ReadonlySet<number>;
 }
@@ -151,7 +153,9 @@ export class Narrator {
       const isAll = lost === null && (this.isDetailed(id) || this.options.ownCode !== undefined);
       this.changes.set(
         id,
-        isAll ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' }) : changesInWords(step),
+        isAll
+          ? allChangesInWords({ ...step, message, isTimer: kind === 'timer' && id !== this.options.failingStep })
+          : changesInWords(step),
       );
     }
   }

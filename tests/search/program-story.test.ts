@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { invariant } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/index.js';
 import { runScenario, type Scenario } from '../../scenarios/index.js';
 import { packetInWords } from '../../search/explain/programs/packet-in-words.js';
@@ -62,6 +63,18 @@ describe('the key steps of a failure of programs', () => {
     expect(links.flatMap(({ source }) => source ?? []).filter(({ column }) => !column)).toEqual([]);
   });
 
+  test('include the failing step, even if it is a timer that only increments a counter', async () => {
+    const atMostOne = invariant({
+      name: 'At Most One',
+      says: 'A node works once.',
+      memory: () => null,
+      afterStep: (_, { volatile }) => ((volatile as { works: number }).works > 1 ? 'worked twice' : null),
+    });
+    const main = 'let works = 0; setInterval(() => works++, 50); splitbrain.expose(() => ({ works }));';
+    const steps = await keySteps(scenarioOf({ 'main.js': main }, { define: { invariants: [atMostOne as never] } }));
+    expect(steps.at(-1)).toMatch(/^n1: setInterval fires.*; works = 2/);
+  });
+
   test('show a crash with its scope, and the operations around it', async () => {
     const files = {
       'server.js': `let n = 0; require('http').createServer((q, r) => r.end(String(q.method === 'POST' ? ++n : n))).listen(80);`,
@@ -101,6 +114,9 @@ describe('a packet in words', () => {
     ['SET', '*3\r\n$3\r\nset\r\n$1\r\nk\r\n$2\r\n-1\r\n', 'SET k -1'],
     ['GET reply', '$-1\r\n', 'GET reply nil'],
     ['vote', '{"type":"vote","term":2}', 'vote (term 2)'],
+    ['ws text', Uint8Array.of(0x81, 2, 0x68, 0x69), 'ws text hi'],
+    ['ws text', Uint8Array.of(0x81, 0x82, 1, 2, 3, 4, 0x69, 0x6b), 'ws text hi'],
+    ['ws text', Uint8Array.of(0x81, 3, 0x68), 'ws text (3 bytes)'],
     ['data', new Uint8Array(3), 'data (3 bytes)'],
   ])('%s', (label, data, words) => expect(packetInWords(label, { via: 'tcp', data })).toBe(words));
 

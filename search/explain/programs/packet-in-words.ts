@@ -22,7 +22,8 @@ export function segmentKey({ node, body }: TraceEvent): string | undefined {
 
 /** Formats a packet as its label and its payload, without headers and framing: `PUT /stock 4`. */
 export function packetInWords(label: string, packet: Plain): string {
-  const { data } = packet as Fields;
+  const { data: sent } = packet as Fields;
+  const data = sent instanceof Uint8Array && label.startsWith('ws ') ? (webSocketText(sent) ?? sent) : sent;
   if (typeof data !== 'string') return data instanceof Uint8Array ? `${label} (${data.length} bytes)` : label;
   const json = parsed(data);
   if (isRecord(json)) return inWords(label, json);
@@ -32,6 +33,18 @@ export function packetInWords(label: string, packet: Plain): string {
       ? redisWords(data, label)
       : data;
   return `${label} ${shorten(payload.replace(/\s+/g, ' ').trim(), PAYLOAD_MAX)}`.trimEnd();
+}
+
+/** Returns the payload of an uncompressed text frame (RFC 6455, section 5.2), if it is complete and printable ASCII. */
+function webSocketText(frame: Uint8Array): string | undefined {
+  const [first, second = 0] = frame;
+  const [isMasked, size] = [second >= 0x80, second & 0x7f];
+  if (first !== 0x81 || size === 127) return undefined;
+  const [length, keyAt] = size === 126 ? [frame[2]! * 256 + frame[3]!, 4] : [size, 2];
+  const start = isMasked ? keyAt + 4 : keyAt;
+  const unmasked = (byte: number, i: number): number => (isMasked ? byte ^ frame[keyAt + (i % 4)]! : byte);
+  const text = Array.from(frame.subarray(start), (byte, i) => String.fromCharCode(unmasked(byte, i))).join('');
+  return text.length === length && /^[\s -~]*$/.test(text) ? text : undefined;
 }
 
 function parsed(text: string): Plain {

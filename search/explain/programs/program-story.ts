@@ -48,7 +48,10 @@ export function programStory(
   );
   const isFault = (id: number): boolean => FAULT_KINDS.some((kind) => kind === trace.event(id).kind);
   const ids = events.map(({ id }) => id).filter((id) => events.length <= CHAIN_MAX || relevance.has(id) || isFault(id));
-  const narrator = new Narrator(trace, new Set(ids), { ownCode: new Set(positions.keys()) });
+  const narrator = new Narrator(trace, new Set(ids), {
+    ownCode: new Set([...positions.keys(), last]),
+    failingStep: last,
+  });
   const described = ids.flatMap((id) => {
     const [link, source] = [narrator.describe(id), positions.get(id)];
     return link === null ? [] : [{ ...link, ...(source && { source }) }];

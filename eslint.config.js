@@ -9,6 +9,7 @@ const root = path.dirname(fileURLToPath(import.meta.url));
 /** The modules that run inside a simulation and must be deterministic. */
 const sandbox = ['engine', 'protocols', 'checkers', 'scenarios', 'search'];
 const portable = [...sandbox, 'report', 'teaching'];
+const inNode = portable.toSpliced(portable.indexOf('scenarios'), 0, 'runtime');
 
 /**
  * The imports allowed in each module: other modules, modules whose types only may be imported, packages, and `node:*`.
@@ -32,12 +33,12 @@ export const mayImport = {
     packages: ['immer', 'preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals', 'sucrase', 'acorn'],
   },
   node: {
-    modules: [...portable, 'runtime'],
+    modules: inNode,
     packages: ['jiti', 'xz-decompress', '@resvg/resvg-js', 'yaml', 'zod'],
     node: true,
   },
-  cli: { modules: [...portable, 'runtime', 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
-  api: { modules: [...portable, 'runtime', 'node'], packages: ['fast-check', 'vitest'], node: true },
+  cli: { modules: [...inNode, 'node'], packages: ['commander', 'yaml', 'zod'], node: true },
+  api: { modules: [...inNode, 'node'], packages: ['fast-check', 'vitest'], node: true },
 };
 
 const message = {

@@ -32,7 +32,7 @@ function topLevelType(text: string): string | undefined {
     const [token, type] = match;
     if (type !== undefined && depth === 1) return type;
     if (token === '{' || token === '[') depth++;
-    else if ((token === '}' || token === ']') && --depth === 0) break;
+    else if ((token === '}' || token === ']') && (depth -= 1) === 0) break;
   }
   return undefined;
 }

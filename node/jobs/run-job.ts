@@ -246,7 +246,7 @@ export function reportOf(
     drawing: hasEvidence ? judgement.text({ colour: outputs.colour, columnsMax: outputs.columns }) : null,
     ...lines,
     ...written,
-    notes: [...(outputs.notes ?? []), ...harmlessBugNote(run), ...planNotes(run), ...notesOf(result)],
+    notes: [...(outputs.notes ?? []), ...harmlessBugNote(run), ...planNotes(run), ...idleNotes(run)],
   };
 }
 
@@ -366,4 +366,9 @@ function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceDa
     model: modelOf(scenario) ?? undefined,
     judgement: judgement ?? undefined,
   });
+}
+
+/** The fuzzer has to guess the triggers of programs, so it adds dozens of faults that never fire. They get no note. */
+function idleNotes({ scenario: { protocol, faults = [] }, result }: ScenarioRun): string[] {
+  return notesOf(result, protocol.programs === undefined ? Infinity : faults.length);
 }

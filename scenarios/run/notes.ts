@@ -4,15 +4,19 @@ import { formatDuration } from '../../engine/time.js';
 import { nearestName } from '../../checkers/values.js';
 import { labelsHint } from './program-notes.js';
 
-/** Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages. */
-export function notesOf(result: RunResult): string[] {
+/**
+ * Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages.
+ *
+ * @param faultCount limits the notes about faults to this many at the start of the plan
+ */
+export function notesOf(result: RunResult, faultCount = Infinity): string[] {
   const notes = result.unusedOverrides.map((key) => `the override ${key} was not used: the run never made that choice`);
   for (const { intervention, why } of result.unusedInterventions) {
     const { do: what, afterEvent, afterTime } = intervention;
     const place = afterEvent === undefined ? `at ${formatDuration(afterTime)}` : `after event ${afterEvent}`;
     notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
   }
-  for (const idle of result.idleFaults) notes.push(idleNote(idle, result));
+  for (const idle of result.idleFaults) if (idle.number < faultCount) notes.push(idleNote(idle, result));
   const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
   if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
   return notes;

@@ -1,5 +1,6 @@
 // Measures the speed and the memory use of simulated programs: `npm run bench:programs -- [steps] [express] [heap]`.
 import { setImmediate as nextMacrotask } from 'node:timers/promises';
+import { getHeapCodeStatistics } from 'node:v8';
 import { ms, Simulation, type RunResult, type SimulationConfig } from '../engine/index.js';
 import { raft } from '../protocols/raft/protocol.js';
 import { definePrograms, inMacrotask } from '../runtime/index.js';
@@ -46,9 +47,13 @@ async function steps(): Promise<Row[]> {
   const raftRate = await perCpuSecond('raft', busyRaft, ({ events }) => events);
   const goal = Math.min(PROGRAM_GOALS.stepsPerSecond, raftRate / 3);
   const rows: Row[] = [['built-in Raft', `${whole(raftRate)} events/s`, '']];
-  for (const TRANSPORT of ['udp', 'tcp', 'http', 'fetch']) {
+  for (const [TRANSPORT, durationMs] of Object.entries({ udp: 10_000, tcp: 10_000, http: 2_000, fetch: 2_000 })) {
     const protocol = definePrograms({ base, programs: 'programs/messages.cjs', env: { TRANSPORT } });
-    const rate = await perCpuSecond(TRANSPORT, { protocol, nodes: 5, until: ms(2_000) }, (one) => one.statistics.steps);
+    const rate = await perCpuSecond(
+      TRANSPORT,
+      { protocol, nodes: 5, until: ms(durationMs) },
+      (one) => one.statistics.steps,
+    );
     rows.push([`programs over ${TRANSPORT}`, `${whole(rate)} steps/s`, verdict(rate >= goal, `≥ ${whole(goal)}`)]);
   }
   return rows;
@@ -89,21 +94,27 @@ async function express(): Promise<Row[]> {
   ];
 }
 
-async function heapAfter(workload: Workload, count: number): Promise<number> {
+async function heapAfter(workload: Workload, count: number): Promise<{ totalBytes: number; codeBytes: number }> {
   for (let i = 0; i < count; i++) await run(workload);
   // Weak references and native wrappers are released only between macrotasks.
   for (let i = 0; i < 3; i++) await nextMacrotask().then(() => globalThis.gc!());
-  return process.memoryUsage().heapUsed;
+  const totalBytes = process.memoryUsage().heapUsed;
+  const { code_and_metadata_size: compiled, bytecode_and_metadata_size: bytecode } = getHeapCodeStatistics();
+  return { totalBytes, codeBytes: compiled + bytecode };
 }
 
 async function heap(): Promise<Row[]> {
   // The crash leaves open connections and unanswered requests behind.
   const workload: Workload = { ...expressService(1, 400), faults: [{ do: 'crash', whom: 'n1', at: ms(300) }] };
   const before = await heapAfter(workload, WARM_UP_RUNS);
-  const growth = (await heapAfter(workload, HEAP_RUNS)) - before;
+  const after = await heapAfter(workload, HEAP_RUNS);
+  const growth = after.totalBytes - before.totalBytes;
   const goal = PROGRAM_GOALS.heapGrowthBytesMax;
-  const subject = `heap growth in ${whole(HEAP_RUNS)} runs`;
-  return [[subject, `${(growth / 1e6).toFixed(2)} MB`, verdict(growth < goal, `< ${goal / 1e6}`)]];
+  const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(2)} MB`;
+  return [
+    [`heap growth in ${whole(HEAP_RUNS)} runs`, megabytes(growth), verdict(growth < goal, `< ${goal / 1e6}`)],
+    ['of which compiled code', megabytes(after.codeBytes - before.codeBytes), ''],
+  ];
 }
 
 const PARTS = new Map(Object.entries({ steps, express, heap }));

@@ -1,15 +1,18 @@
 // Runs each network stack, and compares its digest with the stored one. CI does this on every supported Node version.
 //
-//   node --import ./tools/register-typescript.js tests/runtime/stacks/check-digests.ts [--runs N] [--write]
+//   node --import ./tools/register-typescript.js tests/runtime/stacks/check-digests.ts [--runs N] [--write] [STACK…]
 
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { DIGESTS_FILE, stackRunner, STACKS, storedDigests } from './stacks.js';
 
-const { values } = parseArgs({ options: { runs: { type: 'string', default: '1' }, write: { type: 'boolean' } } });
-const expected = values.write ? {} : storedDigests();
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { runs: { type: 'string', default: '1' }, write: { type: 'boolean' } },
+});
+const expected = storedDigests();
 
-for (const stack of STACKS) {
+for (const stack of positionals.length > 0 ? positionals : STACKS) {
   const run = stackRunner(stack);
   const digests = new Set<string>();
   for (let i = 0; i < Number(values.runs); i++) {
@@ -20,7 +23,8 @@ for (const stack of STACKS) {
     digests.add(result.digest);
   }
   const found = [...digests].join(', ');
-  const isExpected = digests.size === 1 && found === (expected[stack] ??= found);
+  if (values.write) expected[stack] = found;
+  const isExpected = digests.size === 1 && found === expected[stack];
   console.log(
     `  Node ${process.version}: ${stack.padEnd(8)} ${found}${isExpected ? '' : `, expected ${expected[stack]}`}`,
   );

@@ -73,7 +73,7 @@ export function processModule(process: SimulatedProcess): NodeJS.Process {
   const fs = (): typeof Fs => builtIn(process, 'fs') as typeof Fs;
   return Object.assign(self, {
     chdir(directory: string): void {
-      const path = posix.resolve(self.cwd(), directory);
+      const path = posix.resolve(process.local(workingDirectory).path, directory);
       if (!fs().statSync(path).isDirectory())
         throw nodeError(Error, 'ENOTDIR', `ENOTDIR: not a directory, chdir '${path}'`);
       process.local(workingDirectory).path = path;

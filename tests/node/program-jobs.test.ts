@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { chainOf, verifyScenario } from '../../api/fuzz.js';
 import { expectHolds, expectHoldsAsync, expectNoFailure } from '../../api/testing.js';
 import { loadScenario } from '../../node/loading/load.js';
@@ -80,6 +80,18 @@ it('verify finds state that survives a run of programs', async () => {
   const scenario = defineScenario({ protocol, name: 'test', summary: 'A test.', nodes: 1, until: '1s' });
   const { difference } = await inMacrotask(() => verifyScenario(scenario, '1', () => expect.unreachable()));
   expect(difference).toMatchObject({ left: { name: 'run', body: 1 }, right: { name: 'run', body: 2 } });
+});
+
+it.each(['text', 'Buffer.from(text)'])('verify shows a difference in the middle of a long value: %s', async (value) => {
+  // Changes to a rarely patched class are not undone after a run.
+  onTestFinished(() => void Reflect.deleteProperty(WeakSet, 'runs'));
+  const main = `WeakSet.runs = (WeakSet.runs ?? 0) + 1;
+    const text = 'x'.repeat(500) + ' run ' + WeakSet.runs;
+    splitbrain.mark('sent', { data: ${value} });`;
+  const target = `${folderWith({ 'main.js': main, 'test.yaml': YAML })}/test.yaml`;
+  const runner = new InThreadRunner(new AbortController().signal, () => {});
+  const { difference } = await runner.run({ kind: 'verify', target, ...ONE }, {});
+  expect(difference).toMatch(/: content\.data differs at offset 505, "x+ run 1" versus "x+ run 2"$/);
 });
 
 describe('asynchronous functions', () => {

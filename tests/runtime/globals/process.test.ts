@@ -42,6 +42,16 @@ describe('the process object', () => {
     expect(await evaluate(body)).toEqual(['/data/sub/a', 'sub/a', 'file:///data/sub/a/', 'ENOENT']);
   });
 
+  test('changes its directory without calling cwd, which a package may have wrapped in a cache', async () => {
+    const body = `
+      const { cwd } = process;
+      let cached;
+      process.cwd = () => (cached ??= cwd());
+      process.chdir('/tmp');
+      return process.cwd();`;
+    expect(await evaluate(body)).toBe('/tmp');
+  });
+
   test('measures simulated time', async () => {
     const body = `
       const [pair, big] = [process.hrtime(), process.hrtime.bigint()];

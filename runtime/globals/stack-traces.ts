@@ -15,8 +15,17 @@ export function stackTracePatches(): Patch[] {
   if (typeof Error.prepareStackTrace !== 'function') return [];
   return [
     patchValue(Error, 'stackTraceLimit', () => COLLECTED_MAX),
-    patchFunction(Error, 'prepareStackTrace', ({ original }, error: unknown, sites: readonly NodeJS.CallSite[]) =>
-      original(error, sites.filter((site) => programFileOf(site) !== undefined).slice(0, FRAMES_MAX)),
-    ),
+    patchFunction(Error, 'prepareStackTrace', ({ original }, error: unknown, sites: readonly NodeJS.CallSite[]) => {
+      const shown = sites.filter((site) => programFileOf(site) !== undefined).slice(0, FRAMES_MAX);
+      return [original(error, []), ...shown.map(describe)].join('\n    at ');
+    }),
   ];
+}
+
+/** V8's own text varies: a frame that Node 22 calls `Function.handle` is `router.handle` in Node 24. */
+function describe(site: NodeJS.CallSite): string {
+  const prefix = site.isAsync() ? 'async ' : site.isConstructor() ? 'new ' : '';
+  const position = `${site.getFileName()}:${site.getLineNumber()}:${site.getColumnNumber()}`;
+  const name = site.getFunctionName();
+  return prefix + (name ? `${name} (${position})` : position);
 }

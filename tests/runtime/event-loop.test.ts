@@ -82,9 +82,7 @@ describe('failures of a program', () => {
     });
     const run = (trace: 'events' | 'states') => inMacrotask(() => runScenario(scenario, { seed: '1', trace }).result);
     const [direct, recorded] = [await run('events'), await run('states')];
-    expect([...direct.trace!.events(['mark'])][0]!.body).toMatch(
-      /^Error: x\n {4}at Timeout.late \(.*main\.js:1:\d+\)$/,
-    );
+    expect([...direct.trace!.events(['mark'])][0]!.body).toMatch(/^Error: x\n {4}at late \(.*main\.js:1:\d+\)$/);
     expect(recorded.digest).toBe(direct.digest);
   });
 

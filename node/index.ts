@@ -6,9 +6,9 @@ export { shrink, type ShrinkOptions, type ShrinkResult } from './campaign/shrink
 export { explain } from './campaign/explain.js';
 export { runStudy, type StudyOptions, type StudyResult } from './study/run-study.js';
 export { grade, type GradeOptions, type GradeResult } from './grade/grade.js';
-export { maelstromScenario } from './maelstrom/scenario.js';
+export { maelstromScenario } from './maelstrom/maelstrom-scenario.js';
 export type { MaelstromOptions } from './maelstrom/options.js';
-export type { MaelstromWorkload } from '../runtime/maelstrom/clients.js';
+export type { MaelstromWorkload } from '../runtime/maelstrom/workload-name.js';
 export type { MaelstromTopology } from '../runtime/maelstrom/topology.js';
 export type { Progress, TaskOptions } from './task.js';
 

@@ -34,6 +34,7 @@ export class Host {
   /** The devices that have been used so far, in order of first use. */
   readonly devices: Device[] = [];
   private readonly byClass = new Map<DeviceClass, Device>();
+  private readonly resolved = new Map<string, Host>();
 
   constructor(
     readonly machine: Machine,
@@ -56,6 +57,12 @@ export class Host {
 
   /** Finds a host by its name or address. A loopback name or address refers to this host. */
   resolve(name: string): Host | undefined {
+    let host = this.resolved.get(name);
+    if (host === undefined && (host = this.find(name)) !== undefined) this.resolved.set(name, host);
+    return host;
+  }
+
+  private find(name: string): Host | undefined {
     const { cluster } = this;
     const machine = cluster.machine(name);
     if (machine !== undefined) return this.hostOf(machine);

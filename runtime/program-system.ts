@@ -20,7 +20,7 @@ import { createCodeTracker } from './process/code-tracker.js';
 import { exposedState, exposers } from './process/hooks.js';
 import { SimulatedProcess, type ProcessEnd } from './process/simulated-process.js';
 import type { ProgramTable } from './program-table.js';
-import type { BuiltInProgram } from './program.js';
+import type { StartableProgram } from './startable-program.js';
 import type { ProgramsShape } from './programs-definition.js';
 
 type AnyNode = Node<ProgramsShape>;
@@ -153,7 +153,7 @@ export class ProgramSystem implements OperatingSystem {
     return this.hostOf(node).device(FileSystem).damage(how, file);
   }
 
-  private spawn(machine: Machine, program: BuiltInProgram): SimulatedProcess {
+  private spawn(machine: Machine, program: StartableProgram): SimulatedProcess {
     const host = this.hostOf(machine);
     host.isPowered = true;
     host.starts++;
@@ -200,7 +200,7 @@ export class ProgramSystem implements OperatingSystem {
 }
 
 /** Starts a program. An exception at its top level is an uncaught exception, whether or not it follows an `await`. */
-function load(process: SimulatedProcess, program: BuiltInProgram): Promise<unknown> {
+function load(process: SimulatedProcess, program: StartableProgram): Promise<unknown> {
   const loading = new Promise((resolve) => resolve(program.start(process)));
   loading.catch((error: unknown) => process.uncaught(error));
   return loading;

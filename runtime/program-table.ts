@@ -7,7 +7,8 @@ import { US_PER_MS, type Micros } from '../engine/time.js';
 import { forgetFiles } from './loader/file-cache.js';
 import { runMain } from './loader/module-loader.js';
 import { shownPath } from './process/call-site.js';
-import type { BuiltInProgram } from './program.js';
+import type { Program } from './program.js';
+import type { StartableProgram } from './startable-program.js';
 import type { ProgramsDefinition } from './programs-definition.js';
 
 const RESTART_DELAY_MS = 100;
@@ -17,7 +18,7 @@ type Rule = readonly [expected: string, test: (value: unknown) => boolean];
 const isString = (value: unknown): value is string => typeof value === 'string';
 const isRecord = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-const isBuiltIn = (value: unknown): value is BuiltInProgram =>
+const isBuiltIn = (value: unknown): value is StartableProgram =>
   isRecord(value) && 'start' in value && typeof value.start === 'function';
 const isProgram = (value: unknown): boolean => isString(value) || isBuiltIn(value);
 const oneOf = (...values: unknown[]): Rule => [values.join(' or '), (value) => values.includes(value)];
@@ -49,10 +50,10 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
 export class ProgramTable {
   /** The absolute paths of the programs that are files. */
   readonly files: string[] = [];
-  readonly client: BuiltInProgram | undefined;
+  readonly client: StartableProgram | undefined;
   /** The time until a failed process is restarted, or null if a failure is a violation. */
   readonly restartDelay: Micros | null;
-  private readonly byPattern: readonly (readonly [pattern: string, BuiltInProgram])[];
+  private readonly byPattern: readonly (readonly [pattern: string, StartableProgram])[];
 
   constructor(private readonly definition: ProgramsDefinition) {
     checkFields(definition);
@@ -64,12 +65,12 @@ export class ProgramTable {
     this.restartDelay = onFailure === 'restart' ? Math.ceil(restartDelayMs * US_PER_MS) : null;
   }
 
-  get all(): BuiltInProgram[] {
+  get all(): StartableProgram[] {
     return [...this.byPattern.map(([, program]) => program), ...(this.client ? [this.client] : [])];
   }
 
   /** @throws UsageError if no entry matches the node */
-  programOf(node: string): BuiltInProgram {
+  programOf(node: string): StartableProgram {
     const matches = (pattern: string): boolean =>
       pattern === node || (pattern.endsWith('*') && node.startsWith(pattern.slice(0, -1)));
     const found = this.byPattern.find(([pattern]) => matches(pattern));
@@ -82,10 +83,14 @@ export class ProgramTable {
     );
   }
 
-  private startable(program: string | BuiltInProgram): BuiltInProgram {
-    if (!isString(program)) return program;
+  private startable(program: Program): StartableProgram {
+    if (!isString(program)) return program as StartableProgram;
     const base = String(this.definition.base ?? './scenario');
-    const path = resolve(base.startsWith('file:') ? fileURLToPath(base) : base, '..', program);
+    const path = resolve(
+      base.startsWith('file:') ? fileURLToPath(base) : base,
+      base.endsWith('/') ? '' : '..',
+      program,
+    );
     if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
       const hint =
         this.definition.base === undefined

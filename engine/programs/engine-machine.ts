@@ -7,7 +7,7 @@ import type { Lifecycle } from '../nodes/lifecycle.js';
 import type { NodeTimers } from '../nodes/node-timers.js';
 import { mergedOptions } from '../protocol/merged-options.js';
 import type { Plain } from '../protocol/shape.js';
-import { DEFAULT_CHOICE } from '../random/choices.js';
+import { DEFAULT_CHOICE, type Stream } from '../random/choices.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import type { Machine, Packet } from './operating-system.js';
@@ -34,6 +34,7 @@ export class EngineMachine implements Machine {
   private readonly kernel: Kernel;
   /** Clients have no slots in the timer table. Each running timer maps to the callback that will fire it. */
   private readonly clientTimers = new Map<string, unknown>();
+  private readonly streams = new Map<string, Stream>();
 
   constructor(
     private readonly context: MachineContext,
@@ -61,7 +62,10 @@ export class EngineMachine implements Machine {
 
   draw(label: string): number {
     const { choices } = this.kernel;
-    return choices.draw(choices.sharedStream(label, this.name, DEFAULT_CHOICE.first));
+    let stream = this.streams.get(label);
+    if (stream === undefined)
+      this.streams.set(label, (stream = choices.stream(label, this.name, DEFAULT_CHOICE.first)));
+    return choices.draw(stream);
   }
 
   send(to: Machine, packet: Packet): void {

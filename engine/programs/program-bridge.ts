@@ -135,8 +135,9 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
     const { nodes, clientNames } = kernel;
     const { protocol, disk } = kernel.config;
     const indexOf = (name: string): number => {
-      const client = clientNames.indexOf(name);
-      return client < 0 ? nodes.index(name) : nodes.count + client;
+      const node = nodes.index(name);
+      const client = node < 0 ? clientNames.indexOf(name) : -1;
+      return client < 0 ? node : nodes.count + client;
     };
     return {
       nodes: nodes.ids,

@@ -9,7 +9,7 @@ import type { MaelstromTest } from './maelstrom-test.js';
 import { settingsOf } from './options.js';
 import { maelstromReport } from './report.js';
 import { writeScenarioFile } from './scenario-file.js';
-import { maelstromScenario } from './scenario.js';
+import { maelstromScenario } from './maelstrom-scenario.js';
 import { traceLogger } from './trace-log.js';
 
 /** Simulates a test of a JavaScript or TypeScript node, writes the requested files, and returns the report. */

@@ -1,7 +1,7 @@
 import { isolationLevels, impliesLevel, type IsolationLevel } from '../../checkers/transactions/levels.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import { UsageError } from '../../engine/errors.js';
-import type { MaelstromWorkload } from '../../runtime/maelstrom/clients.js';
+import type { MaelstromWorkload } from '../../runtime/maelstrom/workload-name.js';
 import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
 import { topologyNames, type MaelstromTopology } from '../../runtime/maelstrom/topology.js';
 import { nearest } from '../../scenarios/nearest.js';

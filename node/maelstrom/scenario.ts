@@ -1,14 +1,11 @@
-import { UsageError, type Distribution, type Fault, type Micros, type PartitionShape } from '../../engine/index.js';
+import type { Distribution, Fault, Micros, PartitionShape } from '../../engine/index.js';
 import type { RequestSpec, ScriptedOperation } from '../../engine/config.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
 import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
 import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
-import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
-import { shown } from '../files/files.js';
-import { nodeProgram } from './node-program.js';
-import { settingsOf, type MaelstromOptions, type MaelstromSettings } from './options.js';
+import type { MaelstromSettings } from './options.js';
 import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
 
 /**
@@ -18,20 +15,6 @@ import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
 const TRANSIT_TIME: Micros = 200;
 const REQUEST_TIMEOUT: Micros = 5 * US_PER_SECOND;
 const SCRIPT_INTERVAL: Micros = 100 * US_PER_MS;
-
-/**
- * Makes a scenario that tests a JavaScript or TypeScript node written for Maelstrom. The scenario works with `run`,
- * `fuzz`, `shrink`, `explain`, `replay` and the test runners. Fuzzing adds partitions to it.
- *
- * @throws UsageError if an option is invalid, or if `bin` is missing or in another language
- */
-export function maelstromScenario(options: MaelstromOptions): Scenario {
-  const settings = settingsOf(options);
-  const { file, args, isScript } = nodeProgram(options);
-  if (isScript) return scenarioWith(settings, simulatedNode(file, args));
-  const message = `cannot simulate ${shown(file)}: it is not JavaScript or TypeScript`;
-  throw new UsageError('programs', message, 'to run it in real time, use: splitbrain maelstrom');
-}
 
 /** Makes the scenario of a test, for either kind of node. */
 export function scenarioWith(settings: MaelstromSettings, launcher: NodeLauncher): Scenario {

@@ -1,22 +1,11 @@
 import { plainEquals } from '../../engine/content/plain.js';
 import type { Plain } from '../../engine/protocol/shape.js';
-import type { BuiltInProgram, ClientContext } from '../program.js';
+import type { ClientContext } from '../program.js';
+import type { StartableProgram } from '../startable-program.js';
 import { kafkaClient } from './kafka-client.js';
 import { MAELSTROM_DEVICES, type Body } from './port.js';
 import { isListOrNull, Requester, type ResultField } from './requester.js';
-
-/** The name of one of Maelstrom's workloads. */
-export type MaelstromWorkload =
-  | 'echo'
-  | 'unique-ids'
-  | 'broadcast'
-  | 'g-set'
-  | 'g-counter'
-  | 'pn-counter'
-  | 'lin-kv'
-  | 'txn-list-append'
-  | 'txn-rw-register'
-  | 'kafka';
+import type { MaelstromWorkload } from './workload-name.js';
 
 /** Returns a function for each request of a workload. */
 type Client = (requester: Requester) => object;
@@ -101,7 +90,7 @@ function clientOf(workload: MaelstromWorkload): Client {
 }
 
 /** Returns the program that turns a workload's operations into Maelstrom's requests. */
-export function clientProgram(workload: MaelstromWorkload): BuiltInProgram {
+export function clientProgram(workload: MaelstromWorkload): StartableProgram {
   const client = clientOf(workload);
   return {
     name: `the ${workload} client`,

@@ -1,11 +1,13 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { definePrograms } from '../define-programs.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { clientProgram, type MaelstromWorkload } from './clients.js';
+import type { StartableProgram } from '../startable-program.js';
+import { clientProgram } from './clients.js';
 import { MAELSTROM_DEVICES, type Body } from './port.js';
 import { SERVICE_NAMES, servicePrograms } from './services.js';
 import { topologyOf, type MaelstromTopology } from './topology.js';
 import { workloadVariables, type RequestLimits } from './variables.js';
+import type { MaelstromWorkload } from './workload-name.js';
 
 /** A way to run the node under test. */
 export interface NodeLauncher {
@@ -35,9 +37,10 @@ export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLaunche
       ...(workload === 'broadcast' ? [{ type: 'topology', topology: topologyOf(topology, nodes) }] : []),
     ]);
   };
+  const node: StartableProgram = { name: launcher.name, start, devices: MAELSTROM_DEVICES };
   const protocol = definePrograms({
     name: 'maelstrom',
-    programs: { ...servicePrograms(), '*': { name: launcher.name, start, devices: MAELSTROM_DEVICES } },
+    programs: { ...servicePrograms(), '*': node },
     client: clientProgram(workload),
     // Partitions are the only faults that Maelstrom injects, so its nodes are not written to survive others.
     faultModel: { families: ['partition'], duplicates: false, disk: false, permanent: false },

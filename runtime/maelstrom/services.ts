@@ -2,7 +2,7 @@ import { plainEquals } from '../../engine/content/plain.js';
 import type { Machine } from '../../engine/programs/operating-system.js';
 import type { Plain } from '../../engine/protocol/shape.js';
 import { toInteger } from '../../engine/random/choices.js';
-import type { BuiltInProgram } from '../program.js';
+import type { StartableProgram } from '../startable-program.js';
 import { errorBody } from './errors.js';
 import { stringifyExactly } from './exact-json.js';
 import { MAELSTROM_DEVICES, Port, type Body } from './port.js';
@@ -107,8 +107,8 @@ const SERVICES: Readonly<Record<string, (machine: Machine) => Service>> = {
 };
 export const SERVICE_NAMES: readonly string[] = Object.keys(SERVICES);
 
-function serviceProgram(name: string, create: (machine: Machine) => Service): BuiltInProgram {
-  const start: BuiltInProgram['start'] = ({ host }) => {
+function serviceProgram(name: string, create: (machine: Machine) => Service): StartableProgram {
+  const start: StartableProgram['start'] = ({ host }) => {
     const answer = create(host.machine);
     const port = host.device(Port);
     port.onMessage = ({ src, body }) => {
@@ -121,6 +121,6 @@ function serviceProgram(name: string, create: (machine: Machine) => Service): Bu
 }
 
 /** Maelstrom's services, by node name. */
-export function servicePrograms(): Record<string, BuiltInProgram> {
+export function servicePrograms(): Record<string, StartableProgram> {
   return Object.fromEntries(SERVICE_NAMES.map((name) => [name, serviceProgram(name, SERVICES[name]!)]));
 }

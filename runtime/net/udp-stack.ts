@@ -71,11 +71,11 @@ export class UdpStack implements Device {
   /** Sends from a bound socket. A datagram for an address that no host has is lost. */
   send(socket: UdpSocket, bytes: Buffer, { address, port }: SocketAddress): void {
     const { host } = this;
-    const header = { type: labelDatagram(bytes), via: 'udp', sourcePort: socket.binding!.port, port } as const;
+    const [type, sourcePort] = [labelDatagram(bytes), socket.binding!.port];
     const data = toPayload(bytes);
     if (!isGroup(address)) {
       const to = host.resolve(address);
-      if (to !== undefined) this.route({ ...header, data }, to, address);
+      if (to !== undefined) this.route({ type, via: 'udp', sourcePort, port, data }, to, address);
       return;
     }
     for (let index = 0, machine; (machine = host.cluster.machine(index)) !== undefined; index++) {
@@ -83,7 +83,7 @@ export class UdpStack implements Device {
       if (to === host && isMulticast(address) && !socket.isLooping) continue;
       // A scenario may have many clients, which would fill its trace with datagrams that they ignore.
       const isIgnored = (machine.isClient || to === host) && to.device(UdpStack).receivers(address, port).length === 0;
-      if (!isIgnored) this.route({ ...header, group: address, data }, to, address);
+      if (!isIgnored) this.route({ type, via: 'udp', sourcePort, port, group: address, data }, to, address);
     }
   }
 

@@ -8,6 +8,7 @@ import { builtIn } from '../modules/built-ins.js';
 import { programHooks } from '../process/hooks.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { BuiltInProgram } from '../program.js';
+import type { StartableProgram } from '../startable-program.js';
 import { allCommands } from './commands/all-commands.js';
 import type { Settings } from './config.js';
 import type { AppendOnlyFile, Environment, Link, Receiver } from './environment.js';
@@ -67,7 +68,8 @@ export function redis(options: RedisOptions = {}): BuiltInProgram {
     replicaOf: replicaOf === undefined ? undefined : addressOf(replicaOf),
     appendFsync: persistence === 'none' ? undefined : persistence,
   };
-  return { name: 'redis', start: (process) => start(process, settings) };
+  const program: StartableProgram = { name: 'redis', start: (process) => start(process, settings) };
+  return program;
 }
 
 function addressOf(text: string): { host: string; port: number } {

@@ -1,0 +1,21 @@
+import { UsageError } from '../../engine/index.js';
+import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
+import type { Scenario } from '../../scenarios/index.js';
+import { shown } from '../files/files.js';
+import { nodeProgram } from './node-program.js';
+import { settingsOf, type MaelstromOptions } from './options.js';
+import { scenarioWith } from './scenario.js';
+
+/**
+ * Makes a scenario that tests a JavaScript or TypeScript node written for Maelstrom. The scenario works with `run`,
+ * `fuzz`, `shrink`, `explain`, `replay` and the test runners. Fuzzing adds partitions to it.
+ *
+ * @throws UsageError if an option is invalid, or if `bin` is missing or in another language
+ */
+export function maelstromScenario(options: MaelstromOptions): Scenario {
+  const settings = settingsOf(options);
+  const { file, args, isScript } = nodeProgram(options);
+  if (isScript) return scenarioWith(settings, simulatedNode(file, args));
+  const message = `cannot simulate ${shown(file)}: it is not JavaScript or TypeScript`;
+  throw new UsageError('programs', message, 'to run it in real time, use: splitbrain maelstrom');
+}

@@ -88,7 +88,9 @@ function drawRule(frame: PlanFrame, victim: string): Rule {
  */
 function drawTrigger({ random, types, scenario: { protocol, clients } }: PlanFrame): Trigger | null {
   const { marks = [ANY_MARK] } = protocol;
-  const requests = (clients?.operations ?? []).flatMap((first) => [first, ...(first.then ?? [])]);
+  // The clients of programs send ordinary packets, and no requests.
+  const operations = protocol.programs === undefined ? (clients?.operations ?? []) : [];
+  const requests = operations.flatMap((first) => [first, ...(first.then ?? [])]);
   const ifAny = (list: readonly unknown[], weight: number): number => (list.length > 0 ? weight : 0);
   return random.weighted<() => Trigger | null>([
     [2.5, () => null],

@@ -149,9 +149,10 @@ function checkStates<State, Name extends string>(
   return checkWithinBudget(name, options, (meter) => meter.take(states.length) ?? check(meter));
 }
 
-/** True if the state overlaps the interval [from, until]. */
+/** True if the state overlaps the interval [from, until]. A state that lasts no time, such as a mark, is a point. */
 function isDuring<State>({ states, end }: ObservedTrace<State>, at: number, from: Micros, until: Micros): boolean {
-  return states[at]!.time <= until && (states[at + 1]?.time ?? end + 1) > from;
+  const { time } = states[at]!;
+  return time <= until && (time >= from || (states[at + 1]?.time ?? end + 1) > from);
 }
 
 function late<Name extends string>(

@@ -257,6 +257,10 @@ describe('temporal properties agree with their definitions at every instant', ()
     expect(Object.keys(tally)).toHaveLength(11);
     expect(Math.min(...Object.values(tally))).toBeGreaterThan(100);
   });
+  test('eventually sees a state that lasts no time at the start of its window', () => {
+    const states = [true, false].map((holds) => ({ time: 0, state: { p: holds, q: false } }));
+    expect(eventually({ states, end: 10 }, p, { within: 5 }).verdict).toBe('ok');
+  });
   test('messages include the times', () => {
     const down = { states: [{ time: 0, state: { p: false, q: false } }], end: 3_000_000 };
     expect(eventually(down, p, { from: 1_000_000, within: 1_000_000 }).says).toBe(

@@ -75,6 +75,32 @@ describe('the key steps of a failure of programs', () => {
     expect(steps.at(-1)).toMatch(/^n1: setInterval fires.*; works = 2/);
   });
 
+  test('show the datagram that a partition dropped after an operation', async () => {
+    const files = {
+      'server.js': `let n = 0;
+        const socket = require('dgram').createSocket('udp4', () => n++).bind(1);
+        require('http').createServer((q, r) => {
+          if (q.method === 'POST') socket.send('{"type":"copy"}', 1, 'n2');
+          r.end(String(n));
+        }).listen(80);`,
+      'client.js': `export const add = () => fetch('http://n1', { method: 'POST' }).then(() => {});
+        export const read = () => fetch('http://n2').then((response) => response.json());`,
+    };
+    const steps = await keySteps(
+      scenarioOf(files, {
+        nodes: 2,
+        define: { client: 'client.js' },
+        script: [
+          { at: 0, client: 'c1', request: 'add', args: { value: 1 } },
+          { at: '1s', client: 'c1', request: 'read' },
+        ],
+        faults: [{ do: 'partition', shape: { groups: ['n1', 'n2'] }, at: 0, for: '500ms' }],
+        check: { model: 'counter', consistency: 'linearizable' },
+      }),
+    );
+    expect(steps).toContain('n1 → n2  copy, lost');
+  });
+
   test('show a crash with its scope, and the operations around it', async () => {
     const files = {
       'server.js': `let n = 0; require('http').createServer((q, r) => r.end(String(q.method === 'POST' ? ++n : n))).listen(80);`,

@@ -14,9 +14,13 @@ export function isSocketPacket(content: Plain): boolean {
   return isRecord(content) && (content['via'] === 'tcp' || content['via'] === 'udp');
 }
 
+export function isTcpPacket(content: Plain): boolean {
+  return isRecord(content) && content['via'] === 'tcp';
+}
+
 /** Identifies the TCP segment of a `send` event across its retransmissions. Returns undefined for other messages. */
 export function segmentKey({ node, body }: TraceEvent): string | undefined {
-  const { connection, seq } = isSocketPacket(body) ? (body as Fields) : ({} as Fields);
+  const { connection, seq } = isTcpPacket(body) ? (body as Fields) : ({} as Fields);
   return typeof connection === 'string' && typeof seq === 'number' ? `${node} ${connection} ${seq}` : undefined;
 }
 

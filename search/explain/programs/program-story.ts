@@ -6,7 +6,7 @@ import { collapseRepeats, mergeParallel } from '../fewer-links.js';
 import { failingStep } from '../last-causes.js';
 import { linkOf, Narrator, type ChainLink } from '../narrator.js';
 import { codePositions } from './code-positions.js';
-import { isSocketPacket } from './packet-in-words.js';
+import { isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
 
 const KEY_STEPS_MAX = 12;
@@ -104,7 +104,7 @@ function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): 
   if (kind === 'fault') return !isCrashFault(event);
   if (kind !== 'deliver' && kind !== 'drop') return true;
   const sent = trace.event(cause);
-  if (kind === 'drop') return why === 'lost';
+  if (kind === 'drop') return why === 'lost' || !isTcpPacket(sent.body);
   return (
     !isSocketPacket(sent.body) ||
     'data' in (sent.body as object) ||

@@ -2,6 +2,7 @@ import type { TraceEvent, TraceLog } from '../../../engine/index.js';
 import type { ScenarioRun } from '../../../scenarios/index.js';
 import { nodesOf } from '../../../scenarios/schema/scenario.js';
 import { evidenceOf } from '../data-flow/symptoms.js';
+import { isTcpPacket } from './packet-in-words.js';
 
 /** The relevance of a symptom, relative to the event in which the failure showed. */
 const WEIGHT = { operation: 0.95, namedNode: 0.95, crash: 0.9, change: 0.85, neighbour: 0.7 } as const;
@@ -72,10 +73,10 @@ function latestOfNamedNodes({ scenario, violations, result }: ScenarioRun, steps
     scenario.properties?.some(({ name, property }) => (name ?? property) === violations[0]!.property) === true;
   const checked = [...result.trace!.events(['mark'])].filter(({ name }) => properties.includes(JSON.stringify(name)));
   const marking = new Set(checked.map(({ cause }) => cause));
-  const isTelling = ({ id, changes = [] }: TraceEvent): boolean => (isProperty ? marking.has(id) : changes.length > 0);
+  const isSymptom = ({ id, changes = [] }: TraceEvent): boolean => (isProperty ? marking.has(id) : changes.length > 0);
   return nodesOf(scenario)
     .filter((node) => words.has(node))
-    .flatMap((node) => steps.findLast((step) => step.node === node && isTelling(step)) ?? []);
+    .flatMap((node) => steps.findLast((step) => step.node === node && isSymptom(step)) ?? []);
 }
 
 /** Returns the completions of the operations in a checker's evidence, or of the first one that made no progress. */
@@ -94,7 +95,9 @@ function operationEvents(run: ScenarioRun, last: number): number[] {
   return involved
     .slice(-OPERATIONS_MAX)
     .flatMap(({ invoke, end }) =>
-      end?.kind === 'ok' ? [end.id] : [lastEffect(result.trace!, invoke.id), end?.id ?? invoke.id],
+      end?.kind === 'ok'
+        ? [...lostDatagrams(result.trace!, invoke.id), end.id]
+        : [lastEffect(result.trace!, invoke.id), end?.id ?? invoke.id],
     );
 }
 
@@ -116,14 +119,23 @@ function operationsOf(trace: TraceLog, last: number): Operation[] {
   return all;
 }
 
-/** Follows an unanswered operation's messages forwards, and returns the last delivery or loss that it caused. */
-function lastEffect(trace: TraceLog, invoke: number): number {
+/** Follows an operation's messages forwards, and returns the deliveries and losses that it caused. */
+function effectsOf(trace: TraceLog, invoke: number): TraceEvent[] {
   const caused = new Set([invoke]);
-  let latest = invoke;
-  for (const { id, kind, cause } of trace.events(['send', 'deliver', 'drop'])) {
-    if (!caused.has(cause)) continue;
-    caused.add(id);
-    if (kind !== 'send') latest = id;
-  }
-  return latest;
+  return [...trace.events(['send', 'deliver', 'drop'])].filter(
+    ({ id, kind, cause }) => caused.has(cause) && caused.add(id) && kind !== 'send',
+  );
+}
+
+/** Returns the event at which an unanswered operation got stuck. */
+function lastEffect(trace: TraceLog, invoke: number): number {
+  return effectsOf(trace, invoke).at(-1)?.id ?? invoke;
+}
+
+/** Returns the first messages of an operation that were lost for good, which those of TCP are not. */
+function lostDatagrams(trace: TraceLog, invoke: number): number[] {
+  const lost = effectsOf(trace, invoke).filter(
+    ({ kind, cause }) => kind === 'drop' && !isTcpPacket(trace.event(cause).body),
+  );
+  return lost.slice(0, NEIGHBOURS_MAX).map(({ id }) => id);
 }

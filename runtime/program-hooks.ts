@@ -14,7 +14,5 @@ export interface ProgramHooks {
 }
 
 declare global {
-  // A global can be declared only with `var`.
-  // eslint-disable-next-line no-var
   var splitbrain: ProgramHooks | undefined;
 }

@@ -35,9 +35,11 @@ export class LoadFailure extends Error {
    */
   toError(process: SimulatedProcess, importer: Position): Error {
     const { code, hint, position } = this.details;
-    const error = code === 'SyntaxError' ? new SyntaxError(this.message) : Object.assign(new Error(this.message), { code });
+    const error =
+      code === 'SyntaxError' ? new SyntaxError(this.message) : Object.assign(new Error(this.message), { code });
     process.abortIfUncaught(error, () => {
-      const frame = importer.line === undefined ? framesOf(error).find(({ file }) => file === importer.file) : undefined;
+      const frame =
+        importer.line === undefined ? framesOf(error).find(({ file }) => file === importer.file) : undefined;
       const { file, line, column } = position ?? frame ?? importer;
       const where = [shownPath(file), line, column].filter((part) => part !== undefined).join(':');
       const what = code === 'SyntaxError' ? `syntax error: ${this.message}` : this.message;

@@ -41,7 +41,9 @@ export class ModuleApi {
 
   constructor(private readonly loader: CommonJsLoader) {
     this.Module = moduleClass(loader);
-    const handlers = Object.fromEntries(['.js', '.json', '.node'].map((name) => [name, this.refuser('require.extensions')]));
+    const handlers = Object.fromEntries(
+      ['.js', '.json', '.node'].map((name) => [name, this.refuser('require.extensions')]),
+    );
     this.extensions = new Proxy(handlers, { set: this.refuser('require.extensions') });
   }
 
@@ -62,8 +64,10 @@ export class ModuleApi {
   createRequire(module: CommonJsModule, file: string): unknown {
     const { loader } = this;
     const require = (specifier: string): unknown => module.require(specifier);
-    const resolve = (specifier: string, options?: ResolveOptions): string => loader.resolveRequire(specifier, file, options?.paths);
-    resolve.paths = (specifier: string) => (isBuiltIn(specifier) ? null : isPath(specifier) ? [module.path] : [...module.paths]);
+    const resolve = (specifier: string, options?: ResolveOptions): string =>
+      loader.resolveRequire(specifier, file, options?.paths);
+    resolve.paths = (specifier: string) =>
+      isBuiltIn(specifier) ? null : isPath(specifier) ? [module.path] : [...module.paths];
     require.resolve = resolve;
     require.main = loader.main;
     require.extensions = this.extensions;
@@ -103,7 +107,10 @@ export class ModuleApi {
 
   private refuser(name: string): () => never {
     return () => {
-      throw this.loader.process.refuse(`a module hook (${name})`, 'remove the hook in simulations; TypeScript needs none');
+      throw this.loader.process.refuse(
+        `a module hook (${name})`,
+        'remove the hook in simulations; TypeScript needs none',
+      );
     };
   }
 }

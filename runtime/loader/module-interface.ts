@@ -1,4 +1,11 @@
-import type { ExportAllDeclaration, ExportNamedDeclaration, Identifier, ImportDeclaration, Literal, Program } from 'acorn';
+import type {
+  ExportAllDeclaration,
+  ExportNamedDeclaration,
+  Identifier,
+  ImportDeclaration,
+  Literal,
+  Program,
+} from 'acorn';
 import { variablesIn } from './syntax-tree.js';
 
 /** The variable that holds a default export without a name of its own. */
@@ -58,7 +65,12 @@ export class ModuleInterface {
   private addImport(node: ImportDeclaration): void {
     const request = this.addRequest(node);
     for (const one of node.specifiers) {
-      const name = one.type === 'ImportSpecifier' ? nameOf(one.imported) : one.type === 'ImportDefaultSpecifier' ? 'default' : null;
+      const name =
+        one.type === 'ImportSpecifier'
+          ? nameOf(one.imported)
+          : one.type === 'ImportDefaultSpecifier'
+            ? 'default'
+            : null;
       this.imports.set(one.local.name, { request, name, offset: one.start });
     }
   }
@@ -75,7 +87,10 @@ export class ModuleInterface {
     }
   }
 
-  private addRequest({ source, attributes }: ImportDeclaration | ExportAllDeclaration | ExportNamedDeclaration): number {
+  private addRequest({
+    source,
+    attributes,
+  }: ImportDeclaration | ExportAllDeclaration | ExportNamedDeclaration): number {
     const type = attributes.find(({ key }) => nameOf(key) === 'type')?.value.value;
     return this.requests.push({ specifier: nameOf(source!), type, offset: source!.start }) - 1;
   }

@@ -65,7 +65,8 @@ export abstract class ModuleRecord {
 export function createNamespace(record: ModuleRecord, extra: object = {}): Record<string, unknown> {
   const namespace = Object.create(null) as Record<string, unknown>;
   for (const name of [...new Set([...record.exportedNames(new Set()), ...Object.keys(extra)])].sort()) {
-    const get = record.binding(name)?.read ?? (Object.hasOwn(extra, name) ? (): unknown => Reflect.get(extra, name) : undefined);
+    const get =
+      record.binding(name)?.read ?? (Object.hasOwn(extra, name) ? (): unknown => Reflect.get(extra, name) : undefined);
     if (get !== undefined) Object.defineProperty(namespace, name, { get, enumerable: true });
   }
   return Object.preventExtensions(Object.defineProperty(namespace, Symbol.toStringTag, { value: 'Module' }));

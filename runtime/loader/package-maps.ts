@@ -32,7 +32,8 @@ export function exportedTarget(manifest: Manifest, subpath: string, mode: Mode):
 /** Maps a specifier such as `#db` to a target that starts with `./`, or to the specifier of a package. */
 export function importedTarget(manifest: Manifest | undefined, specifier: string, mode: Mode): string {
   const imports = manifest?.imports;
-  const target = manifest && isMap(imports) ? match(imports, specifier, { manifest, field: 'imports', mode }) : undefined;
+  const target =
+    manifest && isMap(imports) ? match(imports, specifier, { manifest, field: 'imports', mode }) : undefined;
   if (target !== undefined) return target;
   throw new LoadFailure(`Package import specifier "${specifier}" is not defined`, {
     code: 'ERR_PACKAGE_IMPORT_NOT_DEFINED',

@@ -25,7 +25,8 @@ const TRIVIA = String.raw`\s|//.*|/\*[^]*?\*/`;
 const EXPORT_DEFAULT = new RegExp(`export(?:${TRIVIA})*default`, 'y');
 const FUNCTION_HEAD = new RegExp(`(?:async|function|\\*|${TRIVIA})*`, 'y');
 /** The nodes that may end with an automatically inserted semicolon, directly after an expression. */
-const ENDS_WITH_SEMICOLON = /^(ExpressionStatement|ReturnStatement|ThrowStatement|PropertyDefinition|VariableDeclaration)$/;
+const ENDS_WITH_SEMICOLON =
+  /^(ExpressionStatement|ReturnStatement|ThrowStatement|PropertyDefinition|VariableDeclaration)$/;
 
 export interface RewrittenModule {
   /** The code that precedes the module's first line. */
@@ -47,7 +48,9 @@ export function rewriteModule(text: string, program: Program, face: ModuleInterf
     `'use strict';return ${isAsync ? 'async ' : ''}function*(){`,
     imported.length > 0 ? `let ${imported.join()};` : '',
     `${LINK}([${getters.join()}],[${setters.join()}]);`,
-    hoisted.includes(DEFAULT_VARIABLE) ? `({}).constructor.defineProperty(${DEFAULT_VARIABLE},'name',{value:'default'});` : '',
+    hoisted.includes(DEFAULT_VARIABLE)
+      ? `({}).constructor.defineProperty(${DEFAULT_VARIABLE},'name',{value:'default'});`
+      : '',
     `${LIVE}(0,${rewriter.indicesOf(hoisted)});yield;`,
   ].join('');
   return { prefix, code: `${edits.apply()}\n}`, isAsync, usesImportMeta };
@@ -85,7 +88,8 @@ class Rewriter {
   rewrite({ body }: Program): void {
     for (const statement of body) {
       const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-      if (node?.type === 'VariableDeclaration' && node.kind === 'const') for (const name of variablesIn(node)) this.constants.add(name);
+      if (node?.type === 'VariableDeclaration' && node.kind === 'const')
+        for (const name of variablesIn(node)) this.constants.add(name);
     }
     for (const statement of body) this.rewriteStatement(statement);
   }
@@ -143,7 +147,8 @@ class Rewriter {
       this.usesImportMeta = true;
       edits.replace(node.start, node.end, IMPORT_META);
     }
-    const isFunction = type === 'FunctionDeclaration' || type === 'FunctionExpression' || type === 'ArrowFunctionExpression';
+    const isFunction =
+      type === 'FunctionDeclaration' || type === 'FunctionExpression' || type === 'ArrowFunctionExpression';
     if (isFunction) this.functionDepth++;
     if (type === 'VariableDeclaration' && this.functionDepth === 0) this.visitDeclaration(node);
     else forEachChild(node, this.visit);
@@ -176,7 +181,9 @@ class Rewriter {
     const indices = head && (declaresVar || assigns) ? this.changedIn(head) : '';
     if (indices !== '') this.edits.insert(node.body.start, `{${LIVE}(0,${indices});`);
     // A declaration in the head of a loop is not a statement, and nothing may be added to it.
-    forEachChild(node, (child) => (child === head && child.type === 'VariableDeclaration' ? forEachChild(child, this.visit) : this.visit(child)));
+    forEachChild(node, (child) =>
+      child === head && child.type === 'VariableDeclaration' ? forEachChild(child, this.visit) : this.visit(child),
+    );
     if (indices !== '') this.edits.insert(node.body.end, '}');
   }
 

@@ -35,7 +35,10 @@ export function readSource(file: string): string {
     bytes = readFileSync(file);
   } catch (error) {
     const { code = 'EIO' } = error as NodeJS.ErrnoException;
-    throw new LoadFailure(`cannot read ${shownPath(file)} (${code})`, { code, hint: 'check the file and its permissions' });
+    throw new LoadFailure(`cannot read ${shownPath(file)} (${code})`, {
+      code,
+      hint: 'check the file and its permissions',
+    });
   }
   // UTF-16 starts with a byte order mark, or else with an ASCII character, one of whose bytes is 0.
   if (/^(fffe|feff|00..|..00)/.test(bytes.toString('hex', 0, 2)))

@@ -67,8 +67,27 @@ export class Timers {
   }
 }
 
-/** A simulated timer, with the interface of Node's `Timeout`. A process never exits, so `unref` has no effect. */
-export class Timeout {
+/** A process never exits for lack of work, so `unref` has no effect. */
+class Referenced {
+  #hasRef = true;
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+}
+
+/** A simulated timer, with the interface of Node's `Timeout`. */
+export class Timeout extends Referenced {
   /** True once the timer is cleared. The name is Node's, because some packages read it. */
   _destroyed = false;
   readonly key: string;
@@ -77,7 +96,6 @@ export class Timeout {
   readonly #scope = captureScope();
   readonly #callback: Callback;
   readonly #args: readonly unknown[];
-  #hasRef = true;
 
   constructor(
     timers: Timers,
@@ -87,6 +105,7 @@ export class Timeout {
     args: readonly unknown[] = [],
     description = `${delay / US_PER_MS} ms`,
   ) {
+    super();
     this.#timers = timers;
     this.#id = timers.nextId();
     this.#callback = callback;
@@ -111,20 +130,6 @@ export class Timeout {
     return this;
   }
 
-  ref(): this {
-    this.#hasRef = true;
-    return this;
-  }
-
-  unref(): this {
-    this.#hasRef = false;
-    return this;
-  }
-
-  hasRef(): boolean {
-    return this.#hasRef;
-  }
-
   [Symbol.toPrimitive](): number {
     return this.#id;
   }
@@ -135,14 +140,14 @@ export class Timeout {
 }
 
 /** A simulated immediate, with the interface of Node's `Immediate`. */
-export class Immediate {
+export class Immediate extends Referenced {
   _destroyed = false;
   readonly #scope = captureScope();
   readonly #callback: Callback;
   readonly #args: readonly unknown[];
-  #hasRef = true;
 
   constructor(callback: Callback, args: readonly unknown[] = []) {
+    super();
     this.#callback = callback;
     this.#args = args;
   }
@@ -151,20 +156,6 @@ export class Immediate {
     if (this._destroyed) return;
     this._destroyed = true;
     this.#scope.runInAsyncScope(this.#callback as (...args: unknown[]) => unknown, this, ...this.#args);
-  }
-
-  ref(): this {
-    this.#hasRef = true;
-    return this;
-  }
-
-  unref(): this {
-    this.#hasRef = false;
-    return this;
-  }
-
-  hasRef(): boolean {
-    return this.#hasRef;
   }
 
   [Symbol.dispose](): void {

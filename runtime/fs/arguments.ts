@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { inspect, types } from 'node:util';
+import { nodeError } from '../globals/node-error.js';
 
 // These functions check the arguments of `node:fs`, and throw errors with the codes that Node uses.
 
@@ -24,12 +25,12 @@ export interface Options {
 
 export function invalidType(name: string, expected: string, value: unknown): TypeError {
   const message = `The "${name}" argument must be ${expected}. Received ${inspect(value, { depth: 0 })}`;
-  return Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_TYPE' });
+  return nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', message);
 }
 
 function invalidValue(name: string, problem: string, value: unknown): TypeError {
   const message = `The argument '${name}' ${problem}. Received ${inspect(value, { depth: 0 })}`;
-  return Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_VALUE' });
+  return nodeError(TypeError, 'ERR_INVALID_ARG_VALUE', message);
 }
 
 export function toInteger(value: unknown, name: string, min = 0, max = Number.MAX_SAFE_INTEGER): number {

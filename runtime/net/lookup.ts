@@ -2,11 +2,12 @@ import type { LookupAddress, LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import realProcess from 'node:process';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
+import { nodeError, requireFunction } from '../globals/node-error.js';
 import type { Host } from '../host.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope } from '../process/timers.js';
 import { canonical, isLoopback } from './addresses.js';
-import { codedError, errnoOf } from './system-errors.js';
+import { errnoOf } from './system-errors.js';
 
 /** A failed query takes this long, so that a loop of retries lets time pass. A successful one takes no time. */
 const FAILURE_TIME: Micros = US_PER_MS;
@@ -28,7 +29,7 @@ export function nameOf(host: Host, address: string): string | undefined {
 
 /** Completes a query with its results, or with its error. */
 export function answer(process: SimulatedProcess, callback: unknown, outcome: unknown[] | Error): void {
-  const done = checkedCallback(callback);
+  const done = requireFunction(callback);
   if (!Array.isArray(outcome)) return void process.after(FAILURE_TIME, () => done(outcome), 'a DNS query');
   const scope = captureScope();
   process.soon(() => scope.runInAsyncScope(() => done(null, ...outcome)));
@@ -42,21 +43,16 @@ export function queryError(code: string, syscall: string, hostname: string): Err
 
 export function checkedString(value: unknown, argument: string): string {
   if (typeof value === 'string') return value;
-  throw invalidType(argument, 'string', value);
-}
-
-function checkedCallback(value: unknown): QueryCallback {
-  if (typeof value === 'function') return value as QueryCallback;
-  throw invalidType('callback', 'function', value);
-}
-
-function invalidType(argument: string, type: string, value: unknown): Error {
-  const message = `The "${argument}" argument must be of type ${type}. Received ${typeof value}`;
-  return codedError('ERR_INVALID_ARG_TYPE', message);
+  const message = `The "${argument}" argument must be of type string. Received ${typeof value}`;
+  throw nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', message);
 }
 
 export function invalidValue(argument: string, value: unknown): Error {
-  return codedError('ERR_INVALID_ARG_VALUE', `The argument '${argument}' is invalid. Received '${String(value)}'`);
+  return nodeError(
+    TypeError,
+    'ERR_INVALID_ARG_VALUE',
+    `The argument '${argument}' is invalid. Received '${String(value)}'`,
+  );
 }
 
 /** Implements `dns.lookup(hostname[, options], callback)`, which `node:net` and `node:dgram` also call. */
@@ -67,10 +63,10 @@ export function lookup(process: SimulatedProcess, hostname: unknown, ...rest: un
   const results = (found: LookupAddress): unknown[] => (all === true ? [[found]] : [found.address, found.family]);
   const family = wanted === 6 || wanted === 'IPv6' ? 6 : 4;
   // Node answers at once for an empty name and for an IP address.
-  if (!hostname) return realProcess.nextTick(checkedCallback(callback), null, ...(all ? [[]] : [null, family]));
+  if (!hostname) return realProcess.nextTick(requireFunction(callback), null, ...(all ? [[]] : [null, family]));
   const name = checkedString(hostname, 'hostname');
   if (isIP(name) !== 0)
-    return realProcess.nextTick(checkedCallback(callback), null, ...results({ address: name, family: isIP(name) }));
+    return realProcess.nextTick(requireFunction(callback), null, ...results({ address: name, family: isIP(name) }));
   const address = addressOf(process.host, name, family);
   answer(process, callback, address ? results({ address, family }) : queryError('ENOTFOUND', 'getaddrinfo', name));
 }

@@ -24,8 +24,3 @@ export function listenError(code: string, address: string, port: number): Error 
   const error = new Error(`listen ${code}: ${text} ${address}${port > 0 ? `:${port}` : ''}`);
   return Object.assign(error, { code, errno, syscall: 'listen', address }, port !== 0 && { port });
 }
-
-/** Creates an error like those of Node's argument checks, whose codes start with `ERR_`. */
-export function codedError(code: string, message: string): Error {
-  return Object.assign(new TypeError(message), { code });
-}

@@ -124,7 +124,7 @@ function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolea
 
 /** Delays disk syncs, so that a crash just after a write can lose or tear it. */
 function drawDisk({ random, allowed, roundTrip, scenario }: PlanFrame): DiskConfig {
-  // The files of programs lose unsynced data unless they are told not to.
+  // By default, a lost machine loses the unsynced data in its files, even without a `disk` setting.
   if (scenario.protocol.programs !== undefined && scenario.swarm?.disk === false) return { loseUnsynced: false };
   if (!allowed.disk || !random.chance(0.35)) return {};
   const latencyMax = random.logUniform(roundTrip / 5, 2 * roundTrip);

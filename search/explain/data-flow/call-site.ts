@@ -34,6 +34,6 @@ export function sourceOf(facts: readonly Fact[], { entry, writes, effects }: Exe
   };
 }
 
-function positionOf({ file, line, column }: StackFrame): SourcePosition {
+export function positionOf({ file, line, column }: StackFrame): SourcePosition {
   return { file, line, column };
 }

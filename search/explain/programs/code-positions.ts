@@ -2,7 +2,8 @@ import type { StackFrame } from '../../../engine/index.js';
 import type { RunOptions, Scenario } from '../../../scenarios/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { runRepro } from '../../repro/run-repro.js';
-import type { SourcePosition, StepSource } from '../data-flow/source-position.js';
+import { positionOf } from '../data-flow/call-site.js';
+import type { StepSource } from '../data-flow/source-position.js';
 
 /** Sampling stacks is slow, so only this many events before the failure are examined. */
 const EVENTS_MAX = 5_000;
@@ -30,8 +31,4 @@ export function codePositions(
   // Without a trace, console calls return before they report their position.
   runRepro(scenario, repro, { host: { ...host, codeReporter }, trace: 'events', evidence: false });
   return positions;
-}
-
-function positionOf({ file, line, column }: StackFrame): SourcePosition {
-  return { file, line, column };
 }

@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type ServerOpts, type Socket } from
 export type Log = (line: string) => void;
 type Side = (socket: Socket, log: Log) => unknown;
 
-/** What the two ends of one connection do. The client starts before it is connected. */
+/** The actions of both ends of one connection. The client starts before it is connected. */
 interface Conversation {
   readonly serverOptions?: ServerOpts;
   readonly clientOptions?: { readonly allowHalfOpen: boolean };

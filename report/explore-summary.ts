@@ -21,13 +21,23 @@ const GROWING_SHOWN_MAX = 5;
 /** Combines the result of one search with what its model checked and assumed. */
 export function searchReport(result: SearchResult, model: ModelFacts, seconds: number): SearchReport {
   const { stopped, states, transitions, depth, cutOff, collisionProbability, symmetry, partialOrder } = result;
-  const { checked, notChecked, assumptions, marks } = model.coverage;
+  const { assumptions, marks } = model.coverage;
   return {
     bounds: boundsReport(model.bounds),
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
-    ...{ checked, notChecked, assumptions, marks },
+    ...{ ...propertiesOf(result, model.coverage), assumptions, marks },
     growing: result.verdict === 'undecided' ? model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText) : [],
   };
+}
+
+/** Liveness goals are checked last, and only a search that finishes says anything about them. */
+function propertiesOf(
+  { verdict, counterexample }: SearchResult,
+  { checked, notChecked, goals }: ModelCoverage,
+): Pick<SearchReport, 'checked' | 'notChecked'> {
+  if (verdict === 'ok' || counterexample?.kind === 'liveness') return { checked: [...checked, ...goals], notChecked };
+  const reason = 'the search ended before the liveness check did';
+  return { checked, notChecked: [...notChecked, ...goals.map((check) => ({ check, reason }))] };
 }
 
 function growthText({ path, grows, count, latest }: GrowingField): string {

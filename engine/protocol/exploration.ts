@@ -16,7 +16,7 @@ export interface ExplorationBounds {
   readonly attempts: number;
   /** The number of faults. Restarting a node and reopening a connection do not count. Default 1. */
   readonly faults: number;
-  /** The kinds of fault. Default: those that the protocol's `faultModel` and transport allow. */
+  /** The kinds of fault. Default: those that fuzzing may inject, given the `faultModel` and the scenario's `swarm`. */
   readonly faultKinds: readonly ExplorationFault[];
   /** The number of times that a timer fires, on all nodes together. Default 2, or no limit with a `clock`. */
   readonly timeouts: number;

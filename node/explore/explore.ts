@@ -5,7 +5,7 @@ import type { ExplorationBounds } from '../../engine/index.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../report/explore-summary.js';
 import type { ExploreReport } from '../../report/json/explore-report.js';
 import { exploreProgress } from '../../report/text/explore-screen.js';
-import { Deepening } from '../../search/explore/deepening.js';
+import { searchSeries, type Series } from '../../search/explore/deepening.js';
 import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
 import { ignoreRunaway, shrinkOnWorkers } from '../campaign/shrink.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -14,11 +14,11 @@ import { checkFolder, removeIfExists } from '../files/files.js';
 import { withPlantedBug } from '../loading/planted-bug.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
 import type { ModelSource } from './load-model.js';
-import { searchOnWorkers, type WorkerSearchResult } from './search-on-workers.js';
+import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
 
 /** Options for {@link explore}. They match the flags of `splitbrain explore`. */
 export interface ExploreOptions extends TaskOptions {
-  /** The bounds to search within. If omitted, the search starts with the defaults and raises them while time remains. */
+  /** The bounds to search within. If omitted, the bounds grow to the defaults and beyond while time remains. */
   readonly bounds?: Partial<ExplorationBounds>;
   /** A wall-clock limit on all searches together, in milliseconds. Default: 30,000. */
   readonly timeMs?: number;
@@ -81,7 +81,7 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
     checkFolder(out);
     mkdirSync(out, { recursive: true });
     const name = join(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
-    const [result, unfinished] = await deepen(source, `${name}.checkpoint`, options, task);
+    const { main: result, smaller, unfinished } = await searchInTime(source, `${name}.checkpoint`, options, task);
     const reportOf = (one: WorkerSearchResult) => searchReport(one, one.diagnostics, one.elapsedMs / 1_000);
     return exploreReport({
       scenario: source.from?.repro.scenario ?? target,
@@ -89,6 +89,7 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
       ...(at !== undefined && { from: { repro: target, event: at } }),
       ...reportOf(result),
       ...(result.counterexample && { counterexample: await confirmed(source, result, `${name}.json`, task) }),
+      ...(smaller.length > 0 && { smaller: smaller.map(reportOf) }),
       ...(unfinished && { unfinished: reportOf(unfinished) }),
       ...(result.checkpointFile !== undefined && { checkpoint: result.checkpointFile }),
       interrupted: task.signal.aborted,
@@ -111,53 +112,44 @@ async function sourceOf(target: string, { bounds = {}, bug, set = {}, at }: Expl
   return { ...own, ...(repro.bug !== undefined && { bug: repro.bug }) };
 }
 
-/**
- * Searches with growing bounds. Only the first search is saved if it does not finish, because a later one already has
- * a verdict for smaller bounds.
- *
- * @returns the search that gives the verdict, and a later one that did not finish
- */
-async function deepen(
+/** Runs one search if bounds are given, and otherwise a series. Only the search that gives the verdict is saved. */
+async function searchInTime(
   source: ModelSource,
   checkpoint: string,
   options: ExploreOptions,
   task: Task,
-): Promise<readonly [WorkerSearchResult, WorkerSearchResult?]> {
+): Promise<Series<WorkerSearchResult>> {
   const { timeMs = EXPLORE_MS, memoryBytes, depthFirst = false, symmetry = true, partialOrder = true } = options;
-  if (options.resume === true && !existsSync(checkpoint))
+  const { resume = false } = options;
+  if (resume && !existsSync(checkpoint))
     throw new UsageError('no-checkpoint', `nothing to resume: ${checkpoint} does not exist`, 'leave out --resume');
   const deadline = performance.now() + timeMs;
-  const search = (bounds: ModelSource['bounds'], files: object): Promise<WorkerSearchResult> =>
-    searchOnWorkers(
-      { ...source, bounds },
-      {
-        ...{ symmetry, partialOrder, signal: task.signal, timeMsMax: deadline - performance.now(), ...files },
-        ...(depthFirst ? { order: 'depth-first' } : { workers: task.workers }),
-        ...(memoryBytes !== undefined && { memoryBytesMax: memoryBytes }),
-        ...(options.states !== undefined && { statesMax: options.states }),
-        onProgress(progress) {
-          const text = exploreProgress(source.target, progress, (deadline - performance.now()) / 1_000);
-          task.progress({ stage: 'explore', done: progress.states, total: null, text });
-        },
-      },
-    );
-  const resumed = options.resume === true && { resumeFile: checkpoint };
-  let last = await search(source.bounds, { checkpointFile: checkpoint, ...resumed });
-  if (last.verdict !== 'undecided' && options.resume === true) removeIfExists(checkpoint);
-  const deepening = new Deepening();
-  while (
-    options.bounds === undefined &&
-    last.verdict === 'ok' &&
-    performance.now() < deadline &&
-    !task.signal.aborted
-  ) {
-    const bounds = deepening.next({ ...last, bounds: last.diagnostics.bounds });
-    if (bounds === null) break;
-    const next = await search(bounds, {});
-    if (next.verdict === 'undecided') return [last, next];
-    last = next;
+  const msLeft = (): number => deadline - performance.now();
+  const workers = new SearchWorkers(source, {
+    ...{ symmetry, partialOrder, signal: task.signal },
+    ...(depthFirst ? { order: 'depth-first' } : { workers: task.workers }),
+    ...(memoryBytes !== undefined && { memoryBytesMax: memoryBytes }),
+    ...(options.states !== undefined && { statesMax: options.states }),
+    onProgress(progress) {
+      const text = exploreProgress(source.target, progress, msLeft() / 1_000);
+      task.progress({ stage: 'explore', done: progress.states, total: null, text });
+    },
+  });
+  try {
+    const defaults = await workers.build(source.bounds);
+    const search = async (bounds: ExplorationBounds, timeFraction: number): Promise<WorkerSearchResult> => {
+      const timeMsMax = timeFraction * msLeft();
+      if (bounds !== defaults) return workers.search(bounds, { timeMsMax });
+      const files = { checkpointFile: checkpoint, ...(resume && { resumeFile: checkpoint }) };
+      const result = await workers.search(source.bounds, { timeMsMax, ...files });
+      if (resume && result.verdict !== 'undecided') removeIfExists(checkpoint);
+      return result;
+    };
+    if (options.bounds !== undefined) return { main: await search(defaults, 1), smaller: [] };
+    return await searchSeries({ defaults, search, mayContinue: () => msLeft() > 0 && !task.signal.aborted }, resume);
+  } finally {
+    workers.close();
   }
-  return [last];
 }
 
 /** Repeats the counterexample on the engine, and writes its repro and, if that can be shrunk, a smaller one. */

@@ -12,6 +12,7 @@ import type {
   SearchResult,
 } from '../../search/explore/search/search-types.js';
 import { bytesAt, reservedBytes, VisitedSet } from '../../search/explore/search/visited-set.js';
+import type { Bounds } from '../../search/explore/model/bounds.js';
 import type { ModelViolation } from '../../search/explore/model/build-model.js';
 import type { Step } from '../../search/explore/model/step.js';
 import { checkOutputs, shown } from '../files/files.js';
@@ -38,6 +39,8 @@ export interface WorkerSearchOptions extends SearchOptions {
   readonly resumeFile?: string;
 }
 
+type SingleSearchOptions = Pick<WorkerSearchOptions, 'timeMsMax' | 'checkpointFile' | 'resumeFile'>;
+
 export interface WorkerSearchResult extends SearchResult<Step, ModelViolation> {
   /** The checkpoint, if one was written. */
   readonly checkpointFile?: string;
@@ -45,34 +48,48 @@ export interface WorkerSearchResult extends SearchResult<Step, ModelViolation> {
   readonly diagnostics: ModelDiagnostics;
 }
 
+/** Threads that have used this fraction of the memory limit are replaced, so that the next search has all of it. */
+const REUSE_FRACTION_MAX = 0.1;
+
 /**
- * Searches a model's states on worker threads. Each worker builds its own model, and they share the visited set. The
- * memory limit also covers the workers' heaps.
- *
- * @throws UsageError if the model cannot be built, or a checkpoint cannot be read or written
- * @throws RunawayHandler if protocol code hangs
+ * Worker threads that search one scenario, with one set of bounds after another. Each worker builds its own model, and
+ * they share the visited set. The memory limit also covers the workers' heaps.
  */
-export async function searchOnWorkers(
-  source: ModelSource,
-  options: WorkerSearchOptions = {},
-): Promise<WorkerSearchResult> {
-  const { workers = 1, memoryBytesMax: bytesMax = MEMORY_BYTES_DEFAULT, checkpointFile, resumeFile } = options;
-  checkOutputs([checkpointFile]);
-  const startedAt = performance.now();
-  const visited = new SharedArrayBuffer(reservedBytes(bytesMax));
-  const set = new VisitedSet(bytesMax, { buffer: visited });
-  const data = {
-    source,
-    visited,
-    bytesMax,
-    isAlone: workers === 1,
-    endedRound: new Int32Array(new SharedArrayBuffer(4)),
-  };
-  const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, options.signal));
-  try {
-    const coordinator = new Coordinator(workers, options);
-    const key = checkpointKey(source, await drive(coordinator.identity(), threads), options);
-    const snapshot = resumeFile === undefined ? undefined : restore(resumeFile, key, set, bytesMax);
+export class SearchWorkers {
+  private running: { readonly threads: readonly SearchThread[]; readonly set: VisitedSet } | undefined;
+  private readonly bytesMax: number;
+
+  constructor(
+    private readonly source: ModelSource,
+    private readonly options: WorkerSearchOptions,
+  ) {
+    this.bytesMax = options.memoryBytesMax ?? MEMORY_BYTES_DEFAULT;
+  }
+
+  /**
+   * Builds the model, and returns the bounds in force.
+   * @throws UsageError if the model cannot be built
+   */
+  async build(bounds: ModelSource['bounds']): Promise<Bounds> {
+    const { threads } = (this.running ??= this.start());
+    return (await Promise.all(threads.map((thread) => thread.ask({ bounds }))))[0] as Bounds;
+  }
+
+  /**
+   * @param own the options that apply to this search only
+   * @throws UsageError if the model cannot be built, or a checkpoint cannot be read or written
+   * @throws RunawayHandler if protocol code hangs
+   */
+  async search(bounds: ModelSource['bounds'], own: SingleSearchOptions = {}): Promise<WorkerSearchResult> {
+    const options = { ...this.options, ...own };
+    const { checkpointFile, resumeFile } = options;
+    checkOutputs([checkpointFile]);
+    const startedAt = performance.now();
+    await this.build(bounds);
+    const { threads, set } = this.running!;
+    const coordinator = new Coordinator(threads.length, options);
+    const key = checkpointKey(this.source, await drive(coordinator.identity(), threads), options);
+    const snapshot = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
     const limits = limitsOf(options, threads, startedAt);
     const result = (await drive(coordinator.run(snapshot), threads, limits)) as SearchResult<Step, ModelViolation>;
     const diagnostics = await diagnosticsFrom(threads);
@@ -82,10 +99,42 @@ export async function searchOnWorkers(
       set.setCapacity(saved.totals.capacity);
       writeCheckpoint(checkpointFile, { key, snapshot: saved, visited: set.contents() });
     }
+    if (withHeaps(result.memoryBytes, threads) > REUSE_FRACTION_MAX * this.bytesMax) this.close();
     return { ...result, diagnostics, elapsedMs: performance.now() - startedAt, ...(saves ? { checkpointFile } : {}) };
-  } finally {
-    for (const thread of threads) thread.close();
   }
+
+  /** Ends the threads. A later search starts new ones. */
+  close(): void {
+    for (const thread of this.running?.threads ?? []) thread.close();
+    this.running = undefined;
+  }
+
+  private start(): NonNullable<SearchWorkers['running']> {
+    const { source, bytesMax } = this;
+    const { workers = 1, signal } = this.options;
+    const visited = new SharedArrayBuffer(reservedBytes(bytesMax));
+    const endedRound = new Int32Array(new SharedArrayBuffer(4));
+    const data = { source, visited, bytesMax, isAlone: workers === 1, endedRound };
+    const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, signal));
+    return { threads, set: new VisitedSet(bytesMax, { buffer: visited }) };
+  }
+}
+
+/** Runs a single search on new `SearchWorkers`. */
+export async function searchOnWorkers(
+  source: ModelSource,
+  options: WorkerSearchOptions = {},
+): Promise<WorkerSearchResult> {
+  const workers = new SearchWorkers(source, options);
+  try {
+    return await workers.search(source.bounds);
+  } finally {
+    workers.close();
+  }
+}
+
+function withHeaps(bytes: number, threads: readonly SearchThread[]): number {
+  return threads.reduce((sum, thread) => sum + thread.heapBytes, bytes);
 }
 
 async function drive<Result>(
@@ -121,7 +170,7 @@ function limitsOf(
   let reportedAt = -Infinity;
   return (progress) => {
     const now = performance.now();
-    const memoryBytes = threads.reduce((sum, thread) => sum + thread.heapBytes, progress.memoryBytes);
+    const memoryBytes = withHeaps(progress.memoryBytes, threads);
     if (now - reportedAt >= PROGRESS_INTERVAL_MS) {
       reportedAt = now;
       onProgress?.({ ...progress, memoryBytes });

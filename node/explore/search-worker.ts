@@ -2,6 +2,8 @@
 
 import { getHeapStatistics } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
+import type { Bounds } from '../../search/explore/model/bounds.js';
+import type { ProtocolModel } from '../../search/explore/model/build-model.js';
 import { execute } from '../../search/explore/search/coordinator.js';
 import { Searcher } from '../../search/explore/search/searcher.js';
 import { VisitedSet } from '../../search/explore/search/visited-set.js';
@@ -10,7 +12,7 @@ import { LOADING, SHARED } from '../pool/jobs.js';
 import { restrictProcess } from '../pool/protocol-process.js';
 import { serializeError } from '../pool/serialize-error.js';
 import { threadId } from '../pool/thread-time.js';
-import { diagnosticsOf, loadModel } from './load-model.js';
+import { diagnosticsOf, loadModel, type ModelSource } from './load-model.js';
 import { WATCHED_CALLS, type SearchReply, type SearchRequest, type SearchWorkerData } from './worker-protocol.js';
 
 /** Stop while the heap still has room for a checkpoint. */
@@ -41,33 +43,39 @@ function watch(system: TransitionSystem): void {
   }
 }
 
-async function start(): Promise<(request: SearchRequest) => SearchReply> {
+const set = new VisitedSet(bytesMax, { buffer: visited, ...(isAlone ? {} : { atomics: Atomics }) });
+let current: { readonly model: ProtocolModel; readonly searcher: Searcher<unknown, unknown> } | undefined;
+let heapAtStart: number | undefined;
+
+async function build(bounds: ModelSource['bounds']): Promise<Bounds> {
   progress[SHARED.handler] = LOADING;
-  const model = await loadModel(source);
+  const model = await loadModel({ ...source, bounds });
   progress[SHARED.handler] = 0;
   watch(model);
-  const set = new VisitedSet(bytesMax, { buffer: visited, ...(isAlone ? {} : { atomics: Atomics }) });
   const searcher = new Searcher<unknown, unknown>(model, set, {
     end: (round) => Atomics.store(endedRound, 0, round),
     hasEnded: (round) => Atomics.load(endedRound, 0) === round,
   });
-  const heapAtStart = getHeapStatistics().used_heap_size;
-  return (request) => {
-    const result = request === 'diagnostics' ? diagnosticsOf(model) : execute(searcher, request);
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    return {
-      type: 'result',
-      result,
-      heapBytes: Math.max(0, used - heapAtStart),
-      isHeapFull: used > HEAP_FRACTION_MAX * limit,
-    };
+  current = { model, searcher };
+  return model.limits;
+}
+
+async function answer(request: SearchRequest): Promise<SearchReply> {
+  let result: unknown;
+  if (request === 'diagnostics') result = diagnosticsOf(current!.model);
+  else result = 'bounds' in request ? await build(request.bounds) : execute(current!.searcher, request);
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  heapAtStart ??= used;
+  return {
+    type: 'result',
+    result,
+    heapBytes: Math.max(0, used - heapAtStart),
+    isHeapFull: used > HEAP_FRACTION_MAX * limit,
   };
 }
 
-let started: ReturnType<typeof start> | undefined;
 port.on('message', (request: SearchRequest) => {
-  started ??= start();
-  started
-    .then((answer) => port.postMessage(answer(request)))
+  answer(request)
+    .then((reply) => port.postMessage(reply))
     .catch((error: unknown) => port.postMessage({ type: 'error', error: serializeError(error) } satisfies SearchReply));
 });

@@ -16,8 +16,11 @@ export interface SearchWorkerData {
   readonly progress: Int32Array;
 }
 
-/** A call of the worker's searcher, or a request for the model's diagnostics. */
-export type SearchRequest = Call | 'diagnostics';
+/**
+ * A request to build a model with these bounds, which comes first and returns the bounds in force; a call of that
+ * model's searcher; or a request for its diagnostics.
+ */
+export type SearchRequest = Pick<ModelSource, 'bounds'> | Call | 'diagnostics';
 
 export type SearchReply =
   | {

@@ -97,7 +97,6 @@ class CommitmentTracker<P, LogRecord> {
     this.changes.length = 0;
     this.findChanges(node, node.durable, known, this.changes, world);
     for (const { state, history } of this.changes) if (state === 'yes') history.votes.add(node.id);
-    this.crashed ||= this.of.hasRestarted(node) || (this.changes.length > 0 && world.nodes.some(({ up }) => !up));
     if (stable === undefined) this.stable = this.changes;
     else {
       const changes: Change[] = [];
@@ -159,6 +158,13 @@ function timeToDecide(timeoutMs: number): Micros {
   return LONG_ENOUGH_TIMEOUTS * ms(timeoutMs) + RETRANSMIT_TIME_MAX;
 }
 
+/** The declarations that exploration needs for the invariants of {@link atomicCommitment}. */
+export const COMMITMENT_EXPLORATION = {
+  unchecked: { 'AC4 non-triviality': 'it assumes that no timer fires early' },
+  // Each step computes its changes anew, and the first node to decide appears only in a message.
+  ignored: ['changes', 'stable', 'histories.*.first.node'].map((path) => `memory.AC1 agreement.${path}`),
+} as const;
+
 /** Returns the five atomic commitment properties, AC1 to AC5, as invariants. */
 export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): readonly Invariant<P>[] {
   const memory = (): CommitmentTracker<P, LogRecord> => new CommitmentTracker(of);
@@ -196,8 +202,9 @@ export function atomicCommitment<P, LogRecord>(of: Commitment<P, LogRecord>): re
       vacuous: ({ hasDecidedWithoutCrash }) =>
         hasDecidedWithoutCrash ? null : 'no transaction was decided before the first crash',
       afterStep(tracker, node, world) {
-        const { changes, crashed } = tracker;
-        if (crashed || changes.length === 0) return null;
+        const { changes } = tracker;
+        tracker.crashed ||= of.hasRestarted(node) || (changes.length > 0 && world.nodes.some(({ up }) => !up));
+        if (tracker.crashed || changes.length === 0) return null;
         tracker.hasDecidedWithoutCrash ||= changes.some(({ state }) => state !== 'yes');
         const { timeoutMs } = of.patience(node.options);
         return firstViolation(changes, (change) => needlessAbort(change, node, world.now, timeoutMs), node);

@@ -176,7 +176,14 @@ export const raft = defineProtocol<Raft>({
       'durable.snapshot.configuration.configuration.voters',
       'messages.InstallSnapshot.snapshot.configuration.configuration.voters',
     ],
-    ignored: ['memory.Log Matching.seen.*.*.at', 'memory.State Machine Safety.applied.*.at'],
+    ignored: [
+      // These fields appear only in messages.
+      'memory.Log Matching.seen.*.*.at',
+      'memory.State Machine Safety.applied.*.at',
+      // These fields are caches.
+      'memory.Log Matching.logs',
+      'memory.Latest Configuration In Force.servers',
+    ],
   },
   invariants: raftInvariants,
   bugs: raftBugs,

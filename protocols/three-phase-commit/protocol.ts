@@ -1,4 +1,5 @@
 import { defineProtocol, type NodeId } from '../../engine/index.js';
+import { COMMITMENT_EXPLORATION } from '../parts/atomic-commitment.js';
 import { POSITIVE, PROBABILITY, TIME_OR_NULL } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import { invariants } from './invariants.js';
@@ -128,7 +129,7 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
     if (phases.some(({ coordinator }) => coordinator === id)) return { name: 'coordinator' };
     return { name: 'participant' };
   },
-  exploration: { unchecked: { 'AC4 non-triviality': 'it assumes that no timer fires early' } },
+  exploration: COMMITMENT_EXPLORATION,
   invariants,
   bugs,
 });

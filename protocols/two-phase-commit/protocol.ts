@@ -1,4 +1,5 @@
 import { defineProtocol, ms, type Node, type NodeId } from '../../engine/index.js';
+import { COMMITMENT_EXPLORATION } from '../parts/atomic-commitment.js';
 import { POSITIVE, PROBABILITY, TIME_OR_NULL } from '../parts/option-rules.js';
 import { bugs } from './bugs.js';
 import { invariants } from './invariants.js';
@@ -152,7 +153,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
   exploration: {
     sets: ['volatile.awaited.*', 'volatile.unflushed.*'],
     saturating: { 'volatile.asked.*': 2 },
-    unchecked: { 'AC4 non-triviality': 'it assumes that no timer fires early' },
+    ...COMMITMENT_EXPLORATION,
     eventually: [
       {
         name: 'every participant decides',

@@ -52,6 +52,10 @@ export const exploreShape = search.extend({
       unconfirmed: z.string().optional().describe('The reason why the engine did not reproduce the counterexample'),
     })
     .optional(),
+  smaller: z
+    .array(search)
+    .optional()
+    .describe('If the search is undecided, the largest ones below its bounds that finished'),
   unfinished: search.optional().describe('A search with larger bounds that was started afterwards and did not finish'),
   checkpoint: z.string().optional().describe('The file from which --resume continues'),
   interrupted: z.boolean(),

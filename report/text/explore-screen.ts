@@ -1,6 +1,6 @@
 import type { SearchProgress } from '../../search/explore/search/search-types.js';
 import { boundsText } from '../explore-summary.js';
-import type { ExploreReport } from '../json/explore-report.js';
+import type { ExploreReport, SearchReport } from '../json/explore-report.js';
 import { fileLines } from '../reproduce.js';
 import { coverageLines } from './coverage-lines.js';
 import { copyLines, flowed, grouped, paragraph, spanText, wrapped } from './layout.js';
@@ -46,14 +46,15 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
   );
   const list = (name: string, items: readonly string[]): string[] =>
     items.flatMap((item, i) => flowed(i === 0 ? name : '', item, terminal));
-  const larger =
-    unfinished && `${grouped(unfinished.states)} states without a violation, with ${boundsText(unfinished)}`;
+  const clean = (search: SearchReport): string =>
+    `${grouped(search.states)} states without a violation, with ${boundsText(search)}`;
   return [
     ...coverageLines(checked, notChecked, terminal),
     ...wrapped('reached', marks, terminal),
     ...list('assumed', assumptions),
     ...list('reductions', reductions),
-    ...list('unfinished', larger === undefined ? [] : [larger]),
+    ...list('unfinished', unfinished === undefined ? [] : [clean(unfinished)]),
+    ...list('finished', (report.smaller ?? []).map(clean)),
     ...list('growing', unfinished?.growing ?? growing),
     ...list('resume', checkpoint === undefined ? [] : ['repeat the command with --resume']),
   ];

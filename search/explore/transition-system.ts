@@ -13,6 +13,9 @@ export type Part = number;
 /** An interned function from a part to a part, such as "append m to the link". Numbered densely from 0. */
 export type Operation = number;
 
+/** Returns the part in a slot. The search notes which slots are read, and reuses a result wherever these are equal. */
+export type Read = (slot: number) => Part;
+
 /** No part, slot, operation, bound or fairness class. As the new value of a message, it removes the message. */
 export const NONE = -1;
 /** Result of an operation: the move is not enabled, for example because the fault budget is spent. */
@@ -78,6 +81,8 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   /** The reason why messages that their receiver ignores must stay in flight, such as a property that reads them. */
   readonly partialOrderObstacle?: string;
 
+  /** Called before each pass. With symmetry, the model must check that its properties hold after any renaming. */
+  useSymmetry?(isUsed: boolean): void;
   /** The part in each slot before the first step. Starting a node is a move, so it may choose, send and fail. */
   initial(): readonly Part[];
   /** The moves that a part can start by itself. */
@@ -87,15 +92,13 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   /** The moves in which `receiver` takes a message, or the first message of a link. Empty if it has to wait. */
   deliveries(part: Part, receiver: Part): readonly Move<Step>[];
 
-  /** The other slots that an operation reads. Usually none; all processes for an invariant over the whole world. */
-  reads(operation: Operation): readonly number[];
   /**
-   * Returns the new part, `BLOCKED`, `VIOLATED`, `CUT - n` or, for a message, `NONE`. `read` holds the parts in the
-   * slots of `reads(operation)`, after the move's earlier effects.
+   * Returns the new part, `BLOCKED`, `VIOLATED`, `CUT - n` or, for a message, `NONE`. `read` shows the other slots, after
+   * the move's earlier effects.
    */
-  apply(operation: Operation, part: Part, read: readonly Part[]): number;
+  apply(operation: Operation, part: Part, read: Read): number;
   /** Describes why a move is a violation. `cause` has the arguments of `apply`, unless `move.outcome` is the reason. */
-  violation(move: Move<Step>, cause?: { operation: Operation; part: Part; read: readonly Part[] }): Violation;
+  violation(move: Move<Step>, cause?: { operation: Operation; part: Part; read: Read }): Violation;
 
   /** Decides whether a state in which only optional moves are enabled is a proper end. If not, it is a deadlock. */
   isValidEnd(row: readonly Part[]): boolean;

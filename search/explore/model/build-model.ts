@@ -1,6 +1,8 @@
 import type { LivenessGoal, Simulation, SimulationConfig } from '../../../engine/index.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import { NONE, VIOLATED, type Move, type Part, type TransitionSystem } from '../transition-system.js';
+import { MISSING } from '../search/pair-table.js';
+import { ReadTree } from '../search/read-tree.js';
+import { VIOLATED, type Move, type Part, type Read, type TransitionSystem } from '../transition-system.js';
 import type { Bounds } from './bounds.js';
 import type { NodeMove } from './context.js';
 import { coverageOf, DEADLOCK, whyNoDeadlockCheck, type ModelCoverage } from './coverage.js';
@@ -13,7 +15,6 @@ import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { setUp } from './setup.js';
 import { silentStep, type Step } from './step.js';
-import { WorldMemo } from './world-memo.js';
 
 export type { ModelViolation };
 
@@ -82,17 +83,17 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     permutationCount: renamings.length,
     limits: limitsOf(model),
     config: setup.config,
+    useSymmetry: (isUsed) => void (model.invariants.renamings = isUsed ? renamings.slice(1) : []),
     initial: () => initial,
     moves: (part) => parts.moves(part),
     receiverOf: (part) => parts.receiverOf(part),
     deliveries: (part, receiver) => parts.deliveries(part, receiver),
-    reads: (operation) => operations.all[operation]!.reads,
     apply(operation, part, read) {
-      const result = operations.all[operation]!.effect(part, read);
+      const result = operations.all[operation]!(part, read);
       return typeof result === 'number' ? result : VIOLATED;
     },
     violation: (move: NodeMove, cause) =>
-      cause ? (operations.all[cause.operation]!.effect(cause.part, cause.read) as ModelViolation) : move.violation!,
+      cause ? (operations.all[cause.operation]!(cause.part, cause.read) as ModelViolation) : move.violation!,
     isValidEnd(row) {
       const violation = violationAtEnd(model, row);
       endViolation = violation ?? endViolation;
@@ -147,10 +148,8 @@ function limitsOf({ setup: { bounds }, workload, clients }: Model): Bounds {
 }
 
 function violationAtEnd(model: Model, row: readonly Part[]): ModelViolation | null {
-  for (const { monitor, slot } of model.monitors) {
-    const violation = slot === NONE ? null : monitor.atEnd(row[slot]!, row);
-    if (violation !== null) return violation;
-  }
+  const violation = model.invariants.atEnd(row);
+  if (violation !== null) return violation;
   // After a fault, a client that gets no reply times out, which is no error.
   const { budget, clients } = model;
   if (whyNoDeadlockCheck(model) !== null || budget.table.get(row[budget.slot]!).faults > 0) return null;
@@ -158,14 +157,12 @@ function violationAtEnd(model: Model, row: readonly Part[]): ModelViolation | nu
   return message === undefined ? null : { property: DEADLOCK, message };
 }
 
-function goalChecker({ world, nodes }: Model, goal: LivenessGoal<object>): (slots: readonly Part[]) => boolean {
-  const memo = new WorldMemo<boolean>();
+function goalChecker({ world }: Model, goal: LivenessGoal<object>): (slots: readonly Part[]) => boolean {
+  const results = new ReadTree();
+  const holds = (read: Read): number => (goal.holds(world.show(read, 0)) ? 1 : 0);
   return (slots) => {
-    if (memo.find(slots) === undefined) {
-      const reads = world.show((node) => nodes.states.get(slots[node]!), -1);
-      const holds = goal.holds(world);
-      memo.store(slots, reads, holds);
-    }
-    return memo.find(slots)!;
+    const read: Read = (slot) => slots[slot]!;
+    const known = results.find(0, 0, read);
+    return (known !== MISSING ? known : results.compute(0, 0, read, holds)) === 1;
   };
 }

@@ -1,9 +1,10 @@
 import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, VIOLATED, type Move, type Part, type Update } from '../transition-system.js';
+import { NONE, VIOLATED, type Move, type Part, type Read, type Update } from '../transition-system.js';
 import { Clients, type Attempt, type ClientsState } from './clients.js';
 import type { ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
+import { FieldRules } from './field-rules.js';
 import type { ModelViolation } from './handler-runner.js';
 import type { HistoryMonitor } from './history-monitor.js';
 import type { Network } from './network.js';
@@ -39,7 +40,7 @@ export class ClientMoves {
     this.behaviour = new Clients(setup, workload, history);
     this.states = parts.define<ClientsState>({
       name: 'clients',
-      encode: (state) => encode(state, [], false),
+      encode: (state) => encode(state, FieldRules.NONE, false),
       moves: (state) => this.timeouts(state),
     });
     this.offers = parts.define<Offer>({
@@ -51,8 +52,8 @@ export class ClientMoves {
     });
     if (setup.origin === null && (workload.templates.length === 0 || setup.bounds.requests === 0)) return;
     this.slot = operations.newSlot();
-    const offer = (part: Part, [state]: readonly Part[]): Part => this.offerOf(state!, this.offers.get(part).node);
-    this.refresh = setup.nodes.ids.map(() => operations.update(operations.newSlot(), 'offer', offer, [this.slot]));
+    const offer = (part: Part, read: Read): Part => this.offerOf(read(this.slot), this.offers.get(part).node);
+    this.refresh = setup.nodes.ids.map(() => operations.update(operations.newSlot(), 'offer', offer));
   }
 
   /** Fills in the clients' slots. */

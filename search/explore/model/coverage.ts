@@ -6,8 +6,10 @@ import type { Model } from './model.js';
 
 /** The properties that a search has checked so far, and its assumptions. */
 export interface ModelCoverage {
-  /** The names of the properties that were checked. */
+  /** The names of the safety properties that were checked. */
   readonly checked: readonly string[];
+  /** The names of the liveness goals. */
+  readonly goals: readonly string[];
   readonly notChecked: readonly NotChecked[];
   /** The behaviours of the real system that the model leaves out, one phrase each. */
   readonly assumptions: readonly string[];
@@ -25,22 +27,17 @@ export function whyNoDeadlockCheck({ setup, workload }: Model): string | null {
 }
 
 export function coverageOf(model: Model, scenario: Scenario): ModelCoverage {
-  const invariants = model.monitors.map(({ monitor }) => monitor.coverage());
+  const invariants = model.invariants.coverage();
   const { check } = model.history;
-  const others: [name: string, skipped: string | null][] = [
-    [DEADLOCK, whyNoDeadlockCheck(model)],
-    ...(model.setup.declared.eventually ?? []).map(({ name }): [string, null] => [name, null]),
-  ];
+  const others: [name: string, skipped: string | null][] = [[DEADLOCK, whyNoDeadlockCheck(model)]];
   if (check !== null) others.unshift([check.name, check.skipped ?? (check.hasInput ? null : 'no operation succeeded')]);
   for (const name of ['properties', 'progress', 'availability'] as const)
     if (scenario[name] !== undefined) others.push([`the scenario's ${name}`, 'these checks need a run with times']);
   return {
-    checked: [
-      ...invariants.flatMap(({ checked }) => checked),
-      ...others.flatMap(([name, why]) => (why === null ? name : [])),
-    ],
+    checked: [...invariants.checked, ...others.flatMap(([name, why]) => (why === null ? name : []))],
+    goals: (model.setup.declared.eventually ?? []).map(({ name }) => name),
     notChecked: [
-      ...invariants.flatMap(({ notChecked }) => notChecked),
+      ...invariants.notChecked,
       ...others.flatMap(([name, reason]) => (reason === null ? [] : { check: name, reason })),
     ],
     assumptions: [...timeAssumptions(model), ...environmentAssumptions(model), ...declaredAssumptions(model)],

@@ -1,128 +1,130 @@
-import { compareText } from '../../../checkers/values.js';
-import { put } from '../../../engine/content/content-copier.js';
-import { UsageError, type Exploration, type Plain } from '../../../engine/index.js';
+// Content hashes of node states, messages and memories. The probability of a collision that a result states assumes a
+// well-mixed hash, so this one mixes each word twice as thoroughly as the engine's `Digest`.
 
-/** Returns an immutable value with its node names permuted. */
-export type Renaming = <T>(value: T) => T;
+import { FieldRules } from './field-rules.js';
 
-/** A declaration about the values at a path. `path` is relative to the value that is being encoded. */
-export interface FieldRule {
-  readonly path: readonly string[];
-  /** A number is the value at which a counter saturates. */
-  readonly effect: 'set' | 'ignored' | number;
-}
+/** A 64-bit hash, as two 32-bit integers. */
+export type Hash = readonly [number, number];
 
-/** Successive states share most of their objects. This holds the encodings of those to which no rule applies. */
-const encodings = new WeakMap<object, string>();
+const TAG = { ignored: 1, integer: 2, string: 3, other: 4, ancestor: 5, list: 6, map: 7, set: 8, object: 9 };
 
-const ROOTS = ['durable', 'volatile', 'messages', 'timers', 'memory'];
-
-/** @throws UsageError if a path does not start with a known root */
-export function fieldRules({ sets = [], ignored = [], saturating = {} }: Exploration<object>): FieldRule[] {
-  const rule = (path: string, effect: FieldRule['effect']): FieldRule => {
-    const segments = path.split('.');
-    if (ROOTS.includes(segments[0]!)) return { path: segments, effect };
-    const expected = `expected a path that starts with one of ${ROOTS.join(', ')}`;
-    throw new UsageError('bad-exploration', `exploration: ${expected}, got ${JSON.stringify(path)}`);
-  };
-  return [
-    ...sets.map((path) => rule(path, 'set')),
-    ...ignored.map((path) => rule(path, 'ignored')),
-    ...Object.entries(saturating).map(([path, limit]) => rule(path, limit)),
-  ];
-}
-
-/** Returns the rules that apply inside a field. */
-export function rulesIn(rules: readonly FieldRule[], field: unknown): readonly FieldRule[] {
-  if (rules.length === 0) return rules;
-  const inner: FieldRule[] = [];
-  for (const { path, effect } of rules)
-    if (path[0] === '*' || path[0] === String(field)) inner.push({ path: path.slice(1), effect });
-  return inner;
-}
+/** The state of the hash that is being computed. A typed array holds 32-bit integers without allocating. */
+const lanes = new Int32Array(2);
+const ancestors: object[] = [];
 
 /**
- * Encodes an immutable value as a string. Two values are the same state if their encodings are equal.
+ * Returns a short string that stands for an immutable value: its hash. Two values are the same state if their encodings
+ * are equal.
  * @param isOrdered false to disregard the insertion order of all maps, sets and objects. Handlers can observe that
  *   order, so it is part of a node's state.
  */
-export function encode(
-  value: unknown,
-  rules: readonly FieldRule[] = [],
-  isOrdered = true,
-  ancestors: object[] = [],
-): string {
-  let isSet = false;
-  for (const { path, effect } of rules) {
-    if (path.length > 0) continue;
-    if (effect === 'ignored') return '_';
-    if (effect === 'set') isSet = true;
-    else if (typeof value === 'number' && value > effect) return String(effect);
+export function encode(value: unknown, rules = FieldRules.NONE, isOrdered = true): string {
+  begin();
+  ancestors.length = 0;
+  mixValue(value, rules, isOrdered);
+  const a = lanes[0]!;
+  const b = lanes[1]!;
+  // prettier-ignore
+  return String.fromCharCode(
+    digit(a), digit(a >>> 6), digit(a >>> 12), digit(a >>> 18), digit(a >>> 24), digit((a >>> 30) | ((b >>> 30) << 2)),
+    digit(b), digit(b >>> 6), digit(b >>> 12), digit(b >>> 18), digit(b >>> 24),
+  );
+}
+
+/** Returns the hash of a part, given the name of its kind and its encoding. */
+export function hashOf(kind: string, encoding: string): Hash {
+  begin();
+  mixString(kind);
+  mixString(encoding);
+  finish();
+  return [lanes[0]!, lanes[1]!];
+}
+
+/** Returns a printable character code for the lowest six bits. */
+function digit(bits: number): number {
+  return 48 + (bits & 63);
+}
+
+function begin(): void {
+  lanes[0] = 0x243f6a88;
+  lanes[1] = 0x13198a2e;
+}
+
+/** Each step is invertible, so different states stay different when they take the same word. */
+function mix(word: number): void {
+  let low = Math.imul(lanes[0]! ^ word, 0x9e3779b1);
+  low ^= low >>> 15;
+  let high = Math.imul(lanes[1]! + low, 0x85ebca6b);
+  high ^= high >>> 13;
+  lanes[0] = low + high;
+  lanes[1] = high;
+}
+
+/** Spreads the last word over all bits, which is needed before hashes are added up. */
+function finish(): void {
+  mix(0);
+  mix(0);
+}
+
+function mixString(text: string): void {
+  const { length } = text;
+  mix((length << 4) | TAG.string);
+  for (let i = 1; i < length; i += 2) mix(text.charCodeAt(i - 1) | (text.charCodeAt(i) << 16));
+  if (length % 2 === 1) mix(text.charCodeAt(length - 1));
+}
+
+function mixValue(value: unknown, rules: FieldRules, isOrdered: boolean): void {
+  if (rules.isIgnored) return mix(TAG.ignored);
+  if (typeof value === 'string') return mixString(value);
+  if (typeof value === 'number') return mixNumber(value > rules.limit ? rules.limit : value);
+  if (typeof value === 'boolean' || value === null || value === undefined)
+    return mix(((value === undefined ? 1 : value === null ? 2 : value ? 3 : 4) << 4) | TAG.other);
+  if (typeof value !== 'object' || ArrayBuffer.isView(value)) {
+    mix(TAG.other);
+    return mixString(typeof value === 'function' ? 'function' : `${typeof value} ${(value as bigint).toString()}`);
   }
-  if (typeof value === 'string') return `${value.length}"${value}`;
-  if (typeof value === 'function') return 'function';
-  if (typeof value === 'bigint') return `${value}n`;
-  if (typeof value !== 'object' || value === null) return String(value);
-  if (ArrayBuffer.isView(value)) return `<${(value as Uint8Array).join()}>`;
-  const isCached = isOrdered && rules.length === 0;
-  const known = isCached ? encodings.get(value) : undefined;
-  if (known !== undefined) return known;
-  if (ancestors.includes(value)) return `^${ancestors.indexOf(value)}`;
+  const ancestor = ancestors.indexOf(value);
+  if (ancestor >= 0) return mix((ancestor << 4) | TAG.ancestor);
   ancestors.push(value);
-  const isList = Array.isArray(value);
-  const items: string[] = [];
-  if (isList || value instanceof Set) {
-    for (const item of value as unknown[]) items.push(encode(item, rulesIn(rules, items.length), isOrdered, ancestors));
-  } else {
-    for (const [key, item] of entriesOf(value))
-      items.push(`${encode(key)}:${encode(item, rulesIn(rules, key), isOrdered, ancestors)}`);
-  }
+  if (Array.isArray(value)) mixItems(TAG.list, value, null, rules, isOrdered);
+  else if (value instanceof Map) mixItems(TAG.map, [...value.values()], [...value.keys()], rules, isOrdered);
+  else if (value instanceof Set) mixItems(TAG.set, [...value], null, rules, isOrdered);
+  else mixItems(TAG.object, Object.values(value), Object.keys(value), rules, isOrdered);
   ancestors.pop();
-  if (isSet || !(isOrdered || isList)) items.sort(compareText);
-  const text = `${isList ? 'List' : value instanceof Map ? 'Map' : value instanceof Set ? 'Set' : ''}{${items.join()}}`;
-  if (isCached) encodings.set(value, text);
-  return text;
 }
 
-/** Returns the entries of a map, or the fields of any other object. */
-export function entriesOf(value: object): [unknown, unknown][] {
-  return value instanceof Map ? [...(value as Map<unknown, unknown>)] : Object.entries(value);
+function mixNumber(value: number): void {
+  if ((value | 0) === value) {
+    mix(TAG.integer);
+    mix(value);
+  } else {
+    mix(TAG.other);
+    mixString(String(value));
+  }
 }
 
-/** Changes to make while copying. */
-export interface CopyRules {
-  /** Replaces a key or a value that is not an object. */
-  leaf(value: unknown): unknown;
-  /** Creates the empty copy of an object that is not a list, map or set. By default, the copy has the same class. */
-  create?(original: object): object;
-}
-
-/** Copies a value. Invariants may keep more than plain data, so classes, shared references and cycles are preserved. */
-export function deepCopy<T>(value: T, rules?: CopyRules, copies: WeakMap<object, unknown> = new Map()): T {
-  if (typeof value !== 'object' || value === null) return rules === undefined ? value : (rules.leaf(value) as T);
-  if (copies.has(value)) return copies.get(value) as T;
-  if (ArrayBuffer.isView(value)) return Uint8Array.prototype.slice.call(value) as T;
-  const inner = <Item>(item: Item): Item => deepCopy(item, rules, copies);
-  const copy = emptyLike(value, rules);
-  copies.set(value, copy);
-  if (copy instanceof Map) for (const [key, item] of entriesOf(value)) copy.set(inner(key), inner(item));
-  else if (copy instanceof Set) for (const item of value as Iterable<unknown> & T) copy.add(inner(item));
-  else
-    for (const [key, item] of Object.entries(value))
-      put(copy as Record<string, Plain>, inner(key), inner(item) as Plain);
-  return copy as T;
-}
-
-/** Creates a renaming. Its results share objects wherever its arguments do. */
-export function renamingOf(names: ReadonlyMap<unknown, string>): Renaming {
-  const copies = new WeakMap<object, unknown>();
-  const rules = { leaf: (item: unknown) => names.get(item) ?? item };
-  return (value) => deepCopy(value, rules, copies);
-}
-
-function emptyLike(value: object, rules: CopyRules | undefined): object {
-  if (Array.isArray(value)) return [];
-  if (value instanceof Map) return new Map();
-  if (value instanceof Set) return new Set();
-  return rules?.create?.(value) ?? (Object.create(Object.getPrototypeOf(value) as object | null) as object);
+/** Items whose order does not matter are hashed separately, and their hashes are added up. */
+function mixItems(
+  tag: number,
+  items: readonly unknown[],
+  keys: readonly unknown[] | null,
+  rules: FieldRules,
+  isOrdered: boolean,
+): void {
+  mix((items.length << 4) | tag);
+  const isBag = items.length > 1 && (rules.isSet || !(isOrdered || tag === TAG.list));
+  let low = lanes[0]!;
+  let high = lanes[1]!;
+  for (let i = 0; i < items.length; i++) {
+    if (isBag) begin();
+    if (keys !== null) mixValue(keys[i], FieldRules.NONE, true);
+    mixValue(items[i], rules.at(keys === null ? i : keys[i]), isOrdered);
+    if (!isBag) continue;
+    finish();
+    low = (low + lanes[0]!) | 0;
+    high = (high + lanes[1]!) | 0;
+  }
+  if (!isBag) return;
+  lanes[0] = low;
+  lanes[1] = high;
 }

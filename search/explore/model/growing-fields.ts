@@ -1,6 +1,7 @@
 import { compareText } from '../../../checkers/values.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
-import { entriesOf, rulesIn, type FieldRule } from './encoding.js';
+import { entriesOf } from './deep-copy.js';
+import type { FieldRules } from './field-rules.js';
 import type { Model } from './model.js';
 
 /** A field that was still taking new values when the search stopped. */
@@ -26,7 +27,7 @@ interface Tally {
 }
 
 /** Finds the fields that keep the state space from closing, those with the most values first. */
-export function growingFields({ nodes, network, monitors, setup }: Model): GrowingField[] {
+export function growingFields({ nodes, network, invariants, setup }: Model): GrowingField[] {
   const tallies = { value: new Map<string, Tally>(), size: new Map<string, Tally>() };
   let progress = 0;
   const count = (grows: GrowingField['grows'], path: string, value: unknown): void => {
@@ -35,8 +36,8 @@ export function growingFields({ nodes, network, monitors, setup }: Model): Growi
     tally.seen.add(value);
     tallies[grows].set(path, tally);
   };
-  const visit = (path: readonly string[], value: unknown, rules: readonly FieldRule[]): void => {
-    if (path.length > DEPTH_MAX || rules.some((rule) => rule.path.length === 0 && rule.effect !== 'set')) return;
+  const visit = (path: readonly string[], value: unknown, rules: FieldRules): void => {
+    if (path.length > DEPTH_MAX || rules.isIgnored || rules.limit < Infinity) return;
     if (typeof value === 'number' || typeof value === 'bigint') count('value', path.join('.'), value);
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
     const isList = Array.isArray(value) || value instanceof Set;
@@ -44,13 +45,18 @@ export function growingFields({ nodes, network, monitors, setup }: Model): Growi
     count('size', path.join('.'), entries.length);
     for (const [key, item] of entries) {
       const isField = !isList && !(value instanceof Map) && setup.nodes.index(String(key)) < 0;
-      visit([...path, isField ? String(key) : '*'], item, rulesIn(rules, key));
+      visit([...path, isField ? String(key) : '*'], item, rules.at(key));
     }
   };
   const visitAll = <T>(values: readonly T[], roots: (value: T) => [path: string[], root: unknown][]): void =>
     values.forEach((value, i) => {
       progress = i / values.length;
-      for (const [path, root] of roots(value)) visit(path, root, path.reduce(rulesIn, setup.rules));
+      for (const [path, root] of roots(value))
+        visit(
+          path,
+          root,
+          path.reduce((rules, field) => rules.at(field), setup.rules),
+        );
     });
   visitAll(nodes.states.all(), ({ durable, volatile, timers }) => [
     [['durable'], durable],
@@ -59,8 +65,7 @@ export function growingFields({ nodes, network, monitors, setup }: Model): Growi
   ]);
   const messages = [...network.datagrams.all(), ...network.links.all().flatMap(({ queue }) => queue.slice(-1))];
   visitAll(messages, ({ type, body }) => [[['messages', type], body]]);
-  for (const [name, memories] of monitors.flatMap(({ monitor }) => monitor.memories()))
-    visitAll(memories, (memory) => [[['memory', name], memory]]);
+  for (const [name, memories] of invariants.memories()) visitAll(memories, (memory) => [[['memory', name], memory]]);
   // A collection with an item for each node has this many sizes, which is no sign of growth.
   const valuesMax = setup.nodes.count + 1;
   return (['value', 'size'] as const)

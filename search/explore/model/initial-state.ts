@@ -34,12 +34,12 @@ export function freshState({ setup, clients: { behaviour } }: Model): InitialSta
 
 /** Returns the part in each slot, followed by the datagrams in flight. */
 export function initialRow(model: Model, { nodes, connections, inFlight, clients, memories }: InitialState): Part[] {
-  const { budget, network, monitors, clock, setup } = model;
+  const { budget, network, invariants, clock, setup } = model;
   const row = nodes.map((state) => model.nodes.states.intern(state));
   row[budget.slot] = budget.unspent(nodes.every(({ status }) => status !== 'new'));
   network.initialize(row, connections, inFlight);
   model.clients.initialize(row, clients);
-  for (const { monitor, slot } of monitors) if (slot !== NONE) row[slot] = monitor.initial(memories);
+  if (invariants.slot !== NONE) row[invariants.slot] = invariants.initial(memories);
   if (clock !== null) row[clock.slot] = clock.table.intern(0);
   return [...row, ...(setup.usesConnections ? [] : inFlight.map((message) => network.datagrams.intern(message)))];
 }
@@ -54,11 +54,7 @@ export function withSilentStarts({ parts, operations }: Model, unstarted: readon
     if (starts.length > 1 || start.outcome !== undefined || start.step.sent.length > 0) return unstarted;
     row[node] = start.source;
     for (const { slot, operation } of start.updates ?? []) {
-      const { effect, reads } = operations.all[operation]!;
-      const next = effect(
-        row[slot]!,
-        reads.map((other) => row[other]!),
-      );
+      const next = operations.all[operation]!(row[slot]!, (other) => row[other]!);
       if (typeof next !== 'number' || next < 0) return unstarted;
       row[slot] = next;
     }

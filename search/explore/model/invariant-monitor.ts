@@ -1,12 +1,14 @@
 import { UsageError, type Invariant, type NotChecked } from '../../../engine/index.js';
-import type { Part } from '../transition-system.js';
-import { deepCopy, encode, rulesIn, type Renaming } from './encoding.js';
+import { MISSING } from '../search/pair-table.js';
+import { ReadTree } from '../search/read-tree.js';
+import { NONE, type Part, type Read, type Update } from '../transition-system.js';
+import type { ModelContext } from './context.js';
+import { deepCopy, type Renaming } from './deep-copy.js';
+import { encode } from './encoding.js';
 import { violationOf, type ModelViolation } from './handler-runner.js';
-import type { NodeState } from './node-state.js';
-import type { Parts, PartTable } from './parts.js';
+import type { ModelWorld } from './model-world.js';
+import type { PartTable } from './parts.js';
 import { portableMemory } from './portable-memory.js';
-import type { Setup } from './setup.js';
-import { WorldMemo, type ObservedWorld } from './world-memo.js';
 
 type AnyInvariant = Invariant<object>;
 /** The number of the memory after a step, or the violation. */
@@ -19,45 +21,39 @@ interface Group {
   readonly fresh: unknown;
   readonly checked: AnyInvariant[];
   readonly memories: PartTable<unknown>;
-  /** By the state of the node that stepped, then by memory. */
-  readonly verdicts: Map<Part, Map<Part, WorldMemo<Verdict>>>;
 }
 
-/** Checks some of a protocol's invariants. Their memories together form one part of the model's state. */
+/** Checks a protocol's invariants. Their memories together form one part of the model's state. */
 export class InvariantMonitor {
+  /** `NONE` if there is nothing to check. */
+  readonly slot: number;
+  /** A search with symmetry skips the renamed forms of a state, so each step is checked under these renamings too. */
+  renamings: readonly Renaming[] = [];
   private groups: Group[] = [];
   private readonly skipped: NotChecked[] = [];
   /** For each invariant that has had nothing to check so far, the reason. */
   private readonly vacuous = new Map<AnyInvariant, string>();
   private readonly combined: PartTable<readonly Part[]>;
-  private readonly verdicts: (Map<Part, WorldMemo<Verdict>> | undefined)[] = [];
+  /** The next memory of a group, by its memory and the state of the node that stepped. */
+  private readonly results = new ReadTree();
   private readonly latest: Part[] = [];
   private hasCheckedEnd = false;
 
   constructor(
-    private readonly setup: Setup,
-    private readonly parts: Parts,
-    private readonly states: PartTable<NodeState>,
-    private readonly world: ObservedWorld,
-    private readonly renamings: readonly Renaming[],
-    /** Selects the invariants that take the `world` argument, or the others. */
-    readonly readsWorld: boolean,
+    private readonly model: ModelContext,
+    private readonly world: ModelWorld,
   ) {
-    const all = setup.protocol.invariants ?? [];
-    const isGlobal = (one: AnyInvariant): boolean => all.some((other) => sharesMemory(one, other) && takesWorld(other));
-    for (const invariant of all) if (isGlobal(invariant) === readsWorld) this.add(invariant);
+    const { setup, parts, operations } = model;
+    for (const invariant of setup.protocol.invariants ?? []) this.add(invariant);
     this.groups = this.groups.filter(({ checked }) => checked.length > 0);
+    this.slot = this.groups.length === 0 ? NONE : operations.newSlot();
     this.combined = parts.define<readonly Part[]>({
-      name: readsWorld ? 'global memories' : 'local memories',
-      encode: (ids) => ids.map((id) => parts.hash(id)).join(),
+      name: 'memories',
+      encode: (ids) => encode(ids.map((id) => parts.hash(id))),
       rename: (ids, renaming) => ids.map((id) => parts.rename(id, renaming)),
       export: (ids) => ids.map((id) => parts.export(id)),
       import: (contents) => (contents as unknown[]).map((one) => parts.import(one)),
     });
-  }
-
-  get isEmpty(): boolean {
-    return this.groups.length === 0;
   }
 
   /** @param given the memories of a paused run, by invariant name */
@@ -67,19 +63,21 @@ export class InvariantMonitor {
     );
   }
 
-  /** Checks the invariants after a step of `node`. `row` holds the node states after the step. */
-  afterStep(memory: Part, row: readonly Part[], node: number): Verdict {
-    return this.verdicts[row[node]!]?.get(memory)?.find(row) ?? this.computeAll(memory, row, node);
+  /** Returns the updates that check the invariants after a node has stepped to `state`. */
+  checksAfter(node: number, state: Part): Update[] {
+    if (this.slot === NONE) return [];
+    const check = (memory: Part, read: Read): Verdict => this.afterStep(memory, node, state, read);
+    return [this.model.operations.update(this.slot, `check ${state}`, check)];
   }
 
   /** Runs the invariants' final checks in a state in which nothing more can happen. */
-  atEnd(memory: Part, row: readonly Part[]): ModelViolation | null {
+  atEnd(row: readonly Part[]): ModelViolation | null {
     this.hasCheckedEnd = true;
-    this.world.show((node) => this.states.get(row[node]!), -1);
+    this.world.show((node) => row[node]!, 0);
     for (const [i, { checked, memories }] of this.groups.entries()) {
       for (const invariant of checked) {
         if (invariant.atEnd === undefined) continue;
-        const copy = deepCopy(memories.get(this.combined.get(memory)[i]!));
+        const copy = deepCopy(memories.get(this.combined.get(row[this.slot]!)[i]!));
         const violation = attempt(invariant, () => invariant.atEnd!(copy, this.world));
         if (violation !== null) return violation;
         this.noteCoverage(invariant, copy);
@@ -109,18 +107,18 @@ export class InvariantMonitor {
   }
 
   private add(invariant: AnyInvariant): void {
-    const { declared, nodes, rules } = this.setup;
+    const { declared, nodes, rules, protocol } = this.model.setup;
     const { name } = invariant;
     let group = this.groups.find(({ owner }) => sharesMemory(owner, invariant));
     if (group === undefined) {
-      const own = rulesIn(rulesIn(rules, 'memory'), name);
+      const own = rules.at('memory').at(name);
       const fresh = invariant.memory();
-      const memories = this.parts.define<unknown>({
-        name: `memory ${(this.setup.protocol.invariants ?? []).indexOf(invariant)}`,
+      const memories = this.model.parts.define<unknown>({
+        name: `memory ${protocol.invariants!.indexOf(invariant)}`,
         encode: (memory) => encode(memory, own, false),
         ...portableMemory(name, fresh),
       });
-      this.groups.push((group = { owner: invariant, fresh, checked: [], memories, verdicts: new Map() }));
+      this.groups.push((group = { owner: invariant, fresh, checked: [], memories }));
     }
     const reasons = [...nodes.options.map((options) => invariant.disabled?.(options)), declared.unchecked?.[name]];
     const reason = reasons.find((one) => typeof one === 'string');
@@ -130,59 +128,52 @@ export class InvariantMonitor {
     } else this.skipped.push({ check: name, reason });
   }
 
-  private computeAll(memory: Part, row: readonly Part[], node: number): Verdict {
-    const reads = new Set<number>();
-    const next: Part[] = [];
-    let violation: ModelViolation | undefined;
-    for (const [i, before] of this.combined.get(memory).entries()) {
-      const verdict = this.verdictOf(this.groups[i]!, before, row, node, reads);
-      if (typeof verdict !== 'number') {
-        violation = verdict;
-        break;
-      }
-      next.push(verdict);
+  private afterStep(memory: Part, node: number, state: Part, read: Read): Verdict {
+    const before = this.combined.get(memory);
+    let after = before;
+    for (let i = 0; i < before.length; i++) {
+      const verdict = this.verdictOf(this.groups[i]!, before[i]!, node, state, read);
+      if (typeof verdict !== 'number') return verdict;
+      if (verdict !== before[i]) after = after.with(i, verdict);
     }
-    const verdict = violation ?? this.combined.intern(next);
-    if (violation === undefined) this.checkRenamed(memory, row, node);
-    while (this.verdicts.length <= row[node]!) this.verdicts.push(undefined);
-    memoIn((this.verdicts[row[node]!] ??= new Map()), memory).store(row, reads, verdict);
-    return verdict;
+    for (const renaming of this.renamings) this.checkRenamed(before, node, state, read, renaming);
+    return after === before ? memory : this.combined.intern(after);
   }
 
-  /** The search skips the renamed forms of a state, so invariants that hold here must hold in them too. */
-  private checkRenamed(memory: Part, row: readonly Part[], node: number): void {
-    const {
-      parts,
-      setup: { nodes },
-    } = this;
-    for (const renaming of this.renamings.slice(1)) {
-      const indexOf = (index: number): number => nodes.index(renaming(nodes.ids[index]!));
-      const image: Part[] = [];
-      row.forEach((state, index) => (image[indexOf(index)] = parts.rename(state, renaming)));
-      this.combined.get(memory).forEach((one, i) => {
-        const verdict = this.verdictOf(this.groups[i]!, parts.rename(one, renaming), image, indexOf(node));
-        if (typeof verdict === 'number') return;
-        throw new UsageError(
-          'bad-exploration',
-          `exploration.symmetric does not hold: "${verdict.property}" fails after renaming (${verdict.message})`,
-          'leave the nodes that the invariant treats differently out of exploration.symmetric',
-        );
-      });
-    }
+  private checkRenamed(memories: readonly Part[], node: number, state: Part, read: Read, renaming: Renaming): void {
+    const { parts, setup } = this.model;
+    const images = setup.nodes.ids.map((id) => setup.nodes.index(renaming(id)));
+    const readImage: Read = (slot) => parts.rename(read(images.indexOf(slot)), renaming);
+    const stateImage = parts.rename(state, renaming);
+    memories.forEach((one, i) => {
+      const verdict = this.verdictOf(
+        this.groups[i]!,
+        parts.rename(one, renaming),
+        images[node]!,
+        stateImage,
+        readImage,
+      );
+      if (typeof verdict === 'number') return;
+      throw new UsageError(
+        'bad-exploration',
+        `exploration.symmetric does not hold: "${verdict.property}" fails after renaming (${verdict.message})`,
+        'leave the nodes that the invariant treats differently out of exploration.symmetric',
+      );
+    });
   }
 
-  private verdictOf(group: Group, memory: Part, row: readonly Part[], node: number, reads?: Set<number>): Verdict {
-    let byMemory = group.verdicts.get(row[node]!);
-    if (byMemory === undefined) group.verdicts.set(row[node]!, (byMemory = new Map()));
-    const memo = memoIn(byMemory, memory);
-    if (memo.find(row) === undefined) {
-      const own = this.world.show((index) => this.states.get(row[index] ?? hiddenWorld(group.owner)), node);
+  private verdictOf(group: Group, memory: Part, node: number, state: Part, read: Read): Verdict {
+    const known = this.results.find(memory, state, read);
+    if (known !== MISSING) return known;
+    return this.results.compute(memory, state, read, (other) => {
+      this.world.show((slot) => (slot === node ? state : other(slot)), node);
       const copy = deepCopy(group.memories.get(memory));
       const violation = this.check(group, copy, node);
-      memo.store(row, own, violation ?? group.memories.intern(copy));
-      if (violation === null) this.noteStep(group, copy, row, node);
-    }
-    return memo.find(row, reads)!;
+      if (violation !== null) return violation;
+      const next = group.memories.intern(copy);
+      this.noteStep(group, copy, node, state);
+      return next;
+    });
   }
 
   private check({ owner, checked }: Group, memory: unknown, node: number): ModelViolation | null {
@@ -193,10 +184,10 @@ export class InvariantMonitor {
     return violation;
   }
 
-  /** For `vacuous`, nodes whose states are not known here appear as they were at their latest checked steps. */
-  private noteStep({ checked }: Group, memory: unknown, row: readonly Part[], node: number): void {
-    this.latest[node] = row[node]!;
-    this.world.show((index) => this.states.get(row[index] ?? this.latest[index] ?? row[node]!), node);
+  /** For `vacuous`, the other nodes appear as they were at their latest checked steps. */
+  private noteStep({ checked }: Group, memory: unknown, node: number, state: Part): void {
+    this.latest[node] = state;
+    this.world.show((slot) => this.latest[slot] ?? state, node);
     for (const invariant of checked) this.noteCoverage(invariant, memory);
   }
 
@@ -210,25 +201,6 @@ export class InvariantMonitor {
 
 function sharesMemory(a: AnyInvariant, b: AnyInvariant): boolean {
   return a === b || (a.note !== undefined && Reflect.get(a, 'note') === Reflect.get(b, 'note'));
-}
-
-/** A result that depends on one node is reused far more often than one that may depend on all of them. */
-function takesWorld(invariant: AnyInvariant): boolean {
-  return ['note', 'afterStep'].some((name) => {
-    const hook: unknown = Reflect.get(invariant, name);
-    return typeof hook === 'function' && (hook.length >= 3 || /^[^)]*\.\.\./.test(String(hook)));
-  });
-}
-
-function hiddenWorld({ name }: AnyInvariant): never {
-  const problem = `the invariant "${name}" reads the world without declaring it as its third parameter`;
-  throw new UsageError('bad-exploration', problem, 'write afterStep(memory, node, world)');
-}
-
-function memoIn(memos: Map<Part, WorldMemo<Verdict>>, memory: Part): WorldMemo<Verdict> {
-  let memo = memos.get(memory);
-  if (memo === undefined) memos.set(memory, (memo = new WorldMemo()));
-  return memo;
 }
 
 function attempt({ name }: AnyInvariant, hook: () => string | null | undefined): ModelViolation | null {

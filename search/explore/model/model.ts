@@ -1,11 +1,11 @@
 import { numbered } from '../../../checkers/values.js';
 import type { FairStep } from '../../../engine/index.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import { NONE, type Move, type Part, type Update } from '../transition-system.js';
+import type { Move } from '../transition-system.js';
 import { Budget } from './budget.js';
 import { ClientMoves } from './client-moves.js';
 import type { ModelContext, Scheduling } from './context.js';
-import type { Renaming } from './encoding.js';
+import type { Renaming } from './deep-copy.js';
 import { HistoryMonitor } from './history-monitor.js';
 import { InvariantMonitor } from './invariant-monitor.js';
 import { Network } from './network.js';
@@ -16,7 +16,7 @@ import type { Setup } from './setup.js';
 import { silentStep, type Step } from './step.js';
 import { renamingsOf } from './symmetry.js';
 import { Workload } from './workload.js';
-import { ObservedWorld } from './world-memo.js';
+import { ModelWorld } from './model-world.js';
 
 /** The components of a model. Each owns some slots of the state, and contributes moves or updates. */
 export class Model implements ModelContext {
@@ -29,9 +29,8 @@ export class Model implements ModelContext {
   readonly nodes: NodeMoves;
   readonly network: Network;
   readonly clients: ClientMoves;
-  readonly world: ObservedWorld;
-  /** The slot is `NONE` if the monitor has nothing to check. */
-  readonly monitors: readonly { readonly monitor: InvariantMonitor; readonly slot: number }[];
+  readonly world: ModelWorld;
+  readonly invariants: InvariantMonitor;
   /** Holds the number of ticks so far. Null if the protocol declares no clock. */
   readonly clock: { readonly table: PartTable<number>; readonly slot: number } | null = null;
   private readonly fairnessClasses = new Map<string, number>();
@@ -51,32 +50,11 @@ export class Model implements ModelContext {
     this.nodes = new NodeMoves(this);
     this.network = new Network(this);
     this.clients = new ClientMoves(this);
-    this.world = new ObservedWorld(setup, standby);
-    this.monitors = [false, true].map((readsWorld) => {
-      const monitor = new InvariantMonitor(setup, parts, this.nodes.states, this.world, this.renamings, readsWorld);
-      return { monitor, slot: monitor.isEmpty ? NONE : operations.newSlot() };
-    });
+    this.world = new ModelWorld(setup, this.nodes.states, standby);
+    this.invariants = new InvariantMonitor(this, this.world);
     if (setup.tickUs === null) return;
     const table = parts.define<number>({ name: 'clock', encode: String, moves: (ticks) => [this.tick(ticks)] });
     this.clock = { table, slot: operations.newSlot() };
-  }
-
-  /** Returns the updates that check the invariants after a node has stepped to `state`. */
-  checksAfter(node: number, state: Part): Update[] {
-    const { operations } = this;
-    return this.monitors.flatMap(({ monitor, slot }) => {
-      if (slot === NONE) return [];
-      if (monitor.readsWorld)
-        return operations.update(
-          slot,
-          `check world ${node}`,
-          (part, row) => monitor.afterStep(part, row, node),
-          operations.nodeSlots,
-        );
-      const row: Part[] = [];
-      row[node] = state;
-      return operations.update(slot, `check ${state}`, (part) => monitor.afterStep(part, row, node));
-    });
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { NodeId, Plain } from '../../../engine/index.js';
-import { BLOCKED, NONE, type Move, type Part, type Update } from '../transition-system.js';
+import { BLOCKED, NONE, type Move, type Part, type Read, type Update } from '../transition-system.js';
 import {
   afterCrash,
   afterRestart,
@@ -13,6 +13,7 @@ import {
 } from './connections.js';
 import type { ModelContext } from './context.js';
 import { encode } from './encoding.js';
+import { FieldRules } from './field-rules.js';
 import { encodeEnvelope, type Envelope } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
@@ -62,7 +63,7 @@ export class Network {
     });
     this.connections = parts.define<Connections>({
       name: 'connections',
-      encode: ({ all, down, notices }) => encode([all, down], [], false) + encode(notices),
+      encode: ({ all, down, notices }) => encode([all, down], FieldRules.NONE, false) + encode(notices),
       moves: (state) => (state.notices.length > 0 ? [] : [...state.all].flatMap((one) => this.toggles(state, one))),
       receiver: ({ notices: [first] }) => (first === undefined ? NONE : nodes.index(first.node)),
       deliveries: (state, _, receiver) =>
@@ -137,13 +138,13 @@ export class Network {
   private append(message: Envelope): Update {
     const { setup, operations } = this.model;
     const { from, to, slot } = this.linkSlots.find((link) => link.from === message.from && link.to === message.to)!;
-    const effect = (part: Part, [status]: readonly Part[]): number => {
-      if (!connectionBetween(this.connections.get(status!), from, to)!.isOpen) return part;
+    const effect = (part: Part, read: Read): number => {
+      if (!connectionBetween(this.connections.get(read(this.slot)), from, to)!.isOpen) return part;
       const link = this.links.get(part);
       if (link.queue.length >= setup.bounds.messages) return cutBy('messages');
       return this.links.intern({ ...link, queue: [...link.queue, message] });
     };
-    return operations.update(slot, `append ${encodeEnvelope(setup, message)}`, effect, [this.slot]);
+    return operations.update(slot, `append ${encodeEnvelope(setup, message)}`, effect);
   }
 
   private clear(isAffected: (from: NodeId, to: NodeId) => boolean): Update[] {

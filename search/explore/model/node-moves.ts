@@ -1,10 +1,11 @@
 import type { StartReason } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
-import { BLOCKED, NONE, VIOLATED, type Part, type Update } from '../transition-system.js';
+import { BLOCKED, NONE, VIOLATED, type Part, type Read, type Update } from '../transition-system.js';
 import type { ClientMoves } from './client-moves.js';
 import type { Notice } from './connections.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { HandlerRunner, type HandlerCall, type HandlerResult } from './handler-runner.js';
+import type { InvariantMonitor } from './invariant-monitor.js';
 import type { Network } from './network.js';
 import {
   crashed,
@@ -23,7 +24,7 @@ import { silentStep, stepMessage } from './step.js';
 interface Context extends ModelContext {
   readonly network: Network;
   readonly clients: ClientMoves;
-  checksAfter(node: number, state: Part): Update[];
+  readonly invariants: InvariantMonitor;
 }
 
 /** Turns the handlers of a protocol into the moves of its nodes. */
@@ -143,14 +144,14 @@ export class NodeMoves {
   private release(): Update[] {
     const { operations, budget } = this.model;
     const { nodeSlots } = operations;
-    const isReady = (nodes: readonly Part[]): boolean => nodes.every((one) => this.states.get(one).status !== 'new');
-    const release = (part: Part, nodes: readonly Part[]): Part => {
+    const isReady = (read: Read): boolean => nodeSlots.every((slot) => this.states.get(read(slot)).status !== 'new');
+    const release = (part: Part, read: Read): Part => {
       const state = this.states.get(part);
-      return state.status === 'started' && isReady(nodes) ? this.states.intern({ ...state, status: 'up' }) : part;
+      return state.status === 'started' && isReady(read) ? this.states.intern({ ...state, status: 'up' }) : part;
     };
     return [
-      ...nodeSlots.map((slot) => operations.update(slot, 'release', release, nodeSlots)),
-      operations.update(budget.slot, 'allow faults', (_, nodes) => budget.unspent(isReady(nodes)), nodeSlots),
+      ...nodeSlots.map((slot) => operations.update(slot, 'release', release)),
+      operations.update(budget.slot, 'allow faults', (_, read) => budget.unspent(isReady(read))),
     ];
   }
 
@@ -198,7 +199,7 @@ export class NodeMoves {
     const status = isUp ? (action.kind === 'restart' ? 'restarts' : null) : 'stops';
     const messages = sent.filter(({ to }) => nodes.index(to) >= 0);
     const { updates, sends } = model.network.effectsOf({ node: state.id, messages, syncs, status });
-    const checks = isUp ? model.checksAfter(index, after) : [];
+    const checks = isUp ? model.invariants.checksAfter(index, after) : [];
     const replies = model.clients.receive(sent.filter((message) => !messages.includes(message)));
     return { ...move, sends, updates: [...guards, ...checks, ...replies, ...updates] };
   }

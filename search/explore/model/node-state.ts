@@ -1,6 +1,6 @@
 import { compareText } from '../../../checkers/values.js';
 import type { Micros, NodeId, NodeView, Plain } from '../../../engine/index.js';
-import { encode, rulesIn } from './encoding.js';
+import { encode } from './encoding.js';
 import type { Setup } from './setup.js';
 import type { StepMessage } from './step.js';
 
@@ -33,19 +33,18 @@ export interface Envelope extends StepMessage {
 
 export function encodeNodeState({ rules }: Setup, state: NodeState): string {
   const timers = state.timers.map(
-    ({ name, key, due, payload }) =>
-      encode([name, key, due]) + encode(payload, rulesIn(rulesIn(rules, 'timers'), name)),
+    ({ name, key, due, payload }) => encode([name, key, due]) + encode(payload, rules.at('timers').at(name)),
   );
   return [
     encode([state.id, state.status, state.elapsed]),
-    encode(state.durable, rulesIn(rules, 'durable')),
-    encode(state.volatile, rulesIn(rules, 'volatile')),
+    encode(state.durable, rules.at('durable')),
+    encode(state.volatile, rules.at('volatile')),
     ...timers.sort(compareText),
   ].join();
 }
 
 export function encodeEnvelope({ rules }: Setup, { from, to, type, body, deadline }: Envelope): string {
-  return encode([from, to, type, deadline]) + encode(body, rulesIn(rulesIn(rules, 'messages'), type));
+  return encode([from, to, type, deadline]) + encode(body, rules.at('messages').at(type));
 }
 
 /** Returns the view that invariants have of a node. `state` is called on every access to the node's state. */

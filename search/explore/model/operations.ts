@@ -1,4 +1,4 @@
-import { CUT, type Operation, type Part, type Update } from '../transition-system.js';
+import { CUT, type Operation, type Part, type Read, type Update } from '../transition-system.js';
 import type { ModelViolation } from './handler-runner.js';
 
 /** The bounds that can cut off a step. Running out of faults or requests cuts nothing off: neither has to happen. */
@@ -9,14 +9,14 @@ export function cutBy(bound: (typeof CUTTING_BOUNDS)[number]): number {
 }
 
 /** Returns the new part, `BLOCKED`, the result of `cutBy` or a violation. */
-export type Effect = (part: Part, read: readonly Part[]) => number | ModelViolation;
+export type Effect = (part: Part, read: Read) => number | ModelViolation;
 
 /** Numbers the slots of a state, and the operations on them. */
 export class Operations {
   /** Nodes occupy the first slots. */
   slotCount: number;
   readonly nodeSlots: readonly number[];
-  readonly all: { readonly effect: Effect; readonly reads: readonly number[] }[] = [];
+  readonly all: Effect[] = [];
   private readonly numbers = new Map<string, Operation>();
 
   constructor(nodes: number) {
@@ -29,13 +29,13 @@ export class Operations {
   }
 
   /** @param key identifies the effect, including all values that it captures */
-  intern(key: string, effect: Effect, reads: readonly number[] = []): Operation {
+  intern(key: string, effect: Effect): Operation {
     let operation = this.numbers.get(key);
-    if (operation === undefined) this.numbers.set(key, (operation = this.all.push({ effect, reads }) - 1));
+    if (operation === undefined) this.numbers.set(key, (operation = this.all.push(effect) - 1));
     return operation;
   }
 
-  update(slot: number, key: string, effect: Effect, reads?: readonly number[]): Update {
-    return { slot, operation: this.intern(key, effect, reads) };
+  update(slot: number, key: string, effect: Effect): Update {
+    return { slot, operation: this.intern(key, effect) };
   }
 }

@@ -1,5 +1,6 @@
 import { NONE, type Move, type Part } from '../transition-system.js';
-import type { Renaming } from './encoding.js';
+import type { Renaming } from './deep-copy.js';
+import { hashOf, type Hash } from './encoding.js';
 import type { Step } from './step.js';
 
 /** The behaviour of the parts of one kind, such as node states or messages. */
@@ -20,8 +21,8 @@ export interface PartKind<T> {
 interface Entry {
   readonly table: PartTable<unknown>;
   readonly value: unknown;
-  readonly hash: readonly [number, number];
-  readonly images: Map<Renaming, Part>;
+  readonly hash: Hash;
+  images: Map<Renaming, Part> | null;
 }
 
 /** Numbers the parts of states. Numbers depend on the order of discovery, but hashes depend only on contents. */
@@ -50,12 +51,13 @@ export class Parts {
     return table.kind.deliveries?.(value, part, receiver) ?? [];
   }
 
-  hash(part: Part): readonly [number, number] {
+  hash(part: Part): Hash {
     return this.entries[part]!.hash;
   }
 
   rename(part: Part, renaming: Renaming): Part {
-    const { table, value, images } = this.entries[part]!;
+    const { table, value } = this.entries[part]!;
+    const images = (this.entries[part]!.images ??= new Map<Renaming, Part>());
     let image = images.get(renaming);
     if (image === undefined)
       images.set(renaming, (image = table.intern(table.kind.rename?.(value, renaming) ?? renaming(value))));
@@ -87,7 +89,7 @@ export class PartTable<T> {
     const key = this.kind.encode(value);
     let id = this.ids.get(key);
     if (id === undefined) {
-      id = this.parts.entries.push({ table: this, value, hash: hashOf(this.kind.name + key), images: new Map() }) - 1;
+      id = this.parts.entries.push({ table: this, value, hash: hashOf(this.kind.name, key), images: null }) - 1;
       this.ids.set(key, id);
     }
     return id;
@@ -101,23 +103,4 @@ export class PartTable<T> {
   all(): T[] {
     return Array.from(this.ids.values(), (id) => this.get(id));
   }
-}
-
-function hashOf(text: string): [number, number] {
-  let low = 0x243f6a88;
-  let high = 0x13198a2e;
-  for (let i = 0; i < text.length; i++) {
-    low = Math.imul(low ^ text.charCodeAt(i), 0x9e3779b1);
-    low ^= low >>> 15;
-    high = Math.imul(high + low, 0x85ebca6b);
-    high ^= high >>> 13;
-    low = (low + high) | 0;
-  }
-  return [avalanche(low), avalanche(high ^ avalanche(low))];
-}
-
-function avalanche(word: number): number {
-  const mixed = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
-  const remixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
-  return remixed ^ (remixed >>> 16);
 }

@@ -9,7 +9,7 @@ import { STATUS } from '../../../engine/nodes/nodes.js';
 import type { System } from '../../../engine/system.js';
 import type { Client, ClientsState } from './clients.js';
 import type { Connections } from './connections.js';
-import { deepCopy } from './encoding.js';
+import { deepCopy } from './deep-copy.js';
 import type { Histories } from './history-monitor.js';
 import type { InitialState } from './initial-state.js';
 import type { Model } from './model.js';

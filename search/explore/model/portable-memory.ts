@@ -1,6 +1,6 @@
 import { reachableFrom } from '../../../engine/control/memento.js';
 import { UsageError } from '../../../engine/index.js';
-import { deepCopy, entriesOf } from './encoding.js';
+import { deepCopy, entriesOf } from './deep-copy.js';
 import type { PartKind } from './parts.js';
 
 const MARKER = '\0constant ';

@@ -1,7 +1,6 @@
 import {
   ms,
   UsageError,
-  type AnyProtocol,
   type Exploration,
   type Micros,
   type Protocol,
@@ -12,8 +11,9 @@ import { setUpNodes } from '../../../engine/nodes/node-setup.js';
 import type { NodeTable } from '../../../engine/nodes/nodes.js';
 import { simulationConfig } from '../../../scenarios/run/run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import { allowedFaults } from '../../../scenarios/swarm/allowed-faults.js';
 import type { Bounds, FaultKind } from './bounds.js';
-import { fieldRules, type FieldRule } from './encoding.js';
+import { FieldRules } from './field-rules.js';
 
 /** Everything about a model that is the same in all its states. */
 export interface Setup {
@@ -24,7 +24,7 @@ export interface Setup {
   readonly bounds: Bounds;
   /** The names, options and members of the nodes. Their states are not kept here. */
   readonly nodes: NodeTable;
-  readonly rules: readonly FieldRule[];
+  readonly rules: FieldRules;
   readonly usesConnections: boolean;
   /** The length of a clock tick, or null if time does not pass in ticks. */
   readonly tickUs: Micros | null;
@@ -68,7 +68,7 @@ export function setUp(
     ...DEFAULT_BOUNDS,
     messages: usesConnections ? 3 : 8,
     timeouts: clock === undefined ? 2 : Infinity,
-    faultKinds: toleratedFaults(protocol, usesConnections),
+    faultKinds: toleratedFaults(scenario, usesConnections),
     ...declared.bounds,
     ...Object.fromEntries(Object.entries<unknown>(given).filter(([, value]) => value !== undefined)),
   };
@@ -92,7 +92,7 @@ export function setUp(
     config,
     bounds: { ...wanted, nodes: nodes.count, ticks: tickUs === null ? 0 : wanted.ticks },
     nodes,
-    rules: fieldRules(declared),
+    rules: FieldRules.of(declared),
     usesConnections,
     tickUs,
     delayUsMax: clock?.delayTicksMax === undefined ? null : clock.delayTicksMax * tickUs!,
@@ -115,8 +115,8 @@ function refuseUnsupported({ name, protocol, groupSize }: Scenario): void {
   if (groupSize !== undefined) throw notExplorable(name, 'independent groups of nodes (groupSize) are not modelled');
 }
 
-function toleratedFaults({ faultModel }: AnyProtocol, usesConnections: boolean): FaultKind[] {
-  const { families = ['crash', 'partition', 'link'], duplicates = true } = faultModel ?? {};
+function toleratedFaults(scenario: Scenario, usesConnections: boolean): FaultKind[] {
+  const { families, duplicates } = allowedFaults(scenario);
   const kinds: FaultKind[] = families.includes('crash') ? ['crash'] : [];
   if (families.includes('partition') || families.includes('link')) kinds.push(usesConnections ? 'reset' : 'lose');
   if (families.includes('link') && duplicates && !usesConnections) kinds.push('duplicate');

@@ -1,4 +1,5 @@
-import { encode, renamingOf, type Renaming } from './encoding.js';
+import { renamingOf, type Renaming } from './deep-copy.js';
+import { encode } from './encoding.js';
 import type { Setup } from './setup.js';
 import type { Workload } from './workload.js';
 
@@ -15,9 +16,10 @@ export function renamingsOf(
 ): Renaming[] {
   // In a paused run, each node has its own clock readings. The ends of a connection are notified in the order of names.
   const { symmetric: selected } = origin === null && !usesConnections ? declared : {};
-  const special = encode([config.options, config.standby, Object.keys(config.nodeOptions ?? {})]);
+  const special = [config.options ?? {}, config.standby ?? [], Object.keys(config.nodeOptions ?? {})];
+  const isSpecial = (id: string): boolean => encode(renamingOf(new Map([[id, '']]))(special)) !== encode(special);
   const symmetric = (selected === true ? nodes.ids : (selected?.(nodes.ids) ?? []))
-    .filter((id) => !workload.singlesOut(id) && !special.includes(encode(id)))
+    .filter((id) => !workload.singlesOut(id) && !isSpecial(id))
     .slice(0, SYMMETRIC_NODES_MAX);
   return permutations(symmetric).map((names) => renamingOf(new Map(symmetric.map((id, i) => [id, names[i]!]))));
 }

@@ -125,8 +125,10 @@ export class Expander<Step, Violation> {
     const { row, base } = this;
     const end = at + code[at + SIZE]!;
     for (let update = end - UPDATE_SIZE * code[at + UPDATE_COUNT]!; update < end; update += UPDATE_SIZE) {
-      if (row[code[update]!] !== code[update + CACHED_PART]) return this.build(index);
-      if (code[update + CACHED_RESULT] === BLOCKED) return BLOCKED;
+      const part = code[update + CACHED_PART]!;
+      if (row[code[update]!] !== part) return this.build(index);
+      const result = code[update + CACHED_RESULT]!;
+      if (result !== part) return result === BLOCKED ? BLOCKED : this.build(index);
     }
     if (code[at + OUTCOME] !== 0) return code[at + OUTCOME]!;
     const isPlain = code[at + EACH_MESSAGE] === NONE && this.length + code[at + SEND_COUNT]! <= this.lengthMax;
@@ -187,7 +189,7 @@ export class Expander<Step, Violation> {
     const move = this.move(index);
     if (this.build(index) !== VIOLATED || move.outcome === VIOLATED) return tables.system.violation(move);
     const operation = this.failedOperation;
-    return tables.system.violation(move, { operation, part: this.failedPart, read: tables.read(operation, this.next) });
+    return tables.system.violation(move, { operation, part: this.failedPart, read: (slot) => this.next[slot]! });
   }
 
   private list(list: number, origin: number): void {
@@ -210,13 +212,16 @@ export class Expander<Step, Violation> {
       const slot = code[at]!;
       const part = next[slot]!;
       const operation = code[at + OPERATION]!;
-      const result = part === code[at + CACHED_PART] ? code[at + CACHED_RESULT]! : this.apply(operation, part, slot);
-      // `take` compares the cached part with the loaded row, so the move must not have changed this slot already.
-      if ((result === part || result === BLOCKED) && part === row[slot] && tables.isLocal(operation)) {
-        code[at + CACHED_PART] = part;
-        code[at + CACHED_RESULT] = result;
+      let result = code[at + CACHED_RESULT]!;
+      if (part !== code[at + CACHED_PART]) {
+        result = tables.apply(operation, part, slot, next);
+        // `take` compares the cached part with the loaded row, so the move must not have changed this slot already.
+        if (part === row[slot] && !tables.hasRead) {
+          code[at + CACHED_PART] = part;
+          code[at + CACHED_RESULT] = result;
+        }
       }
-      if (result < 0) return result;
+      if (this.replace(operation, part, result) < 0) return result;
       next[slot] = result;
     }
     return TAKEN;
@@ -226,15 +231,16 @@ export class Expander<Step, Violation> {
     const end = this.nextLength;
     this.nextLength = this.slotCount;
     for (let index = this.slotCount; index < end; index++) {
-      const result = this.apply(operation, this.next[index]!, NONE);
+      const message = this.next[index]!;
+      const result = this.replace(operation, message, this.tables.apply(operation, message, NONE, this.next));
       if (result < NONE) return result;
       if (result !== NONE) this.insert(result);
     }
     return TAKEN;
   }
 
-  private apply(operation: Operation, part: Part, slot: number): number {
-    const result = this.tables.apply(operation, part, slot, this.next);
+  /** Accounts for the result of an operation, and returns it. */
+  private replace(operation: Operation, part: Part, result: number): number {
     if (result < NONE) {
       this.failedOperation = operation;
       this.failedPart = part;

@@ -27,16 +27,23 @@ export interface Evidence {
  */
 export class IgnoredMessages<Step, Violation> {
   readonly evidence: Evidence;
-  private readonly decisions = new PairTable();
+  private decisions = new PairTable();
+  private kept: ReadonlySet<Part> = new Set();
   private readonly knownChanges = new PairTable();
 
-  /** @param kept the messages for which the assumption failed in an earlier attempt */
-  constructor(
-    private readonly tables: MoveTables<Step, Violation>,
-    private readonly kept: ReadonlySet<Part>,
-  ) {
+  constructor(private readonly tables: MoveTables<Step, Violation>) {
     this.evidence = { removals: [], changes: Array.from({ length: tables.system.slotCount }, () => []) };
     tables.onChange = (slot, from, to) => this.addChange(slot, from, to);
+  }
+
+  /**
+   * Forgets the removals of the previous attempt. Its changes remain, because the tables report each only once.
+   * @param kept the messages for which the assumption has failed
+   */
+  begin(kept: ReadonlySet<Part>): void {
+    this.kept = kept;
+    this.decisions = new PairTable();
+    this.evidence.removals.length = 0;
   }
 
   /** True if the message is to be removed from a state in which its receiver is `receiver`. */

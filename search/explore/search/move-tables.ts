@@ -1,5 +1,6 @@
-import { NONE, type Move, type Operation, type Part, type TransitionSystem } from '../transition-system.js';
+import { NONE, type Move, type Operation, type Part, type Read, type TransitionSystem } from '../transition-system.js';
 import { MISSING, PairTable, withRoom } from './pair-table.js';
+import { ReadTree } from './read-tree.js';
 
 // A list of moves in `MoveTables.code` is a count followed by the moves. These are the offsets of a move's fields.
 // `DELTA` is the change to the fingerprint under each permutation. It is followed by the sends, and then by the updates.
@@ -14,15 +15,15 @@ export const UPDATE_COUNT = 7;
 export const OPTIONAL = 8;
 export const DELTA = 9;
 
-// An update is a slot and an operation, followed by the latest part for which it had no effect or was blocked, and by
-// that result. Neighbouring states mostly have the same budget and monitors, so this saves most table lookups.
+// An update is a slot and an operation, followed by the latest part for which it read no other slot, and by that
+// result. Neighbouring states mostly have the same budget and monitors, so this saves most table lookups.
 export const OPERATION = 1;
 export const CACHED_PART = 2;
 export const CACHED_RESULT = 3;
 export const UPDATE_SIZE = 4;
 
-/** An operation that reads other slots can have as many arguments as there are states, so its cache has a limit. */
-const READ_CACHE_ENTRIES_MAX = 500_000;
+/** An operation that reads other slots can have as many arguments as there are states, so the table has a limit. */
+const RESULTS_MAX = 4_000_000;
 
 /** The model's answers as integer tables. The model is called only for an answer that is not in a table yet. */
 export class MoveTables<Step, Violation> {
@@ -39,6 +40,8 @@ export class MoveTables<Step, Violation> {
   /** A step that has no counterpart after nodes are renamed, which makes the symmetry reduction unsound. */
   asymmetricStep: Step | undefined;
   hasMessageOperations = false;
+  /** True if the result of the latest `apply` depends on another slot. */
+  hasRead = false;
   /** Called at least once for each change of a slot's part that the search can make. */
   onChange: ((slot: number, from: Part, to: Part) => void) | undefined;
 
@@ -49,9 +52,12 @@ export class MoveTables<Step, Violation> {
   private readonly deliveryLists = new PairTable();
   /** Lists by part and receiver, including those that only the symmetry check has asked for. */
   private readonly compiled = new PairTable();
-  private readonly results = new PairTable();
-  private readCache = new PairTable();
-  private readonly readSlots: (readonly number[] | undefined)[] = [];
+  private results = new ReadTree();
+  private row: Int32Array = new Int32Array(0);
+  private readonly read: Read = (slot) => {
+    this.hasRead = true;
+    return this.row[slot]!;
+  };
 
   constructor(
     readonly system: TransitionSystem<Step, Violation>,
@@ -61,7 +67,7 @@ export class MoveTables<Step, Violation> {
   }
 
   get bytes(): number {
-    const tables = [this.deliveryLists, this.compiled, this.results, this.readCache];
+    const tables = [this.deliveryLists, this.compiled, this.results];
     return tables.reduce((sum, table) => sum + table.bytes, this.code.byteLength + this.hashes.byteLength);
   }
 
@@ -100,31 +106,10 @@ export class MoveTables<Step, Violation> {
 
   /** Applies an operation to `part`, which is in `slot` or is a message. `row` provides the slots that it reads. */
   apply(operation: Operation, part: Part, slot: number, row: Int32Array): number {
-    const slots = (this.readSlots[operation] ??= this.system.reads(operation));
-    let table = this.results;
-    let key = operation;
-    if (slots.length > 0) {
-      if (this.readCache.size > READ_CACHE_ENTRIES_MAX) this.readCache = new PairTable();
-      table = this.readCache;
-      // The cache is a trie. Its inner nodes have negative numbers, which no operation has.
-      for (let index = 0; index < slots.length; index++) {
-        const read = row[slots[index]!]!;
-        const child = table.get(key, read);
-        key = child !== MISSING ? child : table.set(key, read, -1 - table.size);
-      }
-    }
-    const known = table.get(key, part);
-    return known !== MISSING ? known : table.set(key, part, this.firstApplication(operation, part, slot, row));
-  }
-
-  /** True if an operation that has been applied reads no other slots. */
-  isLocal(operation: Operation): boolean {
-    return this.readSlots[operation]!.length === 0;
-  }
-
-  /** The parts that an operation reads from a row. */
-  read(operation: Operation, row: Int32Array): Part[] {
-    return this.readSlots[operation]!.map((slot) => row[slot]!);
+    this.row = row;
+    this.hasRead = false;
+    const known = this.results.find(operation, part, this.read);
+    return known !== MISSING ? known : this.firstApplication(operation, part, slot);
   }
 
   /** The offsets of the moves in a list. */
@@ -144,9 +129,11 @@ export class MoveTables<Step, Violation> {
     return known !== MISSING ? known : this.compiled.set(part, receiver, this.compile(part, receiver));
   }
 
-  private firstApplication(operation: Operation, part: Part, slot: number, row: Int32Array): number {
+  private firstApplication(operation: Operation, part: Part, slot: number): number {
     this.misses++;
-    const result = this.learn(this.system.apply(operation, part, this.read(operation, row)));
+    if (this.results.size > RESULTS_MAX) this.results = new ReadTree();
+    const result = this.results.compute(operation, part, this.read, (read) => this.system.apply(operation, part, read));
+    this.learn(result);
     if (slot !== NONE && result >= 0) this.onChange?.(slot, part, result);
     return result;
   }

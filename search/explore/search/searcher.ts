@@ -84,12 +84,19 @@ export class Searcher<Step, Violation> {
     return { identity, bounds, goals, permutationCount, ...(obstacle === undefined ? {} : { obstacle }) };
   }
 
-  /** Forgets the previous attempt. One thread must also `clear` the visited set beforehand. */
+  /** Forgets the previous attempt, apart from the model's answers. One thread must `clear` the visited set first. */
   begin({ depthFirst, symmetry, partialOrder, kept }: Attempt, capacity: number): void {
-    this.tables = new MoveTables(this.system, symmetry ? this.system.permutationCount : 1);
+    const permutationCount = symmetry ? this.system.permutationCount : 1;
+    if (this.tables?.permutationCount !== permutationCount) {
+      this.system.useSymmetry?.(symmetry);
+      this.tables = new MoveTables(this.system, permutationCount);
+      this.ignored = undefined;
+    }
     const keptParts = new Set<Part>();
     for (const rows of kept) readRows(rows, this.tables, (_, row) => keptParts.add(row[0]!));
-    this.ignored = partialOrder ? new IgnoredMessages(this.tables, keptParts) : undefined;
+    // A reduction that is off stays off in all later attempts.
+    this.ignored = partialOrder ? (this.ignored ?? new IgnoredMessages(this.tables)) : undefined;
+    this.ignored?.begin(keptParts);
     this.expander = new Expander(this.tables, this.ignored);
     this.current = new RowStack();
     this.next = depthFirst ? this.current : new RowStack();

@@ -93,17 +93,13 @@ export class RandomSystem implements TransitionSystem<string, string> {
     return [{ ...delivery, receiver: next, ...effects }];
   }
 
-  reads(operation: number): number[] {
-    return operation === COMPARE ? NODES : [];
-  }
-
-  apply(operation: number, part: Part, read: readonly Part[]): number {
+  apply(operation: number, part: Part, read: (slot: number) => Part): number {
     const contents = this.parts[part]!;
     if (contents.kind === 'message') return contents.age > 0 ? BLOCKED : this.importPart({ ...contents, age: 1 });
     if (contents.kind === 'node') throw new Error('no operation applies to a node');
     if (operation === SPEND)
       return contents.value === 0 ? BLOCKED : this.importPart({ ...contents, value: contents.value - 1 });
-    if (operation === COMPARE) return this.states(read).sort().join('') === '123' ? VIOLATED : part;
+    if (operation === COMPARE) return this.states(NODES.map(read)).sort().join('') === '123' ? VIOLATED : part;
     return contents.value === 2 ? VIOLATED : this.importPart({ ...contents, value: contents.value + 1 });
   }
 

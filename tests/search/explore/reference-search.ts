@@ -26,12 +26,7 @@ export function edgesOf<Step>(
   const take = (move: Move<Step>, index: number, receiver: number): Row | number => {
     const next = row.with(index, move.source);
     if (receiver !== NONE) next[receiver] = move.receiver!;
-    const apply = (operation: number, part: Part): number =>
-      system.apply(
-        operation,
-        part,
-        system.reads(operation).map((slot) => next[slot]!),
-      );
+    const apply = (operation: number, part: Part): number => system.apply(operation, part, (slot) => next[slot]!);
     for (const { slot, operation } of move.updates ?? []) {
       const result = apply(operation, next[slot]!);
       if (result < 0) return result === BLOCKED ? result : (move.outcome ?? result);

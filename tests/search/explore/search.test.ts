@@ -113,7 +113,6 @@ function counters(count: number, max: number, trap?: number): TransitionSystem<s
     deliveries: (_, receiver) => [
       { step: 'deliver', source: NONE, receiver, ...(receiver === trap ? { outcome: VIOLATED } : {}) },
     ],
-    reads: () => [],
     apply: () => NONE,
     violation: () => 'trapped',
     isValidEnd: () => true,

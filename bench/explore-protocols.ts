@@ -1,43 +1,26 @@
 // Prints the tables of docs/reference/exploration.md: `bounds` explores the built-in protocols, and `bugs` compares the
 // CPU time that exploration and fuzzing need to find each of their planted bugs. A second argument sets the CPU seconds
-// allowed for each search, and further arguments select protocols.
+// allowed for each search or bug, and further arguments select protocols.
 import { scenarioNamed, type Scenario } from '../scenarios/index.js';
 import { confirm, startingRepro } from '../search/explore/confirm/confirm.js';
+import { searchSeries } from '../search/explore/deepening.js';
 import type { Bounds } from '../search/explore/model/bounds.js';
-import { buildModel } from '../search/explore/model/build-model.js';
+import { buildModel, type ModelOptions } from '../search/explore/model/build-model.js';
+import type { SearchOptions } from '../search/explore/search/search-types.js';
 import { search } from '../search/explore/search/search.js';
 import { fuzzSeed } from '../search/fuzz/fuzz-seed.js';
 import { cpuClock } from './cpu-clock.js';
+import { whole } from './report.js';
 
 type Case = readonly [scenario: string, bounds: Partial<Bounds>];
 
-const CLOSING: readonly Case[] = [
-  ['raft/stormy', { requests: 1, faults: 0, timeouts: 1 }],
-  ['raft/stormy', { requests: 0, faults: 0, timeouts: 2 }],
-  ['paxos/stormy', { requests: 1, faults: 1, timeouts: 0 }],
-  ['paxos/stormy', { requests: 2, faults: 0, timeouts: 0 }],
-  ['bully/coordinator-crash', { faults: 1, ticks: 6 }],
-  ['zab/stormy', { nodes: 2, requests: 2, faults: 1, timeouts: 2 }],
-  ['quorum/happy-path', { requests: 2, faults: 0, timeouts: 0 }],
-  ['two-generals/intro', { faults: 0 }],
-  ['two-generals/intro', { faults: 1 }],
-  ['two-phase-commit/happy-path', { requests: 1, faults: 1, timeouts: 2 }],
-  ['leases/stormy', { requests: 1, faults: 0, timeouts: 2 }],
-];
+const CLOSING: readonly Case[] = [['raft/stormy', { requests: 1, faults: 1, timeouts: 2 }]];
 
-/** Exploration and fuzzing get the same scenario. */
-const HUNTING: readonly Case[] = [
-  ['raft/stormy', { requests: 1 }],
-  ['paxos/stormy', { timeouts: 0 }],
-  ['bully/stormy', { requests: 0 }],
-  ['zab/stormy', { requests: 1 }],
-  ['quorum/stormy', { timeouts: 0 }],
-  ['two-phase-commit/stormy', { requests: 1 }],
-  ['leases/stormy', { timeouts: 1 }],
-];
+/** Exploration and fuzzing get the same scenario, and exploration starts from its default bounds. */
+const HUNTING = ['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-phase-commit', 'leases'].map((one) => `${one}/stormy`);
 
 const clock = cpuClock();
-const [table = 'bounds', seconds = table === 'bounds' ? '20' : '1', ...protocols] = process.argv.slice(2);
+const [table = 'bounds', seconds = table === 'bounds' ? '120' : '30', ...protocols] = process.argv.slice(2);
 const limit = Number(seconds);
 
 function builtIn(name: string): Scenario {
@@ -51,32 +34,54 @@ function stopwatch(): () => number {
   return () => (clock.nowNs() - start) / 1e9;
 }
 
-function explore(scenario: Scenario, bounds: Partial<Bounds>, bug?: string) {
+function explore(scenario: Scenario, modelOptions: ModelOptions, secondsMax: number, options: SearchOptions = {}) {
   const elapsed = stopwatch();
-  const model = buildModel(scenario, { bounds, bug });
-  const slices = search(model, {});
+  const model = buildModel(scenario, modelOptions);
+  const slices = search(model, options);
   let slice = slices.next();
-  while (slice.done !== true) slice = slices.next(elapsed() > limit ? 'time' : undefined);
-  return { model, result: slice.value, seconds: elapsed() };
+  while (slice.done !== true) slice = slices.next(elapsed() > secondsMax ? 'time' : undefined);
+  return { ...slice.value, bounds: model.limits, marks: model.coverage().marks, seconds: elapsed() };
 }
 
-function row(...cells: readonly (string | number)[]): void {
+function row(...cells: readonly string[]): void {
   console.log(`| ${cells.join(' | ')} |`);
 }
 
-function close([name, bounds]: Case): void {
-  const { model, result, seconds: spent } = explore(builtIn(name), bounds);
-  const shown = Object.entries(bounds).map(([bound, value]) => `${bound}=${String(value)}`);
-  const marks = model.coverage().marks.join(', ');
-  row(`\`${name}\``, shown.join(' '), result.states.toLocaleString('en'), spent.toFixed(1), result.verdict, marks);
+function shown(bounds: Partial<Bounds>): string {
+  return Object.entries(bounds)
+    .map(([bound, value]) => `${bound}=${String(value)}`)
+    .join(' ');
 }
 
-function byExploration(scenario: Scenario, bounds: Partial<Bounds>, bug: string): string {
-  const { model, result, seconds: spent } = explore(scenario, bounds, bug);
-  const { counterexample } = result;
-  if (counterexample === undefined) return result.verdict === 'ok' ? 'outside the bounds' : 'not found';
-  const found = { counterexample, bounds: model.limits, repro: startingRepro(scenario, {}, bug) };
-  return 'unconfirmed' in confirm(scenario, found) ? 'not confirmed' : spent.toFixed(2);
+function close([name, bounds]: Case): void {
+  const scenario = builtIn(name);
+  const result = explore(scenario, { bounds }, limit);
+  const factorOf = (reduction: 'symmetry' | 'partialOrder'): string => {
+    if (!result[reduction].used) return 'off';
+    const { states, verdict } = explore(scenario, { bounds }, limit, { [reduction]: false });
+    if (verdict !== 'undecided' && verdict !== result.verdict) throw new Error(`${reduction} changes the verdict`);
+    return `${verdict === 'undecided' ? 'over ' : ''}${(states / result.states).toFixed(1)}`;
+  };
+  const { states, seconds: spent, verdict, marks } = result;
+  const factors = [factorOf('symmetry'), factorOf('partialOrder')];
+  row(`\`${name}\``, shown(bounds), whole(states), spent.toFixed(1), verdict, ...factors, marks.join(', '));
+}
+
+/** Returns the bounds of the search that found the bug, and the time of the whole series. */
+async function byExploration(scenario: Scenario, bug: string): Promise<[string, string]> {
+  const elapsed = stopwatch();
+  const { main } = await searchSeries({
+    defaults: buildModel(scenario, { bug }).limits,
+    search: (bounds, fraction) => Promise.resolve(explore(scenario, { bounds, bug }, fraction * (limit - elapsed()))),
+    mayContinue: () => elapsed() < limit,
+  });
+  const spent = elapsed();
+  const { counterexample, bounds } = main;
+  if (counterexample === undefined) return ['', 'not found'];
+  const confirmation = confirm(scenario, { counterexample, bounds, repro: startingRepro(scenario, {}, bug) });
+  const { requests, faults, timeouts, ticks } = bounds;
+  const needed = shown({ requests, faults, ...(timeouts < Infinity && { timeouts }), ...(ticks > 0 && { ticks }) });
+  return [needed, 'unconfirmed' in confirmation ? 'not confirmed' : spent.toFixed(2)];
 }
 
 function byFuzzing(scenario: Scenario, bug: string): string {
@@ -86,17 +91,13 @@ function byFuzzing(scenario: Scenario, bug: string): string {
   return 'not found';
 }
 
-function hunt([name, bounds]: Case): void {
-  const scenario = builtIn(name);
-  for (const bug of Object.keys(scenario.protocol.bugs))
-    row(`\`${name}\``, `\`${bug}\``, byExploration(scenario, bounds, bug), byFuzzing(scenario, bug));
-}
-
-const isSelected = ([name]: Case): boolean => protocols.length === 0 || protocols.includes(name.split('/')[0]!);
+const isSelected = (name: string): boolean => protocols.length === 0 || protocols.includes(name.split('/')[0]!);
 if (table === 'bounds') {
-  row('Scenario', 'Bounds', 'States', 'CPU seconds', 'Verdict', 'Marks');
-  CLOSING.filter(isSelected).forEach(close);
+  row('Scenario', 'Bounds', 'States', 'CPU seconds', 'Verdict', 'Symmetry', 'Partial order', 'Marks');
+  CLOSING.filter(([name]) => isSelected(name)).forEach(close);
 } else {
-  row('Scenario', 'Planted bug', 'Exploration (CPU seconds)', 'Fuzzing (CPU seconds)');
-  HUNTING.filter(isSelected).forEach(hunt);
+  row('Scenario', 'Planted bug', 'Bounds', 'Exploration (CPU seconds)', 'Fuzzing (CPU seconds)');
+  for (const scenario of HUNTING.filter(isSelected).map(builtIn))
+    for (const bug of Object.keys(scenario.protocol.bugs))
+      row(`\`${scenario.name}\``, `\`${bug}\``, ...(await byExploration(scenario, bug)), byFuzzing(scenario, bug));
 }

@@ -91,6 +91,8 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   receiverOf(part: Part): number;
   /** The moves in which `receiver` takes a message, or the first message of a link. Empty if it has to wait. */
   deliveries(part: Part, receiver: Part): readonly Move<Step>[];
+  /** Called when a move first leads to a state. The search also asks for moves that it never takes. */
+  taken?(move: Move<Step>): void;
 
   /**
    * Returns the new part, `BLOCKED`, `VIOLATED`, `CUT - n` or, for a message, `NONE`. `read` shows the other slots, after

@@ -37,6 +37,15 @@ describe('splitbrain explore', () => {
     expect((await explored(`${line} --states 4000 --resume`, 3)).states).toBeGreaterThanOrEqual(4_000);
   });
 
+  it('reports the smaller searches that finished if the defaults do not', async () => {
+    const report = await explored('two-phase-commit/happy-path --states 300', 3);
+    expect(report).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
+    expect(report.notChecked.map(({ check }) => check)).toContain('every participant decides');
+    expect(report.smaller).toContainEqual(
+      expect.objectContaining({ stopped: 'exhausted', bounds: expect.objectContaining({ requests: 1, faults: 0 }) }),
+    );
+  });
+
   it('on Ctrl-C, reports the search as undecided and saves it', async () => {
     const argv = 'explore paxos/intro --workers 1 --out stopped --json'.split(' ');
     const { status, stdout } = await place.interrupted(argv, 'SIGINT', { tells: true });

@@ -88,6 +88,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     moves: (part) => parts.moves(part),
     receiverOf: (part) => parts.receiverOf(part),
     deliveries: (part, receiver) => parts.deliveries(part, receiver),
+    taken: ({ step }) => step.marks.forEach((mark) => model.nodes.marks.add(mark)),
     apply(operation, part, read) {
       const result = operations.all[operation]!(part, read);
       return typeof result === 'number' ? result : VIOLATED;

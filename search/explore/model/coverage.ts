@@ -13,7 +13,7 @@ export interface ModelCoverage {
   readonly notChecked: readonly NotChecked[];
   /** The behaviours of the real system that the model leaves out, one phrase each. */
   readonly assumptions: readonly string[];
-  /** The marks that handlers recorded. This includes steps that exceeded a bound on timeouts or messages. */
+  /** The marks that handlers recorded in steps within the bounds. */
   readonly marks: readonly string[];
 }
 

@@ -68,7 +68,7 @@ export class HandlerRunner {
   hasReadClock = false;
   private readonly node: BranchingNode;
   private elapsed: Micros = 0;
-  private timers: Timer[] = [];
+  private timers: readonly Timer[] = [];
   private marks: string[] = [];
 
   constructor(private readonly setup: Setup) {
@@ -79,15 +79,16 @@ export class HandlerRunner {
   /** Returns one result for each combination of the handler's random choices. */
   run(call: HandlerCall): HandlerResult[] {
     return this.choiceTree.branches(() => {
-      this.marks = [];
-      const trail = { choices: this.choiceTree.made, marks: this.marks };
+      const marks = (this.marks = []);
+      const choices = this.choiceTree.made;
       try {
-        return { ...this.runOnce(call), ...trail, violation: null, isCutOff: false };
+        const { state, sent, syncs } = this.runOnce(call);
+        return { state, sent, syncs, choices, marks, violation: null, isCutOff: false };
       } catch (error) {
-        const abandoned = { state: call.state, sent: [], syncs: [], ...trail };
-        if (error instanceof TooManyDraws) return { ...abandoned, violation: null, isCutOff: true };
+        const isCutOff = error instanceof TooManyDraws;
         const where = `${this.setup.protocol.name}'s ${call.name} at ${call.state.id}`;
-        return { ...abandoned, violation: violationOf(error, where), isCutOff: false };
+        const violation = isCutOff ? null : violationOf(error, where);
+        return { state: call.state, sent: [], syncs: [], choices, marks, violation, isCutOff };
       } finally {
         this.node.index = -1;
       }
@@ -105,7 +106,7 @@ export class HandlerRunner {
     node.volatile = draft.volatile;
     node.effects.clear();
     this.elapsed = state.elapsed;
-    this.timers = [...state.timers];
+    this.timers = state.timers;
     if (handler?.(node, mapBytes(args[0] as Plain, copyBytes), args[1]) !== undefined)
       throw new ProtocolFault(
         'no-waiting',
@@ -114,7 +115,12 @@ export class HandlerRunner {
     const sent: Envelope[] = [];
     const syncs: Plain[] = [];
     const halts = this.perform(sent, syncs);
-    const next = { ...state, ...finishDraft(draft), timers: this.timers };
+    const { durable, volatile } = finishDraft(draft);
+    const { timers } = this;
+    const isSame = durable === state.durable && volatile === state.volatile && timers === state.timers;
+    const next = isSame
+      ? state
+      : { id: state.id, status: state.status, durable, volatile, timers, elapsed: state.elapsed };
     return { state: halts ? crashed(next) : next, sent, syncs };
   }
 
@@ -153,7 +159,8 @@ export class HandlerRunner {
     const { tickUs, origin } = this.setup;
     this.cancelTimer(name, key);
     const rounded = tickUs === null ? after : Math.ceil(after / tickUs) * tickUs;
-    this.timers.push({ name, key, payload, due: tickUs === null && origin === null ? 0 : this.elapsed + rounded });
+    const due = tickUs === null && origin === null ? 0 : this.elapsed + rounded;
+    this.timers = [...this.timers, { name, key, payload, due }];
   }
 
   private cancelTimer(name: string, key: string | undefined): void {

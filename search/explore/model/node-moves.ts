@@ -31,7 +31,7 @@ interface Context extends ModelContext {
 export class NodeMoves {
   readonly states: PartTable<NodeState>;
   readonly runner: HandlerRunner;
-  /** The marks of all handler calls that stayed within the constraint. */
+  /** The marks of the steps that the search has taken. */
   readonly marks = new Set<string>();
 
   constructor(private readonly model: Context) {
@@ -166,15 +166,19 @@ export class NodeMoves {
       guards: [...model.network.gate, ...model.budget.timeout],
       scheduling: model.fairness('timer', [state.id, name, key].join()),
     };
+    // If no timer may fire, the guards cut the step off, so its handler need not run.
+    if (model.setup.bounds.timeouts === 0)
+      return this.movesOf(cause, { name, handler: undefined, state: before, args: [payload, key] });
     const handler = handlerIn(model.setup.protocol.onTimer, name);
     return this.movesOf(cause, { name: `onTimer.${name}`, handler, state, args: [payload, key] });
   }
 
   private movesOf(cause: Cause, call: HandlerCall): NodeMove[] {
+    const moves = this.runner.run(call).map((result) => this.moveOf(cause, result));
+    if (moves.length === 1) return moves;
     // Random choices often differ only in a timer's duration, which leaves no trace in the state.
     const distinct = new Map<string, NodeMove>();
-    for (const result of this.runner.run(call)) {
-      const move = this.moveOf(cause, result);
+    for (const move of moves) {
       const { source, receiver, sends, updates, outcome } = move;
       const key = [source, receiver, sends, updates!.map(({ operation }) => operation), outcome].join(' ');
       if (!distinct.has(key)) distinct.set(key, move);
@@ -182,26 +186,27 @@ export class NodeMoves {
     return [...distinct.values()];
   }
 
+  /** This runs for every call of a handler. It avoids spreading objects, which V8 does slowly if their shapes vary. */
   private moveOf({ action, guards, source, scheduling }: Cause, result: HandlerResult): NodeMove {
     const { model } = this;
     const { state, sent, syncs, choices, marks, violation } = result;
     const { nodes, declared } = model.setup;
     const index = nodes.index(state.id);
     const after = this.states.intern(state);
-    const step = { ...action, choices, sent: sent.map(stepMessage), marks };
-    const move = { step, ...(source === undefined ? { source: after } : { source, receiver: after }), ...scheduling };
-    if (violation !== null) return { ...move, updates: guards, outcome: VIOLATED, violation };
-    if (result.isCutOff) return { ...move, updates: guards, outcome: cutBy('choices') };
+    const step = Object.assign({ choices, sent: sent.map(stepMessage), marks }, action);
+    const moveWith = (effects: Omit<NodeMove, 'step' | 'source'>): NodeMove =>
+      Object.assign({ step, source: source ?? after, receiver: after }, effects, scheduling);
+    if (violation !== null) return moveWith({ updates: guards, outcome: VIOLATED, violation });
+    if (result.isCutOff) return moveWith({ updates: guards, outcome: cutBy('choices') });
     const isUp = isRunning(state);
     if (isUp && declared.constraint?.holds(viewOf(model.setup, index, () => state)) === false)
-      return { ...move, updates: guards, outcome: cutBy('constraint') };
-    for (const mark of marks) this.marks.add(mark);
+      return moveWith({ updates: guards, outcome: cutBy('constraint') });
     const status = isUp ? (action.kind === 'restart' ? 'restarts' : null) : 'stops';
     const messages = sent.filter(({ to }) => nodes.index(to) >= 0);
     const { updates, sends } = model.network.effectsOf({ node: state.id, messages, syncs, status });
     const checks = isUp ? model.invariants.checksAfter(index, after) : [];
     const replies = model.clients.receive(sent.filter((message) => !messages.includes(message)));
-    return { ...move, sends, updates: [...guards, ...checks, ...replies, ...updates] };
+    return moveWith({ sends, updates: guards.concat(checks, replies, updates) });
   }
 }
 

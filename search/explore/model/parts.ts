@@ -79,6 +79,8 @@ export class Parts {
 /** The parts of one kind. */
 export class PartTable<T> {
   private readonly ids = new Map<string, Part>();
+  /** The part that was read last. */
+  private latest: Part = NONE;
 
   constructor(
     private readonly parts: Parts,
@@ -86,6 +88,8 @@ export class PartTable<T> {
   ) {}
 
   intern(value: T): Part {
+    // Many steps leave their node as it is, and recognizing the object is much faster than encoding it.
+    if (this.latest !== NONE && value === this.parts.entries[this.latest]!.value) return this.latest;
     const key = this.kind.encode(value);
     let id = this.ids.get(key);
     if (id === undefined) {
@@ -96,6 +100,7 @@ export class PartTable<T> {
   }
 
   get(id: Part): T {
+    this.latest = id;
     return this.parts.entries[id]!.value as T;
   }
 

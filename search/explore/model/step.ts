@@ -72,7 +72,7 @@ export type Step = StepAction & {
 
 /** Creates a step in which no handler runs. */
 export function silentStep(action: StepAction): Step {
-  return { ...action, choices: [], sent: [], marks: [] };
+  return Object.assign({ choices: [], sent: [], marks: [] }, action);
 }
 
 /** Returns a message without the fields that only the model uses. */

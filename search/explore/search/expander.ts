@@ -14,6 +14,7 @@ import {
   SOURCE,
   UPDATE_COUNT,
   UPDATE_SIZE,
+  WAS_TAKEN,
   type MoveTables,
 } from './move-tables.js';
 import { withRoom } from './pair-table.js';
@@ -112,6 +113,14 @@ export class Expander<Step, Violation> {
   /** True if a move with this result keeps the state from being an end state. A move that is cut off does. */
   isProgress(index: number, result: number): boolean {
     return result !== BLOCKED && this.tables.code[this.offsets[index]! + OPTIONAL] === 0;
+  }
+
+  /** Notifies the model if this is the first time that a move leads to a state. */
+  noteTaken(index: number): void {
+    const { code } = this.tables;
+    if (code[this.offsets[index]! + WAS_TAKEN] === 1) return;
+    code[this.offsets[index]! + WAS_TAKEN] = 1;
+    this.tables.system.taken?.(this.move(index));
   }
 
   isValidEnd(): boolean {

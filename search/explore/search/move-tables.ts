@@ -13,7 +13,8 @@ export const EACH_MESSAGE = 5;
 export const SEND_COUNT = 6;
 export const UPDATE_COUNT = 7;
 export const OPTIONAL = 8;
-export const DELTA = 9;
+export const WAS_TAKEN = 9;
+export const DELTA = 10;
 
 // An update is a slot and an operation, followed by the latest part for which it read no other slot, and by that
 // result. Neighbouring states mostly have the same budget and monitors, so this saves most table lookups.
@@ -174,7 +175,7 @@ export class MoveTables<Step, Violation> {
       const size = DELTA + this.width + sends.length + UPDATE_SIZE * updates.length;
       const index = this.moves.push(move) - 1;
       const optional = move.optional === true ? 1 : 0;
-      this.append([size, index, source, received, outcome, eachMessage, sends.length, updates.length, optional]);
+      this.append([size, index, source, received, outcome, eachMessage, sends.length, updates.length, optional, 0]);
       this.append(this.delta([part, receiver], [source, received, ...sends]));
       this.append(sends);
       for (const { slot, operation } of updates) this.append([slot, operation, NONE, NONE]);
@@ -183,20 +184,19 @@ export class MoveTables<Step, Violation> {
   }
 
   private delta(removed: readonly Part[], added: readonly Part[]): number[] {
-    const delta = new Array<number>(this.width).fill(0);
-    const add = (part: Part, sign: number): void => {
-      if (this.learn(part) === NONE) return;
-      for (let column = 0; column < this.width; column++)
-        delta[column] = (delta[column]! + sign * this.hashes[part * this.width + column]!) | 0;
-    };
-    for (const part of removed) add(part, -1);
-    for (const part of added) add(part, 1);
+    const delta: number[] = [];
+    for (let column = 0; column < this.width; column++) delta.push(this.sum(added, column) - this.sum(removed, column));
     return delta;
   }
 
+  private sum(parts: readonly Part[], column: number): number {
+    let sum = 0;
+    for (const part of parts) if (this.learn(part) !== NONE) sum += this.hashes[part * this.width + column]!;
+    return sum;
+  }
+
   private append(values: readonly number[]): void {
-    this.code = withRoom(this.code, this.codeLength + values.length);
-    this.code.set(values, this.codeLength);
-    this.codeLength += values.length;
+    const code = (this.code = withRoom(this.code, this.codeLength + values.length));
+    for (const value of values) code[this.codeLength++] = value;
   }
 }

@@ -247,6 +247,7 @@ export class Searcher<Step, Violation> {
       const result = expander.take(index);
       canProgress ||= expander.isProgress(index, result);
       if (result === TAKEN) {
+        expander.noteTaken(index);
         successors[end++] = index;
         successors[end++] = expander.high;
         successors[end++] = expander.low;

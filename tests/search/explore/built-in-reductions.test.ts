@@ -5,6 +5,9 @@ import { searchToEnd } from '../../../search/explore/search/search.js';
 
 it.each([
   ['raft/intro', undefined, { requests: 0, faults: 0, timeouts: 1 }, 'ok'],
+  ['raft/stormy', 'skips-log-check', { requests: 0, faults: 0, timeouts: 2 }, 'violation'],
+  ['zab/stormy', undefined, { nodes: 2, requests: 1, faults: 0, timeouts: 1 }, 'ok'],
+  ['bully/intro', undefined, { faults: 0, ticks: 2 }, 'ok'],
   ['paxos/intro', undefined, { requests: 1, faults: 0, timeouts: 0 }, 'ok'],
   ['two-generals/intro', undefined, { faults: 0 }, 'ok'],
   ['two-generals/intro', undefined, {}, 'violation'],

@@ -127,6 +127,25 @@ describe('properties', () => {
     expect(explore(register, { requests: 3, faults: 1, faultKinds: ['duplicate'] }).failed).toBe('linearizable');
   });
 
+  it('injects only the faults that the scenario allows', () => {
+    const kinds = (swarm: NonNullable<ScenarioInput['swarm']>) =>
+      buildModel(scenarioOf(register.protocol, { swarm })).limits.faultKinds;
+    expect([kinds({ duplicates: false }), kinds({ families: ['crash'] })]).toEqual([['crash', 'lose'], ['crash']]);
+  });
+
+  it('lists only the marks of steps within the bounds', () => {
+    const scenario = greeters({
+      onStart: (node) => node.setTimer('again', 1),
+      onTimer: {
+        again(node) {
+          node.mark(`fired-${++node.volatile.count}`);
+          node.setTimer('again', 1);
+        },
+      },
+    });
+    expect(explore(scenario, { timeouts: 2 }).model.coverage().marks).toEqual(['fired-1', 'fired-2']);
+  });
+
   it('reports a client that waits forever without any fault as a deadlock', () => {
     expect(explore(register, {}, { bug: 'never-replies' }).failed).toBe('deadlock');
   });
@@ -218,6 +237,8 @@ describe('declarations', () => {
     expect(() => explore(greeters({ ...counting, exploration, invariants }))).toThrow(
       /exploration.symmetric does not hold/,
     );
+    const model = buildModel(greeters({ ...counting, exploration, invariants }));
+    expect(searchToEnd(model, { symmetry: false }).verdict).toBe('violation');
   });
 
   it('names a counter that keeps growing, and closes once it saturates or is constrained', () => {

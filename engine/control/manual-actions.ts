@@ -5,7 +5,7 @@ import { formatDuration, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
 import type { HandAction, Intervention } from './intervention.js';
 import { nodeIndex } from './inspection.js';
-import { messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
+import { isStale, messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
 
 /**
  * The maximum number of timers that one tick may fire. It prevents an endless loop if a timer restarts itself with no
@@ -202,10 +202,16 @@ export class ManualActions {
     );
   }
 
-  /** Returns the oldest message in flight on the same connection, or null on a datagram link. */
-  private firstOnConnection({ from, to, link }: MessageInFlight): MessageInFlight | null {
-    if (this.system.kernel.network.links.link(from, to).connection === null) return null;
-    const same = messagesInFlight(this.system).filter((one) => one.link === link);
+  /**
+   * Returns the oldest message in flight on the same connection, or null on a datagram link. Messages from before a
+   * reset do not hold up those of the new connection.
+   */
+  private firstOnConnection(message: MessageInFlight): MessageInFlight | null {
+    const { system } = this;
+    if (system.kernel.network.links.link(message.from, message.to).connection === null) return null;
+    const same = messagesInFlight(system).filter(
+      (one) => one.link === message.link && isStale(system, one) === isStale(system, message),
+    );
     return same.reduce((first, one) => (one.number < first.number ? one : first));
   }
 

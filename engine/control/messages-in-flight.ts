@@ -56,3 +56,9 @@ export function messagesInFlight({ kernel, nodes, sender }: System): MessageInFl
     ...sender.heldMessages.map(({ ids, body, cause }) => described(ids, { body, cause, time: null, entry: null })),
   ];
 }
+
+/** True if the message's connection has been reset since it was sent. Such a message is dropped when it arrives. */
+export function isStale({ kernel }: System, { from, to, entry }: MessageInFlight): boolean {
+  const epoch = entry === null || from === to ? 0 : kernel.pending.epochOf(entry);
+  return epoch > 0 && epoch !== kernel.network.links.look(from, to).connection?.epoch;
+}

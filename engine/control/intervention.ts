@@ -65,3 +65,23 @@ interface AfterTime {
   readonly afterTime: Micros;
   readonly afterEvent?: never;
 }
+
+/** The actions that only make requests, decide the order of events, or end a fault. */
+const NOT_FAULTS: ReadonlySet<HandAction['do']> = new Set([
+  'request',
+  'retry',
+  'give-up',
+  'deliver',
+  'timeout',
+  'tick',
+  'advance',
+  'reseed',
+  'start',
+  'resume',
+  'heal',
+]);
+
+/** True if a manual action begins a fault, such as a crash, a partition or the loss of a message. */
+export function isFault(action: HandAction): boolean {
+  return !NOT_FAULTS.has(action.do);
+}

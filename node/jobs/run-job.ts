@@ -1,5 +1,6 @@
 import { deflateRawSync } from 'node:zlib';
 import { evidenceData, type EvidenceData } from '../../checkers/index.js';
+import { isFault } from '../../engine/control/intervention.js';
 import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../engine/index.js';
 import { embedLongRun, type PageRecord } from '../../report/embed/embed-run.js';
 import type { LatencyPageProps } from '../../report/html/latency-page.js';
@@ -29,7 +30,6 @@ import { timeSpent } from '../../scenarios/run/time-spent.js';
 import { traceLayout } from '../../scenarios/run/trace-layout.js';
 import { modelOf } from '../../scenarios/schema/scenario.js';
 import { lastCauses } from '../../search/explain/last-causes.js';
-import { faultEventInWords } from '../../search/explain/partition-in-words.js';
 import type { PageParts } from '../../search/fuzz/page-parts.js';
 import type { Repro } from '../../search/index.js';
 import { checkOutputs, withLineEnds, writeAtomically } from '../files/files.js';
@@ -286,15 +286,9 @@ async function errorsLocatedIn(file: string | undefined, source: string | undefi
     });
 }
 
-/** Matches the interventions that are recorded like faults, but only deliver a message or fire a timer. */
-const ONLY_REORDERS = /^by hand: .* (is delivered|fires)$/;
-
-function faultsInjected({ result }: ScenarioRun): number {
-  if (result.trace === null) return result.struckFaults.length;
-  let count = 0;
-  for (const event of result.trace.events(['fault']))
-    if (event.name === 'begin' && !ONLY_REORDERS.test(faultEventInWords(event))) count++;
-  return count;
+function faultsInjected({ result, added: { interventions = [] } }: ScenarioRun): number {
+  const unused = new Set(result.unusedInterventions.map(({ intervention }) => intervention));
+  return result.struckFaults.length + interventions.filter((one) => isFault(one) && !unused.has(one)).length;
 }
 
 const PROGRAMS_READ_ONLY =

@@ -1,9 +1,18 @@
+import { isFault } from '../../engine/control/intervention.js';
 import type { Fault, Intervention, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from '../shrink/edit.js';
 import type { ShrinkHost } from '../shrink/workers.js';
-import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWords } from './plan-in-words.js';
+import {
+  clocksInWords,
+  diskInWords,
+  faultInWords,
+  messageFaultInWords,
+  networkInWords,
+  operationInWords,
+  type MessageFault,
+} from './plan-in-words.js';
 
 /**
  * Lists which faults, operations and settings in a repro's plan are necessary for the failure. This is determined by
@@ -11,7 +20,7 @@ import { clocksInWords, diskInWords, faultInWords, networkInWords, operationInWo
  */
 export interface Needed {
   /** Each fault with its description. `needed` is true if the failure disappears without it. */
-  readonly faults: readonly { readonly fault: Fault; readonly needed: boolean; readonly says: string }[];
+  readonly faults: readonly { readonly fault: Fault | MessageFault; readonly needed: boolean; readonly says: string }[];
   /** Each scripted operation, in the same form as `faults`. */
   readonly operations: readonly {
     readonly operation: ScriptedOperation;
@@ -53,7 +62,11 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
   const outcomes = candidates.length === 0 ? [] : await host.run(candidates);
   const needed = outcomes.map((outcome) => outcome.cause !== cause);
   return {
-    faults: faults.map(({ fault }, i) => ({ fault, needed: needed[i]!, says: faultInWords(fault) })),
+    faults: faults.map(({ fault }, i) => ({
+      fault,
+      needed: needed[i]!,
+      says: 'message' in fault ? messageFaultInWords(fault) : faultInWords(fault),
+    })),
     operations: script.map(({ operation }, i) => ({
       operation,
       needed: needed[faults.length + i]!,
@@ -63,9 +76,6 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
   };
 }
 
-const isFault = (action: { readonly do: string }): action is Fault =>
-  ['crash', 'restart', 'pause', 'partition', 'link'].includes(action.do);
-
 /** Something that a repro contains, with the repro that lacks it. */
 type Removable<T> = T & { readonly without: Repro };
 
@@ -74,7 +84,7 @@ type Removable<T> = T & { readonly without: Repro };
  * as one setting.
  */
 function manualParts(repro: Repro): {
-  readonly faults: Removable<{ readonly fault: Fault }>[];
+  readonly faults: Removable<{ readonly fault: Fault | MessageFault }>[];
   readonly operations: Removable<{ readonly operation: ScriptedOperation }>[];
   readonly settings: Removable<{ readonly says: string }>[];
 } {
@@ -91,7 +101,7 @@ function manualParts(repro: Repro): {
       const { do: __, ...asked } = action;
       parts.operations.push({ operation: { ...asked, at }, without: lacking([one]) });
     } else if (at !== undefined && isFault(action)) {
-      parts.faults.push({ fault: { ...action, at }, without: lacking([one]) });
+      parts.faults.push({ fault: { ...action, at } as Fault | MessageFault, without: lacking([one]) });
     } else rest.push(one);
   }
   const kinds = [...new Set(rest.map((one) => one.do))].join(', ');

@@ -2,6 +2,7 @@ import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type {
   Distribution,
   Fault,
+  HandAction,
   LinkRule,
   Micros,
   PartitionShape,
@@ -28,6 +29,14 @@ export function faultInWords(fault: Fault): string {
   const again =
     times === 1 ? '' : `, up to ${times} times${every === undefined ? '' : `, every ${formatDuration(every)}`}`;
   return `${happeningInWords(fault)}, ${begins}${lengthInWords(fault)}${again}`;
+}
+
+/** An intervention that loses, duplicates or delays one message, with its time. */
+export type MessageFault = Extract<HandAction, { readonly do: 'lose' | 'double' | 'delay' }> & { readonly at: Micros };
+
+export function messageFaultInWords(fault: MessageFault): string {
+  const what = { lose: 'lost', double: 'duplicated', delay: 'delayed' }[fault.do];
+  return `${fault.message} is ${what}, ${timeInWords(fault.at)}`;
 }
 
 /** Describes a fault without its start time: `RequestVote from n5: latency 100 ms`. */

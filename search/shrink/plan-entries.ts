@@ -1,4 +1,5 @@
-import type { Fault, Intervention, ScriptedOperation } from '../../engine/index.js';
+import { isFault } from '../../engine/control/intervention.js';
+import type { Fault, ScriptedOperation } from '../../engine/index.js';
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
@@ -14,24 +15,10 @@ export function entryCount({ plan }: Pick<Repro, 'plan'>): number {
   return (plan?.faults?.length ?? 0) + (plan?.script?.length ?? 0);
 }
 
-/** The interventions that only decide the order of events, or end a fault. */
-const NOT_FAULTS: ReadonlySet<Intervention['do']> = new Set([
-  'request',
-  'retry',
-  'give-up',
-  'deliver',
-  'timeout',
-  'tick',
-  'advance',
-  'reseed',
-  'start',
-  'heal',
-]);
-
 /** Counts the faults and client operations among a repro's interventions. */
 export function interventionCounts({ interventions = [] }: Repro): Readonly<Record<'faults' | 'operations', number>> {
   return {
-    faults: interventions.filter((one) => !NOT_FAULTS.has(one.do)).length,
+    faults: interventions.filter(isFault).length,
     operations: interventions.filter((one) => one.do === 'request').length,
   };
 }

@@ -68,6 +68,14 @@ describe('a faulty handler', () => {
     expect(existsSync(checkpointFile)).toBe(false);
   });
 
+  it('is reported if it loops forever', () => {
+    const { target } = ring('loops', 'for (;;);');
+    const { status, stdout, stderr } = here.spawn(['explore', target, '-w', '1'], {
+      env: { SPLITBRAIN_HANG_MS: '500' },
+    });
+    expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('a message handler is stuck in a loop')]);
+  });
+
   it('does not keep an abort from ending the search if it hangs', async () => {
     const abort = new AbortController();
     const onProgress = (): void => void setTimeout(() => abort.abort(new Error('interrupted')), 300);

@@ -143,9 +143,18 @@ export class Simulation {
 
   /** Runs to the end and returns the result. Violations are part of the result and are not thrown. */
   run(): RunResult {
+    return this.runToEnd(true);
+  }
+
+  /**
+   * Like `run`. If `isComplete` is false, the run counts as cut short, so the invariants' final checks are skipped.
+   *
+   * @internal
+   */
+  runToEnd(isComplete: boolean): RunResult {
     this.to({ events: Infinity, time: Infinity });
-    if (this.travel !== null) return this.travel.undoing(() => detachedCopy(this.finish(), this.system));
-    return (this.result ??= this.finish());
+    if (this.travel !== null) return this.travel.undoing(() => detachedCopy(this.finish(isComplete), this.system));
+    return (this.result ??= this.finish(isComplete));
   }
 
   /**
@@ -197,6 +206,16 @@ export class Simulation {
   /** The interventions on the current branch. */
   get interventions(): readonly Intervention[] {
     return this.travel?.present.interventions ?? this.planned;
+  }
+
+  /**
+   * The interventions that have had an effect so far.
+   *
+   * @internal
+   */
+  get effectiveInterventions(): readonly Intervention[] {
+    const { made, unused } = this.driver;
+    return this.interventions.slice(0, made).filter((one) => unused.every(({ intervention }) => intervention !== one));
   }
 
   /** The current branch, or null if the run is not live. */
@@ -307,12 +326,13 @@ export class Simulation {
     return this.travel === null ? this.driver.advance(aim, this.planned) : this.travel.goTo(aim);
   }
 
-  private finish(): RunResult {
+  private finish(isComplete: boolean): RunResult {
     const { driver, planned } = this;
     const { kernel, clients, faults, invariants } = this.system;
     const { ending, message } = driver.loop;
-    if (ending === 'finished') invariants.atEnd();
-    const invariantsNotChecked = invariants.notChecked(ending === 'finished');
+    const hasFinalChecks = isComplete && ending === 'finished';
+    if (hasFinalChecks) invariants.atEnd();
+    const invariantsNotChecked = invariants.notChecked(hasFinalChecks);
     this.hashFinalStates();
     kernel.choices.finish();
     const all = this.travel?.present.interventions ?? planned;

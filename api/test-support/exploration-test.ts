@@ -55,7 +55,7 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   });
   if (report.verdict === 'ok') return report.summary;
   const screen = printed((terminal) => [exploreScreen(report, terminal)]);
-  if (repro?.property === undefined) throw new ScenarioFailure(screen);
+  if (repro === undefined) throw new ScenarioFailure(screen);
   const advice = { reproduce: 'this test', look: page ?? `${call}, { page: 'run.html' })`, ...(page && { page }) };
   throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, advice)}`);
 }

@@ -108,7 +108,7 @@ async function runExplore(target: string, flags: ExploreFlags, context: CommandC
     ...taskOptions(context, workers),
   });
   const { counterexample } = report;
-  const failing = counterexample?.kind === 'safety' ? (counterexample.small ?? counterexample.repro) : undefined;
+  const failing = counterexample?.small ?? counterexample?.repro;
   if (failing !== undefined) rememberFailure(failing);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else {

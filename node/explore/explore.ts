@@ -165,7 +165,6 @@ async function confirmed(
   if ('unconfirmed' in confirmation) return { ...described, ...confirmation };
   const { repro, ...timing } = confirmation;
   const saved = { ...described, ...timing, repro: writeUnderFreeName(file, repro) };
-  if (counterexample!.kind !== 'safety') return saved;
   const small = await shrinkOnWorkers(await readReproFile(saved.repro), SHRINK_RUNS, task).catch(ignoreRunaway);
   if (small === null || small.repro.digest === repro.digest) return saved;
   return { ...saved, small: writeUnderFreeName(shrunkName(saved.repro), small.repro) };

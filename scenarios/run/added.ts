@@ -29,6 +29,11 @@ export interface Added {
   readonly clients?: Pick<ClientsConfig, 'target' | 'opening'>;
   /** Overrides the scenario's clock settings, field by field. */
   readonly clocks?: ClockConfig;
+  /**
+   * Checks the run as exploration does: for deadlock and for the protocol's liveness goals, and with the invariants'
+   * final checks only if nothing more can happen. With `unlimited-faults`, a cycle may contain faults.
+   */
+  readonly explored?: true | 'unlimited-faults';
 }
 
 /** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
@@ -42,6 +47,7 @@ export function addedBy({
   disk,
   clients,
   clocks,
+  explored,
 }: Added): Added {
   return {
     ...(nodes === undefined ? {} : { nodes }),
@@ -53,5 +59,6 @@ export function addedBy({
     ...(disk === undefined || Object.keys(disk).length === 0 ? {} : { disk }),
     ...(clients === undefined || Object.keys(clients).length === 0 ? {} : { clients }),
     ...(clocks === undefined || Object.keys(clocks).length === 0 ? {} : { clocks }),
+    ...(explored === undefined ? {} : { explored }),
   };
 }

@@ -1,5 +1,6 @@
 import { Simulation, type ObservedEvent, type TraceLog } from '../../engine/index.js';
 import { OBSERVED_KINDS } from '../../engine/trace/record.js';
+import { checkExplored } from '../check/explored-run.js';
 import { judge, simulationConfig, type RunOptions, type ScenarioRun } from './run.js';
 import type { Scenario } from '../schema/scenario.js';
 
@@ -25,10 +26,13 @@ export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' |
   return {
     simulation,
     finish() {
-      const result = simulation.run();
       const { interventions } = simulation;
+      // This check must see every step from the beginning, so it gets a run of its own.
+      const again = (): Simulation => new Simulation(simulationConfig(scenario, { ...options, interventions }));
+      const explored = options.explored && checkExplored(again(), options.explored);
+      const result = simulation.runToEnd(!explored?.cutShort);
       const seen = { events: observed(result.trace), findings: () => null };
-      return judge(scenario, { ...options, interventions }, result, seen);
+      return judge(scenario, { ...options, interventions }, result, seen, explored);
     },
   };
 }

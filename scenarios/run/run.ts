@@ -22,6 +22,7 @@ import { workloadClients } from '../../engine/clients/client-phase.js';
 import { addedBy, type Added } from './added.js';
 import { checkAvailability } from '../check/availability.js';
 import { boundaryViolations, judgeBoundaries, type BoundaryJudgement } from '../check/boundaries.js';
+import { checkExplored, withoutUnchecked, type ExploredFindings } from '../check/explored-run.js';
 import { judgeHistory, levelOf, timeOfBreach } from '../check/history-check.js';
 import { withOrigin } from '../check/origin.js';
 import { coverageOf, type CheckCoverage } from '../check/coverage.js';
@@ -146,7 +147,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   const disk = options.disk === undefined ? scenario.disk : { ...scenario.disk, ...options.disk };
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
   return {
-    protocol: scenario.protocol,
+    protocol: options.explored === undefined ? scenario.protocol : withoutUnchecked(scenario.protocol),
     versions: scenario.versions,
     nodes,
     seed,
@@ -208,7 +209,9 @@ function given<T extends object>(options: T): { [K in keyof T]?: Exclude<T[K], u
 export function runScenario(scenario: Scenario, options: RunOptions): ScenarioRun {
   const { watch, config } = watched(scenario, options);
   try {
-    return judge(scenario, options, new Simulation(config).run(), watch);
+    const simulation = new Simulation(config);
+    const explored = options.explored && checkExplored(simulation, options.explored);
+    return judge(scenario, options, simulation.runToEnd(!explored?.cutShort), watch, explored);
   } catch (error) {
     throw error instanceof HistoryError ? inapplicableCheckError(scenario, error) : error;
   }
@@ -265,11 +268,13 @@ export function judge(
   options: RunOptions,
   result: RunResult,
   watch?: Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>,
+  explored?: ExploredFindings,
 ): ScenarioRun {
   const scenario = withEnvironment(general, options);
   const violations = [...result.violations];
   if (result.ending === 'livelock')
     violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
+  if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   const { check } = scenario;
   const evidence = options.evidence !== false;
   const judgement = check === undefined ? null : judgeHistory(check, result.history, result, evidence);
@@ -289,7 +294,7 @@ export function judge(
     end: result.ending === 'finished' ? scenario.until : result.virtualTime,
     finished: result.ending === 'finished',
     marks: declaredMarks(scenario),
-    livenessWaived: whyLivenessWaived(scenario, options, result),
+    livenessWaived: explored?.cutShort ?? whyLivenessWaived(scenario, options, result),
   });
   violations.push(...properties.filter(({ verdict }) => verdict === 'violation').map(brokenProperty));
   const isComplete = result.ending === 'finished' || watch?.hasRecovered === true;
@@ -299,7 +304,7 @@ export function judge(
   if (progress?.unjudged === null && progress.broken !== null && violations.length === 0)
     violations.push(progress.broken);
   const results = { result, judgement, boundaries, properties, progress };
-  const coverage = coverageOf(scenario, results);
+  const coverage = [...coverageOf(scenario, results), ...(explored?.coverage ?? [])];
   const isAsWritten = scenario.plan === undefined && Object.keys(addedBy(options)).length === 0;
   const { requireChecks = isAsWritten || !result.hasMajority } = options;
   const undecided =

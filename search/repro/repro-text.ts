@@ -45,7 +45,7 @@ const LINES: ReadonlySet<string> = new Set(['plan', 'faults', 'script', 'interve
  * operation.
  */
 const FIRST: readonly string[] = [
-  ...['format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'digest'],
+  ...['format', 'version', 'scenario', 'file', 'seed', 'bug', 'settings', 'property', 'online', 'explored', 'digest'],
   'at',
 ];
 const LAST: readonly string[] = ['others', 'overrides', 'for'];

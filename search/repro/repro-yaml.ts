@@ -35,6 +35,7 @@ function commentOn(field: string, value: unknown): string {
   if (field === 'plan') return ' # the complete setup: nodes, operations and faults';
   if (field === 'others' && value === 'default')
     return ' # random choices take their defaults: no loss, typical delays';
+  if (field === 'explored') return ' # also checks for deadlock and liveness, as explore does';
   if (field === 'overrides') return ' # exceptions, each a number in [0, 1) or "default"';
   return '';
 }

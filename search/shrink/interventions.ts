@@ -12,11 +12,13 @@ export function isOnlyInterventions(repro: Repro): boolean {
 
 /**
  * Removes interventions with ddmin. A liveness failure keeps them all, because removing a heal or a delivery would
- * cause the same symptom for a different reason.
+ * cause the same symptom for a different reason. A run with `explored` is exempt: it fails only if it could not
+ * continue fairly, so a candidate that leaves a message in flight passes.
  */
 export async function removeInterventions(search: Search): Promise<void> {
   const { interventions = [], ...rest } = search.best;
-  if (search.outcome.isMissing || interventions.every((one) => one.do === 'reseed')) return;
+  const keepsAll = search.outcome.isMissing && rest.explored === undefined;
+  if (keepsAll || interventions.every((one) => one.do === 'reseed')) return;
   await ddmin(interventions, (lists) =>
     search.take(lists.map((list) => (list.length === 0 ? rest : { ...rest, interventions: list }))),
   );

@@ -1,5 +1,6 @@
 import type { Micros, Violation } from '../../engine/index.js';
 import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import { exploredProperties } from '../../scenarios/check/explored-run.js';
 import { OnlineProperties } from '../../scenarios/check/online-properties.js';
 import { nodesOf } from '../../scenarios/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
@@ -47,12 +48,13 @@ export function outcomeOf(run: ScenarioRun): Outcome {
   return { ...counted, isMissing: false, at, peaceFrom: at };
 }
 
-function isMissing({ scenario, weaker }: ScenarioRun, { property, node }: Violation): boolean {
+function isMissing({ scenario, weaker, added }: ScenarioRun, { property, node }: Violation): boolean {
   const { protocol, properties = [] } = scenario;
   const invariant = protocol.invariants?.find(({ name }) => name === property);
   // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
   // run counts as a liveness failure.
   if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
+  if (added.explored !== undefined && exploredProperties(protocol).includes(property)) return true;
   const own = properties.filter((one) => (one.name ?? one.property) === property);
   // A property that can be violated by a single event is a safety property. Any other property might still be satisfied
   // if the run continued, so it counts as a liveness property.

@@ -1,3 +1,4 @@
+import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { ScenarioRun } from '../../../scenarios/index.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { failingStep } from '../last-causes.js';
@@ -59,12 +60,17 @@ export function symptomsOf(
   const { message, property, time = Infinity } = run.violations[0]!;
   const { isMissing, peaceFrom } = outcomeOf(run);
   const operations = evidenceOf(run);
+  const isStall = property === 'progress' || (isMissing && property === DEADLOCK);
   const involved =
     boundaryOperations(run, history) ??
     operationsOf(history).filter(({ index, end }) =>
-      property === 'progress' ? end?.kind !== 'ok' && (end?.time ?? Infinity) > peaceFrom : operations.includes(index),
+      property === 'progress'
+        ? end?.kind !== 'ok' && (end?.time ?? Infinity) > peaceFrom
+        : isStall
+          ? end === undefined
+          : operations.includes(index),
     );
-  const traced = property === 'progress' ? involved.slice(0, 1) : asOf(involved, time).slice(-OPERATIONS_MAX);
+  const traced = isStall ? involved.slice(0, 1) : asOf(involved, time).slice(-OPERATIONS_MAX);
   const ofOperations = traced.map((operation, i) =>
     operationLeads(operation, history, i === traced.length - 1 ? 1 : WEIGHT.earlier),
   );

@@ -1,7 +1,8 @@
 import { ms, seconds, type Micros, type SimulationConfig } from '../../../engine/index.js';
 import { TRUE_CLOCKS, type ClockConfig } from '../../../engine/nodes/clock.js';
 import { DEFAULT_CHOICE } from '../../../engine/random/choices.js';
-import { openRun, type RunPlan, type Scenario, type Settings } from '../../../scenarios/index.js';
+import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
+import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../scenarios/index.js';
 import { reproOf, type Repro } from '../../repro/repro.js';
 import { optionsOf, runRepro, scenarioOf } from '../../repro/run-repro.js';
 import type { Bounds } from '../model/bounds.js';
@@ -47,9 +48,10 @@ const LONG_TIMEOUT_US: Micros = seconds(10);
  * running clocks and only decides when messages arrive. Otherwise its interventions also fire the timers.
  */
 export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
-  const { counterexample, repro, at } = found;
+  const { counterexample, at } = found;
   const own = [...counterexample.steps, ...(counterexample.kind === 'liveness' ? counterexample.cycle : [])];
   if (at !== undefined) return continued(scenario, found, own, at);
+  const repro = { ...found.repro, explored: exploredAs(counterexample) };
   const setup = setUp(scenario, found.bounds, repro.bug, null);
   const steps = own[0]?.kind === 'start' ? own : [...silentStarts(scenario, setup), ...own];
   const plan = emptyPlan(setup.config, found.bounds);
@@ -96,7 +98,9 @@ function continued(scenario: Scenario, found: FoundPath, steps: readonly Step[],
   openRun(scenarioOf(scenario, found.repro), counted).simulation.goTo({ event: at });
   const overrides = { ...found.repro.overrides, ...choiceOverrides(steps, drawn) };
   const pacing = { timeOf: () => null, waitsForTimers: false };
-  const repro = take(scenario, { ...found.repro, overrides }, steps, pacing, found);
+  // The run continues by itself after the path, so a safety violation needs no special checks.
+  const checks = found.counterexample.kind !== 'safety' && { explored: exploredAs(found.counterexample) };
+  const repro = take(scenario, { ...found.repro, ...checks, overrides }, steps, pacing, found);
   if (typeof repro === 'string') return { unconfirmed: repro };
   const early = steps.find((step) => step.kind === 'timer' && step.advanceUs > 0);
   return { repro, ...earlyTimerOf(early) };
@@ -118,10 +122,6 @@ function take(
   if (at !== undefined) simulation.goTo({ event: at });
   const impossible = followSteps(simulation, steps, pacing);
   if (impossible !== null) return impossible;
-  if (counterexample.kind === 'liveness') {
-    const goal = scenario.protocol.exploration!.eventually!.find(({ name }) => name === counterexample.goal)!;
-    if (goal.holds(simulation.world)) return `the run reaches the goal ${goal.name}`;
-  }
   const { property: _, digest: __, online: ___, overrides = {}, ...rest } = start;
   const repro: Repro = {
     ...rest,
@@ -129,13 +129,37 @@ function take(
     interventions: simulation.interventions,
     ...(Object.keys(overrides).length > 0 && { overrides }),
   };
-  const { violations, result } = runRepro(scenario, repro, { evidence: false });
-  // The engine cannot know that a run is stuck forever, so such a run fails only if an invariant's final check does.
-  if (counterexample.kind !== 'safety')
-    return { ...repro, ...(violations[0] && { property: violations[0].property }), digest: result.digest };
-  const { property } = counterexample.violation;
-  if (violations[0]?.property === property) return { ...repro, property, digest: result.digest };
-  return `the run violates ${violations[0]?.property ?? 'no property'}, whereas the model violates ${property}`;
+  const run = runRepro(scenario, repro, { evidence: false });
+  const property = run.violations[0]?.property;
+  return whyDifferent(run, counterexample) ?? { ...repro, property: property!, digest: run.result.digest };
+}
+
+/** Returns the reason why a run does not fail in the same way as a counterexample, or null if it does. */
+function whyDifferent(run: ScenarioRun, counterexample: FoundPath['counterexample']): string | null {
+  const property = run.violations[0]?.property;
+  const actual = `the run violates ${property ?? 'no property'}`;
+  // The search does not say whether an end state is a deadlock or fails an invariant's final check.
+  const expected =
+    counterexample.kind === 'safety'
+      ? [counterexample.violation.property]
+      : counterexample.kind === 'liveness'
+        ? [counterexample.goal]
+        : [DEADLOCK, ...finalChecks(run.scenario)];
+  if (property !== undefined && expected.includes(property)) return null;
+  const reason = run.coverage.find(({ check }) => check === expected[0])?.reason;
+  if (counterexample.kind !== 'safety' && property === undefined && reason) return reason;
+  return counterexample.kind === 'deadlock' ? actual : `${actual}, whereas the model violates ${expected[0]}`;
+}
+
+function finalChecks({ protocol }: Scenario): string[] {
+  return (protocol.invariants ?? []).filter((one) => one.atEnd !== undefined).map(({ name }) => name);
+}
+
+/** Returns the value of `explored` under which the engine accepts a counterexample. */
+function exploredAs(counterexample: FoundPath['counterexample']): NonNullable<Repro['explored']> {
+  const cycle = counterexample.kind === 'liveness' ? counterexample.cycle : [];
+  const hasFault = cycle.some(({ kind }) => ['crash', 'lose', 'duplicate', 'reset'].includes(kind));
+  return hasFault ? 'unlimited-faults' : true;
 }
 
 /** Returns the repro from which `confirm` starts, for a scenario that is explored from its beginning. */

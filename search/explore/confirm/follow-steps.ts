@@ -10,6 +10,7 @@ import {
 } from '../../../engine/index.js';
 import { CALL, CALL_DESCRIPTIONS } from '../../../engine/kernel/events.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
+import { awaitedEvents } from '../../../scenarios/check/run-state.js';
 import type { Step, StepMessage } from '../model/step.js';
 
 export type TimerStep = Extract<Step, { readonly kind: 'timer' }>;
@@ -211,7 +212,7 @@ class Follower {
   /** Returns the messages of one type on one link, oldest first. There is at least one. */
   private inFlight(from: string, to: string, type: string): PendingLook[] {
     const prefix = `${from}>${to} ${type}#`;
-    const found = this.simulation.pendingEvents().filter(({ what }) => what.startsWith(prefix));
+    const found = awaitedEvents(this.simulation).filter(({ what }) => what.startsWith(prefix));
     if (found.length === 0) throw new UsageError('no-effect', `no ${type} from ${from} to ${to} is in flight`);
     return found.sort((a, b) => a.cause - b.cause);
   }

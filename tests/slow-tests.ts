@@ -148,6 +148,7 @@ const LONG_RUNNING = [
   'tests/search/explain.test.ts',
   'tests/search/explore/model.test.ts',
   'tests/search/explore/search.test.ts',
+  'tests/search/explore/stuck-runs.test.ts',
   'tests/search/mistake.test.ts',
   'tests/search/online.test.ts',
   'tests/search/shrink.test.ts',

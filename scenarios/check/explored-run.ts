@@ -7,9 +7,11 @@ import type {
   Intervention,
   Invariant,
   LivenessGoal,
+  Micros,
   Simulation,
   Violation,
 } from '../../engine/index.js';
+import { formatDuration } from '../../engine/time.js';
 import type { Added } from '../run/added.js';
 import type { CheckCoverage } from './coverage.js';
 import { enabledSteps, isFair, repairs, stateKey, takes, type EnabledStep } from './run-state.js';
@@ -56,6 +58,7 @@ export function checkExplored(simulation: Simulation, explored: NonNullable<Adde
 /** The state of a run after a step. */
 interface Point {
   readonly event: number;
+  readonly time: Micros;
   readonly key: string;
   /** The number of faults so far. */
   readonly faults: number;
@@ -96,7 +99,14 @@ class Monitor {
         points.length = 0;
         continue;
       }
-      point ??= { event: simulation.events, key: stateKey(simulation, declared), faults: this.faults, enabled, taken };
+      point ??= {
+        event: simulation.events,
+        time: simulation.now,
+        key: stateKey(simulation, declared),
+        faults: this.faults,
+        enabled,
+        taken,
+      };
       points.push(point);
       const how = enabled.length === 0 ? 'the system stops' : this.fairCycle(points);
       this.report(goal.name, how && `${how} without reaching the goal "${goal.name}"`);
@@ -175,7 +185,7 @@ class Monitor {
         ({ taken, enabled }) => taken !== fairnessClass && enabled.some((one) => one.fairnessClass === fairnessClass),
       );
     if (first.enabled.some((step) => isFair(step, this.declared) && isStarved(step))) return null;
-    return `a fair run repeats events ${first.event + 1} to ${last.event} forever`;
+    return `a fair run repeats events ${first.event + 1} to ${last.event} (after ${formatDuration(first.time)}) forever`;
   }
 
   private report(property: string, message: string | null): void {

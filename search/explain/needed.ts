@@ -3,6 +3,7 @@ import type { Fault, Intervention, ScriptedOperation } from '../../engine/index.
 import type { RunPlan } from '../../scenarios/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from '../shrink/edit.js';
+import { isOnlyInterventions } from '../shrink/interventions.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 import {
   clocksInWords,
@@ -54,8 +55,10 @@ export async function neededParts(repro: Repro, cause: string, host: ShrinkHost)
     })),
     ...manual.operations,
   ];
+  // The settings of an explored path only keep messages and timers from arriving by themselves.
+  const own = repro.explored !== undefined && isOnlyInterventions(repro) ? [] : settingsOf(plan);
   const settings = [
-    ...settingsOf(plan).map(({ says, without }) => ({ says, without: { ...repro, plan: without } })),
+    ...own.map(({ says, without }) => ({ says, without: { ...repro, plan: without } })),
     ...manual.settings,
   ];
   const candidates = [...faults, ...script, ...settings].map(({ without }) => without);

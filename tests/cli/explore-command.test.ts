@@ -27,6 +27,17 @@ describe('splitbrain explore', () => {
     expect(await explored(`--from ${file} --at 3`, 1)).toMatchObject({ from: { repro: file, event: 3 } });
   });
 
+  it('writes a repro for a fair cycle, which fails until the protocol is fixed', async () => {
+    const more = `exploration: { eventually: [{ name: 'heard', holds: ({ nodes }: any) => nodes[0].durable.seen > 0 }] }`;
+    place.write('deaf.ts', toyScenario({ onMessage: '', more }));
+    const bounds = '--bound nodes=2 --bound faults=0 --bound timeouts=unlimited --bound messages=2';
+    expect((await explored(`deaf.ts ${bounds}`, 1)).counterexample).toMatchObject({ kind: 'liveness' });
+    const { status, stdout } = await place.run(['replay']);
+    expect([status, stdout]).toEqual([1, expect.stringMatching(/a fair run repeats events[^]* 0 faults/)]);
+    place.write('deaf.ts', toyScenario({ more }));
+    expect((await place.run(['replay'])).status).toBe(0);
+  });
+
   it('is undecided if the states do not end, names the growing field, and resumes', async () => {
     place.write('toy.ts', toyScenario({}));
     const line = 'toy.ts --bound timeouts=unlimited --bound nodes=2 --bound faults=0';

@@ -72,7 +72,7 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   }
   if (typeof exact === 'string') return { unconfirmed: exact };
   // A path with ticks already respects the protocol's timing, and a cycle has no single timing.
-  if (hasTicks || counterexample.kind !== 'safety') return { repro: exact };
+  if (hasTicks || own.length > counterexample.steps.length) return { repro: exact };
 
   const longest = new TimerSpans();
   const isWide = ({ kind, range: [min, max] }: StepChoice): boolean =>

@@ -185,7 +185,8 @@ class Monitor {
         ({ taken, enabled }) => taken !== fairnessClass && enabled.some((one) => one.fairnessClass === fairnessClass),
       );
     if (first.enabled.some((step) => isFair(step, this.declared) && isStarved(step))) return null;
-    return `a fair run repeats events ${first.event + 1} to ${last.event} (after ${formatDuration(first.time)}) forever`;
+    const events = `events ${first.event + 1} to ${last.event}`;
+    return `a fair run repeats ${events} (after ${formatDuration(first.time)}) forever`;
   }
 
   private report(property: string, message: string | null): void {

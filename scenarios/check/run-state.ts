@@ -22,7 +22,7 @@ export function awaitedEvents(simulation: Simulation): PendingLook[] {
     .filter(({ kind, what }) => kind !== 'client' && kind !== 'fault' && !lost.has(what));
 }
 
-/** Lists the enabled steps. Restarting a node and reopening a link are listed only if the protocol takes them as fair. */
+/** Lists the enabled steps. Restarting a node and reopening a link count only if they are fair steps. */
 export function enabledSteps(simulation: Simulation, declared: Exploration<object>): EnabledStep[] {
   const fairRepairs = repairs(simulation).filter((step) => isFair(step, declared));
   return [...awaitedEvents(simulation).map((event) => stepOf(event, declared)), ...fairRepairs];

@@ -274,7 +274,6 @@ export function judge(
   const violations = [...result.violations];
   if (result.ending === 'livelock')
     violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
-  if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   const { check } = scenario;
   const evidence = options.evidence !== false;
   const judgement = check === undefined ? null : judgeHistory(check, result.history, result, evidence);
@@ -283,6 +282,7 @@ export function judge(
   violations.push(...breaches.map((one, i) => (evidence && i === 0 ? withOrigin(one, scenario, result) : one)));
   const boundaries = judgeBoundaries(scenario, result, evidence);
   violations.push(...boundaryViolations(boundaries));
+  if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   if (result.ending === 'finished') violations.push(...checkAvailability(scenario.availability, result.history));
   const recoveryFrom = recoveryStart(result.quietSince, scenario.network, options);
   const properties = checkProperties(watch === undefined ? [] : (scenario.properties ?? []), {

@@ -28,7 +28,7 @@ describe('splitbrain explore', () => {
   });
 
   it('writes a repro for a fair cycle, which fails until the protocol is fixed', async () => {
-    const more = `exploration: { eventually: [{ name: 'heard', holds: ({ nodes }: any) => nodes[0].durable.seen > 0 }] }`;
+    const more = `exploration: { eventually: [{ name: 'heard', holds: ({ nodes }) => nodes[0].durable.seen > 0 }] }`;
     place.write('deaf.ts', toyScenario({ onMessage: '', more }));
     const bounds = '--bound nodes=2 --bound faults=0 --bound timeouts=unlimited --bound messages=2';
     expect((await explored(`deaf.ts ${bounds}`, 1)).counterexample).toMatchObject({ kind: 'liveness' });

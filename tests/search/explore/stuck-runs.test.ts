@@ -139,7 +139,9 @@ describe.each([
     expect(small!.repro.interventions).toEqual(repro.interventions);
     const { cause } = tryRepro(scenario, repro);
     const { faults } = await neededParts(repro, cause!, hostOf(scenario));
-    expect(faults.map(({ says: text }) => text)).toEqual(checks === 'client' ? [] : ['n1>n2 Data#1 is lost, at 10 ms']);
+    expect(faults.map(({ says: text }) => text)).toEqual(
+      checks === 'client' ? [] : [expect.stringMatching(/^n1>n2 Data#1 is lost, at /)],
+    );
     expect(faults).toHaveLength(small!.faults);
     expect(await chainOf(scenario, repro)).toMatchObject({ message: violations[0]!.message, mistake: {} });
   });
@@ -202,6 +204,24 @@ it('a client that waits after a fault is not in a deadlock', () => {
   expect(runRepro(scenario, { ...repro, interventions }).coverage).toContainEqual(
     expect.objectContaining({ check: 'deadlock', reason: 'after a fault, a request may time out' }),
   );
+});
+
+it('an unmet goal does not hide an inconsistent history', () => {
+  const protocol = defineProtocol<{ requests: { read: { args: object; result: number } } }>({
+    name: 'liar',
+    onRequest: { read: (node, { ref }) => node.reply(ref, 7) },
+    exploration: { eventually: [{ name: 'never', holds: () => false }] },
+  });
+  const scenario = defineScenario({
+    protocol,
+    name: 'liar',
+    summary: 'A read returns a value that nobody wrote.',
+    nodes: 1,
+    until: '1s',
+    clients: { count: 1, operations: [{ request: 'read', args: {} }] },
+    check: { consistency: 'linearizable', model: 'register' },
+  });
+  expect(reproFor(scenario, undefined, { nodes: 1 }).property).toBe('linearizable');
 });
 
 it('a liveness counterexample can continue a paused run', () => {

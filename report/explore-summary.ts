@@ -92,10 +92,12 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
   const start = from === undefined ? '' : ` from event ${from.event} of ${from.repro}`;
   const subject = `${scenario}${bug === undefined ? '' : ` (bug ${bug})`}${start} with ${boundsText(facts)}`;
   const states = `${grouped(facts.states)} distinct state${facts.states === 1 ? '' : 's'}`;
+  const property =
+    counterexample?.kind === 'liveness' ? `the goal "${counterexample.property}"` : counterexample?.property;
   if (counterexample?.unconfirmed !== undefined)
-    return `The model of ${subject} violates ${counterexample.property}, but the engine did not reproduce this: ${counterexample.unconfirmed}.`;
+    return `The model of ${subject} violates ${property}, but the engine did not reproduce this: ${counterexample.unconfirmed}.`;
   if (counterexample !== undefined)
-    return `${subject} violates ${counterexample.property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
+    return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
   if (stopped !== 'exhausted')
     return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation.`;
   if (checked.length === 0) return `${subject} has ${states}, but no property to check in them.`;

@@ -174,6 +174,7 @@ export const quorum = defineProtocol<Quorum>({
     'siblings',
   ],
   role: ({ id, durable }) => ({ name: durable.membership?.members.includes(id) === false ? 'outside' : 'replica' }),
+  exploration: { unchecked: { deadlock: 'a write that times out at its coordinator gets no reply' } },
   invariants: quorumInvariants,
   bugs: quorumBugs,
 });

@@ -56,7 +56,10 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
     ...list('unfinished', unfinished === undefined ? [] : [clean(unfinished)]),
     ...list('finished', (report.smaller ?? []).map(clean)),
     ...list('growing', unfinished?.growing ?? growing),
-    ...list('resume', checkpoint === undefined ? [] : ['repeat the command with --resume']),
+    ...list(
+      'resume',
+      checkpoint === undefined ? [] : ['repeat the command with --resume, or start again with a lower --bound'],
+    ),
   ];
 }
 

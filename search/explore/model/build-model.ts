@@ -1,11 +1,12 @@
 import type { LivenessGoal, Simulation, SimulationConfig } from '../../../engine/index.js';
+import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
 import { VIOLATED, type Move, type Part, type Read, type TransitionSystem } from '../transition-system.js';
 import type { Bounds } from './bounds.js';
 import type { NodeMove } from './context.js';
-import { coverageOf, DEADLOCK, whyNoDeadlockCheck, type ModelCoverage } from './coverage.js';
+import { coverageOf, whyNoDeadlockCheck, type ModelCoverage } from './coverage.js';
 import { encode } from './encoding.js';
 import { growingFields, type GrowingField } from './growing-fields.js';
 import type { ModelViolation } from './handler-runner.js';

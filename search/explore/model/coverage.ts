@@ -1,6 +1,7 @@
 import { compareText } from '../../../checkers/values.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { formatDuration, type NotChecked } from '../../../engine/index.js';
+import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
 import type { Model } from './model.js';
 
@@ -16,8 +17,6 @@ export interface ModelCoverage {
   /** The marks that handlers recorded in steps within the bounds. */
   readonly marks: readonly string[];
 }
-
-export const DEADLOCK = 'deadlock';
 
 /** Returns the reason why a client that waits forever is not reported, or null. */
 export function whyNoDeadlockCheck({ setup, workload }: Model): string | null {

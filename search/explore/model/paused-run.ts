@@ -2,7 +2,7 @@ import { freeze } from 'immer';
 import type { Client as EngineClient } from '../../../engine/clients/open-operation.js';
 import { keyOf } from '../../../engine/clients/operation-value.js';
 import { keyName } from '../../../engine/clients/workload.js';
-import { messagesInFlight } from '../../../engine/control/messages-in-flight.js';
+import { isStale, messagesInFlight } from '../../../engine/control/messages-in-flight.js';
 import type { History, NodeId, Simulation } from '../../../engine/index.js';
 import { CALL, PENDING } from '../../../engine/kernel/events.js';
 import { STATUS } from '../../../engine/nodes/nodes.js';
@@ -38,7 +38,7 @@ export function pausedState(model: Model, simulation: Simulation): InitialState 
   refuseUnsupported(simulation);
   const { delayUsMax } = model.setup;
   const all = messagesInFlight(system)
-    .filter(({ entry }) => entry === null || system.receiver.obstacle(entry) !== 'connection reset')
+    .filter((message) => !isStale(system, message))
     .sort((a, b) => a.number - b.number)
     .map(({ from, to, type, body }): Envelope => {
       const ends = { from: system.kernel.endpointName(from), to: system.kernel.endpointName(to) };

@@ -1,7 +1,7 @@
 /*
  * The few things that the Stage view shows beside a node: its key facts, its running timeout and its tally.
  */
-import type { Micros } from '../../engine/index.js';
+import type { Micros, TraceEvent } from '../../engine/index.js';
 import type { RunningNode, Tally } from '../../protocols/parts/narration.js';
 import { wholeValue } from '../../search/explain/words.js';
 import { firstAbove } from './interval-index.js';
@@ -44,11 +44,13 @@ const INBOX_MAX = 64;
 /** The positions of each node's steps, crashes and halts, in ascending order. */
 const stepsOf = perRun(({ events, nodes }) => {
   const steps = new Map(nodes.map((node) => [node, [] as number[]]));
-  for (const [at, { node, kind }] of events.entries()) {
-    if (kind !== 'send' && kind !== 'mark' && kind !== 'drop') steps.get(node ?? '')?.push(at);
-  }
+  for (const [at, event] of events.entries()) if (isStep(event)) steps.get(event.node ?? '')?.push(at);
   return steps;
 });
+
+function isStep({ kind }: TraceEvent): boolean {
+  return kind !== 'send' && kind !== 'mark' && kind !== 'drop';
+}
 
 /**
  * Returns a node's key facts. They come from its narration, or else from its term and its figure. For a protocol that
@@ -98,13 +100,24 @@ export function nodeTally(model: RunModel, node: string, cursor: number): Tally 
 
 /** Returns the running timeout of a node that is due first, or null if none is running. */
 export function nodeTimeout(model: RunModel, node: string, cursor: number): NodeTimeout | null {
-  const known = timeoutsOf(model);
-  if (!known.has(node)) known.set(node, findTimeouts(model, node));
-  return known.get(node)![firstAbove(stepsOf(model).get(node) ?? [], cursor) - 1] ?? null;
+  const scan = timeoutScanOf(model);
+  // All nodes advance together. A saved run keeps only a few chunks of events parsed, so a separate pass for each node
+  // would parse the whole run once per node.
+  for (; scan.next <= Math.min(cursor, model.events.length - 1); scan.next++) {
+    const event = model.events[scan.next]!;
+    const own = isStep(event) ? scan.nodes.get(event.node ?? '') : undefined;
+    own?.afterSteps.push(own.track(event));
+  }
+  return scan.nodes.get(node)?.afterSteps[firstAbove(stepsOf(model).get(node) ?? [], cursor) - 1] ?? null;
 }
 
-/** For each node, the timeout to show after each of its steps. */
-const timeoutsOf = perRun(() => new Map<string, readonly (NodeTimeout | null)[]>());
+/** For each node, the timeout to show after each of its steps before the position `next`. */
+const timeoutScanOf = perRun((model) => ({
+  next: 0,
+  nodes: new Map(
+    model.nodes.map((node) => [node, { track: timeoutTracker(model, node), afterSteps: [] as (NodeTimeout | null)[] }]),
+  ),
+}));
 
 /**
  * The timers that act as timeouts, for protocols that do not list theirs. A timeout is a timer that some node cancels
@@ -123,13 +136,13 @@ const interruptedTimers = perRun(({ events }) => {
   return names;
 });
 
-function findTimeouts(model: RunModel, node: string): readonly (NodeTimeout | null)[] {
+/** Returns a function that is called with each step of a node in order, and returns the timeout to show after it. */
+function timeoutTracker(model: RunModel, node: string): (step: TraceEvent) => NodeTimeout | null {
   const declared = narrationOf(model, node).timeouts;
   const isShown = (timer: string): boolean =>
     declared ? Object.hasOwn(declared, timer) : interruptedTimers(model).has(timer);
   const running = new Map<string, NodeTimeout>();
-  return (stepsOf(model).get(node) ?? []).map((at) => {
-    const { kind, name, body, time, changes = [], timers = [] } = model.events[at]!;
+  return ({ kind, name, body, time, changes = [], timers = [] }) => {
     const restarts = (timer: string): boolean => {
       const field = declared?.[timer]?.restartedBy;
       return field !== undefined && changes.some(({ path }) => path[0] === 'volatile' && path[1] === field);
@@ -156,5 +169,5 @@ function findTimeouts(model: RunModel, node: string): readonly (NodeTimeout | nu
         });
     }
     return [...running.values()].reduce<NodeTimeout | null>((a, b) => (a && a.dueUs <= b.dueUs ? a : b), null);
-  });
+  };
 }

@@ -36,6 +36,19 @@ describe('timeouts', () => {
     expect(nodeTimeout(own, 'n1', own.lastAt(ms(55)))).toBeNull();
     expect(nodeTimeout(own, 'n2', own.events.length - 1)).toBeNull();
   });
+
+  it('of all nodes are found in one pass that ends at the cursor, because a saved run parses events on demand', () => {
+    const read: number[] = [];
+    const events = raft.events.map((event, at) =>
+      Object.defineProperty({ ...event }, 'timers', { get: () => (read.push(at), event.timers) }),
+    );
+    const watched = { ...raft, events };
+    const cursor = raft.lastAt(ms(400));
+    for (const node of raft.nodes) expect(nodeTimeout(watched, node, cursor)).toEqual(nodeTimeout(raft, node, cursor));
+    expect(read).toEqual([...new Set(read)].sort((a, b) => a - b));
+    expect(read.at(-1)).toBeLessThanOrEqual(cursor);
+    expect(nodeTimeout(watched, 'n2', raft.lastAt(0))?.startUs).toBe(0);
+  });
 });
 
 describe('tallies', () => {

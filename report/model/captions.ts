@@ -124,10 +124,5 @@ function violationCaption(model: RunModel, violation: Violation): readonly [numb
   const operations = model.operations.filter(({ invoke }) => named.includes(invoke));
   if (operations.length === 0) return [at, draft(verdict)];
   const texts = operations.map((operation) => `“${describeOperation(operation)}”`);
-  // The contradiction does not exist until the last of its operations has returned.
-  const last = operations.reduce(
-    (most, { endsAt }) => (endsAt < model.events.length ? Math.max(most, endsAt) : most),
-    at,
-  );
-  return [last, draft(`${verdict}: no valid order explains ${listed(texts)}`)];
+  return [at, draft(`${verdict}: no valid order explains ${listed(texts)}`)];
 }

@@ -85,11 +85,12 @@ export function buildRunModel(record: PageRecord): RunModel {
   const placeOf = (violation: Violation): number => {
     const noticed = violation.event === undefined ? undefined : positionOf(violation.event);
     if (noticed !== undefined) return noticed;
-    // An incorrect operation is detected when its response arrives, so use the position of the response where there is
-    // one.
-    const [first] = readEvidence(violation.evidence).operations ?? [];
-    const operation = operations.find(({ invoke }) => invoke === first);
-    if (operation !== undefined) return operation.endsAt < events.length ? operation.endsAt : operation.beginsAt;
+    // A contradiction does not exist until the last of its operations has returned. For example, the evidence for a
+    // stale read lists the missed write first, but only the read's response shows the violation.
+    const named = new Set(readEvidence(violation.evidence).operations);
+    const involved = operations.filter(({ invoke }) => named.has(invoke));
+    const last = involved.reduce((most, { endsAt }) => (endsAt < events.length ? Math.max(most, endsAt) : most), -1);
+    if (involved.length > 0) return last >= 0 ? last : involved[0]!.beginsAt;
     return violation.time === undefined ? events.length - 1 : Math.max(0, lastAt(violation.time));
   };
   const marked = markedOperations(footer);

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FaultNote, TraceEvent, Violation } from '../../engine/index.js';
 import { runToJson, type PageRecord } from '../../report/embed/embed-run.js';
+import { captionsOf } from '../../report/model/captions.js';
 import { findFaults } from '../../report/model/faults.js';
 import { firstAbove, IntervalIndex } from '../../report/model/interval-index.js';
 import { pairMessages } from '../../report/model/messages.js';
@@ -12,6 +13,7 @@ import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { readRun } from '../../visualizer/source/read-run.js';
 import { named } from '../scenarios/catalogue-runs.js';
 import { recordedRun, recordedSimulation, staleRead } from '../visualizer/recorded-run.js';
+import { runModelOf } from './run-model-of.js';
 
 const record = recordedRun();
 
@@ -223,6 +225,19 @@ describe('story, operations and causes', () => {
     expect(violation.event).toBeUndefined();
     expect(placed(violation)).toMatchObject({ kind: 'ok', node: 'c2', body: { f: 'read', key: 'x', value: 1 } });
     expect(placed({ ...violation, event: 6 })).toMatchObject({ id: 6 });
+  });
+
+  it.each([
+    ['regular', 'cdn/lost-purge'],
+    ['eventual', 'multi-site/skewed-cart'],
+  ])('places a violation of %s consistency at the read that shows it, as the Stage does', (level, scenario) => {
+    const model = runModelOf(scenario);
+    const violation = model.record.footer.violations.find(({ property }) => property === level)!;
+    const involved = model.operations.filter(({ invoke }) => model.marked.has(invoke));
+    expect(involved[0]!.f).not.toBe('read');
+    const { at } = model.story.find(({ kind }) => kind === 'violation')!;
+    expect(model.events[at]).toMatchObject({ kind: 'ok', name: 'read', time: violation.time });
+    expect(captionsOf(model).find(({ kind }) => kind === 'violation')?.at).toBe(at);
   });
 
   it('describes the argument and result of each operation', () => {

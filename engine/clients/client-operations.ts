@@ -1,0 +1,138 @@
+import type { ClientsConfig } from '../config.js';
+import { assert } from '../errors.js';
+import type { Value } from '../history.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
+import type { Outcome } from '../protocol/ports.js';
+import type { Plain, Session } from '../protocol/shape.js';
+import { NONE } from '../trace/log.js';
+import type { ClientHistory } from './client-history.js';
+import type { ClientPool } from './client-pool.js';
+import type { Client, OpenOperation } from './open-operation.js';
+import { completionOf, isRecord, keyOf, valueOf } from './operation-value.js';
+import type { Route } from './script-route.js';
+import type { Operation, Workload } from './workload.js';
+
+/** Opens and completes operations, and reports them to the history, the workload and the boundaries of parts. */
+export class ClientOperations {
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly config: ClientsConfig,
+    private readonly pool: ClientPool,
+    private readonly workload: Workload,
+    private readonly seen: ClientHistory,
+    private readonly onCompleted: (client: ClientIndex, event: EventId) => void,
+  ) {}
+
+  /** Opens an operation. The caller records its invocation. */
+  begin(index: ClientIndex, process: number, operation: Operation, route: Route): OpenOperation {
+    const client = this.pool.clients[index]!;
+    const args = this.workload.argumentsOf(operation, client.name);
+    const open: OpenOperation = {
+      client: index,
+      process,
+      operation,
+      args,
+      value: valueOf(args),
+      key: keyOf(args),
+      sequence: ++client.sequence,
+      deadline: this.kernel.now + this.pool.phase.timeout,
+      route,
+      group: route.group === NONE ? this.kernel.nodes.groups.ofClient(index) : route.group,
+      boundaryCall: null,
+      beside: process !== client.process,
+      attempt: 0,
+      unknownAttempts: 0,
+      waiting: false,
+      asked: NONE,
+      result: undefined,
+    };
+    client.open.set(open.sequence, open);
+    if (this.kernel.boundaries !== null) {
+      const session = this.session(open, client);
+      open.boundaryCall = {
+        caller: client.name,
+        request: operation.request,
+        args,
+        session,
+        startedAt: this.kernel.now,
+      };
+      this.kernel.boundaries.began(open.group, open.boundaryCall);
+    }
+    return open;
+  }
+
+  isOpen(open: OpenOperation): boolean {
+    return this.pool.clients[open.client]!.open.get(open.sequence) === open;
+  }
+
+  /**
+   * Returns the request's idempotency key (session and sequence number). Requests within a session must be sequential,
+   * so if a client has two operations open at once, the later one gets a separate session. A client that does not retry
+   * sends no key.
+   */
+  session(open: OpenOperation, client: Client): Session | null {
+    if (this.config.retry !== true) return null;
+    return { client: open.beside ? `${client.name}/${open.process}` : client.name, sequence: open.sequence };
+  }
+
+  succeed(open: OpenOperation, result: Plain, from: Endpoint, event: EventId): void {
+    const { key, value: asked } = open;
+    const { request } = open.operation;
+    open.result = result;
+    const { type, value, error } = completionOf(open.args, asked, result);
+    if (type === 'fail') return this.close(open, type, value, from, event, error);
+    if (key !== undefined && isRecord(result) && 'context' in result) {
+      this.workload.setContext(this.pool.clients[open.client]!.name, key as Plain, result['context']);
+    }
+    if (key !== undefined && request !== 'append') {
+      this.workload.setSeen(
+        this.pool.clients[open.client]!.name,
+        key as Plain,
+        (Array.isArray(value) ? value[1] : value) as Plain,
+      );
+    }
+    this.close(open, 'ok', value, from, event);
+  }
+
+  /** Handles the timeout of an operation. */
+  expire(open: OpenOperation, event: EventId): void {
+    if (!this.isOpen(open)) return;
+    if (open.waiting || open.unknownAttempts > 0) this.giveUp(open, 'timed out', event);
+    else this.close(open, 'fail', open.value, NONE, event, 'no node took it');
+  }
+
+  /** Completes the operation with an unknown outcome and retires its process. */
+  giveUp(open: OpenOperation, error: string, event: EventId): void {
+    const client = this.pool.clients[open.client]!;
+    if (client.process === open.process) client.process = this.pool.newProcess();
+    client.leader = NONE;
+    this.close(open, 'info', open.value, NONE, event, error);
+  }
+
+  close(
+    open: OpenOperation,
+    type: 'ok' | 'fail' | 'info',
+    value: Value,
+    from: Endpoint,
+    cause: EventId,
+    error?: string,
+  ): void {
+    const client = this.pool.clients[open.client]!;
+    assert(client.open.delete(open.sequence), 'an operation completed twice');
+    this.workload.ended(open.operation, client.name, type, open.result);
+    if (open.boundaryCall !== null)
+      this.kernel.boundaries!.ended(
+        open.group,
+        open.boundaryCall,
+        outcomeOf(open, type, error),
+        this.kernel.nodes.ids[from],
+      );
+    this.onCompleted(open.client, this.seen.note(open, type, value, from, cause, error));
+  }
+}
+
+function outcomeOf({ result }: OpenOperation, type: 'ok' | 'fail' | 'info', error = ''): Outcome {
+  if (type === 'ok' || result === false) return { outcome: 'ok', value: result };
+  return { outcome: type === 'fail' ? 'failed' : 'unknown', reason: error };
+}

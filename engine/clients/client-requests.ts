@@ -1,0 +1,160 @@
+import { withArgumentErrors } from '../argument-errors.js';
+import type { ClientsConfig } from '../config.js';
+import { CALL } from '../kernel/events.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
+import type { MessageSender } from '../network/message-sender.js';
+import type { CallOutcome } from '../programs/operating-system.js';
+import { REQUEST_PREFIX } from '../protocol/runtime.js';
+import type { Plain } from '../protocol/shape.js';
+import { toInteger } from '../random/choices.js';
+import type { Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
+import type { ClientHistory } from './client-history.js';
+import type { ClientOperations } from './client-operations.js';
+import type { ClientPool } from './client-pool.js';
+import type { OpenOperation } from './open-operation.js';
+import { formatRef, parseRef, REDIRECT_PAUSE } from './request-ref.js';
+import { BY_POLICY, type Route } from './script-route.js';
+import type { Operation } from './workload.js';
+
+const ATTEMPT_TIMEOUT: Micros = 200_000;
+
+/** Sends the requests of each operation and handles the replies: it follows redirects, retries and sets timeouts. */
+export class ClientRequests {
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly sender: MessageSender,
+    private readonly config: ClientsConfig,
+    private readonly pool: ClientPool,
+    private readonly operations: ClientOperations,
+    private readonly seen: ClientHistory,
+  ) {}
+
+  /** Invokes an operation and makes its first attempt. */
+  invoke(index: ClientIndex, process: number, operation: Operation, route: Route, cause: EventId): void {
+    const open = this.operations.begin(index, process, operation, route);
+    const event = this.seen.note(open, 'invoke', open.value, NONE, cause);
+    this.laterFor(open, open.deadline, event, CALL.clientGivesUp, (late) => this.operations.expire(open, late));
+    this.ask(open, event);
+    // A client that follows redirects to the leader picks its first node arbitrarily, so there is no need to record
+    // which node it picked.
+    this.seen.recordIssued(
+      open,
+      route !== BY_POLICY || !this.pool.phase.followsLeader || this.kernel.programs !== null,
+    );
+  }
+
+  /** Makes the next attempt of an operation. */
+  ask(open: OpenOperation, cause: EventId): void {
+    const client = this.pool.clients[open.client]!;
+    const { kernel } = this;
+    open.attempt++;
+    open.waiting = true;
+    const { targets } = open.route;
+    open.asked =
+      targets.length === 0 ? this.target(open, client.leader) : targets[Math.min(open.attempt, targets.length) - 1]!;
+    const { args, operation } = open;
+    const { request } = operation;
+    const session = this.operations.session(open, client);
+    const ref = formatRef(client.name, open.sequence, open.attempt);
+    const taped = kernel.walker.tape?.length ?? NONE;
+    const body = withArgumentErrors(() =>
+      kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
+    );
+    const endpoint = kernel.nodes.count + open.client;
+    if (kernel.programs === null || kernel.nodes.runtimes[open.asked]!.protocol.programs?.client === undefined) {
+      const type = kernel.types.prefixed(REQUEST_PREFIX, request);
+      this.sender.send(endpoint, open.asked, type, body, taped, ref.length + 16, cause);
+    } else {
+      const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
+      const target = kernel.endpointName(open.asked);
+      kernel.programs.call(endpoint, { request, args, target, session, complete }, cause);
+    }
+    if (this.config.retry === true) {
+      const attempt = open.attempt;
+      const at = kernel.now + (this.config.attemptTimeout ?? ATTEMPT_TIMEOUT);
+      this.laterFor(open, at, cause, CALL.clientAsksAgain, (event) => {
+        if (!this.operations.isOpen(open) || open.attempt !== attempt || !open.waiting) return;
+        open.waiting = false;
+        open.unknownAttempts++;
+        client.leader = NONE;
+        kernel.boundaries?.retried(open.group);
+        this.ask(open, event);
+      });
+    }
+  }
+
+  /** Handles a reply that has reached a client. */
+  receive(index: ClientIndex, type: string, body: Plain, from: Endpoint, event: EventId): void {
+    const client = this.pool.clients[index]!;
+    const { ref } = body as { readonly ref: string };
+    const [sequence, attempt] = parseRef(ref);
+    const open = client.open.get(sequence);
+    if (open === undefined) return;
+    if (type === 'reply:ok') {
+      client.leader = from;
+      this.operations.succeed(open, (body as { readonly result: Plain }).result, from, event);
+    } else if (attempt === open.attempt && open.waiting) {
+      open.waiting = false;
+      if (type === 'reply:fail') {
+        const reason = (body as { readonly reason: string }).reason;
+        // An earlier attempt with an unknown outcome may still take effect.
+        if (open.unknownAttempts > 0) this.operations.giveUp(open, reason, event);
+        else this.operations.close(open, 'fail', null, from, event, reason);
+      } else if (type === 'reply:unknown') {
+        open.unknownAttempts++;
+        if (this.config.retry === true) this.pauseThenAsk(open, event, true);
+        else this.operations.giveUp(open, (body as { readonly reason: string }).reason, event);
+      } else {
+        const to = (body as { readonly to: string | null }).to;
+        client.leader = to === null ? NONE : this.kernel.nodes.index(to);
+        this.pauseThenAsk(open, event, false);
+      }
+    }
+  }
+
+  /** Records the outcome of a client program's function, once the step in which the function finished has ended. */
+  private completeLater(open: OpenOperation, ref: string, outcome: CallOutcome): void {
+    const { kernel } = this;
+    this.pool.later(kernel.now, kernel.programs!.cause, CALL.systemActs, open.client, (event) => {
+      // The engine cannot tell a reply from the server's other packets, so count it when the client has received it.
+      if (outcome.type === 'ok') kernel.boundaries?.replied(open.asked);
+      if (outcome.type === 'ok') this.receive(open.client, 'reply:ok', { ref, result: outcome.result }, NONE, event);
+      else if (outcome.type === 'fail')
+        this.receive(open.client, 'reply:fail', { ref, reason: outcome.error }, NONE, event);
+      else if (this.operations.isOpen(open)) this.operations.giveUp(open, outcome.error, event);
+    });
+  }
+
+  /**
+   * Schedules the next attempt after a redirect or an unknown outcome, with a short random backoff. The attempt is
+   * skipped if the operation times out first.
+   */
+  private pauseThenAsk(open: OpenOperation, cause: EventId, isRetry: boolean): void {
+    const client = this.pool.clients[open.client]!;
+    const pause = toInteger(this.pool.draw('client.pause', client.name), REDIRECT_PAUSE.min, REDIRECT_PAUSE.max);
+    this.laterFor(open, this.kernel.now + pause, cause, CALL.clientAsksAgain, (event) => {
+      if (!this.operations.isOpen(open) || open.waiting) return;
+      if (isRetry) this.kernel.boundaries?.retried(open.group);
+      this.ask(open, event);
+    });
+  }
+
+  private target({ client, group, attempt, asked }: OpenOperation, leader: number): number {
+    const draw = (): number => this.pool.draw('client.target', this.pool.clients[client]!.name);
+    return this.pool.phase.targets.target({ client, group, attempt, asked, leader }, draw);
+  }
+
+  /** Schedules an action that becomes obsolete once the operation completes or is retried. */
+  private laterFor(
+    open: OpenOperation,
+    at: Micros,
+    cause: EventId,
+    what: number,
+    action: (event: EventId) => void,
+  ): void {
+    const attempt = what === CALL.clientGivesUp ? NONE : open.attempt;
+    this.kernel.call(at, cause, what, this.kernel.nodes.count + open.client, action, open.sequence, attempt);
+  }
+}

@@ -1,0 +1,145 @@
+import type { ClientsConfig, ScriptedOperation } from '../config.js';
+import { CALL } from '../kernel/events.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { ClientIndex, EventId } from '../kernel/numbers.js';
+import { toInteger } from '../random/choices.js';
+import { ln } from '../random/math.js';
+import { US_PER_SECOND, type Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
+import type { ClientPool } from './client-pool.js';
+import type { ClientRequests } from './client-requests.js';
+import type { Client } from './open-operation.js';
+import { BY_POLICY, routeOf, type Route } from './script-route.js';
+import type { Operation, Workload } from './workload.js';
+
+/** Decides when each client issues an operation: as the script says, in a closed loop or in an open loop. */
+export class ClientScheduler {
+  private issued = 0;
+  /** True while an open-loop arrival waits for one of the serial clients to become free. */
+  private isArrivalWaiting = false;
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly config: ClientsConfig,
+    private readonly until: Micros,
+    private readonly pool: ClientPool,
+    private readonly workload: Workload,
+    private readonly requests: ClientRequests,
+  ) {}
+
+  /** Schedules the script and the first generated operations. */
+  start(script: readonly ScriptedOperation[]): void {
+    for (const operation of script) this.schedule(operation);
+    if (this.config.operations.length > 0) this.begin();
+  }
+
+  /** Issues a scripted operation. A client has one open operation at a time, so the new one may have to wait. */
+  issueScripted(index: ClientIndex, scripted: ScriptedOperation, event: EventId): void {
+    const client = this.pool.clients[index]!;
+    const operation = this.workload.scripted(scripted, client.name);
+    client.queue.push({ operation, route: routeOf(this.kernel, scripted) });
+    this.nextOfScript(index, event);
+  }
+
+  /** Schedules whatever was waiting for a client to complete its operation. */
+  afterCompletion(index: ClientIndex, event: EventId): void {
+    const client = this.pool.clients[index]!;
+    if (client.queue.length > 0) {
+      this.pool.later(this.kernel.now, event, CALL.clientAsks, index, (at) => this.nextOfScript(index, at));
+    } else if (this.config.operations.length > 0 && this.config.rate === undefined) {
+      this.plan(index, this.kernel.now, event);
+    } else if (this.isArrivalWaiting) {
+      this.isArrivalWaiting = false;
+      this.pool.later(this.kernel.now, event, CALL.clientAsks, NONE, (next) => this.arrive(next));
+    }
+  }
+
+  private schedule(scripted: ScriptedOperation): void {
+    const index = this.pool.indexOf(scripted.client);
+    routeOf(this.kernel, scripted);
+    this.pool.later(scripted.at, 0, CALL.clientAsks, index, (event) => this.issueScripted(index, scripted, event));
+  }
+
+  private nextOfScript(index: ClientIndex, event: EventId): void {
+    const client = this.pool.clients[index]!;
+    if (client.open.size > 0) return;
+    const next = client.queue.shift();
+    if (next !== undefined) this.invoke(index, client.process, next.operation, next.route, event);
+  }
+
+  private begin(): void {
+    const start = this.config.start ?? 0;
+    if (this.config.rate !== undefined) {
+      this.pool.later(start + this.untilArrival(), 0, CALL.clientAsks, NONE, (event) => this.arrive(event));
+      return;
+    }
+    for (let i = 0; i < this.pool.phase.count; i++) this.plan(i, start, 0);
+  }
+
+  /** Schedules a client's next closed-loop operation. Does nothing for clients that appear only in the script. */
+  private plan(index: ClientIndex, from: Micros, cause: EventId): void {
+    const client = this.pool.clients[index]!;
+    if (client.thinking || index >= this.pool.phase.count) return;
+    client.thinking = true;
+    this.pool.later(from + this.thinkTime(client), cause, CALL.clientAsks, index, (event) =>
+      this.generate(index, event),
+    );
+  }
+
+  private get closing(): Micros {
+    return this.config.stop ?? this.until;
+  }
+
+  private mayIssue(): boolean {
+    return this.kernel.now < this.closing && this.issued < (this.config.operationsMax ?? Infinity);
+  }
+
+  /** Closed loop: issues the client's next operation. */
+  private generate(index: ClientIndex, event: EventId): void {
+    const client = this.pool.clients[index]!;
+    client.thinking = false;
+    const { count, keys } = this.pool.phase;
+    if (!this.mayIssue() || client.open.size > 0 || index >= count) return;
+    const next = this.workload.next(client.name, keys);
+    if (next !== null) this.invoke(index, client.process, next, BY_POLICY, event);
+  }
+
+  /**
+   * Open loop: issues the next operation whether or not earlier ones have completed, using a new process if the client
+   * is busy.
+   */
+  private arrive(event: EventId): void {
+    if (!this.mayIssue()) return;
+    const isSerial = this.kernel.config.protocol.programs?.hasSerialClients === true;
+    const index = isSerial ? this.anyFreeClient() : this.issued % this.config.count;
+    this.isArrivalWaiting = index === undefined;
+    if (index === undefined) return;
+    const client = this.pool.clients[index]!;
+    const process = client.open.size === 0 ? client.process : this.pool.newProcess();
+    this.invoke(index, process, this.workload.next(client.name, this.pool.phase.keys)!, BY_POLICY, event);
+    this.pool.later(this.kernel.now + this.untilArrival(), event, CALL.clientAsks, NONE, (next) => this.arrive(next));
+  }
+
+  private anyFreeClient(): ClientIndex | undefined {
+    const free = this.pool.clients
+      .slice(0, this.config.count)
+      .flatMap(({ open }, index) => (open.size === 0 ? index : []));
+    return free.length === 0 ? undefined : free[toInteger(this.pool.draw('client.free', ''), 0, free.length - 1)];
+  }
+
+  private invoke(index: ClientIndex, process: number, operation: Operation, route: Route, cause: EventId): void {
+    this.issued++;
+    this.requests.invoke(index, process, operation, route, cause);
+  }
+
+  private thinkTime(client: Client): Micros {
+    const think = this.workload.pause(client.name) ?? this.pool.phase.think;
+    return think.sample(this.pool.draw('client.think', client.name));
+  }
+
+  /** Returns the time until the next open-loop operation. Arrivals follow a Poisson process. */
+  private untilArrival(): Micros {
+    const u = this.pool.draw('client.arrival', '');
+    return Math.round((-ln(1 - u) * US_PER_SECOND) / this.config.rate!);
+  }
+}

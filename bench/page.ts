@@ -3,14 +3,16 @@ import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { chromium, type Browser, type Page } from 'playwright-core';
+import { chromium, type Browser, type CDPSession, type Page } from 'playwright-core';
+import { CHROMIUM_FLAGS } from '../tests/browser/chromium-flags.js';
 import { ROOT } from './contestants.js';
 import { table } from './report.js';
 
-/** Measures the visualizer's script time per frame for long runs, as CPU time of the browser's main thread. */
+/** Measures the time that the visualizer needs to open a long run, and to draw each frame, in both of its views. */
 
 const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium';
 const FRAMES = 100;
+const PLAYBACK_FRAMES_MAX = 600;
 /** The goal for the 95th percentile of script time per frame. */
 const GOAL_MS = 16;
 
@@ -23,33 +25,80 @@ const RUNS = [
 const frame = (page: Page): Promise<void> =>
   page.evaluate(() => new Promise<void>((done) => requestAnimationFrame(() => requestAnimationFrame(() => done()))));
 
-/** Returns the script time of the frame after each action, in milliseconds and in ascending order. */
-async function scriptMs(page: Page, action: (index: number) => Promise<void>): Promise<number[]> {
+/** Returns the CPU time that the browser's main thread spends during `action`, in script and in total. */
+async function cpuMs(devtools: CDPSession, action: () => Promise<void>): Promise<{ script: number; total: number }> {
+  const read = async (): Promise<Map<string, number>> =>
+    new Map((await devtools.send('Performance.getMetrics')).metrics.map(({ name, value }) => [name, value]));
+  const before = await read();
+  await action();
+  const after = await read();
+  const spentMs = (name: string): number => 1_000 * (after.get(name)! - before.get(name)!);
+  return { script: spentMs('ScriptDuration'), total: spentMs('TaskDuration') };
+}
+
+async function openDevtools(page: Page): Promise<CDPSession> {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const script = async (): Promise<number> => {
-    const { metrics } = await devtools.send('Performance.getMetrics');
-    return 1_000 * metrics.find(({ name }) => name === 'ScriptDuration')!.value;
-  };
+  return devtools;
+}
+
+/** Returns the script time of the frame after each action, in milliseconds and in ascending order. */
+async function scriptMs(page: Page, action: (index: number) => Promise<void>): Promise<number[]> {
+  const devtools = await openDevtools(page);
   const times: number[] = [];
   for (let index = 0; index < FRAMES; index++) {
-    const before = await script();
-    await action(index);
-    await frame(page);
-    times.push((await script()) - before);
+    const { script } = await cpuMs(devtools, () => action(index).then(() => frame(page)));
+    times.push(script);
   }
   await devtools.detach();
   return times.sort((a, b) => a - b);
 }
 
-async function measure(browser: Browser, file: string): Promise<string[]> {
+/** Plays the run until it ends or `PLAYBACK_FRAMES_MAX` frames have been drawn, and returns the number of frames. */
+function play(page: Page): Promise<number> {
+  return page.evaluate(async (framesMax) => {
+    const button = document.querySelector<HTMLButtonElement>('.transport .play')!;
+    button.click();
+    let frames = 0;
+    do await new Promise(requestAnimationFrame);
+    while (++frames < framesMax && button.ariaLabel === 'Pause');
+    return frames;
+  }, PLAYBACK_FRAMES_MAX);
+}
+
+/** Opens a run in one view, and measures the time until that view is drawn. */
+async function open(browser: Browser, file: string, view: 'inspect' | 'stage'): Promise<[Page, string]> {
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   const begun = performance.now();
-  await page.goto(`${pathToFileURL(file).href}#view=inspect`);
+  await page.goto(`${pathToFileURL(file).href}#view=${view}`);
+  await page.locator('.scene svg').first().waitFor();
+  await frame(page);
+  return [page, `${view} opens in ${((performance.now() - begun) / 1_000).toFixed(1)} s`];
+}
+
+function summary(what: string, times: readonly number[]): string {
+  const p95 = times[Math.floor(0.95 * FRAMES)]!;
+  return `${what} ${times[FRAMES / 2]!.toFixed(1)}, p95 ${p95.toFixed(1)} ms ${p95 <= GOAL_MS ? '✓' : '✗'} ≤ ${GOAL_MS}`;
+}
+
+/** The Stage is drawn in SVG, so its frame time includes style, layout and paint as well as script. */
+async function measureStage(browser: Browser, file: string): Promise<string[]> {
+  const [page, opened] = await open(browser, file, 'stage');
+  await page.keyboard.press('Home');
+  await frame(page);
+  let frames = 0;
+  const { script, total } = await cpuMs(await openDevtools(page), async () => {
+    frames = await play(page);
+  });
+  await page.close();
+  const mean = (ms: number): string => (ms / frames).toFixed(1);
+  return [opened, `play ${mean(total)} ms, of which script ${mean(script)} (${frames} frames)`];
+}
+
+async function measureInspect(browser: Browser, file: string): Promise<string[]> {
+  const [page, opened] = await open(browser, file, 'inspect');
   const diagram = page.getByRole('region', { name: 'Messages over time' });
   const { x, y, width } = (await diagram.locator('canvas').last().boundingBox())!;
-  await frame(page);
-  const opened = `opens in ${((performance.now() - begun) / 1_000).toFixed(1)} s`;
   const events = /of (\d+)/.exec(await page.getByTestId('event-number').innerText())![1]!;
   await diagram.getByRole('button', { name: 'fit' }).click();
   await page.mouse.move(x + width / 2, y + 100);
@@ -58,16 +107,12 @@ async function measure(browser: Browser, file: string): Promise<string[]> {
   const pan = await scriptMs(page, (index) => page.mouse.wheel(index % 8 < 4 ? 40 : -40, 0));
   const step = await scriptMs(page, () => page.keyboard.press('ArrowRight'));
   await page.close();
-  const told = (what: string, times: readonly number[]): string => {
-    const p95 = times[Math.floor(0.95 * FRAMES)]!;
-    return `${what} ${times[FRAMES / 2]!.toFixed(1)}, p95 ${p95.toFixed(1)} ms ${p95 <= GOAL_MS ? '✓' : '✗'} ≤ ${GOAL_MS}`;
-  };
   return [
     `${Number(events).toLocaleString('en')} events`,
     opened,
-    told('zoom', zoom),
-    told('pan', pan),
-    told('step', step),
+    summary('zoom', zoom),
+    summary('pan', pan),
+    summary('step', step),
   ];
 }
 
@@ -76,7 +121,7 @@ if (!existsSync(CHROMIUM)) {
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-bench-'));
-const browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--disable-gpu', '--no-first-run'] });
+const browser = await chromium.launch({ executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS] });
 try {
   const rows: string[][] = [];
   for (const { says, settings } of RUNS) {
@@ -86,7 +131,8 @@ try {
     const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
     // With 500 nodes there is no leader after one second, so the run exits with status 1. It can still be displayed.
     if (status !== 0 && status !== 1) throw new Error(`the run with ${says} exited with status ${status}: ${stderr}`);
-    rows.push([says, `${(statSync(file).size / 1e6).toFixed(1)} MB`, ...(await measure(browser, file))]);
+    const size = `${(statSync(file).size / 1e6).toFixed(1)} MB`;
+    rows.push([says, size, ...(await measureInspect(browser, file)), ...(await measureStage(browser, file))]);
   }
   process.stdout.write(`${table(rows)}\n`);
 } finally {

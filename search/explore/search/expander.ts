@@ -46,6 +46,9 @@ export class Expander<Step, Violation> {
   /** For each move, its offset in the code and the index in the row of the part that it belongs to. */
   private offsets: Int32Array = new Int32Array(64);
   private origins: Int32Array = new Int32Array(64);
+  /** The slots in which `next` differs from `row`. Restoring these is faster than copying all slots for each move. */
+  private changed: Int32Array = new Int32Array(64);
+  private changedCount = 0;
   private readonly base: Int32Array;
   private readonly sums: Int32Array;
   private readonly slotCount: number;
@@ -73,10 +76,12 @@ export class Expander<Step, Violation> {
 
   load(rows: Int32Array, start: number, length: number): void {
     if (length > this.row.length) this.row = withRoom(this.row, length);
-    const { row, tables, slotCount, base } = this;
+    if (length > this.next.length) this.next = withRoom(this.next, length);
+    const { row, next, tables, slotCount, base } = this;
     const { hashes, width } = tables;
-    for (let index = 0; index < length; index++) row[index] = rows[start + index]!;
+    for (let index = 0; index < length; index++) next[index] = row[index] = rows[start + index]!;
     this.length = length;
+    this.changedCount = 0;
     for (let column = 0; column < width; column += 2) {
       let high = 0;
       let low = 0;
@@ -133,15 +138,25 @@ export class Expander<Step, Violation> {
     const at = this.offsets[index]!;
     const { row, base } = this;
     const end = at + code[at + SIZE]!;
+    const outcome = code[at + OUTCOME]!;
+    const isPlain =
+      this.ignored === undefined &&
+      code[at + EACH_MESSAGE] === NONE &&
+      this.length + code[at + SEND_COUNT]! <= this.lengthMax;
     for (let update = end - UPDATE_SIZE * code[at + UPDATE_COUNT]!; update < end; update += UPDATE_SIZE) {
-      const part = code[update + CACHED_PART]!;
-      if (row[code[update]!] !== part) return this.build(index);
+      const part = row[code[update]!]!;
       const result = code[update + CACHED_RESULT]!;
-      if (result !== part) return result === BLOCKED ? BLOCKED : this.build(index);
+      if (part === code[update + CACHED_PART]) {
+        if (result === part) continue;
+        if (result < 0) return result === BLOCKED ? BLOCKED : outcome || result;
+      }
+      if (!isPlain) return this.build(index);
+      const changed = this.changeSlots(index);
+      if (changed === TAKEN) this.minimize();
+      return changed;
     }
-    if (code[at + OUTCOME] !== 0) return code[at + OUTCOME]!;
-    const isPlain = code[at + EACH_MESSAGE] === NONE && this.length + code[at + SEND_COUNT]! <= this.lengthMax;
-    if (!isPlain || this.ignored !== undefined) return this.build(index);
+    if (outcome !== 0) return outcome;
+    if (!isPlain) return this.build(index);
     let high = (base[0]! + code[at + DELTA]!) | 0;
     let low = (base[1]! + code[at + DELTA + 1]!) | 0;
     for (let column = 2; column < width; column += 2) {
@@ -158,25 +173,17 @@ export class Expander<Step, Violation> {
 
   /** Like `take`, but also leaves the successor's row in `next`. */
   build(index: number): number {
-    const { row, tables, slotCount, base, sums } = this;
-    const { code, width } = tables;
+    const changed = this.changeSlots(index);
+    if (changed !== TAKEN) return changed;
+    const { row, tables, slotCount } = this;
+    const { code } = tables;
     const at = this.offsets[index]!;
     const origin = this.origins[index]!;
+    const source = code[at + SOURCE]!;
     const sendCount = code[at + SEND_COUNT]!;
-    const sends = at + DELTA + width;
+    const sends = at + DELTA + tables.width;
     if (this.length + sendCount > this.next.length) this.next = withRoom(this.next, this.length + sendCount);
     const { next } = this;
-    for (let column = 0; column < width; column++) sums[column] = base[column]! + code[at + DELTA + column]!;
-    for (let slot = 0; slot < slotCount; slot++) next[slot] = row[slot]!;
-    const source = code[at + SOURCE]!;
-    if (origin < slotCount && source !== NONE) next[origin] = source;
-    if (code[at + RECEIVER] !== NONE) next[tables.receivers[row[origin]!]!] = code[at + RECEIVER]!;
-
-    const outcome = code[at + OUTCOME]!;
-    const updated = this.update(sends + sendCount, code[at + UPDATE_COUNT]!);
-    if (outcome !== 0 && updated !== BLOCKED) return outcome;
-    if (updated !== TAKEN) return updated;
-
     let length = slotCount;
     for (let from = slotCount; from < this.length; from++) if (from !== origin) next[length++] = row[from]!;
     this.nextLength = length;
@@ -214,6 +221,28 @@ export class Expander<Step, Violation> {
     }
   }
 
+  /** Applies a move's effects on the slots to `next`. Sets the sums, on the assumption that it has no `eachMessage`. */
+  private changeSlots(index: number): number {
+    const { row, next, tables, base, sums } = this;
+    const { code, width } = tables;
+    const at = this.offsets[index]!;
+    const origin = this.origins[index]!;
+    const updateCount = code[at + UPDATE_COUNT]!;
+    for (let i = 0; i < this.changedCount; i++) next[this.changed[i]!] = row[this.changed[i]!]!;
+    this.changedCount = 0;
+    if (updateCount + 2 > this.changed.length) this.changed = withRoom(this.changed, updateCount + 2);
+    for (let column = 0; column < width; column++) sums[column] = base[column]! + code[at + DELTA + column]!;
+    if (origin < this.slotCount && code[at + SOURCE] !== NONE) this.setSlot(origin, code[at + SOURCE]!);
+    if (code[at + RECEIVER] !== NONE) this.setSlot(tables.receivers[row[origin]!]!, code[at + RECEIVER]!);
+    const updated = this.update(at + code[at + SIZE]! - UPDATE_SIZE * updateCount, updateCount);
+    return updated === BLOCKED ? BLOCKED : code[at + OUTCOME]! || updated;
+  }
+
+  private setSlot(slot: number, part: Part): void {
+    this.next[slot] = part;
+    this.changed[this.changedCount++] = slot;
+  }
+
   private update(updates: number, count: number): number {
     const { next, row, tables } = this;
     const { code } = tables;
@@ -230,8 +259,9 @@ export class Expander<Step, Violation> {
           code[at + CACHED_RESULT] = result;
         }
       }
+      if (result === part) continue;
       if (this.replace(operation, part, result) < 0) return result;
-      next[slot] = result;
+      this.setSlot(slot, result);
     }
     return TAKEN;
   }

@@ -15,8 +15,6 @@ type Row = readonly string[];
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 3);
 const FULL = { symmetry: false, partialOrder: false };
-/** Whole protocols are measured for at most this much CPU time. */
-const PROTOCOL_NS = 6e9;
 
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const sourceOf = (target: string, bounds: ModelSource['bounds'] = {}): ModelSource => ({
@@ -42,7 +40,9 @@ const MODELS = {
   },
 };
 
-const PROTOCOLS = ['raft', 'paxos', 'zab', 'two-phase-commit'].map((name) => sourceOf(`${name}/happy-path`));
+const PROTOCOLS = ['raft', 'paxos', 'zab', 'bully', 'quorum', 'two-phase-commit'].map((name) =>
+  sourceOf(`${name}/happy-path`),
+);
 
 interface Measured extends SearchResult {
   /** Distinct states per CPU second of the whole process, including the handlers, the compiler and the collector. */
@@ -50,12 +50,12 @@ interface Measured extends SearchResult {
   readonly bytesPerStateMax: number;
 }
 
-async function measure(source: ModelSource, options: SearchOptions, cpuNsMax = Infinity): Promise<Measured> {
+async function measure(source: ModelSource, options: SearchOptions): Promise<Measured> {
   const slices = search(await loadModel(source), options);
   const begun = processCpuNs();
   let bytesPerStateMax = 0;
   for (;;) {
-    const { done, value } = slices.next(processCpuNs() - begun > cpuNsMax ? 'time' : undefined);
+    const { done, value } = slices.next();
     // Below this size, the set's fixed 37 kB of spare entries matter.
     if (value.states > 100_000) bytesPerStateMax = Math.max(bytesPerStateMax, value.visitedBytes / value.states);
     if (done === true) return { ...value, bytesPerStateMax, rate: (1e9 * value.states) / (processCpuNs() - begun) };
@@ -77,7 +77,7 @@ const atLeast = (label: string, ratio: number, goal: number): Row => [
 async function speed(): Promise<Row[]> {
   if (!hasSpin()) throw new Error('this benchmark needs spin and gcc: apt-get install spin gcc');
   const rows: Row[] = [];
-  const spinRates = new Map<string, number>();
+  const spinRates = new Map<string, { readonly rate: number; readonly states: number }>();
   for (const [name, { source, spin }] of Object.entries(MODELS)) {
     const theirs = runSpin(spin, ROUNDS);
     const ours = await repeated(() => measure(source, FULL));
@@ -86,7 +86,7 @@ async function speed(): Promise<Row[]> {
     const spinRate = states / median(theirs.map(({ cpuSeconds }) => cpuSeconds));
     const rate = median(ours.map((run) => run.rate));
     const { bytesPerStateMax: bytesGoal } = EXPLORE_GOALS;
-    spinRates.set(name, spinRate);
+    spinRates.set(name, { rate: spinRate, states });
     rows.push(
       [name, `${whole(states)} states`, ''],
       ['  SPIN', `${whole(spinRate)} states/s`, ''],
@@ -99,13 +99,15 @@ async function speed(): Promise<Row[]> {
       ],
     );
   }
+  // The default bounds of a whole protocol may have far more states, so its search stops at the election's number.
+  const election = spinRates.get('election')!;
   for (const source of PROTOCOLS) {
-    const runs = await repeated(() => measure(source, FULL, PROTOCOL_NS));
+    const runs = await repeated(() => measure(source, { ...FULL, statesMax: election.states }));
     const rate = median(runs.map((run) => run.rate));
     rows.push(
       [source.target, `${whole(runs[0]!.states)} states`, ''],
       ['  splitbrain', `${whole(rate)} states/s`, ''],
-      atLeast('  relative to SPIN on election', rate / spinRates.get('election')!, EXPLORE_GOALS.protocolRatio),
+      atLeast('  relative to SPIN on election', rate / election.rate, EXPLORE_GOALS.protocolRatio),
     );
   }
   return rows;

@@ -161,8 +161,16 @@ function timeToDecide(timeoutMs: number): Micros {
 /** The declarations that exploration needs for the invariants of {@link atomicCommitment}. */
 export const COMMITMENT_EXPLORATION = {
   unchecked: { 'AC4 non-triviality': 'it assumes that no timer fires early' },
-  // Each step computes its changes anew, and the first node to decide appears only in a message.
-  ignored: ['changes', 'stable', 'histories.*.first.node'].map((path) => `memory.AC1 agreement.${path}`),
+  ignored: [
+    // Each step computes its changes anew.
+    'memory.AC1 agreement.changes',
+    'memory.AC1 agreement.stable',
+    // These lists repeat `byTxn`.
+    'memory.AC1 agreement.known.*.txns',
+    'memory.AC1 agreement.known.*.states',
+    // This field appears only in a message.
+    'memory.AC1 agreement.histories.*.first.node',
+  ],
 } as const;
 
 /** Returns the five atomic commitment properties, AC1 to AC5, as invariants. */

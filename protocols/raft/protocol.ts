@@ -180,9 +180,8 @@ export const raft = defineProtocol<Raft>({
       // These fields appear only in messages.
       'memory.Log Matching.seen.*.*.at',
       'memory.State Machine Safety.applied.*.at',
-      // These fields are caches.
-      'memory.Log Matching.logs',
-      'memory.Latest Configuration In Force.servers',
+      // This memory is only a cache. If all of it is ignored, each check starts from the initial, empty one.
+      'memory.Latest Configuration In Force',
     ],
   },
   invariants: raftInvariants,

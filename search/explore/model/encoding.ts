@@ -6,7 +6,19 @@ import { FieldRules } from './field-rules.js';
 /** A 64-bit hash, as two 32-bit integers. */
 export type Hash = readonly [number, number];
 
-const TAG = { ignored: 1, integer: 2, string: 3, other: 4, ancestor: 5, list: 6, map: 7, set: 8, object: 9 };
+const TAG = {
+  ignored: 1,
+  integer: 2,
+  string: 3,
+  other: 4,
+  ancestor: 5,
+  list: 6,
+  map: 7,
+  set: 8,
+  object: 9,
+  function: 10,
+  end: 11,
+};
 
 /** The state of the hash that is being computed. A typed array holds 32-bit integers without allocating. */
 const lanes = new Int32Array(2);
@@ -79,17 +91,15 @@ function mixValue(value: unknown, rules: FieldRules, isOrdered: boolean): void {
   if (typeof value === 'number') return mixNumber(value > rules.limit ? rules.limit : value);
   if (typeof value === 'boolean' || value === null || value === undefined)
     return mix(((value === undefined ? 1 : value === null ? 2 : value ? 3 : 4) << 4) | TAG.other);
+  if (typeof value === 'function') return mix(TAG.function);
   if (typeof value !== 'object' || ArrayBuffer.isView(value)) {
     mix(TAG.other);
-    return mixString(typeof value === 'function' ? 'function' : `${typeof value} ${(value as bigint).toString()}`);
+    return mixString(`${typeof value} ${(value as bigint).toString()}`);
   }
   const ancestor = ancestors.indexOf(value);
   if (ancestor >= 0) return mix((ancestor << 4) | TAG.ancestor);
   ancestors.push(value);
-  if (Array.isArray(value)) mixItems(TAG.list, value, null, rules, isOrdered);
-  else if (value instanceof Map) mixItems(TAG.map, [...value.values()], [...value.keys()], rules, isOrdered);
-  else if (value instanceof Set) mixItems(TAG.set, [...value], null, rules, isOrdered);
-  else mixItems(TAG.object, Object.values(value), Object.keys(value), rules, isOrdered);
+  mixItems(value, rules, isOrdered);
   ancestors.pop();
 }
 
@@ -104,27 +114,34 @@ function mixNumber(value: number): void {
 }
 
 /** Items whose order does not matter are hashed separately, and their hashes are added up. */
-function mixItems(
-  tag: number,
-  items: readonly unknown[],
-  keys: readonly unknown[] | null,
-  rules: FieldRules,
-  isOrdered: boolean,
-): void {
-  mix((items.length << 4) | tag);
-  const isBag = items.length > 1 && (rules.isSet || !(isOrdered || tag === TAG.list));
+function mixItems(items: object, rules: FieldRules, isOrdered: boolean): void {
+  const tag = Array.isArray(items)
+    ? TAG.list
+    : items instanceof Map
+      ? TAG.map
+      : items instanceof Set
+        ? TAG.set
+        : TAG.object;
+  const isBag = rules.isSet || !(isOrdered || tag === TAG.list);
+  mix(tag);
   let low = lanes[0]!;
   let high = lanes[1]!;
-  for (let i = 0; i < items.length; i++) {
+  let count = 0;
+  const mixItem = (item: unknown, key: unknown): void => {
     if (isBag) begin();
-    if (keys !== null) mixValue(keys[i], FieldRules.NONE, true);
-    mixValue(items[i], rules.at(keys === null ? i : keys[i]), isOrdered);
-    if (!isBag) continue;
+    if (tag === TAG.map || tag === TAG.object) mixValue(key, FieldRules.NONE, true);
+    mixValue(item, rules.at(tag === TAG.set ? count : key), isOrdered);
+    count++;
+    if (!isBag) return;
     finish();
     low = (low + lanes[0]!) | 0;
     high = (high + lanes[1]!) | 0;
+  };
+  if (tag === TAG.object) for (const key in items) mixItem((items as Record<string, unknown>)[key], key);
+  else (items as unknown[]).forEach(mixItem);
+  if (isBag) {
+    lanes[0] = low;
+    lanes[1] = high;
   }
-  if (!isBag) return;
-  lanes[0] = low;
-  lanes[1] = high;
+  mix((count << 4) | TAG.end);
 }

@@ -1,7 +1,7 @@
 // Measures exhaustive exploration: its rate next to SPIN's, its memory, two workers against one, and each reduction.
 
 import { fileURLToPath } from 'node:url';
-import { searchOnWorkers } from '../node/explore/search-on-workers.js';
+import { SearchWorkers } from '../node/explore/search-on-workers.js';
 import { loadModel, type ModelSource } from '../node/explore/load-model.js';
 import { median } from '../scenarios/statistics.js';
 import type { SearchOptions, SearchResult } from '../search/explore/search/search-types.js';
@@ -40,9 +40,10 @@ const MODELS = {
   },
 };
 
-const PROTOCOLS = ['raft', 'paxos', 'zab', 'bully', 'quorum', 'two-phase-commit'].map((name) =>
-  sourceOf(`${name}/happy-path`),
-);
+const PROTOCOLS = [
+  ...['raft', 'paxos', 'zab', 'quorum', 'two-phase-commit'].map((name) => `${name}/happy-path`),
+  'bully/coordinator-crash',
+];
 
 interface Measured extends SearchResult {
   /** Distinct states per CPU second of the whole process, including the handlers, the compiler and the collector. */
@@ -74,50 +75,56 @@ const atLeast = (label: string, ratio: number, goal: number): Row => [
   verdict(ratio >= goal, `≥ ${goal}`),
 ];
 
+/** The speed of a shared machine drifts, so each round runs both tools, and each ratio is taken within a round. */
 async function speed(): Promise<Row[]> {
   if (!hasSpin()) throw new Error('this benchmark needs spin and gcc: apt-get install spin gcc');
-  const rows: Row[] = [];
-  const spinRates = new Map<string, { readonly rate: number; readonly states: number }>();
-  for (const [name, { source, spin }] of Object.entries(MODELS)) {
-    const theirs = runSpin(spin, ROUNDS);
-    const ours = await repeated(() => measure(source, FULL));
-    const { states, bytesPerStateMax } = ours[0]!;
-    if (states !== theirs[0]!.states) throw new Error(`${name} has ${states} states, but ${theirs[0]!.states} in SPIN`);
-    const spinRate = states / median(theirs.map(({ cpuSeconds }) => cpuSeconds));
-    const rate = median(ours.map((run) => run.rate));
-    const { bytesPerStateMax: bytesGoal } = EXPLORE_GOALS;
-    spinRates.set(name, { rate: spinRate, states });
-    rows.push(
+  const rounds = await repeated(speedRound);
+  return rounds[0]!.flatMap(({ name, states, bytesPerStateMax }, i): Row[] => {
+    const medianOf = (value: (one: Comparison) => number): number => median(rounds.map((round) => value(round[i]!)));
+    const { spinRatio, protocolRatio, bytesPerStateMax: bytesGoal } = EXPLORE_GOALS;
+    const isModel = name in MODELS;
+    const ratio = medianOf(({ rate, spinRate }) => rate / spinRate);
+    return [
       [name, `${whole(states)} states`, ''],
-      ['  SPIN', `${whole(spinRate)} states/s`, ''],
-      ['  splitbrain', `${whole(rate)} states/s`, ''],
-      atLeast('  relative to SPIN', rate / spinRate, EXPLORE_GOALS.spinRatio),
+      [isModel ? '  SPIN' : '  SPIN on election', `${whole(medianOf(({ spinRate }) => spinRate))} states/s`, ''],
+      ['  splitbrain', `${whole(medianOf(({ rate }) => rate))} states/s`, ''],
+      atLeast('  relative to SPIN', ratio, isModel ? spinRatio : protocolRatio),
       [
         '  bytes per state, at worst',
         bytesPerStateMax.toFixed(1),
         verdict(bytesPerStateMax <= bytesGoal, `≤ ${bytesGoal}`),
       ],
-    );
-  }
-  // The default bounds of a whole protocol may have far more states, so its search stops at the election's number.
-  const election = spinRates.get('election')!;
-  for (const source of PROTOCOLS) {
-    const runs = await repeated(() => measure(source, { ...FULL, statesMax: election.states }));
-    const rate = median(runs.map((run) => run.rate));
-    rows.push(
-      [source.target, `${whole(runs[0]!.states)} states`, ''],
-      ['  splitbrain', `${whole(rate)} states/s`, ''],
-      atLeast('  relative to SPIN on election', rate / election.rate, EXPLORE_GOALS.protocolRatio),
-    );
-  }
-  return rows;
+    ];
+  });
 }
 
-/** This section measures elapsed time, so it needs two idle cores. */
+interface Comparison extends Measured {
+  readonly name: string;
+  readonly spinRate: number;
+}
+
+async function speedRound(): Promise<Comparison[]> {
+  const round: Comparison[] = [];
+  for (const [name, { source, spin }] of Object.entries(MODELS)) {
+    const { states, cpuSeconds } = runSpin(spin);
+    const ours = await measure(source, FULL);
+    if (ours.states !== states) throw new Error(`${name} has ${ours.states} states, but ${states} in SPIN`);
+    round.push({ ...ours, name, spinRate: states / cpuSeconds });
+  }
+  // The default bounds of a whole protocol may have far more states, so its search stops at the election's number.
+  const { states: statesMax, spinRate } = round[0]!;
+  for (const name of PROTOCOLS)
+    round.push({ ...(await measure(sourceOf(name), { ...FULL, statesMax })), name, spinRate });
+  return round;
+}
+
+/** This section measures elapsed time, so it needs two idle cores. As in the command, a smaller search comes first, which is not timed. */
 async function workers(): Promise<Row[]> {
   const run = async (count: number): Promise<{ states: number; elapsed: number; cpu: number }> => {
+    const threads = new SearchWorkers(MODELS.election.source, { ...FULL, workers: count });
+    await threads.search({ timeouts: 3 });
     const begun = processCpuNs();
-    const { states, elapsedMs } = await searchOnWorkers(MODELS.election.source, { ...FULL, workers: count });
+    const { states, elapsedMs } = await threads.search({}).finally(() => threads.close());
     return { states, elapsed: elapsedMs / 1_000, cpu: (processCpuNs() - begun) / 1e9 };
   };
   const rounds = await repeated(async () => ({ one: await run(1), two: await run(2) }));
@@ -131,7 +138,11 @@ async function workers(): Promise<Row[]> {
   return [
     ['election, one worker', ...times('one')],
     ['election, two workers', ...times('two')],
-    atLeast('  speed-up', seconds('one', 'elapsed') / seconds('two', 'elapsed'), EXPLORE_GOALS.twoWorkersRatio),
+    atLeast(
+      '  speed-up',
+      median(rounds.map(({ one, two }) => one.elapsed / two.elapsed)),
+      EXPLORE_GOALS.twoWorkersRatio,
+    ),
   ];
 }
 

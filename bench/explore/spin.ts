@@ -26,8 +26,8 @@ export function hasSpin(): boolean {
   return spawnSync('spin', ['-V']).status === 0 && spawnSync('gcc', ['--version']).status === 0;
 }
 
-/** Builds SPIN's verifier for a safety search without reductions, and runs it `repeats` times. */
-export function runSpin({ file, defines, hashBits, optimization }: SpinModel, repeats = 1): SpinRun[] {
+/** Builds SPIN's verifier for a safety search without reductions, and runs it. */
+export function runSpin({ file, defines, hashBits, optimization }: SpinModel): SpinRun {
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-spin-'));
   const run = (command: string, args: readonly string[]): string =>
     execFileSync(command, args, { cwd: folder, encoding: 'utf8', env: { ...process.env, LC_ALL: 'C' } });
@@ -36,7 +36,7 @@ export function runSpin({ file, defines, hashBits, optimization }: SpinModel, re
     run('spin', [...Object.entries(defines).map(([name, value]) => `-D${name}=${value}`), '-a', 'model.pml']);
     run('gcc', [optimization, '-DSAFETY', '-DNOREDUCE', '-w', '-o', 'pan', 'pan.c']);
     // The last line of `times` has the user and system time of the shell's children.
-    return Array.from({ length: repeats }, () => parse(run('sh', ['-c', `./pan -n -w${hashBits}; times`])));
+    return parse(run('sh', ['-c', `./pan -n -w${hashBits}; times`]));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -120,19 +120,6 @@ export class SearchWorkers {
   }
 }
 
-/** Runs a single search on new `SearchWorkers`. */
-export async function searchOnWorkers(
-  source: ModelSource,
-  options: WorkerSearchOptions = {},
-): Promise<WorkerSearchResult> {
-  const workers = new SearchWorkers(source, options);
-  try {
-    return await workers.search(source.bounds);
-  } finally {
-    workers.close();
-  }
-}
-
 function withHeaps(bytes: number, threads: readonly SearchThread[]): number {
   return threads.reduce((sum, thread) => sum + thread.heapBytes, bytes);
 }

@@ -14,7 +14,7 @@ function explore(scenario: Scenario, nodes: number, settings: Settings, options:
 }
 
 function spin(name: string, defines: Record<string, number>) {
-  return runSpin({ file: `bench/explore/${name}.pml`, defines, hashBits: 16, optimization: '-O0' })[0]!;
+  return runSpin({ file: `bench/explore/${name}.pml`, defines, hashBits: 16, optimization: '-O0' });
 }
 
 // In CI these tests run, and fail, without SPIN.

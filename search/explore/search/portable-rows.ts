@@ -11,7 +11,8 @@ export interface PortableRows {
 }
 
 export class RowWriter<Step, Violation> {
-  private readonly indexes = new Map<Part, number>();
+  /** For each part, its index in `parts` plus one, or 0. */
+  private indexes: Int32Array = new Int32Array(0);
   private readonly parts: unknown[] = [];
   private data: Int32Array = new Int32Array(256);
   private length = 0;
@@ -24,12 +25,9 @@ export class RowWriter<Step, Violation> {
     data[this.length++] = length;
     for (let at = start; at < start + length; at++) {
       const part = parts[at]!;
-      let index = this.indexes.get(part);
-      if (index === undefined) {
-        index = this.parts.push(this.tables.system.exportPart(part)) - 1;
-        this.indexes.set(part, index);
-      }
-      data[this.length++] = index;
+      this.indexes = withRoom(this.indexes, part + 1);
+      this.indexes[part] ||= this.parts.push(this.tables.system.exportPart(part));
+      data[this.length++] = this.indexes[part]! - 1;
     }
     return this;
   }

@@ -111,6 +111,7 @@ export class Searcher<Step, Violation> {
   addInitial(): void {
     const row = this.expander.loadInitial();
     this.visited.add(this.expander.high, this.expander.low, tagOf(0));
+    this.visited.writeTags();
     this.current.push(row, 0, row.length, 0);
   }
 
@@ -142,6 +143,7 @@ export class Searcher<Step, Violation> {
       if (work % 64 === 0 && current.count > SHARE_MIN && signal?.hasEnded(roundNumber) === true) break;
     }
     if (hadWork) signal?.end(roundNumber);
+    this.visited.writeTags();
     if (tables.asymmetricStep !== undefined) round.asymmetry = JSON.stringify(tables.asymmetricStep);
     return { ...round, hasMessageOperations: tables.hasMessageOperations, load: this.load() };
   }

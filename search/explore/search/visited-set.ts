@@ -61,6 +61,12 @@ export class VisitedSet {
   private stride = 0;
   private words!: Int32Array;
   private tags!: Uint8Array;
+  /**
+   * The entries whose tags have yet to be written, each followed by its tag. Writing a tag misses the cache, and the
+   * next compare-and-swap would wait for that. Written together, the misses overlap.
+   */
+  private readonly untagged = new Int32Array(2048);
+  private untaggedEnd = 0;
   private readonly atomics: AtomicOperations | undefined;
 
   /** @param shared a zeroed buffer of `reservedBytes(bytesMax)`, and `atomics` if other threads write to it */
@@ -77,7 +83,7 @@ export class VisitedSet {
     return this.words[2 * this.home(high || 1, low || 1)]!;
   }
 
-  /** Returns true if the fingerprint is new. */
+  /** Returns true if the fingerprint is new. A series of additions must end with `writeTags`. */
   add(rawHigh: number, rawLow: number, tag: number): boolean {
     const { words, atomics } = this;
     // Zero marks an empty entry.
@@ -90,7 +96,9 @@ export class VisitedSet {
         else found = atomics.compareExchange(words, at, 0, low);
         if (found === 0) {
           words[at + 1] = high;
-          this.tags[at >> 1] = tag;
+          this.untagged[this.untaggedEnd++] = at >> 1;
+          this.untagged[this.untaggedEnd++] = tag;
+          if (this.untaggedEnd === this.untagged.length) this.writeTags();
           return true;
         }
       }
@@ -100,6 +108,12 @@ export class VisitedSet {
       while (foundHigh === 0) foundHigh = atomics!.load(words, at + 1);
       if (foundHigh === high) return false;
     }
+  }
+
+  writeTags(): void {
+    const { tags, untagged } = this;
+    for (let at = 0; at < this.untaggedEnd; at += 2) tags[untagged[at]!] = untagged[at + 1]!;
+    this.untaggedEnd = 0;
   }
 
   /** Clears a fingerprint's tag and returns true, if the fingerprint is present with this tag. */

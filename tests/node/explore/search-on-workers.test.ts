@@ -5,7 +5,12 @@ import type * as Workers from '../../../node/explore/search-on-workers.js';
 import { Workplace } from '../../cli/workplace.js';
 
 const built = new URL('../../../dist/node/search-on-workers.js', import.meta.url);
-const { searchOnWorkers } = (await import(built.href)) as typeof Workers;
+const { SearchWorkers } = (await import(built.href)) as typeof Workers;
+
+function searchOnWorkers(source: ModelSource, options: Workers.WorkerSearchOptions = {}) {
+  const workers = new SearchWorkers(source, options);
+  return workers.search(source.bounds).finally(() => workers.close());
+}
 
 const here = new Workplace();
 afterAll(() => here.remove());

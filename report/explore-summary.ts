@@ -1,3 +1,4 @@
+import { DEADLOCK } from '../scenarios/check/explored-run.js';
 import type { Bounds } from '../search/explore/model/bounds.js';
 import type { ModelCoverage } from '../search/explore/model/coverage.js';
 import type { GrowingField } from '../search/explore/model/growing-fields.js';
@@ -21,11 +22,11 @@ const GROWING_SHOWN_MAX = 5;
 /** Combines the result of one search with what its model checked and assumed. */
 export function searchReport(result: SearchResult, model: ModelFacts, seconds: number): SearchReport {
   const { stopped, states, transitions, depth, cutOff, collisionProbability, symmetry, partialOrder } = result;
-  const { assumptions, marks } = model.coverage;
+  const { vacuous, assumptions, marks } = model.coverage;
   return {
     bounds: boundsReport(model.bounds),
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
-    ...{ ...propertiesOf(result, model.coverage), assumptions, marks },
+    ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, marks },
     growing: result.verdict === 'undecided' ? model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText) : [],
   };
 }
@@ -74,10 +75,15 @@ export function counterexampleReport(
 
 /** Adds the verdict and the one-sentence summary. A counterexample counts only if the engine has confirmed it. */
 export function exploreReport(facts: Omit<ExploreReport, 'verdict' | 'summary'>): ExploreReport {
-  const { counterexample, stopped, checked } = facts;
+  const { counterexample, stopped } = facts;
   const isViolated = counterexample !== undefined && counterexample.unconfirmed === undefined;
-  const verdict = isViolated ? 'violation' : stopped === 'exhausted' && checked.length > 0 ? 'ok' : 'undecided';
+  const verdict = isViolated ? 'violation' : stopped === 'exhausted' && hasChecked(facts) ? 'ok' : 'undecided';
   return { ...facts, verdict, summary: summaryOf(facts) };
+}
+
+/** A protocol that refuses every request has no deadlock, so that check alone cannot stand in for the others. */
+function hasChecked({ checked, vacuous }: Pick<SearchReport, 'checked' | 'vacuous'>): boolean {
+  return checked.some((name) => name !== DEADLOCK || vacuous.length === 0);
 }
 
 const STOP_REASONS: Readonly<Record<string, string>> = {
@@ -88,7 +94,7 @@ const STOP_REASONS: Readonly<Record<string, string>> = {
 };
 
 function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
-  const { scenario, bug, from, counterexample, stopped, cutOff, checked } = facts;
+  const { scenario, bug, from, counterexample, stopped, cutOff, vacuous } = facts;
   const start = from === undefined ? '' : ` from event ${from.event} of ${from.repro}`;
   const subject = `${scenario}${bug === undefined ? '' : ` (bug ${bug})`}${start} with ${boundsText(facts)}`;
   const states = `${grouped(facts.states)} distinct state${facts.states === 1 ? '' : 's'}`;
@@ -100,14 +106,15 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
     return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
   if (stopped !== 'exhausted')
     return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation.`;
-  if (checked.length === 0) return `${subject} has ${states}, but no property to check in them.`;
+  const idle = vacuous.length === 0 ? '' : `${vacuous.join(', ')} had nothing to check`;
+  if (!hasChecked(facts)) return `${subject} has ${states}, but ${idle || 'no property to check'} in them.`;
   const cuts = Object.entries(cutOff).filter(([, steps]) => steps > 0);
   const cut =
     cuts.length === 0
       ? 'no bound cut off a step'
       : `the bounds cut off steps (${cuts.map(([bound, steps]) => `${bound}: ${grouped(steps)}`).join(', ')})`;
   const collision = `the probability of a hash collision is below ${roundedUp(facts.collisionProbability)}`;
-  return `No violation in any of the ${states} of ${subject}; ${cut}, and ${collision}.`;
+  return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.`;
 }
 
 /** Lists the bounds that apply to a search. */

@@ -14,6 +14,7 @@ import type {
 import { bytesAt, reservedBytes, VisitedSet } from '../../search/explore/search/visited-set.js';
 import type { Bounds } from '../../search/explore/model/bounds.js';
 import type { ModelViolation } from '../../search/explore/model/build-model.js';
+import { mergedCoverage } from '../../search/explore/model/coverage.js';
 import type { Step } from '../../search/explore/model/step.js';
 import { checkOutputs, shown } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';
@@ -141,11 +142,10 @@ async function drive<Result>(
   return request.value;
 }
 
-/** The first worker rebuilds the counterexample, so its model speaks for all, except that any may have seen a mark. */
+/** The first worker rebuilds the counterexample, so its model speaks for all, except about what was checked. */
 async function diagnosticsFrom(threads: readonly SearchThread[]): Promise<ModelDiagnostics> {
   const all = (await Promise.all(threads.map((thread) => thread.ask('diagnostics')))) as ModelDiagnostics[];
-  const marks = [...new Set(all.flatMap(({ coverage }) => coverage.marks))].sort();
-  return { ...all[0]!, coverage: { ...all[0]!.coverage, marks } };
+  return { ...all[0]!, coverage: mergedCoverage(all.map(({ coverage }) => coverage)) };
 }
 
 /** Returns a function that reports progress and says whether the search has to stop. */

@@ -89,6 +89,8 @@ export const floodMax = defineProtocol<FloodMax>({
   roles: ['candidate', 'leader', 'non-leader'],
   marks: ['elected', 'too-late'],
   role: ({ volatile: { status } }) => ({ name: status === 'unknown' ? 'candidate' : status }),
+  // A tick is one round, within which every message arrives.
+  exploration: { options: { roundMs: 20 }, clock: { tickMs: 20, delayTicksMax: 0 } },
   invariants: electionProperties<FloodMax>('Lynch 1996, section 4.1'),
   bugs,
 });

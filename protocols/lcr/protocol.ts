@@ -60,6 +60,8 @@ export const lcr = defineProtocol<Lcr>({
   roles: ['candidate', 'leader', 'non-leader'],
   marks: ['elected', 'too-late'],
   role: ({ volatile: { status } }) => ({ name: status === 'unknown' ? 'candidate' : status }),
+  // A tick is one round, within which every message arrives.
+  exploration: { options: { roundMs: 20 }, clock: { tickMs: 20, delayTicksMax: 0 } },
   invariants: electionProperties<Lcr>('Lynch 1996, section 3.3'),
   bugs,
 });

@@ -1,6 +1,11 @@
 import { defineProtocol, nodeId } from '../../engine/index.js';
 import { showBallot } from '../parts/ballot.js';
-import { armElectionTimer, electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
+import {
+  armElectionTimer,
+  electionTimeoutConflict,
+  EXPIRED_TIMEOUTS,
+  validElectionTimeouts,
+} from '../parts/election-timer.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import {
   COUNT_FROM_0,
@@ -148,6 +153,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     name: volatile.role === 'follower' && !mayCampaign({ id, durable, volatile }) ? 'outside' : volatile.role,
     term: showBallot(volatile.ballot ?? volatile.following ?? durable.maxBal),
   }),
+  exploration: { options: EXPIRED_TIMEOUTS },
   invariants: multiPaxosInvariants,
   bugs: multiPaxosBugs,
 });

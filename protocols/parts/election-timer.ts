@@ -58,3 +58,9 @@ export function electionTimedOut(node: ElectionTimerNode): boolean {
   if (left > 0) node.setTimer('election', left);
   return left <= 0;
 }
+
+/**
+ * The options for exploration, in which clocks stand still. These timeouts round to 0 µs, so an election timer counts
+ * as expired whenever it fires.
+ */
+export const EXPIRED_TIMEOUTS = { electionTimeoutMsMin: 0.000_1, electionTimeoutMsMax: 0.000_1 } as const;

@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../engine/index.js';
-import { electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
+import { electionTimeoutConflict, EXPIRED_TIMEOUTS, validElectionTimeouts } from '../parts/election-timer.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onAppendEntries } from './append-entries.js';
@@ -165,8 +165,7 @@ export const raft = defineProtocol<Raft>({
   ],
   role: (node) => ({ name: node.volatile.role, term: node.durable.currentTerm }),
   exploration: {
-    // These timeouts round to 0 µs, so an election timer counts as expired whenever it fires.
-    options: { electionTimeoutMsMin: 0.000_1, electionTimeoutMsMax: 0.000_1 },
+    options: EXPIRED_TIMEOUTS,
     symmetric: true,
     sets: [
       'volatile.votes',

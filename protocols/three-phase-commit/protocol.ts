@@ -129,7 +129,8 @@ export const threePhaseCommit = defineProtocol<ThreePhaseCommit>({
     if (phases.some(({ coordinator }) => coordinator === id)) return { name: 'coordinator' };
     return { name: 'participant' };
   },
-  exploration: COMMITMENT_EXPLORATION,
+  // A tick is one timeout, within which every message arrives.
+  exploration: { ...COMMITMENT_EXPLORATION, options: { timeoutMs: 50 }, clock: { tickMs: 50, delayTicksMax: 0 } },
   invariants,
   bugs,
 });

@@ -1,5 +1,10 @@
 import { defineProtocol, ms, nodeId, type NodeId } from '../../engine/index.js';
-import { armElectionTimer, electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
+import {
+  armElectionTimer,
+  electionTimeoutConflict,
+  EXPIRED_TIMEOUTS,
+  validElectionTimeouts,
+} from '../parts/election-timer.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, orNull, POSITIVE, SOME_NODE_NAMES } from '../parts/option-rules.js';
 import { viewstampedReplicationBugs } from './bugs.js';
@@ -187,6 +192,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
   }),
   // A replica does not count as recovered while it may still have to repeat the recovery in the next epoch.
   recovered: ({ volatile }) => volatile.status !== 'recovering' && volatile.recoverAfter === null,
+  exploration: { options: EXPIRED_TIMEOUTS },
   invariants: viewstampedReplicationInvariants,
   bugs: viewstampedReplicationBugs,
 });

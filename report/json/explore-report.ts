@@ -28,6 +28,10 @@ const search = z.object({
   partialOrder: reduction,
   checked: z.array(z.string()).readonly(),
   notChecked,
+  vacuous: z
+    .array(z.string())
+    .readonly()
+    .describe('The properties in notChecked that had nothing to check in any state'),
   assumptions: z.array(z.string()).readonly(),
   marks: z.array(z.string()).readonly().describe('The marks that some step recorded'),
   growing: z.array(z.string()).readonly().describe('If the search did not finish, the fields that kept growing'),

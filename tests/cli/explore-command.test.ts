@@ -91,6 +91,17 @@ describe('expectNoCounterexample', () => {
     expect(() => expectNoCounterexample(generals)).toThrow(/violation: coordinated attack[^]*steps +1\. /);
   });
 
+  it('names the properties that had nothing to check, and fails if only the deadlock check had', () => {
+    const raft = scenarioNamed('raft/happy-path') as Scenario;
+    expect(expectNoCounterexample(raft, { bounds: { requests: 0, faults: 0, timeouts: 1 } })).toMatch(
+      /; Leader Completeness.* had nothing to check; /,
+    );
+    const gossip = scenarioNamed('gossip/stormy') as Scenario;
+    expect(() => expectNoCounterexample(gossip, { bounds: { requests: 1, faults: 0, timeouts: 0 } })).toThrow(
+      /but\s+Convergence\s+had\s+nothing\s+to\s+check/,
+    );
+  });
+
   it('fails if the search is undecided', () => {
     expect(() => expectNoCounterexample(commit, { statesMax: 10 })).toThrow(ScenarioFailure);
   });

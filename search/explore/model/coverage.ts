@@ -9,6 +9,8 @@ import type { Model } from './model.js';
 export interface ModelCoverage {
   /** The names of the safety properties that were checked. */
   readonly checked: readonly string[];
+  /** The names of the properties that had nothing to check in any state. They are also in `notChecked`. */
+  readonly vacuous: readonly string[];
   /** The names of the liveness goals. */
   readonly goals: readonly string[];
   readonly notChecked: readonly NotChecked[];
@@ -34,6 +36,7 @@ export function coverageOf(model: Model, scenario: Scenario): ModelCoverage {
     if (scenario[name] !== undefined) others.push([`the scenario's ${name}`, 'these checks need a run with times']);
   return {
     checked: [...invariants.checked, ...others.flatMap(([name, why]) => (why === null ? name : []))],
+    vacuous: [...invariants.vacuous, ...(check?.skipped === null && !check.hasInput ? [check.name] : [])],
     goals: (model.setup.declared.eventually ?? []).map(({ name }) => name),
     notChecked: [
       ...invariants.notChecked,
@@ -41,6 +44,24 @@ export function coverageOf(model: Model, scenario: Scenario): ModelCoverage {
     ],
     assumptions: [...timeAssumptions(model), ...environmentAssumptions(model), ...declaredAssumptions(model)],
     marks: [...model.nodes.marks].sort(compareText),
+  };
+}
+
+/** Combines the coverage of the threads of one search, each of which has seen only some of the states. */
+export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
+  const union = (field: 'checked' | 'assumptions' | 'marks'): string[] => [
+    ...new Set(all.flatMap((one) => one[field])),
+  ];
+  const [checked, first] = [union('checked'), all[0]!];
+  const isUnchecked = ({ check }: NotChecked): boolean =>
+    all.every(({ notChecked }) => notChecked.some((other) => other.check === check));
+  return {
+    checked,
+    vacuous: first.vacuous.filter((name) => !checked.includes(name)),
+    goals: first.goals,
+    notChecked: first.notChecked.filter(isUnchecked),
+    assumptions: union('assumptions'),
+    marks: union('marks').sort(compareText),
   };
 }
 

@@ -87,12 +87,13 @@ export class InvariantMonitor {
   }
 
   /** Returns the invariants that have checked something so far, and the others with the reason. */
-  coverage(): { checked: string[]; notChecked: NotChecked[] } {
+  coverage(): { checked: string[]; vacuous: string[]; notChecked: NotChecked[] } {
     const all = this.groups.flatMap(({ checked }) => checked);
     const checked = all.filter((invariant) => !this.vacuous.has(invariant));
     const unfinished = this.hasCheckedEnd ? [] : checked.filter((invariant) => invariant.atEnd !== undefined);
     return {
       checked: checked.map(({ name }) => name),
+      vacuous: Array.from(this.vacuous.keys(), ({ name }) => name),
       notChecked: [
         ...this.skipped,
         ...Array.from(this.vacuous, ([{ name }, reason]) => ({ check: name, reason })),

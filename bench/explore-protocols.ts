@@ -14,13 +14,28 @@ import { whole } from './report.js';
 
 type Case = readonly [scenario: string, bounds: Partial<Bounds>];
 
-const CLOSING: readonly Case[] = [['raft/stormy', { requests: 1, faults: 1, timeouts: 2 }]];
+const CLOSING: readonly Case[] = [
+  ['raft/stormy', { requests: 1, faults: 0, timeouts: 2 }],
+  ['raft/stormy', { requests: 0, faults: 1, timeouts: 2 }],
+  ['raft/stormy', { requests: 1, faults: 1, timeouts: 2 }],
+  ['paxos/stormy', { requests: 1, faults: 1, timeouts: 0 }],
+  ['paxos/stormy', { requests: 2, faults: 0, timeouts: 0 }],
+  ['bully/coordinator-crash', { faults: 1, ticks: 12 }],
+  ['zab/stormy', { requests: 2, faults: 0, timeouts: 1 }],
+  ['zab/stormy', { requests: 1, faults: 1, timeouts: 1 }],
+  ['quorum/happy-path', { requests: 2, faults: 1, timeouts: 0 }],
+  ['two-generals/intro', { faults: 0 }],
+  ['two-generals/intro', { faults: 1 }],
+  ['two-phase-commit/happy-path', { requests: 1, faults: 1, timeouts: 2 }],
+  ['two-phase-commit/happy-path', { requests: 2, faults: 0, timeouts: 1 }],
+  ['leases/stormy', { requests: 2, faults: 1, timeouts: 0, ticks: 4 }],
+];
 
 /** Exploration and fuzzing get the same scenario, and exploration starts from its default bounds. */
 const HUNTING = ['raft', 'paxos', 'bully', 'zab', 'quorum', 'two-phase-commit', 'leases'].map((one) => `${one}/stormy`);
 
 const clock = cpuClock();
-const [table = 'bounds', seconds = table === 'bounds' ? '120' : '30', ...protocols] = process.argv.slice(2);
+const [table = 'bounds', seconds = table === 'bounds' ? '150' : '20', ...protocols] = process.argv.slice(2);
 const limit = Number(seconds);
 
 function builtIn(name: string): Scenario {
@@ -40,7 +55,7 @@ function explore(scenario: Scenario, modelOptions: ModelOptions, secondsMax: num
   const slices = search(model, options);
   let slice = slices.next();
   while (slice.done !== true) slice = slices.next(elapsed() > secondsMax ? 'time' : undefined);
-  return { ...slice.value, bounds: model.limits, marks: model.coverage().marks, seconds: elapsed() };
+  return { ...slice.value, bounds: model.limits, coverage: model.coverage(), seconds: elapsed() };
 }
 
 function row(...cells: readonly string[]): void {
@@ -57,14 +72,16 @@ function close([name, bounds]: Case): void {
   const scenario = builtIn(name);
   const result = explore(scenario, { bounds }, limit);
   const factorOf = (reduction: 'symmetry' | 'partialOrder'): string => {
-    if (!result[reduction].used) return 'off';
+    if (!result[reduction].used || result.verdict === 'undecided') return 'off';
     const { states, verdict } = explore(scenario, { bounds }, limit, { [reduction]: false });
     if (verdict !== 'undecided' && verdict !== result.verdict) throw new Error(`${reduction} changes the verdict`);
     return `${verdict === 'undecided' ? 'over ' : ''}${(states / result.states).toFixed(1)}`;
   };
-  const { states, seconds: spent, verdict, marks } = result;
+  const { states, seconds: spent, verdict, coverage } = result;
+  const { checked, goals, vacuous } = coverage;
+  const properties = `${checked.length + goals.length} of ${checked.length + goals.length + vacuous.length}`;
   const factors = [factorOf('symmetry'), factorOf('partialOrder')];
-  row(`\`${name}\``, shown(bounds), whole(states), spent.toFixed(1), verdict, ...factors, marks.join(', '));
+  row(`\`${name}\``, shown(bounds), whole(states), spent.toFixed(1), verdict, properties, ...factors);
 }
 
 /** Returns the bounds of the search that found the bug, and the time of the whole series. */
@@ -93,7 +110,7 @@ function byFuzzing(scenario: Scenario, bug: string): string {
 
 const isSelected = (name: string): boolean => protocols.length === 0 || protocols.includes(name.split('/')[0]!);
 if (table === 'bounds') {
-  row('Scenario', 'Bounds', 'States', 'CPU seconds', 'Verdict', 'Symmetry', 'Partial order', 'Marks');
+  row('Scenario', 'Bounds', 'States', 'CPU seconds', 'Verdict', 'Properties', 'Symmetry', 'Partial order');
   CLOSING.filter(([name]) => isSelected(name)).forEach(close);
 } else {
   row('Scenario', 'Planted bug', 'Bounds', 'Exploration (CPU seconds)', 'Fuzzing (CPU seconds)');

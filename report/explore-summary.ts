@@ -13,6 +13,7 @@ type FoundCounterexample = NonNullable<ExploreReport['counterexample']>;
 
 interface ModelFacts {
   readonly bounds: Bounds;
+  readonly transport: SearchReport['transport'];
   readonly coverage: ModelCoverage;
   readonly growingFields: readonly GrowingField[];
 }
@@ -25,6 +26,7 @@ export function searchReport(result: SearchResult, model: ModelFacts, seconds: n
   const { vacuous, assumptions, marks } = model.coverage;
   return {
     bounds: boundsReport(model.bounds),
+    transport: model.transport,
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
     ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, marks },
     growing: result.verdict === 'undecided' ? model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText) : [],
@@ -106,7 +108,7 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
     return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
   if (stopped !== 'exhausted')
     return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation.`;
-  const idle = vacuous.length === 0 ? '' : `${vacuous.join(', ')} had nothing to check`;
+  const idle = vacuous.length === 0 ? '' : `${vacuous.map((name) => `"${name}"`).join(', ')} had nothing to check`;
   if (!hasChecked(facts)) return `${subject} has ${states}, but ${idle || 'no property to check'} in them.`;
   const cuts = Object.entries(cutOff).filter(([, steps]) => steps > 0);
   const cut =
@@ -118,7 +120,7 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
 }
 
 /** Lists the bounds that apply to a search. */
-export function boundsText({ bounds }: Pick<SearchReport, 'bounds'>): string {
+export function boundsText({ bounds, transport }: Pick<SearchReport, 'bounds' | 'transport'>): string {
   const upTo = (limit: number | null, one: string): string =>
     limit === null ? `any number of ${one}s` : counted(limit, one);
   const { nodes, clients, requests, attempts, faults, faultKinds, timeouts, messages, ticks } = bounds;
@@ -132,7 +134,8 @@ export function boundsText({ bounds }: Pick<SearchReport, 'bounds'>): string {
     upTo(timeouts, 'timeout'),
     ...(ticks === 0 ? [] : [upTo(ticks, 'clock tick')]),
   ];
-  return `${counted(nodes, 'node')}, ${limits.join(', ')} and ${upTo(messages, 'message')} in flight`;
+  const inFlight = transport === 'connection' ? 'in flight per link' : 'in flight';
+  return `${counted(nodes, 'node')}, ${limits.join(', ')} and ${upTo(messages, 'message')} ${inFlight}`;
 }
 
 /** Rounds a probability up to a power of ten. */

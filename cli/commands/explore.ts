@@ -46,7 +46,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .command('explore')
     .summary('check every order of events within bounds')
     .description(
-      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it starts with three nodes, two requests and one fault, and raises the bounds while time remains.",
+      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it works up to three nodes, two requests and one fault, and then raises the bounds while time remains.",
     )
     .argument('[scenario]', 'a scenario name or file')
     .option('--bound <name=value>', `search exactly these bounds (repeatable): ${BOUNDS.join(', ')}`, boundOption)
@@ -69,7 +69,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
       `
 Examples:
   splitbrain explore two-phase-commit/happy-path
-  splitbrain explore raft/happy-path --bug counts-votes-not-voters --bound nodes=5
+  splitbrain explore raft/happy-path --bug forgets-vote
   splitbrain explore mine.ts --bound requests=3 --bound faultKinds=crash,lose --time 10m
   splitbrain explore --from .splitbrain/mine-ts-17.json --at 120`,
     )

@@ -25,6 +25,7 @@ export interface ModelSource {
 export interface ModelDiagnostics {
   /** The bounds in force. */
   readonly bounds: Bounds;
+  readonly transport: ProtocolModel['transport'];
   readonly coverage: ModelCoverage;
   readonly growingFields: readonly GrowingField[];
   /** The problem with the last state of a `deadlock` counterexample. */
@@ -39,7 +40,13 @@ export async function loadModel({ target, settings, bug, bounds, from }: ModelSo
 
 export function diagnosticsOf(model: ProtocolModel): ModelDiagnostics {
   const [coverage, growingFields] = [model.coverage(), model.growingFields()];
-  return { bounds: model.limits, coverage, growingFields, endViolation: model.endViolation() };
+  return {
+    bounds: model.limits,
+    transport: model.transport,
+    coverage,
+    growingFields,
+    endViolation: model.endViolation(),
+  };
 }
 
 function pausedRun(scenario: Scenario, repro: Repro, event: number): Simulation {

@@ -17,6 +17,9 @@ const search = z.object({
     ticks: limit,
     choices: count,
   }),
+  transport: z
+    .enum(['datagram', 'connection'])
+    .describe('With connections, the bound on messages applies to each direction of each'),
   stopped: z.enum(['exhausted', 'counterexample', 'states', 'memory', 'time', 'aborted']),
   states: count.describe('The number of distinct states, after reductions'),
   transitions: count,

@@ -82,7 +82,7 @@ describe('expectNoCounterexample', () => {
 
   it('returns the sentence for a clean search', () => {
     expect(expectNoCounterexample(commit, { bounds: { requests: 1, faults: 0 } })).toMatch(
-      /^No violation in any of the [\d,]+ distinct states of .* 1 request .* hash collision is below 1e-\d+\.$/,
+      /^No violation in any of the [\d,]+ distinct states of .* 1 request .* in flight per link; .* hash collision is below 1e-\d+\.$/,
     );
   });
 
@@ -94,11 +94,11 @@ describe('expectNoCounterexample', () => {
   it('names the properties that had nothing to check, and fails if only the deadlock check had', () => {
     const raft = scenarioNamed('raft/happy-path') as Scenario;
     expect(expectNoCounterexample(raft, { bounds: { requests: 0, faults: 0, timeouts: 1 } })).toMatch(
-      /; Leader Completeness.* had nothing to check; /,
+      /; "Leader Completeness".* had nothing to check; /,
     );
     const gossip = scenarioNamed('gossip/stormy') as Scenario;
     expect(() => expectNoCounterexample(gossip, { bounds: { requests: 1, faults: 0, timeouts: 0 } })).toThrow(
-      /but\s+Convergence\s+had\s+nothing\s+to\s+check/,
+      /but\s+"Convergence"\s+had\s+nothing\s+to\s+check/,
     );
   });
 

@@ -33,6 +33,7 @@ export interface ModelOptions {
 export interface ProtocolModel extends TransitionSystem<Step, ModelViolation> {
   /** The bounds in force. */
   readonly limits: Bounds;
+  readonly transport: 'datagram' | 'connection';
   /** The scenario's configuration with the model's nodes, options and bug. */
   readonly config: SimulationConfig;
   /** The problem with the latest state that `isValidEnd` rejected: a deadlock, or an invariant's final check. */
@@ -83,6 +84,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     goals: (setup.declared.eventually ?? []).map(({ name }) => name),
     permutationCount: renamings.length,
     limits: limitsOf(model),
+    transport: setup.usesConnections ? 'connection' : 'datagram',
     config: setup.config,
     useSymmetry: (isUsed) => void (model.invariants.renamings = isUsed ? renamings.slice(1) : []),
     initial: () => initial,

@@ -1,5 +1,5 @@
 // Content hashes of node states, messages and memories. The probability of a collision that a result states assumes a
-// well-mixed hash, so this one mixes each word twice as thoroughly as the engine's `Digest`.
+// well-mixed hash, so each word passes through both lanes, unlike in the engine's faster `Digest`.
 
 import { FieldRules } from './field-rules.js';
 
@@ -138,7 +138,9 @@ function mixItems(items: object, rules: FieldRules, isOrdered: boolean): void {
     high = (high + lanes[1]!) | 0;
   };
   if (tag === TAG.object) for (const key in items) mixItem((items as Record<string, unknown>)[key], key);
-  else (items as unknown[]).forEach(mixItem);
+  // `forEach` would skip the holes of a sparse list, and so lose the positions of its items.
+  else if (Array.isArray(items)) for (let i = 0; i < items.length; i++) mixItem(items[i], i);
+  else (items as Map<unknown, unknown>).forEach(mixItem);
   if (isBag) {
     lanes[0] = low;
     lanes[1] = high;

@@ -48,6 +48,11 @@ describe('encode', () => {
     expect(isSame({ a: { votes: [1, 1, 2] } }, { a: { votes: [1, 2, 2] } })).toBe(false);
   });
 
+  it('keeps the positions of the items in a sparse list', () => {
+    const leaders = (term: number): string[] => Object.assign([], { [term]: 'n1', length: 4 });
+    expect(encode(leaders(2))).not.toBe(encode(leaders(3)));
+  });
+
   it('copies and encodes a memory with a cycle', () => {
     const ring: { next: unknown } = { next: null };
     ring.next = ring;

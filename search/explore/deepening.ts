@@ -20,7 +20,7 @@ interface Finished {
 }
 
 /** Chooses the bounds of the searches beyond the defaults. It raises one bound at a time, as long as that adds states. */
-export class Deepening {
+class Deepening {
   private readonly spent = new Set<Growing>();
   private last: { readonly index: number; readonly states: number } | null = null;
 

@@ -1,5 +1,5 @@
 import { ms, seconds, type Micros, type SimulationConfig } from '../../../engine/index.js';
-import { TRUE_CLOCKS, type ClockConfig } from '../../../engine/nodes/clock.js';
+import { TRUE_CLOCKS } from '../../../engine/nodes/clock.js';
 import { DEFAULT_CHOICE } from '../../../engine/random/choices.js';
 import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../scenarios/index.js';
@@ -55,38 +55,57 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   const setup = setUp(scenario, found.bounds, repro.bug, null);
   const steps = own[0]?.kind === 'start' ? own : [...silentStarts(scenario, setup), ...own];
   const plan = emptyPlan(setup.config, found.bounds);
-  const attempt = (path: readonly Step[], clocks: ClockConfig, pacing: Pacing): Repro | string => {
+  const attempt: Attempt = (path, changes, pacing) => {
     const overrides = choiceOverrides(path, new Map());
-    return take(scenario, { ...repro, plan: { ...plan, clocks }, overrides, others: 'dull' }, path, pacing, found);
+    return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: 'dull' }, path, pacing, found);
   };
-  const manual = (path: readonly Step[], times: readonly Micros[], { observe }: TimerSpans): Repro | string =>
-    attempt(path, { byHand: true }, { timeOf: (index) => times[index]!, waitsForTimers: false, observe });
+  const manual = (times: readonly Micros[]): Repro | string =>
+    attempt(steps, { clocks: { byHand: true } }, { timeOf: (index) => times[index]!, timers: 'fire' });
 
   const hasTicks = setup.tickUs !== null;
-  let [evenTimes, shortest] = [spacedTimes(steps, hasTicks ? WITHIN_TICK_US : STEP_US, 0), new TimerSpans()];
-  let exact = manual(steps, evenTimes, shortest);
+  let evenTimes = spacedTimes(steps, hasTicks ? WITHIN_TICK_US : STEP_US, 0);
+  let exact = manual(evenTimes);
   // An invariant that reads the true time may object to a timeout that comes so soon, and end the run.
-  if (typeof exact === 'string' && !hasTicks) {
-    [evenTimes, shortest] = [spacedTimes(steps, STEP_US, LONG_TIMEOUT_US), new TimerSpans()];
-    exact = manual(steps, evenTimes, shortest);
-  }
+  if (typeof exact === 'string' && !hasTicks)
+    exact = manual((evenTimes = spacedTimes(steps, STEP_US, LONG_TIMEOUT_US)));
   if (typeof exact === 'string') return { unconfirmed: exact };
   // A path with ticks already respects the protocol's timing, and a cycle has no single timing.
   if (hasTicks || own.length > counterexample.steps.length) return { repro: exact };
+  return { repro: exact, ...onRunningClocks(scenario, setup, steps, evenTimes, attempt) };
+}
 
-  const longest = new TimerSpans();
+/** Takes a path on the engine with changes to the plan. Returns the repro, or the reason why the run differs. */
+type Attempt = (path: readonly Step[], changes: Partial<RunPlan>, pacing: Pacing) => Repro | string;
+
+/** Looks for times at which a confirmed path happens with running clocks and the timers' real durations. */
+function onRunningClocks(
+  { options }: Scenario,
+  { declared, bounds }: Setup,
+  steps: readonly Step[],
+  evenTimes: readonly Micros[],
+  attempt: Attempt,
+): { readonly repro?: Repro; readonly earlyTimer?: string } {
+  // The options for exploration may shorten timers, as Raft's do. The real durations are those of the scenario.
+  const hasOtherOptions = declared.options !== undefined;
+  const real = hasOtherOptions && { options: options ?? {} };
   const isWide = ({ kind, range: [min, max] }: StepChoice): boolean =>
-    kind === 'unit' || max - min >= found.bounds.choices;
-  const slowest = withDraws(steps, isWide, () => DEFAULT_CHOICE.last);
-  manual(slowest, evenTimes, longest);
+    kind === 'unit' || max - min >= bounds.choices || (hasOtherOptions && kind === 'integer' && min === max);
+  const [shortest, longest] = [new TimerSpans(), new TimerSpans()];
+  const measure = ({ observe }: TimerSpans, drawAt: (index: number, own: number) => number): Repro | string =>
+    attempt(
+      withDraws(steps, isWide, drawAt),
+      { ...real, clocks: { byHand: true } },
+      { timeOf: (index) => evenTimes[index]!, timers: hasOtherOptions ? 'advance' : 'fire', observe },
+    );
+  if (typeof measure(shortest, (_, own) => (hasOtherOptions ? 0 : own)) === 'string') return {};
+  measure(longest, () => DEFAULT_CHOICE.last);
   const timers = timerRanges(shortest, longest);
   for (const times of realTimes(steps, timers)) {
     const path = withDraws(steps, isWide, (index, own) => drawFor(steps, timers, times, index) ?? own);
-    const timed = attempt(path, TRUE_CLOCKS, { timeOf: (index) => times[index]!, waitsForTimers: true });
+    const timed = attempt(path, { ...real, clocks: TRUE_CLOCKS }, { timeOf: (index) => times[index]!, timers: 'wait' });
     if (typeof timed !== 'string') return { repro: timed };
   }
-  const early = steps[firstEarlyStep(steps, timers)] ?? steps.find(({ kind }) => kind === 'timer');
-  return { repro: exact, ...earlyTimerOf(early) };
+  return earlyTimerOf(steps[firstEarlyStep(steps, timers)] ?? steps.find(({ kind }) => kind === 'timer'));
 }
 
 /** Confirms a path that continues a run. No time passes between its steps, so nothing else can happen. */
@@ -97,7 +116,7 @@ function continued(scenario: Scenario, found: FoundPath, steps: readonly Step[],
   const counted = { ...options, choices: { ...options.choices, revise } };
   openRun(scenarioOf(scenario, found.repro), counted).simulation.goTo({ event: at });
   const overrides = { ...found.repro.overrides, ...choiceOverrides(steps, drawn) };
-  const pacing = { timeOf: () => null, waitsForTimers: false };
+  const pacing = { timeOf: () => null, timers: 'fire' } as const;
   // The run continues by itself after the path, so a safety violation needs no special checks.
   const checks = found.counterexample.kind !== 'safety' && { explored: exploredAs(found.counterexample) };
   const repro = take(scenario, { ...found.repro, ...checks, overrides }, steps, pacing, found);

@@ -19,8 +19,11 @@ export type TimerStep = Extract<Step, { readonly kind: 'timer' }>;
 export interface Pacing {
   /** Returns the time of a step, or null to take it without letting time pass. */
   timeOf(index: number): Micros | null;
-  /** If true, a timer step waits until the timer is due. Otherwise an intervention fires the timer. */
-  readonly waitsForTimers: boolean;
+  /**
+   * With `wait`, a timer step waits until the timer is due. Otherwise an intervention fires the timer, and with
+   * `advance` another first sets the node's manual clock to the time at which it is due.
+   */
+  readonly timers: 'wait' | 'fire' | 'advance';
   /** Called after each step. */
   readonly observe?: (simulation: Simulation) => void;
 }
@@ -84,7 +87,10 @@ class Follower {
 
   take(step: Step, index: number, later: readonly Step[]): void {
     const { simulation, pacing } = this;
-    const time = step.kind === 'timer' && pacing.waitsForTimers ? this.dueTime(step) : pacing.timeOf(index);
+    const time =
+      step.kind === 'timer' && pacing.timers === 'wait'
+        ? (this.pendingTimer(step)?.time ?? null)
+        : pacing.timeOf(index);
     if (time !== null) simulation.goTo({ time: Math.max(time, simulation.now) });
     if (!this.isTimed || !isAutomatic(step)) this.perform(step);
     for (const reply of step.sent.filter(({ type }) => type.startsWith('reply:'))) this.deliverReply(reply, later);
@@ -118,7 +124,7 @@ class Follower {
       case 'reopen':
         return this.reopen(...step.nodes);
       case 'tick':
-        if (this.pacing.waitsForTimers) return;
+        if (this.pacing.timers === 'wait') return;
         for (const { id } of this.simulation.world.nodes) this.act({ do: 'advance', node: id, by: step.byUs });
         return;
       // The engine takes these steps by itself.
@@ -128,9 +134,14 @@ class Follower {
     }
   }
 
-  private fire({ node, name, key, advanceUs }: TimerStep): void {
-    if (this.pacing.waitsForTimers) return;
-    if (advanceUs > 0) this.act({ do: 'advance', node, by: advanceUs });
+  private fire(step: TimerStep): void {
+    const { node, name, key } = step;
+    const { timers } = this.pacing;
+    if (timers === 'wait') return;
+    const leftUs = (): Micros =>
+      (this.pendingTimer(step)?.onClock ?? 0) - (this.simulation.clock(node)?.monotonic ?? 0);
+    const by = timers === 'advance' ? leftUs() : step.advanceUs;
+    if (by > 0) this.act({ do: 'advance', node, by });
     this.act({ do: 'timeout', node, timer: name, ...(key !== undefined && { key }) });
   }
 
@@ -191,9 +202,9 @@ class Follower {
     simulation.intervene(action);
   }
 
-  private dueTime(step: TimerStep): Micros | null {
+  private pendingTimer(step: TimerStep): PendingLook | undefined {
     const what = pendingName(step);
-    return this.simulation.pendingEvents().find((one) => one.at === step.node && one.what === what)?.time ?? null;
+    return this.simulation.pendingEvents().find((one) => one.at === step.node && one.what === what);
   }
 
   /**

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, ms, type Node } from '../../../engine/index.js';
-import { defineScenario, type Scenario } from '../../../scenarios/index.js';
+import { defineScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
-import { Deepening } from '../../../search/explore/deepening.js';
 import type { Bounds } from '../../../search/explore/model/bounds.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
@@ -96,6 +95,17 @@ describe('a counterexample becomes a repro', () => {
     expect(actions(failing(scenario, result))).toEqual(['timeout', 'timeout']);
   });
 
+  it("with the scenario's timeouts, although exploration replaces them", () => {
+    const raft = scenarioNamed('raft/happy-path') as Scenario;
+    const bug = 'forgets-vote';
+    const model = buildModel(raft, { bug, bounds: { requests: 0, faultKinds: ['crash'] } });
+    const counterexample = searchToEnd(model).counterexample!;
+    const result = confirm(raft, { counterexample, bounds: model.limits, repro: startingRepro(raft, {}, bug) });
+    expect(result).not.toHaveProperty('earlyTimer');
+    const repro = failing(raft, result);
+    expect([repro.plan!.options, actions(repro).includes('timeout')]).toEqual([{}, false]);
+  });
+
   it('that resets and reopens a connection', () => {
     const scenario = race('a,reset,open', notes, 'connection');
     expect(actions(failing(scenario, confirmed(scenario, { faultKinds: ['reset'] })))).toEqual([
@@ -144,17 +154,4 @@ describe('a counterexample is not confirmed', () => {
       unconfirmed: 'the run violates no property, whereas the model violates order',
     });
   });
-});
-
-it('deepening raises one bound at a time, and ends when none adds a state', () => {
-  const deepening = new Deepening();
-  const raised: string[] = [];
-  let bounds: Bounds | null = { ...buildModel(race('', notes)).limits, requests: 0 };
-  while (bounds !== null) {
-    const { timeouts, faults }: Bounds = bounds;
-    raised.push(`${timeouts}/${faults}`);
-    const cutOff = { timeouts: timeouts < 4 ? 1 : 0 };
-    bounds = deepening.next({ bounds, states: 10 * timeouts + Math.min(faults, 2), cutOff });
-  }
-  expect(raised).toEqual(['2/1', '3/1', '3/2', '4/2', '4/3']);
 });

@@ -48,6 +48,17 @@ describe('a series of searches', () => {
     expect(result).toEqual({ main: 'ok 324', finished: [], unfinished: '424' });
   });
 
+  it('raises timeouts only while they cut steps off, and no requests if there are none', async () => {
+    const raised: string[] = [];
+    const search = ({ timeouts, faults }: Bounds) => {
+      raised.push(`${timeouts}/${faults}`);
+      const cutOff = { timeouts: timeouts < 4 ? 1 : 0 };
+      return Promise.resolve({ verdict: 'ok', states: 10 * timeouts + Math.min(faults, 2), cutOff } as const);
+    };
+    await searchSeries({ defaults: { ...DEFAULTS, requests: 0 }, mayContinue: () => true, search }, true);
+    expect(raised).toEqual(['2/1', '3/1', '3/2', '4/2', '4/3']);
+  });
+
   it('ends when no bound adds a state', async () => {
     const { main, unfinished } = await series(
       ({ faults, timeouts }) => 10 * Math.min(timeouts, 3) + Math.min(faults, 1),

@@ -118,7 +118,10 @@ async function speedRound(): Promise<Comparison[]> {
   return round;
 }
 
-/** This section measures elapsed time, so it needs two idle cores. As in the command, a smaller search comes first, which is not timed. */
+/**
+ * This section measures elapsed time, so it needs two idle cores. As in the command without `--bound`, a smaller search
+ * comes first. It is not timed.
+ */
 async function workers(): Promise<Row[]> {
   const run = async (count: number): Promise<{ states: number; elapsed: number; cpu: number }> => {
     const threads = new SearchWorkers(MODELS.election.source, { ...FULL, workers: count });

@@ -19,7 +19,7 @@ interface Finished {
   readonly cutOff: Readonly<Record<string, number>>;
 }
 
-/** Chooses the bounds of the searches beyond the defaults. It raises one bound at a time, as long as that adds states. */
+/** Chooses the bounds beyond the defaults. It raises one bound at a time, as long as that adds states. */
 class Deepening {
   private readonly spent = new Set<Growing>();
   private last: { readonly index: number; readonly states: number } | null = null;

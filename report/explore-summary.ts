@@ -29,7 +29,7 @@ export function searchReport(result: SearchResult, model: ModelFacts, seconds: n
     transport: model.transport,
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
     ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, marks },
-    growing: result.verdict === 'undecided' ? model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText) : [],
+    growing: model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText),
   };
 }
 

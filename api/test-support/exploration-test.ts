@@ -47,7 +47,11 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   const report = exploreReport({
     scenario: scenario.name,
     ...withBug,
-    ...searchReport(result, diagnosticsOf(model), (performance.now() - startMs) / 1_000),
+    ...searchReport(
+      result,
+      diagnosticsOf(model, result.verdict === 'undecided'),
+      (performance.now() - startMs) / 1_000,
+    ),
     ...(counterexample && {
       counterexample: { ...counterexampleReport(counterexample, model.endViolation()), ...confirmation },
     }),

@@ -135,17 +135,17 @@ async function searchInTime(
       task.progress({ stage: 'explore', done: progress.states, total: null, text });
     },
   });
+  const searchAndSave = async (): Promise<WorkerSearchResult> => {
+    const files = { checkpointFile: checkpoint, ...(resume && { resumeFile: checkpoint }) };
+    const result = await workers.search(source.bounds, { timeMsMax: msLeft(), ...files });
+    if (resume && result.verdict !== 'undecided') removeIfExists(checkpoint);
+    return result;
+  };
   try {
+    if (options.bounds !== undefined) return { main: await searchAndSave(), smaller: [] };
     const defaults = await workers.build(source.bounds);
-    const search = async (bounds: ExplorationBounds, timeFraction: number): Promise<WorkerSearchResult> => {
-      const timeMsMax = timeFraction * msLeft();
-      if (bounds !== defaults) return workers.search(bounds, { timeMsMax });
-      const files = { checkpointFile: checkpoint, ...(resume && { resumeFile: checkpoint }) };
-      const result = await workers.search(source.bounds, { timeMsMax, ...files });
-      if (resume && result.verdict !== 'undecided') removeIfExists(checkpoint);
-      return result;
-    };
-    if (options.bounds !== undefined) return { main: await search(defaults, 1), smaller: [] };
+    const search = (bounds: ExplorationBounds, timeFraction: number): Promise<WorkerSearchResult> =>
+      bounds === defaults ? searchAndSave() : workers.search(bounds, { timeMsMax: timeFraction * msLeft() });
     return await searchSeries({ defaults, search, mayContinue: () => msLeft() > 0 && !task.signal.aborted }, resume);
   } finally {
     workers.close();

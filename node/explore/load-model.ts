@@ -38,13 +38,13 @@ export async function loadModel({ target, settings, bug, bounds, from }: ModelSo
   return buildModel(scenario, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
 }
 
-export function diagnosticsOf(model: ProtocolModel): ModelDiagnostics {
-  const [coverage, growingFields] = [model.coverage(), model.growingFields()];
+/** @param withGrowth true to look for growing fields, which takes a pass over all node states, messages and memories */
+export function diagnosticsOf(model: ProtocolModel, withGrowth: boolean): ModelDiagnostics {
   return {
     bounds: model.limits,
     transport: model.transport,
-    coverage,
-    growingFields,
+    coverage: model.coverage(),
+    growingFields: withGrowth ? model.growingFields() : [],
     endViolation: model.endViolation(),
   };
 }

@@ -93,7 +93,7 @@ export class SearchWorkers {
     const snapshot = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
     const limits = limitsOf(options, threads, startedAt);
     const result = (await drive(coordinator.run(snapshot), threads, limits)) as SearchResult<Step, ModelViolation>;
-    const diagnostics = await diagnosticsFrom(threads);
+    const diagnostics = await diagnosticsFrom(threads, result.verdict === 'undecided');
     const saves = result.verdict === 'undecided' && checkpointFile !== undefined && coordinator.canResume;
     if (saves) {
       const saved = await drive(coordinator.snapshot(), threads);
@@ -143,8 +143,9 @@ async function drive<Result>(
 }
 
 /** The first worker rebuilds the counterexample, so its model speaks for all, except about what was checked. */
-async function diagnosticsFrom(threads: readonly SearchThread[]): Promise<ModelDiagnostics> {
-  const all = (await Promise.all(threads.map((thread) => thread.ask('diagnostics')))) as ModelDiagnostics[];
+async function diagnosticsFrom(threads: readonly SearchThread[], isUndecided: boolean): Promise<ModelDiagnostics> {
+  const asked = threads.map((thread, i) => thread.ask({ withGrowth: isUndecided && i === 0 }));
+  const all = (await Promise.all(asked)) as ModelDiagnostics[];
   return { ...all[0]!, coverage: mergedCoverage(all.map(({ coverage }) => coverage)) };
 }
 

@@ -62,7 +62,7 @@ async function build(bounds: ModelSource['bounds']): Promise<Bounds> {
 
 async function answer(request: SearchRequest): Promise<SearchReply> {
   let result: unknown;
-  if (request === 'diagnostics') result = diagnosticsOf(current!.model);
+  if ('withGrowth' in request) result = diagnosticsOf(current!.model, request.withGrowth);
   else result = 'bounds' in request ? await build(request.bounds) : execute(current!.searcher, request);
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   heapAtStart ??= used;

@@ -20,7 +20,7 @@ export interface SearchWorkerData {
  * A request to build a model with these bounds, which comes first and returns the bounds in force; a call of that
  * model's searcher; or a request for its diagnostics.
  */
-export type SearchRequest = Pick<ModelSource, 'bounds'> | Call | 'diagnostics';
+export type SearchRequest = Pick<ModelSource, 'bounds'> | Call | { readonly withGrowth: boolean };
 
 export type SearchReply =
   | {

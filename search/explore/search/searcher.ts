@@ -97,6 +97,7 @@ export class Searcher<Step, Violation> {
     // A reduction that is off stays off in all later attempts.
     this.ignored = partialOrder ? (this.ignored ?? new IgnoredMessages(this.tables)) : undefined;
     this.ignored?.begin(keptParts);
+    if (!partialOrder) this.tables.onChange = undefined;
     this.expander = new Expander(this.tables, this.ignored);
     this.current = new RowStack();
     this.next = depthFirst ? this.current : new RowStack();

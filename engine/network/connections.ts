@@ -1,5 +1,9 @@
 import type { Endpoint } from '../kernel/numbers.js';
 
+const FIRST_EPOCH = 1;
+/** The result of `sendingEpoch` for an end that cannot send. */
+export const NOT_CONNECTED = 0;
+
 /** The state that both directions of a connection share. */
 export interface Connection {
   readonly a: number;
@@ -44,11 +48,12 @@ export class Connections {
 
   /** Returns the connection between two nodes, creating it if necessary. */
   between(from: Endpoint, to: Endpoint): Connection {
-    const [a, b] = from < to ? [from, to] : [to, from];
-    const key = `${a} ${b}`;
+    const key = keyOf(from, to);
     const known = this.all.get(key);
     if (known !== undefined) return known;
-    const connection = { a, b, epoch: 1, open: true, opening: false, knownToA: 1, knownToB: 1 };
+    const [a, b] = from < to ? [from, to] : [to, from];
+    const epoch = FIRST_EPOCH;
+    const connection = { a, b, epoch, open: true, opening: false, knownToA: epoch, knownToB: epoch };
     this.all.set(key, connection);
     const { supervisor } = this;
     if (supervisor !== null && !this.possible(connection)) {
@@ -121,6 +126,16 @@ export class Connections {
     return open && (end === a ? knownToA : knownToB) === epoch;
   }
 
+  /**
+   * Returns the epoch in which one end would send now, or `NOT_CONNECTED`. It creates no connection: a link that is
+   * unused, or carries datagrams, is in its first epoch.
+   */
+  sendingEpoch(from: Endpoint, to: Endpoint): number {
+    const connection = this.all.size === 0 ? undefined : this.all.get(keyOf(from, to));
+    if (connection === undefined) return FIRST_EPOCH;
+    return this.canSend(connection, from) ? connection.epoch : NOT_CONNECTED;
+  }
+
   private possible({ a, b }: Connection): boolean {
     return this.up(a) && this.up(b) && this.reachable(a, b) && this.reachable(b, a);
   }
@@ -128,4 +143,8 @@ export class Connections {
   private up(index: number): boolean {
     return this.supervisor?.up(index) ?? true;
   }
+}
+
+function keyOf(from: Endpoint, to: Endpoint): string {
+  return from < to ? `${from} ${to}` : `${to} ${from}`;
 }

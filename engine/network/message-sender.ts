@@ -2,6 +2,8 @@ import type { Endpoint, EventId, PendingIndex, InternedString } from '../kernel/
 import { flip } from '../nodes/disk.js';
 import { PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
+import type { HeldSend } from '../nodes/nodes.js';
+import { NOT_CONNECTED } from './connections.js';
 import { HELD, SLOW_PATH } from './network.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
@@ -40,6 +42,7 @@ export class MessageSender {
   /**
    * Sends a message whose content has already been copied.
    * @param taped the offset of the serialized content in the trace's content buffer, or `NONE`
+   * @param isStale true if the message belongs to a connection that has since been replaced
    */
   send(
     from: Endpoint,
@@ -49,6 +52,7 @@ export class MessageSender {
     taped: number,
     bytes: number,
     cause: EventId,
+    isStale = false,
   ): void {
     const { kernel } = this;
     const ordinal = this.sent === null ? 0 : this.count(from, to, type);
@@ -56,20 +60,34 @@ export class MessageSender {
     const sent = kernel.recorder.recordSend(ids, cause, body, taped);
     kernel.statistics.sent++;
     kernel.statistics.bytes += bytes;
+    if (isStale) return this.drop(ids, sent, body, 'connection reset');
     const latency = kernel.network.offer(from, to, type, bytes, kernel.now);
     if (latency === SLOW_PATH) this.sendThroughFaults(ids, sent, body);
     else this.deliverAt(kernel.now + latency, ids, sent, 0, body);
   }
 
+  /**
+   * Sends a message that has waited for its sender's disk. The message belongs to the connection that its step used.
+   * For example, messages 6 to 11 are lost with a connection while message 12 waits. If message 12 travelled on the
+   * next connection, its receiver would see a gap that no reset explains.
+   */
+  sendSynced(from: Endpoint, { to, type, body, taped, bytes, epoch }: HeldSend, cause: EventId): void {
+    const current = this.kernel.network.links.connections.sendingEpoch(from, to);
+    // If there is no connection now, the network drops the message and gives the more exact reason.
+    this.send(from, to, type, body, taped, bytes, cause, current !== NOT_CONNECTED && current !== epoch);
+  }
+
+  private drop(ids: SentMessage, cause: EventId, body: Plain, reason: string): void {
+    const { recorder, statistics, programs } = this.kernel;
+    statistics.dropped++;
+    const event = recorder.recordDrop(ids, cause, reason, LOST_WHEN.sent);
+    programs?.dropped(body, ids.from, ids.to, false, event);
+  }
+
   /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
   private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain): void {
-    const { network, recorder, statistics, programs } = this.kernel;
-    if (network.lost !== null) {
-      statistics.dropped++;
-      const event = recorder.recordDrop(ids, cause, network.lost, LOST_WHEN.sent);
-      programs?.dropped(body, ids.from, ids.to, false, event);
-      return;
-    }
+    const { network, recorder, programs } = this.kernel;
+    if (network.lost !== null) return this.drop(ids, cause, body, network.lost);
     const { arrival, secondArrival } = network;
     let { epoch } = network;
     let content = body;

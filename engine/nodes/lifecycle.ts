@@ -295,10 +295,7 @@ export class Lifecycle {
     const ready = state.held.splice(0, waiting < 0 ? state.held.length : waiting);
     if (ready.length > 0) {
       kernel.inTurn(node, event, () => {
-        for (const outbox of ready) {
-          for (const { to, type, body, taped, bytes } of outbox.sends)
-            this.sender.send(node, to, type, body, taped, bytes, outbox.event);
-        }
+        for (const outbox of ready) for (const send of outbox.sends) this.sender.sendSynced(node, send, outbox.event);
       });
     }
     const tokens = state.coveredTokens;

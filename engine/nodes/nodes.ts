@@ -17,13 +17,15 @@ export const HELD_UP = { paused: 1, busy: 2 } as const;
 /** The deferred events of a paused or busy node, as indices into the pending events. */
 export type Inbox = number[];
 
-/** The arguments of a deferred call to `MessageSender.send`. */
-interface HeldSend {
+/** A message that waits for its sender's disk. */
+export interface HeldSend {
   readonly to: Endpoint;
   readonly type: number;
   readonly body: Plain;
   readonly taped: number;
   readonly bytes: number;
+  /** The result of `Connections.sendingEpoch` in the step that sent the message. */
+  readonly epoch: number;
 }
 
 /** The messages of one step, held until write number `write` is synced. */

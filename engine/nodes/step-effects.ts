@@ -143,7 +143,8 @@ export class StepEffects {
     const { kernel } = this;
     if (waits) {
       const { held } = kernel.nodes.disks[from]!;
-      held[held.length - 1]!.sends.push({ to, type, body, taped, bytes });
+      const epoch = kernel.network.links.connections.sendingEpoch(from, to);
+      held[held.length - 1]!.sends.push({ to, type, body, taped, bytes, epoch });
     } else {
       this.sender.send(from, to, type, body, taped, bytes, event);
     }

@@ -219,6 +219,42 @@ describe('a connection', () => {
     expect(late.filter(({ msg }) => sent.get(msg)! < heard)).toEqual([]);
   });
 
+  describe('with messages that wait for a disk', () => {
+    const saver = probe({
+      transport: 'connection',
+      durable: () => ({ sent: 0 }),
+      onStart: (node) => (node.id === 'n1' ? node.setTimer('next', 1_000) : undefined),
+      onTimer: {
+        next(node) {
+          node.broadcast({ type: 'Item', n: ++node.durable['sent'] });
+          node.setTimer('next', 1_000);
+        },
+      },
+      onMessage: { Item: (node, { n }, from) => node.mark('got', { from, n }) },
+      onConnection: { reset: (node, peer) => node.mark('reset', peer) },
+    });
+    const isolate = { do: 'partition', shape: { isolate: 'n2' } } as const;
+
+    // Syncs end at 21 ms, 41 ms and so on, and item n is sent at n ms. A connection reopens 1 ms after the fault ends.
+    it.each<[string, Fault, number]>([
+      ['a partition', { ...isolate, at: 25_500, for: ms(5) }, 32],
+      ['a restart of the receiver', { do: 'restart', whom: 'n2', at: 25_500 }, 27],
+      ['a refused first connection', { ...isolate, at: 0, for: 30_500 }, 32],
+    ])('delivers only those that were sent after it reopened from %s', (_, fault, first) => {
+      const result = chat({ protocol: saver, disk: { syncLatency: { constant: ms(20) } }, faults: [fault] });
+      const got = received(result);
+      expect(got.slice(got.indexOf('|') + 1).slice(0, 2)).toEqual([first, first + 1]);
+      expect(eventsOf(result, 'drop').filter(({ why }) => why === 'connection reset')).toHaveLength(first - 2);
+    });
+
+    it('delivers them all over datagram links', () => {
+      const disk = { syncLatency: { constant: ms(20) } };
+      const faults = [{ ...isolate, at: 25_500, for: ms(5) }];
+      const got = received(chat({ protocol: saver, disk, faults, network: { transport: 'datagram' } }));
+      expect(got.slice(0, 40)).toEqual(Array.from({ length: 40 }, (_, i) => i + 1));
+    });
+  });
+
   it('always delivers a prefix, then a reset, then a prefix of the later messages', () => {
     const time = fc.nat(80).map((t) => t * 997);
     const fault: fc.Arbitrary<Fault> = fc.oneof(

@@ -35,11 +35,17 @@ const QUICK_TESTS = readdirSync(new URL('tests', import.meta.url), { recursive: 
 /** `npm test` uses the mode "quick" and `npm run test:full` the mode "full". Plain `vitest` runs any test. */
 const SKIPPED_IN_MODE: Record<string, readonly string[]> = { quick: SLOW_TESTS, full: [...QUICK_TESTS, USER_TESTS] };
 
+/** `.ci/run` needs a report of `npm test`, and runs that command without options. */
+const REPORT_FILE = process.env['SPLITBRAIN_TEST_REPORT'];
+// Some tests start vitest themselves, and must not write to that file.
+delete process.env['SPLITBRAIN_TEST_REPORT'];
+
 export default defineConfig(({ mode }) => {
   const skipped = ['**/node_modules/**', ...(SKIPPED_IN_MODE[mode] ?? [])];
   return {
     test: {
       globalSetup: ['tests/global-setup.js'],
+      ...(REPORT_FILE !== undefined && { reporters: ['default', 'json'], outputFile: REPORT_FILE }),
       testTimeout,
       hookTimeout: 60_000,
       // Failures show long messages and values in full.

@@ -1,10 +1,39 @@
-// Reads vitest's JSON report and prints `passed failed`. A file that failed before its first test counts as one
-// failure.
+// Reads vitest's JSON reports.
+//
+//   node .ci/count-tests.js REPORT            prints `passed failed`
+//   node .ci/count-tests.js --skipped REPORT  prints the files that have a skipped test, one on each line
+//   node .ci/count-tests.js REPORT RERUN      prints `passed failed` for the tests that REPORT skipped
+//
+// In the last form, a test that has not run in RERUN either counts as a failure.
 
 import { readFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 
-const report = JSON.parse(readFileSync(process.argv[2], 'utf8'));
-const brokenFiles = report.testResults.filter(
-  (file) => file.status === 'failed' && !file.assertionResults.some((test) => test.status === 'failed'),
-);
-console.log(`${report.numPassedTests} ${report.numFailedTests + brokenFiles.length}`);
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { skipped: { type: 'boolean' } } });
+const [report, rerun] = positionals.map(readReport);
+
+/** Returns the counts of each file. A file that failed outside its tests, as when it cannot load, has one failure. */
+function readReport(path) {
+  return JSON.parse(readFileSync(path, 'utf8')).testResults.map(({ name, status, assertionResults: tests }) => {
+    const [passed, failed] = ['passed', 'failed'].map((one) => tests.filter((test) => test.status === one).length);
+    return { name, passed, failed: failed || Number(status === 'failed'), skipped: tests.length - passed - failed };
+  });
+}
+
+/** Returns what the rerun of a file adds to its counts. */
+function addedByRerun(first) {
+  const second = rerun.find(({ name }) => name === first.name) ?? first;
+  if (second.skipped > 0) console.error(`${first.name}: ${second.skipped} skipped tests have not run later either`);
+  return {
+    passed: Math.max(0, second.passed - first.passed),
+    failed: Math.max(0, second.failed - first.failed) + second.skipped,
+  };
+}
+
+const incomplete = report.filter(({ skipped }) => skipped > 0);
+if (values.skipped) {
+  for (const { name } of incomplete) console.log(name);
+} else {
+  const files = rerun === undefined ? report : incomplete.map(addedByRerun);
+  console.log(['passed', 'failed'].map((key) => files.reduce((sum, file) => sum + file[key], 0)).join(' '));
+}

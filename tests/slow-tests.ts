@@ -95,6 +95,7 @@ const LONG_RUNNING = [
   'tests/node/distributed/connection.test.ts',
   'tests/node/distributed/faults.test.ts',
   'tests/node/distributed/pool.test.ts',
+  'tests/node/distributed/shard-files.test.ts',
   'tests/node/executor.test.ts',
   'tests/node/explore/search-on-workers.test.ts',
   'tests/node/maelstrom/scenario.test.ts',

@@ -40,7 +40,9 @@ it('reports the line of an invalid seed', () => {
   expect(() => fileWith('"half\\q"\n')[0].seeds()).toThrow(/\.seeds:1: /);
 });
 
-it('merges cleanly in git, and can be read even with conflict markers', () => {
+const lacksGit = spawnSync('git', ['--version']).status !== 0;
+
+it.skipIf(lacksGit)('merges cleanly in git, and can be read even with conflict markers', () => {
   const base = '1  # a\n10  # a\n20  # a\n30  # a\n';
   const [ours, oursPath] = fileWith(base);
   const [theirs, theirsPath] = fileWith(base);

@@ -1,5 +1,6 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -9,17 +10,31 @@ export type Tree = ReadonlyMap<string, string>;
 
 /** Reads all tracked and untracked text files that git does not ignore. */
 export function readTree(): Tree {
-  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    cwd: root,
-    encoding: 'utf8',
-    maxBuffer: 1 << 26,
-  });
-  const paths = [...new Set(listed.split('\0'))].filter((path) => path !== '' && existsSync(root + path));
+  const paths = [...new Set(listedByGit() ?? listFolder(''))].filter((path) => path !== '' && existsSync(root + path));
   return new Map(
     paths
       .filter((path) => !/\.(png|gz|gif|jpg|woff2?)$/.test(path))
       .map((path) => [path, readFileSync(root + path, 'utf8')]),
   );
+}
+
+/** Returns null if git is not installed, or if the sources came in an archive. */
+function listedByGit(): string[] | null {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const { stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 });
+  return stdout ? stdout.split('\0') : null;
+}
+
+/** Lists files without git. Every line of this project's `.gitignore` files is the end of a path. */
+function listFolder(folder: string, inherited: readonly string[] = ['/.git']): string[] {
+  const file = posix.join(root, folder, '.gitignore');
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').trim().split(/\s+/) : [];
+  const ignored = [...inherited, ...lines.map((line) => `/${line}`.replace(/^\/\*|\/$/g, ''))];
+  return readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = posix.join(folder, entry.name);
+    if (ignored.some((end) => `/${path}`.endsWith(end))) return [];
+    return entry.isDirectory() ? listFolder(path, ignored) : [path];
+  });
 }
 
 /** The handwritten Markdown files, with their text. The API reference is generated from doc comments. */

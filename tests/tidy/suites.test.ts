@@ -16,6 +16,13 @@ it('no quick test needs a browser', () => {
   ).toEqual([]);
 });
 
+// CI has that folder, so it would not notice such a test.
+it('no quick test needs the data beside the repository unless it can skip', () => {
+  const readers = quick.filter((path) => !path.startsWith('tests/tidy/') && /\.\.\/shared\//.test(tree.get(path)));
+  expect(readers).not.toEqual([]);
+  expect(readers.filter((path) => !tree.get(path).includes('.skipIf('))).toEqual([]);
+});
+
 it('every test that changes how modules load is listed as isolated in vitest.config.ts', () => {
   const mocking = [...tree.keys()].filter(
     (path) => /^tests\/.*\.test\.tsx?$/.test(path) && /\bvi\.(mock|doMock|hoisted)\(/.test(tree.get(path)),

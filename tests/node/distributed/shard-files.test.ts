@@ -11,7 +11,7 @@ const read = (name: string): string => readFileSync(`${root}examples/cluster/${n
 /** Each shard finds failures, which must not stop it. */
 const CAMPAIGN = { SCENARIO: 'raft/bug-stale-read', RUNS: '3' };
 
-describe.runIf(process.env['SOAK'] !== undefined)('the commands, shard by shard, of the file for', () => {
+describe('the commands, shard by shard, of the file for', () => {
   let place: Workplace;
 
   beforeEach(() => {

@@ -5,6 +5,8 @@ import { inMacrotask } from '../../../runtime/index.js';
 import { runScenario } from '../../../scenarios/index.js';
 import { folderWith, printed, runPrograms, scenarioOf, type Setup } from '../programs.js';
 
+const PACKAGE = { 'node_modules/ws/package.json': '{ "name": "ws" }' };
+
 /** Runs the body of an async function that has `fs` and `fsp`, and returns what it printed. */
 async function output(body: string, files: Record<string, string> = {}, setup: Setup = {}): Promise<string[]> {
   const main = `
@@ -27,11 +29,8 @@ describe('the files of a new machine', () => {
       console.log(fs.readFileSync(__dirname + '/views/a.html', 'utf8'), fs.readFileSync('./config.json', 'utf8'));
       console.log(fs.readdirSync('views'), fs.statSync(__filename).mtime.toISOString());
       console.log(JSON.parse(fs.readFileSync(__dirname + '/node_modules/ws/package.json')).name);`;
-    expect(await output(body, { 'views/a.html': '<p>', 'config.json': '{}' })).toEqual([
-      '<p> {}',
-      "[ 'a.html' ] 2029-01-01T00:00:00.000Z",
-      'ws',
-    ]);
+    const files = { ...PACKAGE, 'views/a.html': '<p>', 'config.json': '{}' };
+    expect(await output(body, files)).toEqual(['<p> {}', "[ 'a.html' ] 2029-01-01T00:00:00.000Z", 'ws']);
   });
 
   test('exclude the rest of the real disk, and the state of earlier real runs', async () => {
@@ -54,7 +53,7 @@ describe('the files of a new machine', () => {
       fs.rmSync(__dirname + '/sub', { recursive: true });
       console.log(fs.readFileSync(__dirname + '/b.txt', 'utf8'), fs.readdirSync(__dirname).join());
       console.log(__dirname);`;
-    const [note, result, folder] = await output(body, { 'a.txt': 'real', 'sub/c.txt': '' });
+    const [note, result, folder] = await output(body, { ...PACKAGE, 'a.txt': 'real', 'sub/c.txt': '' });
     expect(note).toMatch(/^note: .*a\.txt starts with the content of the real file/);
     expect(result).toBe('real changed b.txt,main.js,node_modules');
     expect(readFileSync(join(folder!, 'a.txt'), 'utf8')).toBe('real');

@@ -38,6 +38,7 @@ export {
   type VolatileOf,
 } from './protocol/shape.js';
 export type { Damage, Node, NodeView, Random, Start, StartReason, World } from './protocol/node.js';
+export type { Guarantee } from './protocol/guarantee.js';
 export type { AnyRequest, Backend, CallOptions, CallResult, Outcome, Port } from './protocol/ports.js';
 export type {
   Exploration,

@@ -10,6 +10,7 @@ import type { AnyProtocol } from '../protocol/protocol.js';
 import type { SystemLayout } from '../protocol/system-layout.js';
 import type { Micros } from '../time.js';
 import { boundaryHistory, type BoundaryCall, type BoundaryEntry, type Retries } from './boundary-history.js';
+import { guaranteedHistory } from './guaranteed-history.js';
 import { PartMeter, type PartFigures } from './part-meter.js';
 
 /** The measurements and histories of one part of a composed system. */
@@ -27,6 +28,12 @@ export interface PartResult {
    * @param retries whether the calls that carry the same operation are `joined` into one, which is the default
    */
   histories(retries?: Retries): ReadonlyMap<string, History>;
+  /**
+   * Like `histories`, but without any claim about calls that are outside the part's contract.
+   *
+   * @internal
+   */
+  guaranteedHistories(sessionsMax: number): ReadonlyMap<string, History>;
 }
 
 const HISTORY_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
@@ -105,22 +112,19 @@ export class Boundaries {
   finish(): PartResult[] {
     // Copy the list, because a live run may be rewound before the histories are read.
     const entries = this.entries?.slice() ?? [];
-    const historyOf = (wanted: number, retries: Retries): History =>
-      boundaryHistory(
-        entries.filter(({ group }) => group === wanted),
-        retries,
-      );
     let groups = 0;
     return this.layout.parts.map(({ name, protocol, copies }) => {
       const first = groups;
       groups += copies.length;
       const built: { [Key in Retries]?: ReadonlyMap<string, History> } = {};
+      const byCopy = (build: (own: readonly BoundaryEntry[]) => History): ReadonlyMap<string, History> =>
+        new Map(copies.map((copy, i) => [copy.name, build(entries.filter(({ group }) => group === first + i))]));
       return {
         name,
         protocol: protocol.name,
         ...this.meters[first]!.finish(this.now()),
-        histories: (retries: Retries = 'joined') =>
-          (built[retries] ??= new Map(copies.map((copy, i) => [copy.name, historyOf(first + i, retries)]))),
+        histories: (retries: Retries = 'joined') => (built[retries] ??= byCopy((own) => boundaryHistory(own, retries))),
+        guaranteedHistories: (sessionsMax) => byCopy((own) => guaranteedHistory(own, protocol, sessionsMax)),
       };
     });
   }

@@ -73,6 +73,11 @@ export function boundaryHistory(entries: readonly BoundaryEntry[], retries: Retr
   return history;
 }
 
+/** Returns a string that is the same for a call with a session and for its retries. */
+export function contentOf({ session, request, args }: BoundaryCall): string {
+  return JSON.stringify(toJson([session!.client, session!.sequence, request, args]));
+}
+
 function operationsOf(entries: readonly BoundaryEntry[], retries: Retries): Map<BoundaryCall, Attempts> {
   const byCall = new Map<BoundaryCall, Attempts>();
   const byContent = new Map<string, Attempts>();
@@ -81,10 +86,7 @@ function operationsOf(entries: readonly BoundaryEntry[], retries: Retries): Map<
     const { call, outcome } = entry;
     const { session } = call;
     if (outcome === undefined) {
-      const isJoined = session !== null && retries === 'joined';
-      const content = isJoined
-        ? JSON.stringify(toJson([session.client, session.sequence, call.request, call.args]))
-        : null;
+      const content = session !== null && retries === 'joined' ? contentOf(call) : null;
       const fresh = { first: entry, open: 0, last: null, isUncertain: false, isSuperseded: false };
       const operation = (content === null ? undefined : byContent.get(content)) ?? fresh;
       if (content !== null) byContent.set(content, operation);

@@ -1,6 +1,7 @@
 import type { FaultModel } from '../faults/fault-model.js';
 import type { Programs } from '../programs/operating-system.js';
 import type { Exploration } from './exploration.js';
+import type { Guarantee } from './guarantee.js';
 import type { Node, NodeView, Start, World } from './node.js';
 import { NOTHING } from './nothing.js';
 import type { AnyRequest, Backend, CallResult, Port } from './ports.js';
@@ -246,6 +247,12 @@ interface ProtocolCore<P> {
   recovered?(node: NodeView<P>, world: World<P>): boolean;
   /** The faults that the protocol is designed to tolerate. Fuzzing stays within them by default. */
   readonly faultModel?: FaultModel;
+  /**
+   * Returns the consistency that the protocol promises with these options, or nothing if it promises none.
+   *
+   * @param nodes the number of nodes in each copy of the part
+   */
+  guarantee?(options: DeepReadonly<OptionsOf<P>>, nodes: number): Guarantee | null | undefined;
   /** Declarations for `splitbrain explore`, such as symmetric nodes and lists that are sets. */
   readonly exploration?: Exploration<P>;
   /** The invariants to check after every step. */

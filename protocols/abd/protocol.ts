@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../engine/index.js';
-import { keyValueRequests } from '../parts/key-value.js';
+import { keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_1, NODE_NAME, orNull, POSITIVE } from '../parts/option-rules.js';
 import { abdBugs } from './bugs.js';
 import { abdInvariants } from './invariants.js';
@@ -45,6 +45,7 @@ export const abd = defineProtocol<Abd>({
   },
   onMessage: { Query: onQuery, QueryReply: onQueryReply, Update: onUpdate, UpdateReply: onUpdateReply },
   onTimer: { again: onRetransmitTimer },
+  guarantee: () => linearizableKeyValue(0),
   requests: keyValueRequests,
   onRequest: {
     read: (node, { ref, args }) => onRead(node, ref, args.key),

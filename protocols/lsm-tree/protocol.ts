@@ -1,5 +1,5 @@
 import { defineProtocol, type RequestRef, type Session } from '../../engine/index.js';
-import { keyValueRequests, type KeyValueCommand } from '../parts/key-value.js';
+import { keyValueRequests, linearizableKeyValue, type KeyValueCommand } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, POSITIVE } from '../parts/option-rules.js';
 import { invariants } from './invariants.js';
 import { onStep, startJob } from './jobs.js';
@@ -52,6 +52,8 @@ export const lsmTree = defineProtocol<LsmTree>({
   }),
   onStart: recover,
   onTimer: { step: onStep },
+  // The nodes do not replicate, so several of them are separate stores.
+  guarantee: ({ sessionsMax }, nodes) => (nodes === 1 ? linearizableKeyValue(sessionsMax) : null),
   requests: keyValueRequests,
   onRequest: {
     read: (node, { ref, args }) => serve(node, ref, { op: 'read', key: args.key }, null),

@@ -6,7 +6,7 @@ import {
   EXPIRED_TIMEOUTS,
   validElectionTimeouts,
 } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import {
   COUNT_FROM_0,
   COUNT_FROM_1,
@@ -116,6 +116,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
     InstallSnapshot: onInstallSnapshot,
   },
   onTimer: { election: onElectionTimer, heartbeat: onHeartbeatTimer },
+  guarantee: ({ sessionsMax }) => linearizableKeyValue(sessionsMax),
   requests: { ...keyValueRequests, reconfigure: { configuration: 'array' } },
   onRequest: {
     read: (node, { ref, args, session }) => onCommand(node, ref, { op: 'read', key: args.key }, session),

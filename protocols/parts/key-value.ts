@@ -1,4 +1,4 @@
-import type { DeepReadonly, RequestKinds, Session } from '../../engine/index.js';
+import type { DeepReadonly, Guarantee, RequestKinds, Session } from '../../engine/index.js';
 import { copySessions, rememberResult, sessionState, type SessionState, type SessionTable } from './sessions.js';
 import { copyValue, sameValue } from './values.js';
 
@@ -32,6 +32,11 @@ export const keyValueRequests: RequestKinds<{ requests: KeyValueRequests }> = {
   cas: { key: 'string', from: 'any', to: 'any' },
   append: { key: 'string', value: 'number' },
 };
+
+/** Returns the `guarantee` of a linearizable store that deduplicates the retries of up to `sessionsMax` clients. */
+export function linearizableKeyValue(sessionsMax: number): Guarantee {
+  return { consistency: 'linearizable', model: 'kv', sessionsMax };
+}
 
 /** A request as stored in a replicated log. `read` is for protocols that order reads through the log. */
 export type KeyValueCommand =

@@ -1,6 +1,6 @@
 import { defineProtocol } from '../../engine/index.js';
 import { electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAME, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onCopy, onHeartbeat, onState } from './backup.js';
 import { primaryBackupBugs } from './bugs.js';
@@ -9,6 +9,7 @@ import { onAcknowledge, onHeartbeatTimer, sendCopies, serve } from './copying.js
 import { onClaim, onElectionTimer, onGrant, onRefuse, onStart } from './failover.js';
 import { onRecord, onRecorded } from './in-sync.js';
 import { primaryBackupInvariants } from './invariants.js';
+import { promisesLinearizability } from './promises.js';
 import type { PrimaryBackup } from './shape.js';
 
 export { promisesLinearizability } from './promises.js';
@@ -111,6 +112,8 @@ export const primaryBackup = defineProtocol<PrimaryBackup>({
     heartbeat: onHeartbeatTimer,
     copy: (node, _, seq) => sendCopies(node, Number(seq)),
   },
+  guarantee: (options, nodes) =>
+    promisesLinearizability(options, nodes) ? linearizableKeyValue(options.sessionsMax) : null,
   requests: keyValueRequests,
   onRequest: {
     read: (node, { ref, args }) => onRead(node, ref, args.key),

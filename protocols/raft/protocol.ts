@@ -1,6 +1,6 @@
 import { defineProtocol } from '../../engine/index.js';
 import { electionTimeoutConflict, EXPIRED_TIMEOUTS, validElectionTimeouts } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onAppendEntries } from './append-entries.js';
 import { raftBugs } from './bugs.js';
@@ -109,6 +109,8 @@ export const raft = defineProtocol<Raft>({
     heartbeat: onHeartbeatTimer,
     batch: onBatchTimer,
   },
+  // Lease reads are linearizable only while the clocks behave.
+  guarantee: ({ readMode, sessionsMax }) => (readMode === 'readIndex' ? linearizableKeyValue(sessionsMax) : null),
   requests: {
     ...keyValueRequests,
     addServer: { server: 'string' },

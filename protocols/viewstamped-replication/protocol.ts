@@ -5,7 +5,7 @@ import {
   EXPIRED_TIMEOUTS,
   validElectionTimeouts,
 } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, orNull, POSITIVE, SOME_NODE_NAMES } from '../parts/option-rules.js';
 import { viewstampedReplicationBugs } from './bugs.js';
 import { onCommand } from './client.js';
@@ -151,6 +151,9 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     EpochStarted: whileRunning(onEpochStarted),
   },
   onTimer: { election: onElectionTimer, heartbeat: onHeartbeatTimer, lease: onLeaseTimer },
+  // Fast reads are linearizable only while the clocks behave.
+  guarantee: ({ crashVectors, truncatesEarly, fastReads, sessionsMax }) =>
+    crashVectors && !truncatesEarly && !fastReads ? linearizableKeyValue(sessionsMax) : null,
   requests: { ...keyValueRequests, reconfigure: { configuration: 'array' } },
   onRequest: {
     read: (replica, { ref, args, session }) => onCommand(replica, ref, { op: 'read', key: args.key }, session),

@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../engine/index.js';
-import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
+import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onAck, onCommit, onCommitLeader, onPropose, sendAck } from './broadcast.js';
 import { zabBugs } from './bugs.js';
@@ -123,6 +123,7 @@ export const zab = defineProtocol<Zab>({
     failed: (node, _, error) => node.halt(`the disk refuses: ${error}`),
   },
   onConnection: { reset: onReset, open: onOpen },
+  guarantee: ({ reads, sessionsMax }) => (reads === 'broadcast' ? linearizableKeyValue(sessionsMax) : null),
   requests: keyValueRequests,
   onRequest: {
     read: (node, { ref, args, session }) => onRead(node, ref, args.key, session),

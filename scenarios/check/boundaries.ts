@@ -1,15 +1,20 @@
 import { HistoryError, type Judgement } from '../../checkers/index.js';
 import { nothingCompared } from '../../checkers/verdict/undecided.js';
-import { UsageError, type History, type RunResult, type Violation } from '../../engine/index.js';
+import { UsageError, type History, type PartResult, type RunResult, type Violation } from '../../engine/index.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
-import { judgeHistory, timeOfBreach } from './history-check.js';
-import { seesAllCalls } from './part-graph.js';
+import { guaranteeOf, judgeGuarantee } from './guarantees.js';
+import { judgeHistory, levelOf, timeOfBreach } from './history-check.js';
+import { seesAllCalls, type SystemPart } from './part-graph.js';
 
-/** The result of a part's `check` on the calls to one of its copies. */
+/** The result of checking the calls to one copy of a part. */
 export interface BoundaryJudgement {
   readonly part: string;
   readonly copy: string;
+  /** The name of the level or the workload that was checked. */
+  readonly level: string;
+  /** True for the part's `check` in the scenario, and false for the guarantee of its protocol. */
+  readonly isRequested: boolean;
   /** The history that was checked. The evidence in `judgement` refers to its indices. */
   readonly history: History;
   /** Null if the copy received no call that the check applies to. */
@@ -19,38 +24,51 @@ export interface BoundaryJudgement {
 const INCOMPLETE = 'its history is incomplete, because the parts behind it are also called around it';
 
 /**
- * Applies the `check` of each part to the calls that its copies received. A history that may lack some writes proves
- * nothing by failing, so the result is then undecided.
+ * Checks the calls that each copy of each part received: against the part's `check`, or else against the guarantee of
+ * its protocol. A history that may lack some writes proves nothing by failing, so the result is then undecided.
  *
- * @throws UsageError if a part's history does not fit its check
+ * @throws UsageError if a part's history does not fit its `check`
  */
 export function judgeBoundaries(scenario: Scenario, result: RunResult, evidence: boolean): BoundaryJudgement[] {
-  if (scenario.history === 'measured') return [];
-  return (result.parts ?? []).flatMap(({ name: part, histories }, i) => {
-    const { parts } = scenario.protocol.system!;
-    const { check } = scenario.parts![part]!;
-    if (check === undefined) return [];
-    return [...histories()].map(([copy, history]) => {
-      try {
-        const judgement = judgeHistory(check, history, result, evidence);
-        const isUnfounded = judgement?.verdict === 'violation' && !seesAllCalls(parts[i]!, parts);
-        return {
-          part,
-          copy,
-          history,
-          judgement: isUnfounded ? { ...nothingCompared(judgement, INCOMPLETE), breaches: [] } : judgement,
-        };
-      } catch (error) {
-        if (!(error instanceof HistoryError)) throw error;
-        const [{ message, expected }] = error.problems as [HistoryError['problems'][0]];
-        throw new UsageError(
-          'unfit-check',
-          `parts.${part}.check does not apply to the calls to ${copy}: ${message} (expected: ${expected})`,
-          'list the requests that the check should ignore in its leaveOut',
-        );
-      }
+  if (scenario.history === 'measured' || result.parts === undefined) return [];
+  const { parts, entry } = scenario.protocol.system!;
+  const judged = (part: SystemPart, calls: PartResult): BoundaryJudgement[] => {
+    const { check } = scenario.parts![part.name]!;
+    if (check !== undefined)
+      return [...calls.histories()].map(([copy, history]) => {
+        const judgement = withLocation(part.name, copy, () => judgeHistory(check, history, result, evidence));
+        return { part: part.name, copy, level: levelOf(check), isRequested: true, history, judgement };
+      });
+    // The scenario's own check takes the place of the guarantee of the part that clients call.
+    const isCovered = scenario.check !== undefined && part.name === (scenario.clients?.to ?? entry);
+    const guarantee = isCovered ? null : guaranteeOf(part, scenario, result);
+    if (guarantee === null) return [];
+    return [...calls.guaranteedHistories(guarantee.sessionsMax ?? 0)].map(([copy, history]) => {
+      const judgement = judgeGuarantee(guarantee, history, evidence);
+      return { part: part.name, copy, level: guarantee.consistency, isRequested: false, history, judgement };
     });
-  });
+  };
+  return parts.flatMap((part, i) =>
+    judged(part, result.parts![i]!).map((one) =>
+      one.judgement?.verdict === 'violation' && !seesAllCalls(part, parts)
+        ? { ...one, judgement: { ...nothingCompared(one.judgement, INCOMPLETE), breaches: [] } }
+        : one,
+    ),
+  );
+}
+
+function withLocation(part: string, copy: string, judge: () => Judgement | null): Judgement | null {
+  try {
+    return judge();
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    const [{ message, expected }] = error.problems as [HistoryError['problems'][0]];
+    throw new UsageError(
+      'unfit-check',
+      `parts.${part}.check does not apply to the calls to ${copy}: ${message} (expected: ${expected})`,
+      'list the requests that the check should ignore in its leaveOut',
+    );
+  }
 }
 
 /**

@@ -88,31 +88,24 @@ type Checks = Pick<Scenario['input'] | Scenario, 'check' | 'parts' | 'properties
 
 /** Returns the names of the checks that a scenario requests, in addition to its protocol's invariants. */
 export function namesOfChecks(checks: Checks): string[] {
-  const { check, properties = [], availability, progress } = checks;
+  const { check, parts = {}, properties = [], availability, progress } = checks;
   return [
     ...(check === undefined ? [] : [levelOf(check)]),
-    ...partChecks(checks).map(({ name }) => name),
+    ...Object.entries(parts).flatMap(([name, part]) => (part.check ? [qualified(name, levelOf(part.check))] : [])),
     ...properties.map(({ name, property }) => name ?? property),
     ...(availability === undefined ? [] : ['availability']),
     ...(progress === undefined ? [] : ['progress']),
   ];
 }
 
-/** Returns the checks of a system's parts, with names such as `db/linearizable`. */
-function partChecks({ parts = {} }: Checks): { name: string; part: string; isRequired: boolean }[] {
-  return Object.entries(parts).flatMap(([part, { check }]) =>
-    check === undefined
-      ? []
-      : [{ name: qualified(part, levelOf(check)), part, isRequired: check.requireInput !== false }],
-  );
-}
-
 /** A part counts as checked if one of its copies was, since a short run may send nothing to some shards. */
 function boundaryCoverage(scenario: Scenario, boundaries: readonly BoundaryJudgement[]): CheckCoverage[] {
-  return partChecks(scenario).map(({ name, part, isRequired }) => {
+  return [...new Set(boundaries.map(({ part }) => part))].map((part) => {
     const own = boundaries.filter((one) => one.part === part);
     const reasons = own.map(({ judgement, history }) => whyHistoryUnchecked(judgement, history));
-    return { check: name, reason: reasons.includes(null) ? null : reasons[0]!, isRequired };
+    const { level, isRequested } = own[0]!;
+    const isRequired = isRequested && scenario.parts![part]!.check!.requireInput !== false;
+    return { check: qualified(part, level), reason: reasons.includes(null) ? null : reasons[0]!, isRequired };
   });
 }
 

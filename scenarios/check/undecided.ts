@@ -26,7 +26,7 @@ export function whyUnfinished(results: CheckResults, isComplete: boolean): strin
   const { result, judgement, boundaries, properties } = results;
   if (!isComplete) return result.endingMessage;
   if (hasGivenUp(judgement)) return judgement!.open;
-  const boundary = boundaries.find((one) => hasGivenUp(one.judgement));
+  const boundary = boundaries.find((one) => one.isRequested && hasGivenUp(one.judgement));
   if (boundary !== undefined) return `at the boundary of ${boundary.copy}: ${boundary.judgement!.open}`;
   const stopped = properties.find(({ exhausted }) => exhausted !== undefined);
   return stopped === undefined ? null : `${stopped.property} could not be checked: ${stopped.says ?? ''}`;

@@ -83,7 +83,7 @@ export const paxos = defineProtocol<Paxos>({
   exploration: {
     sets: ['volatile.votes'],
     ignored: ['volatile.attempts', 'memory.Agreement.chosen.how'],
-    bounds: { messages: 10 },
+    bounds: { nodes: 3, messages: 10 },
   },
   invariants: paxosInvariants,
   bugs: paxosBugs,

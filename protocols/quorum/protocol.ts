@@ -174,7 +174,10 @@ export const quorum = defineProtocol<Quorum>({
     'siblings',
   ],
   role: ({ id, durable }) => ({ name: durable.membership?.members.includes(id) === false ? 'outside' : 'replica' }),
-  exploration: { unchecked: { deadlock: 'a write that times out at its coordinator gets no reply' } },
+  exploration: {
+    bounds: { nodes: 3 },
+    unchecked: { deadlock: 'a write that times out at its coordinator gets no reply' },
+  },
   invariants: quorumInvariants,
   bugs: quorumBugs,
 });

@@ -151,6 +151,7 @@ export const twoPhaseCommit = defineProtocol<TwoPhaseCommit>({
     return { name: records.some(({ state }) => state === 'yes') ? 'uncertain' : 'participant' };
   },
   exploration: {
+    bounds: { nodes: 3 },
     sets: ['volatile.awaited.*', 'volatile.unflushed.*'],
     saturating: { 'volatile.asked.*': 2 },
     ...COMMITMENT_EXPLORATION,

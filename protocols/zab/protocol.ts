@@ -164,6 +164,7 @@ export const zab = defineProtocol<Zab>({
     return { name: phase === 'broadcast' ? 'leader' : 'prospective', term: epoch };
   },
   exploration: {
+    bounds: { nodes: 3 },
     sets: ['volatile.recvset', 'volatile.outofelection', 'volatile.proposals.*.ackers'],
     ignored: ['volatile.notificationMs'],
   },

@@ -14,7 +14,8 @@ import { freshState, initialRow, withSilentStarts } from './initial-state.js';
 import { Model } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
-import { setUp } from './setup.js';
+import { Reached } from './reached.js';
+import { setUp, type ScenarioSize } from './setup.js';
 import { silentStep, type Step } from './step.js';
 
 export type { ModelViolation };
@@ -33,6 +34,7 @@ export interface ModelOptions {
 export interface ProtocolModel extends TransitionSystem<Step, ModelViolation> {
   /** The bounds in force. */
   readonly limits: Bounds;
+  readonly size: ScenarioSize;
   readonly transport: 'datagram' | 'connection';
   /** The scenario's configuration with the model's nodes, options and bug. */
   readonly config: SimulationConfig;
@@ -64,6 +66,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
   );
   const goals = (setup.declared.eventually ?? []).map((goal) => goalChecker(model, goal));
   const { nodes, options, nodeOptions } = setup.config;
+  const reached = new Reached(model, initial);
   let endViolation: ModelViolation | null = null;
   return {
     identity: encode([
@@ -84,14 +87,18 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     goals: (setup.declared.eventually ?? []).map(({ name }) => name),
     permutationCount: renamings.length,
     limits: limitsOf(model),
+    size: setup.size,
     transport: setup.usesConnections ? 'connection' : 'datagram',
     config: setup.config,
     useSymmetry: (isUsed) => void (model.invariants.renamings = isUsed ? renamings.slice(1) : []),
     initial: () => initial,
     moves: (part) => parts.moves(part),
     receiverOf: (part) => parts.receiverOf(part),
-    deliveries: (part, receiver) => parts.deliveries(part, receiver),
-    taken: ({ step }) => step.marks.forEach((mark) => model.nodes.marks.add(mark)),
+    deliveries: (part, receiver) => reached.offered(parts.deliveries(part, receiver), receiver),
+    taken(move) {
+      move.step.marks.forEach((mark) => model.nodes.marks.add(mark));
+      reached.taken(move);
+    },
     apply(operation, part, read) {
       const result = operations.all[operation]!(part, read);
       return typeof result === 'number' ? result : VIOLATED;
@@ -103,13 +110,13 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
       endViolation = violation ?? endViolation;
       return violation === null;
     },
-    unmetGoals: (slots) => goals.reduce((mask, holds, i) => (holds(slots) ? mask : mask | (1 << i)), 0),
+    unmetGoals: (slots) => reached.unmet(goals.reduce((mask, holds, i) => (holds(slots) ? mask : mask | (1 << i)), 0)),
     hash: (part) => parts.hash(part),
     rename: (part, permutation) => parts.rename(part, renamings[permutation]!),
     exportPart: (part) => parts.export(part),
     importPart: (contents) => parts.import(contents),
     endViolation: () => endViolation,
-    coverage: () => coverageOf(model, scenario),
+    coverage: () => coverageOf(model, scenario, reached),
     growingFields: () => growingFields(model),
   };
 }

@@ -4,6 +4,7 @@ import { formatDuration, type NotChecked } from '../../../engine/index.js';
 import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
 import type { Model } from './model.js';
+import type { Reached, Unreached } from './reached.js';
 
 /** The properties that a search has checked so far, and its assumptions. */
 export interface ModelCoverage {
@@ -18,6 +19,15 @@ export interface ModelCoverage {
   readonly assumptions: readonly string[];
   /** The marks that handlers recorded in steps within the bounds. */
   readonly marks: readonly string[];
+  readonly unreached: Unreached;
+  /** True if a request completed successfully in a step within the bounds. */
+  readonly hasCompletedRequest: boolean;
+  /** The random choices of which only some values were tried. */
+  readonly sampled: readonly string[];
+  /** Short phrases on what was sampled or held fixed. They appear next to the verdict. */
+  readonly caveats: readonly string[];
+  /** The reasons why the model cannot represent the protocol. Any of them makes a clean result undecided. */
+  readonly obstacles: readonly string[];
 }
 
 /** Returns the reason why a client that waits forever is not reported, or null. */
@@ -27,7 +37,7 @@ export function whyNoDeadlockCheck({ setup, workload }: Model): string | null {
   return setup.declared.unchecked?.[DEADLOCK] ?? null;
 }
 
-export function coverageOf(model: Model, scenario: Scenario): ModelCoverage {
+export function coverageOf(model: Model, scenario: Scenario, reached: Reached): ModelCoverage {
   const invariants = model.invariants.coverage();
   const { check } = model.history;
   const others: [name: string, skipped: string | null][] = [[DEADLOCK, whyNoDeadlockCheck(model)]];
@@ -44,17 +54,24 @@ export function coverageOf(model: Model, scenario: Scenario): ModelCoverage {
     ],
     assumptions: [...timeAssumptions(model), ...environmentAssumptions(model), ...declaredAssumptions(model)],
     marks: [...model.nodes.marks].sort(compareText),
+    unreached: reached.unreached(),
+    hasCompletedRequest: reached.hasCompletedRequest,
+    sampled: [...model.nodes.runner.choiceTree.sampled.keys()],
+    caveats: [],
+    obstacles: [],
   };
 }
 
-/** Combines the coverage of the threads of one search, each of which has seen only some of the states. */
+/** Combines the coverage of the parts of one search: its threads, and the part before a checkpoint. */
 export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
-  const union = (field: 'checked' | 'assumptions' | 'marks'): string[] => [
+  const union = (field: 'checked' | 'assumptions' | 'marks' | 'sampled' | 'caveats' | 'obstacles'): string[] => [
     ...new Set(all.flatMap((one) => one[field])),
   ];
   const [checked, first] = [union('checked'), all[0]!];
   const isUnchecked = ({ check }: NotChecked): boolean =>
     all.every(({ notChecked }) => notChecked.some((other) => other.check === check));
+  const missedByAll = (kind: keyof Unreached): string[] =>
+    first.unreached[kind].filter((name) => all.every(({ unreached }) => unreached[kind].includes(name)));
   return {
     checked,
     vacuous: first.vacuous.filter((name) => !checked.includes(name)),
@@ -62,6 +79,16 @@ export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
     notChecked: first.notChecked.filter(isUnchecked),
     assumptions: union('assumptions'),
     marks: union('marks').sort(compareText),
+    unreached: {
+      handlers: missedByAll('handlers'),
+      messages: missedByAll('messages'),
+      timers: missedByAll('timers'),
+      goals: missedByAll('goals'),
+    },
+    hasCompletedRequest: all.some((one) => one.hasCompletedRequest),
+    sampled: union('sampled'),
+    caveats: union('caveats'),
+    obstacles: union('obstacles'),
   };
 }
 

@@ -99,6 +99,10 @@ export class PartTable<T> {
     return id;
   }
 
+  has(id: Part): boolean {
+    return this.parts.entries[id]!.table === this;
+  }
+
   get(id: Part): T {
     this.latest = id;
     return this.parts.entries[id]!.value as T;

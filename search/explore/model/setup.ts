@@ -22,6 +22,7 @@ export interface Setup {
   /** The run that the model stands for, with the model's nodes and options. */
   readonly config: SimulationConfig;
   readonly bounds: Bounds;
+  readonly size: ScenarioSize;
   /** The names, options and members of the nodes. Their states are not kept here. */
   readonly nodes: NodeTable;
   readonly rules: FieldRules;
@@ -34,6 +35,13 @@ export interface Setup {
   readonly origin: ClockOrigin | null;
 }
 
+/** The size of the scenario, from which the model's may differ. */
+export interface ScenarioSize {
+  readonly nodes: number;
+  /** True unless a bound, a declaration, the nodes' names or a paused run determines the number of nodes. */
+  readonly isAdjustable: boolean;
+}
+
 /** The true time and each node's clock readings in the initial state. */
 export interface ClockOrigin {
   readonly now: Micros;
@@ -41,8 +49,10 @@ export interface ClockOrigin {
 }
 
 const FAULT_KINDS: readonly FaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
-const DEFAULT_BOUNDS = { nodes: 3, clients: 2, requests: 2, attempts: 1, faults: 1, ticks: 4, choices: 8 };
+const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 8 };
 const LOWEST: Readonly<Record<string, number>> = { nodes: 1, attempts: 1, choices: 2 };
+/** The slots of a model grow with the square of its nodes, so a larger one takes too long even to build. */
+const HIGHEST = { nodes: 100, clients: 100, attempts: 1_000, choices: 100_000 };
 const MAY_BE_UNLIMITED = ['faults', 'timeouts', 'messages', 'ticks'];
 
 /**
@@ -64,12 +74,15 @@ export function setUp(
   const { clock } = declared;
   if (clock !== undefined && !(ms(clock.tickMs) >= 1))
     throw new UsageError('bad-exploration', `exploration.clock.tickMs: expected at least 0.001, got ${clock.tickMs}`);
+  const ownCount = typeof own.nodes === 'number' ? own.nodes : own.nodes.length;
   const wanted: Bounds = {
     ...DEFAULT_BOUNDS,
+    attempts: own.clients?.retry === true ? 2 : 1,
     messages: usesConnections ? 3 : 8,
     timeouts: clock === undefined ? 2 : Infinity,
     faultKinds: toleratedFaults(scenario, usesConnections),
     ...declared.bounds,
+    nodes: Math.min(ownCount, declared.bounds?.nodes ?? HIGHEST.nodes),
     ...Object.fromEntries(Object.entries<unknown>(given).filter(([, value]) => value !== undefined)),
   };
   checkBounds(wanted, usesConnections);
@@ -91,6 +104,7 @@ export function setUp(
     declared,
     config,
     bounds: { ...wanted, nodes: nodes.count, ticks: tickUs === null ? 0 : wanted.ticks },
+    size: { nodes: ownCount, isAdjustable: !keepsNodes && (given.nodes ?? declared.bounds?.nodes) === undefined },
     nodes,
     rules: FieldRules.of(declared),
     usesConnections,
@@ -130,6 +144,9 @@ function checkBounds({ faultKinds, ...counts }: Bounds, usesConnections: boolean
       continue;
     throw new UsageError('bad-bound', `bound ${name}: expected an integer of at least ${lowest}, got ${value}`);
   }
+  for (const name of Object.keys(HIGHEST) as (keyof typeof HIGHEST)[])
+    if (counts[name] > HIGHEST[name])
+      throw new UsageError('bad-bound', `bound ${name}: expected at most ${HIGHEST[name]}, got ${counts[name]}`);
   const possible = FAULT_KINDS.filter((kind) => kind === 'crash' || (kind === 'reset') === usesConnections);
   for (const kind of faultKinds) {
     if (possible.includes(kind)) continue;

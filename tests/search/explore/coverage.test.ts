@@ -4,7 +4,11 @@ import { mergedCoverage, type ModelCoverage } from '../../../search/explore/mode
 const unchecked = (names: string[]) => names.map((check) => ({ check, reason: 'nothing to check' }));
 
 function seen(checked: string[], vacuous: string[], marks: string[]): ModelCoverage {
-  return { checked, vacuous, goals: ['goal'], notChecked: unchecked(vacuous), assumptions: [], marks };
+  const unreached = { handlers: vacuous, messages: vacuous, timers: vacuous, goals: vacuous };
+  return {
+    ...{ checked, vacuous, goals: ['goal'], notChecked: unchecked(vacuous), assumptions: [], marks, unreached },
+    ...{ hasCompletedRequest: marks.includes('x'), sampled: checked, caveats: checked, obstacles: checked },
+  };
 }
 
 it('a property counts as checked if any thread has checked it', () => {

@@ -11,15 +11,35 @@ export function startPeriod(node: Member): void {
   volatile.open = null;
   volatile.sequence += 1;
   node.setTimer('period', ms(options.periodMs));
+  const target = nextTarget(node);
+  pingDeadMember(node);
+  if (target === null) return;
+  volatile.open = { target, incarnation: beliefAbout(node, target).incarnation };
+  ping(node, { prober: node.id, target, sequence: volatile.sequence });
+  node.setTimer('pingTimeout', ms(options.pingTimeoutMs));
+}
+
+/** Returns the next member that is not dead, if there is one, and queues the dead members that come before it. */
+function nextTarget(node: Member): NodeId | null {
   const members = knownMembers(node);
-  for (let tries = 1; tries < members.length && volatile.open === null; tries++) {
-    const target = options.probing === 'random' ? randomPeer(node, members, 'target') : nextInPass(node, members);
-    const { status, incarnation } = beliefAbout(node, target);
-    // Deviation: a dead member is pinged in its turn too, or the two sides of a healed partition would never merge.
-    ping(node, { prober: node.id, target, sequence: volatile.sequence });
-    if (status !== 'dead') volatile.open = { target, incarnation };
+  for (let tries = 1; tries < members.length; tries++) {
+    const member = node.options.probing === 'random' ? randomPeer(node, members, 'target') : nextInPass(node, members);
+    if (beliefAbout(node, member).status !== 'dead') return member;
+    node.volatile.deadToPing.add(member);
   }
-  if (volatile.open !== null) node.setTimer('pingTimeout', ms(options.pingTimeoutMs));
+  return null;
+}
+
+/**
+ * Deviation: dead members are pinged too, or the two sides of a healed partition would never merge. Only one is pinged
+ * per period, so that a node's load stays constant (section 3.1) even if it is the only survivor of a large group.
+ */
+function pingDeadMember(node: Member): void {
+  const { deadToPing, sequence } = node.volatile;
+  const [target] = deadToPing;
+  if (target === undefined) return;
+  deadToPing.delete(target);
+  ping(node, { prober: node.id, target, sequence });
 }
 
 /**

@@ -47,6 +47,7 @@ export const swim = defineProtocol<Swim>({
     rumours: new Map(),
     needsView: false,
     pass: { size: 0, stride: 0, index: 0, left: 0 },
+    deadToPing: new Set(),
     sequence: 0,
     open: null,
   }),

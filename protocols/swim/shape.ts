@@ -36,6 +36,8 @@ export interface Swim {
     needsView: boolean;
     /** The current pass of round-robin probing, which visits `left` more of the first `size` members. */
     pass: { size: number; stride: number; index: number; left: number };
+    /** The dead members whose turn has come and that have not been pinged yet, oldest first. */
+    deadToPing: Set<NodeId>;
     sequence: number;
     /** The unanswered probe of this period, with the incarnation that its target had at the start. */
     open: { target: NodeId; incarnation: number } | null;

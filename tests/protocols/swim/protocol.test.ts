@@ -101,6 +101,32 @@ it('section 4.3: each pass probes every other member once', () => {
   expect(targets.slice(0, 5)).not.toEqual(targets.slice(5));
 });
 
+it.each([
+  ['round-robin', 4],
+  ['round-robin', 5],
+  ['random', 5],
+] as const)('with %s probing and %i of 5 members dead, a period pings only one of the dead', (probing, deaths) => {
+  const node = new ScriptedNode(swim, {
+    members: MEMBERS,
+    options: { probing },
+    draws: { target: [0, 0.3, 0.5, 0.7, 0.9] },
+  }).start();
+  const dead = MEMBERS.slice(1, 1 + deaths);
+  tell(node, ...dead.map((member) => update(member, 'dead', 0)));
+  const periods = Array.from({ length: 10 }, () => node.fire('period').takeSent());
+  const pinged = periods.map((sent) => sent.map(({ to }) => to).filter((to) => dead.includes(to)));
+  expect(Math.max(...pinged.map(({ length }) => length))).toBe(1);
+  expect(new Set(pinged.flat())).toEqual(new Set(dead));
+  if (deaths === 4) expect(periods.filter((sent) => sent.some(({ to }) => to === 'n6')).length).toBeGreaterThan(7);
+});
+
+it('the only survivor of 20 members sends one ping per period', () => {
+  const faults = [{ do: 'crash', whom: { not: 'n1' }, at: 1 }] as const;
+  const sent = (until: number) =>
+    new Simulation({ protocol: swim, nodes: 20, seed: '1', faults, until }).run().statistics.sent;
+  expect(sent(seconds(20)) - sent(seconds(10))).toBe(50);
+});
+
 it('a restarted node learns of old deaths from its first Ack', () => {
   const simulation = new Simulation({
     protocol: swim,

@@ -18,8 +18,9 @@ export const httpFigure: FigureOf<Http> = ({ volatile }) => {
   };
 };
 
-function cellsOf({ requests, packets }: DeepReadonly<Connection>): (FigureCell | null)[] {
+function cellsOf({ requests, abandoned, packets }: DeepReadonly<Connection>): (FigureCell | null)[] {
   const cells: (FigureCell | null)[] = [...requests].map(([stream, { name }]) => ({ text: name, group: stream }));
+  for (const stream of abandoned) cells.push({ text: 'timed out', group: stream });
   for (let number = packets.next, left = packets.early.size; left > 0; number++) {
     const frame = packets.early.get(number);
     cells.push(frame === undefined ? null : { text: `#${number}`, group: frame.stream, isFinal: true });

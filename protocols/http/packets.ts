@@ -11,7 +11,7 @@ export function openConnection(node: Endpoint, peer: NodeId, peerId: number | nu
   const id = ++node.durable.connectionsOpened;
   node.volatile.connections.set(id, {
     ...{ id, peer, peerId, round: 0, packetsSent: 0, streamsOpened: 0, lastActiveAt: node.monotonic() },
-    ...{ packets: emptyBuffer(), streams: new Map(), requests: new Map() },
+    ...{ packets: emptyBuffer(), streams: new Map(), requests: new Map(), abandoned: new Set(), serving: 0 },
   });
   node.setTimer('idle', idleLimit(node), id, `${id}`);
   return node.volatile.connections.get(id)!;

@@ -9,6 +9,16 @@ export function enqueue(node: Endpoint, request: AnyRequest): void {
   node.volatile.waiting.push(request);
   node.setTimer('timeout', ms(node.options.timeoutMs), request.ref, request.ref);
   dispatch(node);
+  if (node.volatile.waiting.length > 0) pingIfAbandoned(node);
+}
+
+/**
+ * A server that has restarted never answers the abandoned streams, and a device without a free stream sends no packet
+ * that could reveal the restart. So a request that has to wait tests the connection (RFC 9113, section 6.7).
+ */
+function pingIfAbandoned(node: Endpoint): void {
+  for (const { id, peer, peerId, abandoned } of node.volatile.connections.values())
+    if (abandoned.size > 0) node.send(peer, { type: 'Ping', to: peerId!, from: id });
 }
 
 /**
@@ -19,12 +29,12 @@ export function enqueue(node: Endpoint, request: AnyRequest): void {
 function dispatch(node: Endpoint): void {
   const { waiting, connections } = node.volatile;
   const isMultiplexed = node.options.version !== 'http1';
-  const requestsMax = isMultiplexed ? node.options.streamsMax : 1;
+  const streamsMax = isMultiplexed ? node.options.streamsMax : 1;
   const connectionsMax = isMultiplexed ? 1 : node.options.connectionsMax;
   let opening = 0;
   for (const connection of connections.values()) {
     if (connection.peerId === null) opening++;
-    while (connection.peerId !== null && waiting.length > 0 && connection.requests.size < requestsMax) {
+    while (connection.peerId !== null && waiting.length > 0 && openStreams(connection) < streamsMax) {
       const request = waiting.shift()!;
       const stream = isMultiplexed ? ++connection.streamsOpened : 0;
       connection.requests.set(stream, request);
@@ -33,6 +43,10 @@ function dispatch(node: Endpoint): void {
   }
   for (; opening < waiting.length && connections.size < connectionsMax; opening++)
     sendHello(node, openConnection(node, serverOf(node), null), 0);
+}
+
+function openStreams({ requests, abandoned }: Connection): number {
+  return requests.size + abandoned.size;
 }
 
 export function sendHello(node: Endpoint, { id, peer, round }: Connection, retransmits: number): void {
@@ -62,15 +76,18 @@ export function onWelcome(node: Endpoint, { to, from, round }: MessageOfType<Htt
 
 export function onResponse(node: Endpoint, connection: Connection, stream: number, outcome: Outcome): void {
   const request = connection.requests.get(stream);
-  if (request === undefined) return;
   connection.requests.delete(stream);
-  complete(node, request.ref, outcome);
+  connection.abandoned.delete(stream);
+  if (request !== undefined) complete(node, request.ref, outcome);
   dispatch(node);
 }
 
 /**
  * HTTP/1.1 matches responses to requests only by their order (RFC 9112, section 9.2), so a timeout must close the
- * connection. Otherwise the late response would answer the next request. The later versions abandon only the stream.
+ * connection. Otherwise the late response would answer the next request.
+ *
+ * The later versions abandon only the stream. The server still has that stream, so it counts towards `streamsMax` until
+ * its response arrives (RFC 9113, section 5.1.2; RFC 9000, section 4.6).
  */
 export function onTimeout(node: Endpoint, ref: string): void {
   const { waiting, connections } = node.volatile;
@@ -84,8 +101,10 @@ export function onTimeout(node: Endpoint, ref: string): void {
     const stream = [...connection.requests].find(([, request]) => request.ref === ref)?.[0];
     if (stream === undefined) continue;
     connection.requests.delete(stream);
-    if (node.options.version !== 'http1' || node.bug('reuses-after-timeout')) return dispatch(node);
-    return close(node, connection, 'a request timed out');
+    if (node.options.version !== 'http1') connection.abandoned.add(stream);
+    else if (node.bug('reuses-after-timeout')) dispatch(node);
+    else close(node, connection, 'a request timed out');
+    return;
   }
 }
 

@@ -1,9 +1,10 @@
 import { defineProtocol, ms, type MessageOfType, type NodeId, type RequestRef } from '../../engine/index.js';
 import { anyDevice, isServer, lacksDevices } from '../parts/devices.js';
 import { COUNT_FROM_0, COUNT_FROM_1 } from '../parts/option-rules.js';
+import { invariants } from './invariants.js';
 import { connectionAt, idleLimit, onAck, receive, sendMessage, transmit } from './packets.js';
 import { close, enqueue, onHello, onResponse, onTimeout, onWelcome, sendHello } from './pool.js';
-import type { Connection, Endpoint, Http } from './shape.js';
+import type { Address, Connection, Endpoint, Http } from './shape.js';
 
 export type { Http } from './shape.js';
 
@@ -46,7 +47,9 @@ export const http = defineProtocol<Http>({
   onResult: {
     backend(node, result, { connection: id, stream }) {
       const connection = node.volatile.connections.get(id);
-      if (connection !== undefined) sendMessage(node, connection, stream, result, node.options.responsePackets);
+      if (connection === undefined) return;
+      connection.serving -= 1;
+      sendMessage(node, connection, stream, result, node.options.responsePackets);
     },
   },
   onMessage: {
@@ -54,6 +57,7 @@ export const http = defineProtocol<Http>({
     Welcome: onWelcome,
     Packet: onPacket,
     Ack: onAck,
+    Ping: (node, ping, peer) => void connectionOrReset(node, ping, peer),
     Reset(node, reset) {
       const connection = connectionAt(node, reset);
       if (connection !== undefined) close(node, connection, 'the peer reset it');
@@ -78,6 +82,7 @@ export const http = defineProtocol<Http>({
   },
   queueLength: ({ volatile }) => volatile.waiting.length,
   marks: ['closed', 'connected', 'head-of-line-blocked', 'retransmitted'],
+  invariants,
   bugs: {
     'reuses-after-timeout': {
       summary:
@@ -95,15 +100,22 @@ export const http = defineProtocol<Http>({
   },
 });
 
+function connectionOrReset(node: Endpoint, address: Address, peer: NodeId): Connection | undefined {
+  const connection = connectionAt(node, address);
+  if (connection === undefined) node.send(peer, { type: 'Reset', to: address.from, from: address.to });
+  return connection;
+}
+
 function onPacket(node: Endpoint, packet: MessageOfType<Http, 'Packet'>, peer: NodeId): void {
-  const connection = connectionAt(node, packet);
-  if (connection === undefined) return node.send(peer, { type: 'Reset', to: packet.from, from: packet.to });
+  const connection = connectionOrReset(node, packet, peer);
+  if (connection === undefined) return;
   for (const { stream, content } of receive(node, connection, packet)) {
     if (content === null) continue;
     // If a packet releases the message of another stream, that message was complete and waited only for this packet.
     if (stream !== packet.frame.stream) node.mark('head-of-line-blocked', { stream, behind: packet.frame.stream });
     if ('outcome' in content) onResponse(node, connection, stream, content);
     else {
+      connection.serving += 1;
       const options = { session: content.session, timeout: ms(node.options.timeoutMs) };
       node.call('backend', content.name, content.args, { connection: connection.id, stream }, options);
     }

@@ -41,6 +41,10 @@ export interface Connection {
   readonly streams: Map<number, ReorderBuffer>;
   /** At a device, the requests that await a response, by stream. */
   readonly requests: Map<number, AnyRequest>;
+  /** At a device, the streams whose requests have timed out. Each stays open until its response arrives. */
+  readonly abandoned: Set<number>;
+  /** At the server, the number of requests that have arrived and have not been answered. */
+  serving: number;
 }
 
 /** The identifiers of a connection at the receiver and at the sender of a message. */
@@ -80,6 +84,8 @@ export interface Http {
     Welcome: { to: number; from: number | null; round: number };
     Packet: Address & { number: number; frame: Frame };
     Ack: Address & { number: number };
+    /** Asks the server for a `Reset` if it no longer has the connection. */
+    Ping: Address;
     Reset: Address;
   };
   timers: {

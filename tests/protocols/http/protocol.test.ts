@@ -72,6 +72,28 @@ describe('connections', () => {
   });
 });
 
+describe.each(['http2', 'http3'] as const)('%s: a stream that has timed out', (version) => {
+  const options = { version, streamsMax: 2, timeoutMs: 200 };
+  const server = (serviceMs: number) => ({
+    db: { protocol: 'app-server', options: { serviceMs, serviceTimes: 'constant' } },
+  });
+
+  it('counts towards the limit until its response arrives', () => {
+    const faults = [{ do: 'link', from: 'phone', to: 'www', rule: { hold: true }, at: '400ms', for: '800ms' }];
+    const script = [0, 500, 510, 750, 760, 1_500, 1_510].map((atMs, i) => work(atMs, `c${i + 1}`));
+    const outcome = run(options, { script, faults }, server(20));
+    expect([outcome.verdict, marked(outcome, 'connected').length]).toEqual(['ok', 1]);
+    expect(answers(outcome)).toEqual(['ok', 'info', 'info', 'fail', 'fail', 'ok', 'ok']);
+  });
+
+  it('does not block the device after the server has restarted', () => {
+    // The server has acknowledged both requests, so the device has nothing to retransmit.
+    const faults = [{ do: 'crash', target: 'www', at: '550ms', for: '10ms' }];
+    const script = [0, 500, 510, 1_000].map((atMs, i) => work(atMs, `c${i + 1}`));
+    expect(answers(run(options, { script, faults }, server(50)))).toEqual(['ok', 'info', 'info', 'ok']);
+  });
+});
+
 it.each(VERSIONS)('%s executes each request once, despite loss, duplication and reordering', (version) => {
   const link = { latency: { uniform: ['1ms', '40ms'] }, loss: 0.2, duplicate: 0.3 };
   const links = [
@@ -109,6 +131,20 @@ describe('http/stormy fails', () => {
     ['handshakes never finish', dropsMessages('Welcome'), 'a read succeeds'],
   ])('if %s', (_, sabotage, property) => {
     expect(assertFailsWithoutGuarantee('http/stormy', inPart('web', sabotage))).toBe(property);
+  });
+
+  it('if a device forgets the streams that have timed out', () => {
+    const forgets = overridesNode<Http>(({ volatile }) => {
+      for (const { abandoned } of volatile.connections.values()) abandoned.clear();
+      return {};
+    });
+    const hold = { do: 'link', from: 'phone', to: 'www', rule: { hold: true }, at: '1s', for: '800ms' };
+    const storm = withSettings(named('http/stormy'), {
+      'parts.web.options.retransmitsMax': '50',
+      'swarm.options': '{ "web/version": ["http2"], "web/streamsMax": [1] }',
+      faults: JSON.stringify([hold]),
+    });
+    expect(assertFailsWithoutGuarantee(storm, inPart('web', forgets))).toBe('Stream Limit');
   });
 });
 

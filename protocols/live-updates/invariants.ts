@@ -8,11 +8,11 @@ const noGaps: Invariant<LiveUpdates> = invariant({
   memory: () => new Map<NodeId, number>(),
   vacuous: (cursors) => (cursors.size > 0 ? null : 'no device received an update'),
   afterStep(cursors, node, world) {
-    const { cursor, updates, reloadedAt } = node.durable;
+    const { cursor, updates, reloadedAt } = node.durable.feed;
     const checked = cursors.get(node.id) ?? 0;
     if (isServer(node) || cursor === checked) return null;
     cursors.set(node.id, cursor);
-    const feed = world.node(serverOf(node))!.durable;
+    const { feed } = world.node(serverOf(node))!.durable;
     if (cursor > feed.cursor) return `${node.id} received update ${cursor}, but only ${feed.cursor} were published`;
     for (let i = updates.length - 1; i >= 0 && updates[i]!.sequence > checked; i--) {
       const { sequence } = updates[i]!;

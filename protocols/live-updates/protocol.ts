@@ -15,7 +15,7 @@ export const liveUpdates = defineProtocol<LiveUpdates>({
   source: 'RFC 6202 (long polling); RFC 6455 (WebSocket)',
   summary: 'Devices follow the changes to any backend by polling, long polling or WebSocket, and resume from a cursor.',
   transport: 'connection',
-  faultModel: { permanent: false },
+  faultModel: { permanent: false, disk: true },
   options: {
     transport: 'websocket',
     intervalMs: 1_000,
@@ -34,8 +34,8 @@ export const liveUpdates = defineProtocol<LiveUpdates>({
   },
   wiringConflict: lacksDevices,
   ports: { backend: { summary: 'the part whose changes are published', forwards: true } },
-  durable: () => ({ cursor: 0, updates: [], reloadedAt: 0, socket: 0 }),
-  volatile: () => ({ listeners: new Map(), sentUpTo: new Map(), requests: 0 }),
+  durable: () => ({ feed: { cursor: 0, updates: [], reloadedAt: 0 } }),
+  volatile: () => ({ listeners: new Set(), sentUpTo: new Map(), requests: 0 }),
   onStart(node) {
     if (!isServer(node)) follow(node);
   },
@@ -62,7 +62,7 @@ export const liveUpdates = defineProtocol<LiveUpdates>({
   onMessage: { Get: onGet, Updates: onUpdates, Gone: onGone },
   onTimer: {
     poll: onPollTimer,
-    hold: (node, { device, socket }) => respond(node, device, socket, node.durable.cursor),
+    hold: (node, device) => respond(node, device, node.durable.feed.cursor),
   },
   marks: ['delivered', 'published', 'reloaded'],
   invariants,

@@ -3,12 +3,13 @@ import type { Endpoint, LiveUpdates } from './shape.js';
 
 /** Appends an update to the feed, and sends it to the devices that are listening. */
 export function publish(node: Endpoint, request: string, key: string | null): void {
-  const { durable, volatile, options } = node;
-  const sequence = ++durable.cursor;
-  durable.updates.push({ sequence, request, key });
-  if (durable.updates.length > options.retainedMax) durable.updates.shift();
+  const { volatile, options } = node;
+  const { feed } = node.durable;
+  const sequence = ++feed.cursor;
+  feed.updates.push({ sequence, request, key });
+  if (feed.updates.length > options.retainedMax) feed.updates.shift();
   node.mark('published', { sequence });
-  for (const [device, socket] of [...volatile.listeners]) respond(node, device, socket, sequence - 1);
+  for (const device of [...volatile.listeners]) respond(node, device, sequence - 1);
 }
 
 /**
@@ -19,23 +20,23 @@ export function publish(node: Endpoint, request: string, key: string | null): vo
  * the update arrives. The next request says `after: 6`, so update 7 is sent again.
  */
 export function onGet(node: Endpoint, message: MessageOfType<LiveUpdates, 'Get'>, device: NodeId): void {
-  const { durable, volatile, options } = node;
-  const { socket } = message;
+  const { volatile, options } = node;
+  const { feed } = node.durable;
   let { after } = message;
   if (node.bug('trusts-sent-updates')) after = volatile.sentUpTo.get(device) ?? after;
-  if (node.bug('subscribes-without-cursor') && options.transport === 'websocket') after = durable.cursor;
-  if (options.transport !== 'polling') volatile.listeners.set(device, socket);
-  if (options.transport === 'long-polling' && after >= durable.cursor)
-    node.setTimer('hold', ms(options.holdMs), { device, socket }, device);
-  else respond(node, device, socket, after);
+  if (node.bug('subscribes-without-cursor') && options.transport === 'websocket') after = feed.cursor;
+  if (options.transport !== 'polling') volatile.listeners.add(device);
+  if (options.transport === 'long-polling' && after >= feed.cursor)
+    node.setTimer('hold', ms(options.holdMs), device, device);
+  else respond(node, device, after);
 }
 
 /** Sends a device the updates that follow the sequence number `after`. A response ends a long poll. */
-export function respond(node: Endpoint, device: NodeId, socket: number, after: number): void {
-  const { cursor, updates } = node.durable;
+export function respond(node: Endpoint, device: NodeId, after: number): void {
+  const { cursor, updates } = node.durable.feed;
   const missed = Math.max(0, cursor - after);
-  if (missed > updates.length) node.send(device, { type: 'Gone', socket, cursor });
-  else node.send(device, { type: 'Updates', socket, updates: updates.slice(updates.length - missed) });
+  if (missed > updates.length) node.send(device, { type: 'Gone', cursor });
+  else node.send(device, { type: 'Updates', updates: updates.slice(updates.length - missed) });
   node.volatile.sentUpTo.set(device, cursor);
   if (node.options.transport === 'long-polling') dropListener(node, device);
 }

@@ -11,6 +11,16 @@ export interface Update {
   readonly key: string | null;
 }
 
+/** The server's feed, or a device's copy of it. */
+export interface Feed {
+  /** The sequence number of the last update that the server has published, or that a device has seen. */
+  cursor: number;
+  /** The latest updates that the server has published, or that a device has received since its last reload. */
+  updates: Update[];
+  /** At a device, the cursor to which it skipped when it last reloaded, or 0. */
+  reloadedAt: number;
+}
+
 /** The shape of a server that publishes updates, and of the devices that follow them. */
 export interface LiveUpdates {
   options: {
@@ -26,19 +36,14 @@ export interface LiveUpdates {
     /** The timeout of a call to the backend. */
     timeoutMs: number;
   };
-  durable: {
-    /** The sequence number of the last update that the server has published, or that a device has seen. */
-    cursor: number;
-    /** The latest updates that the server has published, or that a device has received since its last reload. */
-    updates: Update[];
-    /** At a device, the cursor to which it skipped when it last reloaded, or 0. */
-    reloadedAt: number;
-    /** At a device, the number of its current connection. Responses repeat the number of their request. */
-    socket: number;
-  };
+  /**
+   * A crash can tear a write between two fields, but not within one. The feed is therefore a single field: otherwise a
+   * cursor of 38 could reach the disk without update 38.
+   */
+  durable: { feed: Feed };
   volatile: {
-    /** At the server, the devices with a held poll or an open WebSocket, each with its `socket`. */
-    listeners: Map<NodeId, number>;
+    /** At the server, the devices with a held poll or an open WebSocket. */
+    listeners: Set<NodeId>;
     /** At the server, the sequence number up to which each device has been sent updates. */
     sentUpTo: Map<NodeId, number>;
     /** At a device, the number of HTTP requests that it has sent. */
@@ -46,12 +51,12 @@ export interface LiveUpdates {
   };
   messages: {
     /** A poll, or the opening handshake of a WebSocket. `after` is the device's cursor. */
-    Get: { socket: number; after: number };
-    Updates: { socket: number; updates: Update[] };
+    Get: { after: number };
+    Updates: { updates: Update[] };
     /** The reply to a cursor that is older than all retained updates. */
-    Gone: { socket: number; cursor: number };
+    Gone: { cursor: number };
   };
-  timers: { poll: void; hold: { device: NodeId; socket: number } };
+  timers: { poll: void; hold: NodeId };
   ports: { backend: { ref: string; request: string; key: string | null } };
   bugs: 'subscribes-without-cursor' | 'trusts-sent-updates';
 }

@@ -23,7 +23,7 @@ export const upload = defineProtocol<Upload>({
   source: 'Amazon S3 API Reference: CreateMultipartUpload, UploadPart, ListParts and CompleteMultipartUpload',
   summary: 'Devices upload files in parts to a server in front of any store, and resume after a broken connection.',
   transport: 'connection',
-  faultModel: { permanent: false },
+  faultModel: { permanent: false, disk: true },
   options: {
     fileBytes: 1_000_000,
     partBytes: 200_000,

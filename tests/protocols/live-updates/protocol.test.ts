@@ -9,7 +9,6 @@ import {
   inPart,
   overridesNode,
 } from '../../laws/fails-without-guarantee.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { answers, marked, runTransport } from '../transport-runs.js';
 
@@ -68,9 +67,20 @@ it('live-updates/falls-behind passes with a longer feed', () => {
   expect(runScenario(scenario, { seed: '1' }).result.marks.get('delivered')).toBe(24);
 });
 
-it('a device ignores an update that waited for the disk while its connection was replaced', () => {
-  const storm = named('live-updates/stormy');
-  expect(runScenario(storm, { seed: '1537', ...drawSwarm(storm, '1537').added }).verdict).toBe('ok');
+describe('with a slow disk', () => {
+  const script = Array.from({ length: 30 }, (_, i) => write(500 + 50 * i, `c${i + 1}`, 'www', i));
+  const every = (periodMs: number, fault: object) =>
+    Array.from({ length: 1_200 / periodMs }, (_, i) => ({ ...fault, at: `${800 + periodMs * i}ms`, for: '5ms' }));
+
+  it.each([
+    ['crashes of the device tear its writes', every(150, { do: 'crash', target: 'phone' })],
+    ['crashes of the server tear its writes', every(300, { do: 'crash', target: 'www' })],
+    ['connections break while updates wait', every(150, { do: 'partition', shape: { isolate: 'phone' } })],
+  ])('a device skips no update if %s', (_, faults) => {
+    const outcome = run({}, { script, faults, disk: { syncLatency: '40ms', torn: 1 } });
+    expect(outcome.violations).toEqual([]);
+    expect(marked(outcome, 'delivered').at(-1)).toEqual(marked(outcome, 'published').at(-1));
+  });
 });
 
 describe('live-updates/stormy fails', () => {

@@ -59,6 +59,7 @@ export function podsOn({ pods }: ClusterState, worker: string): Pod[] {
   return pods.filter((pod) => pod.worker === worker);
 }
 
-export function readyPods({ pods }: ClusterState): Pod[] {
-  return pods.filter(({ isReady }) => isReady);
+/** A lost worker cannot update the status of its pods, so they do not count as ready. */
+export function readyPods({ pods, lost }: ClusterState): Pod[] {
+  return pods.filter(({ isReady, worker }) => isReady && !lost.includes(worker!));
 }

@@ -1,11 +1,14 @@
 import { ms } from '../../engine/index.js';
 import { sameValue } from '../parts/values.js';
 import type { Change, ClusterState, Pod } from './cluster-state.js';
-import { workersOf, type Member } from './shape.js';
+import { lostWorkers, workerToEvict } from './node-lifecycle.js';
+import type { Member } from './shape.js';
 import { expectationsAreMet, submit } from './store-client.js';
 
 /** The time after which the planted bug gives up an expectation. It is five minutes in Kubernetes. */
 const EXPECTATION_EXPIRY = ms(300);
+/** The progress of a ready pod. A pending pod has 0, and one that is starting or is on a lost worker has 1. */
+const READY = 2;
 
 /**
  * The node controller and the ReplicaSet controller. Both are level-triggered: they compare the desired state with the
@@ -14,13 +17,14 @@ const EXPECTATION_EXPIRY = ms(300);
 export function reconcile(node: Member, state: ClusterState): void {
   if (!mayAct(node)) return;
   const changes: Change[] = [];
-  const lost = workersOf(node).filter((worker) => isLost(node, state, worker));
+  const lost = lostWorkers(node, state);
   if (!sameValue(lost, state.lost)) changes.push({ kind: 'lost', workers: lost });
   for (const worker of lost) if (!state.lost.includes(worker)) node.mark('worker-lost', { worker });
 
-  const alive = state.pods.filter(({ worker }) => !lost.some((one) => one === worker));
+  const evicted = workerToEvict(node, state, lost);
+  const remaining = state.pods.filter(({ worker }) => worker !== evicted);
   // Like Kubernetes, keep ready pods in preference to starting and pending ones, and old pods in preference to new.
-  const kept = alive.sort((a, b) => progressOf(b) - progressOf(a)).slice(0, state.replicas);
+  const kept = remaining.sort((a, b) => progressOf(b, lost) - progressOf(a, lost)).slice(0, state.replicas);
   for (const { name: pod } of state.pods.filter((one) => !kept.includes(one))) {
     changes.push({ kind: 'delete', pod });
     node.mark('pod-deleted', { pod });
@@ -31,7 +35,7 @@ export function reconcile(node: Member, state: ClusterState): void {
     node.mark('pod-created', { pod });
   }
   if (changes.length > 0) submit(node, changes);
-  else if (kept.every(({ isReady }) => isReady)) node.mark('converged', { replicas: state.replicas });
+  else if (kept.every((pod) => progressOf(pod, lost) === READY)) node.mark('converged', { replicas: state.replicas });
 }
 
 /**
@@ -48,12 +52,7 @@ function mayAct(node: Member): boolean {
   return false;
 }
 
-/** A restarted controller keeps the stored verdict on a worker until it has evidence of its own. */
-function isLost({ volatile, options }: Member, state: ClusterState, worker: string): boolean {
-  const { misses = 0, hasChanged = false } = volatile.heartbeats.get(worker) ?? {};
-  return misses >= options.missedHeartbeats || (!hasChanged && state.lost.includes(worker));
-}
-
-function progressOf({ worker, isReady }: Pod): number {
-  return isReady ? 2 : worker === null ? 0 : 1;
+function progressOf({ worker, isReady }: Pod, lost: readonly string[]): number {
+  if (worker === null) return 0;
+  return isReady && !lost.includes(worker) ? READY : 1;
 }

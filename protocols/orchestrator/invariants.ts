@@ -1,6 +1,6 @@
 import { invariant, type Invariant } from '../../engine/index.js';
 import { podsOn } from './cluster-state.js';
-import { windowLength, type Orchestrator } from './shape.js';
+import { CONTROL_PLANE, windowLength, type Orchestrator } from './shape.js';
 
 // Every cached state was once the value in the store, so the first two invariants check each version that a node sees.
 
@@ -41,6 +41,27 @@ const podsFit: Invariant<Orchestrator> = invariant({
   },
 });
 
+const noMassEviction: Invariant<Orchestrator> = invariant({
+  name: 'No Mass Eviction',
+  says: 'While the heartbeats of all workers are missing, the controller deletes pods only to scale down.',
+  source: 'Kubernetes documentation, Nodes: rate limits on eviction',
+  memory: () => ({ deleting: [] as string[], sawOutage: false }),
+  vacuous: ({ sawOutage }) => (sawOutage ? null : 'the workers were never all lost at once'),
+  afterStep(memory, { id, members, options, volatile: { role, cache, writes, heartbeats } }) {
+    if (role !== 'controller' || cache === null) return null;
+    const deleting = writes.flatMap(({ changes }) =>
+      changes.flatMap((one) => (one.kind === 'delete' ? [one.pod] : [])),
+    );
+    const added = deleting.filter((pod) => !memory.deleting.includes(pod));
+    memory.deleting = deleting;
+    const silent = [...heartbeats.values()].filter(({ misses }) => misses >= options.missedHeartbeats).length;
+    if (silent < members.length - CONTROL_PLANE.length) return null;
+    memory.sawOutage = true;
+    if (added.length <= Math.max(0, cache.pods.length - cache.replicas)) return null;
+    return `${id} evicts ${added.join(' and ')}, although all ${silent} workers look lost`;
+  },
+});
+
 const stableScaleDown: Invariant<Orchestrator> = invariant({
   name: 'Stable Scale-Down',
   says: 'The autoscaler never scales down below a recommendation in its window, even one from before a restart.',
@@ -61,4 +82,4 @@ const stableScaleDown: Invariant<Orchestrator> = invariant({
   },
 });
 
-export const invariants: readonly Invariant<Orchestrator>[] = [noSurplusPods, podsFit, stableScaleDown];
+export const invariants: readonly Invariant<Orchestrator>[] = [noSurplusPods, podsFit, noMassEviction, stableScaleDown];

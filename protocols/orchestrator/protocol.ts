@@ -1,5 +1,12 @@
 import { clone, defineProtocol, ms, type CallResult, type Request, type Start } from '../../engine/index.js';
-import { COUNT_FROM_0, COUNT_FROM_1, NON_EMPTY_STRING, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
+import {
+  COUNT_FROM_0,
+  COUNT_FROM_1,
+  NON_EMPTY_STRING,
+  NON_NEGATIVE,
+  POSITIVE,
+  PROBABILITY,
+} from '../parts/option-rules.js';
 import { onMetric, sample } from './autoscaler.js';
 import type { ClusterState } from './cluster-state.js';
 import { reconcile } from './controller.js';
@@ -36,6 +43,9 @@ export const orchestrator = defineProtocol<Orchestrator>({
     podsPerWorker: 10,
     syncMs: 200,
     missedHeartbeats: 3,
+    toleratedHeartbeats: 2,
+    evictionMs: 400,
+    unhealthyFraction: 0.55,
     cacheDelayMs: 0,
     expectations: true,
     startMs: 200,
@@ -57,6 +67,9 @@ export const orchestrator = defineProtocol<Orchestrator>({
     podsPerWorker: COUNT_FROM_1,
     syncMs: { min: 1 },
     missedHeartbeats: COUNT_FROM_1,
+    toleratedHeartbeats: COUNT_FROM_0,
+    evictionMs: NON_NEGATIVE,
+    unhealthyFraction: PROBABILITY,
     cacheDelayMs: NON_NEGATIVE,
     startMs: NON_NEGATIVE,
     serviceMs: POSITIVE,
@@ -87,6 +100,7 @@ export const orchestrator = defineProtocol<Orchestrator>({
     isWriting: false,
     written: { version: 0, at: 0 },
     heartbeats: new Map(),
+    evictedAt: null,
     running: new Map(),
     arrivals: [0],
     recommendations: [],

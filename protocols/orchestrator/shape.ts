@@ -12,6 +12,18 @@ export type Heartbeat = {
   readonly load: number;
 };
 
+/** The result of polling one worker's heartbeat. */
+export interface HeartbeatReads {
+  latest: Heartbeat | null;
+  /** The number of reads in a row that repeated `latest`. */
+  misses: number;
+  /** The misses that do not count towards an eviction, because evictions have been stopped since. */
+  excused: number;
+  /** True once the heartbeat has changed in this incarnation of the reader. */
+  hasChanged: boolean;
+  readAt: Micros;
+}
+
 /** The shape of an orchestrator. Each node uses the shared state and the state of its own role. */
 export interface Orchestrator {
   options: {
@@ -21,6 +33,9 @@ export interface Orchestrator {
     podsPerWorker: number;
     syncMs: number;
     missedHeartbeats: number;
+    toleratedHeartbeats: number;
+    evictionMs: number;
+    unhealthyFraction: number;
     cacheDelayMs: number;
     expectations: boolean;
     startMs: number;
@@ -48,8 +63,10 @@ export interface Orchestrator {
     isWriting: boolean;
     /** The expectation: the version and the time of this node's latest acknowledged write. */
     written: { version: number; at: Micros };
-    /** For the controller and the autoscaler: each worker's heartbeat, and how many reads in a row repeated it. */
-    heartbeats: Map<string, { latest: Heartbeat | null; misses: number; hasChanged: boolean; readAt: Micros }>;
+    /** For the controller and the autoscaler: the reads of each worker's heartbeat. */
+    heartbeats: Map<string, HeartbeatReads>;
+    /** For the controller: the time at which it last evicted the pods of a worker. */
+    evictedAt: Micros | null;
     /** For a worker: the pods that it runs. */
     running: Map<string, { isReady: boolean; queue: Line<string> }>;
     /** For a worker: the number of requests in each recent period, newest last. */

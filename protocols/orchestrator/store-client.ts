@@ -42,7 +42,13 @@ export function onHeartbeat(node: Member, worker: string, sentAt: Micros, heartb
   const known = heartbeats.get(worker);
   const readAt = node.monotonic();
   if (known === undefined || known.latest?.at !== heartbeat?.at)
-    heartbeats.set(worker, { latest: clone(heartbeat), misses: 0, hasChanged: known !== undefined, readAt });
+    heartbeats.set(worker, {
+      latest: clone(heartbeat),
+      misses: 0,
+      excused: 0,
+      hasChanged: known !== undefined,
+      readAt,
+    });
   else if (sentAt >= known.readAt) {
     known.misses += 1;
     known.readAt = readAt;

@@ -1,5 +1,5 @@
 import { emptyLine, enterLine, leaveLine, ms, nodeId, type Request } from '../../engine/index.js';
-import { podsOn, readyPods, type ClusterState } from './cluster-state.js';
+import { podsOn, readyPods, type ClusterState, type Pod } from './cluster-state.js';
 import type { Member, Orchestrator } from './shape.js';
 import { expectationsAreMet, submit, writeHeartbeat } from './store-client.js';
 
@@ -55,7 +55,7 @@ export function onWork(node: Member, { ref }: Request<Orchestrator, 'work'>): vo
   const backlog = (name: string): number => running.get(name)!.queue.busy + running.get(name)!.queue.waiting.length;
   const [pod] = readyHere(node).sort((a, b) => backlog(a) - backlog(b));
   if (pod === undefined) {
-    const others = cache === null ? [] : readyPods(cache).filter(({ worker }) => worker !== node.id);
+    const others = cache === null ? [] : endpointsOf(cache).filter(({ worker }) => worker !== node.id);
     if (others.length === 0) return node.fail(ref, 'no pod is ready');
     return node.redirect(ref, nodeId(node.random.pick('endpoint', others).worker!));
   }
@@ -63,6 +63,12 @@ export function onWork(node: Member, { ref }: Request<Orchestrator, 'work'>): vo
   const admission = enterLine(running.get(pod)!.queue, 1, node.options.queueMax, ref);
   if (admission === 'begins') serve(node, pod, ref);
   if (admission === 'refused') node.fail(ref, 'overloaded');
+}
+
+/** If the only ready pods are on lost workers, they are tried anyway, because those workers may still be serving. */
+function endpointsOf(state: ClusterState): Pod[] {
+  const ready = readyPods(state);
+  return ready.length > 0 ? ready : readyPods({ ...state, lost: [] });
 }
 
 function serve(node: Member, pod: string, ref: string): void {

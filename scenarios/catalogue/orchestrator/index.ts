@@ -24,10 +24,10 @@ const workerCrash: SystemDefinition = {
       property: 'eventually',
       name: 'a replacement is ready',
       holds: { mark: 'pod-ready', detail: { pod: 'p4' } },
-      within: '1700ms',
+      within: '2100ms',
     },
   ],
-  until: '3300ms',
+  until: '3700ms',
 };
 
 const staleCache: SystemDefinition = {

@@ -13,6 +13,8 @@ const SYNC_MS = 200;
 const START_MS = 200;
 /** The values of m, the number of missed heartbeats after which a worker counts as lost. */
 const MISSES = [2, 4, 8];
+/** k: the number of further missed heartbeats after which its pods are evicted. */
+const TOLERATED = 2;
 const CRASH_MS = 1_600;
 /** An allowance for the calls to the store on the critical path, which take 0.2 ms each. */
 const CALLS_MS = 2;
@@ -22,10 +24,10 @@ function recoveryMs(bench: Bench, seed: string, missedHeartbeats: number): numbe
   const scenario = defineScenario({
     name: 'orchestrator/recovery',
     summary: 'One crash of a worker.',
-    parts: cluster({ missedHeartbeats, syncMs: SYNC_MS, startMs: START_MS }),
+    parts: cluster({ missedHeartbeats, toleratedHeartbeats: TOLERATED, syncMs: SYNC_MS, startMs: START_MS }),
     network: { latency: '100us' },
     faults: [{ do: 'crash', target: 'w1', at: ms(CRASH_MS) }],
-    until: ms(CRASH_MS + (missedHeartbeats + 4) * SYNC_MS + START_MS),
+    until: ms(CRASH_MS + (missedHeartbeats + TOLERATED + 4) * SYNC_MS + START_MS),
   });
   let readyAt: Micros = Infinity;
   bench.run({
@@ -43,7 +45,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   const rows = MISSES.map((misses, i) => {
     progress(i / MISSES.length);
     const times = Array.from({ length: runs }, (_, n) => recoveryMs(bench, `${seed}/${misses}/${n}`, misses));
-    const expected = (misses + 1) * SYNC_MS + START_MS;
+    const expected = (misses + TOLERATED + 1) * SYNC_MS + START_MS;
     const outliers = times.filter((time) => Math.abs(time - expected) > 2 * SYNC_MS + CALLS_MS).length;
     return { misses, times, mean: Mean.of(times), expected, outliers };
   });
@@ -79,9 +81,10 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
     ]),
     notes: [
       'Every loop has the period T and a random phase. The last heartbeat precedes the crash by up to T. The ' +
-        'controller reads it up to T later, and then misses m heartbeats. The scheduler and the new worker each take ' +
-        'up to T to notice the pod, which starts in the time S. The mean is (m + 1)T + S, and no run differs from it ' +
-        'by more than 2T.',
+        'controller reads it up to T later, and then misses m heartbeats until the worker is lost, and ' +
+        `k = ${TOLERATED} more until it evicts the pod. The scheduler and the new worker each take up to T to notice ` +
+        'the replacement, which starts in the time S. The mean is (m + k + 1)T + S, and no run differs from it by ' +
+        'more than 2T.',
       MEAN_NOTE,
     ],
     ...bench.totals(),

@@ -1,28 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { ms, Simulation, type ObservedEvent } from '../../../engine/index.js';
+import { ms, nodeId, Simulation, type ObservedEvent } from '../../../engine/index.js';
 import { recommend } from '../../../protocols/orchestrator/autoscaler.js';
 import { orchestrator, type Orchestrator } from '../../../protocols/orchestrator/protocol.js';
 import { oscillation } from '../../../scenarios/experiments/orchestrator/oscillation.js';
 import { recovery } from '../../../scenarios/experiments/orchestrator/recovery.js';
-import { readYamlScenario, simulationConfig } from '../../../scenarios/index.js';
+import { readYamlScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,
   overridesNode,
   replacesHandlers,
 } from '../../laws/fails-without-guarantee.js';
+import { named } from '../../scenarios/catalogue-runs.js';
 
 type Options = Partial<Orchestrator['options']>;
 
 /** Runs a cluster with two workers, and returns its marks and the pods that each worker runs at the end. */
-function run(options: Options, fields: object = {}, moreParts: object = {}) {
+function run(options: Options, fields: object = {}, moreParts: object = {}, seed = '1') {
   const nodes = ['controller', 'scheduler', 'autoscaler', 'w1', 'w2'];
   const cluster = { protocol: 'orchestrator', nodes, options, uses: { store: 'db' } };
   const parts = { cluster, db: { protocol: 'raft' }, ...moreParts };
   const scenario = { name: 'test/cluster', summary: 'A test.', parts, network: { latency: '1ms' }, until: '3s' };
   const events: ObservedEvent[] = [];
   const simulation = new Simulation({
-    ...simulationConfig(readYamlScenario(JSON.stringify({ ...scenario, ...fields }), 'test.yaml'), { seed: '1' }),
+    ...simulationConfig(readYamlScenario(JSON.stringify({ ...scenario, ...fields }), 'test.yaml'), { seed }),
     observer: (event) => void events.push(event),
   });
   const { history, violations } = simulation.run();
@@ -51,7 +52,7 @@ const work = [{ request: 'work', args: {} }];
 
 describe('the controller and the scheduler', () => {
   it.each(['raft', 'zab', 'multi-paxos'])('replace the pod of a dead worker, over %s', (protocol) => {
-    const fields = { faults: [crash('w2', 1_500)], until: '3200ms' };
+    const fields = { faults: [crash('w2', 1_500)], until: '3600ms' };
     const { running, details } = run({}, fields, { db: { protocol, nodes: 3 } });
     expect(running).toEqual([['p1', 'p3', 'p4'], null]);
     expect(details('worker-lost')).toEqual([{ worker: 'w2' }]);
@@ -102,6 +103,56 @@ describe('the controller and the scheduler', () => {
       crash('controller', 600, 10),
     ];
     expect(run({}, { faults }).running.flat()).toHaveLength(3);
+  });
+});
+
+describe('evictions', () => {
+  const workers = (count: number) => Array.from({ length: count }, (_, i) => `w${i + 1}`);
+  const cutOff = (count: number, forMs: number) => [
+    { do: 'partition', shape: { groups: [workers(count), 'db'] }, at: '1500ms', for: `${forMs}ms` },
+  ];
+
+  /** Runs a cluster with one pod on each of its first five workers. */
+  function runWith(count: number, options: Options, fields: object, seed?: string) {
+    const nodes = ['controller', 'scheduler', 'autoscaler', ...workers(count)];
+    const all = { replicas: Math.min(count, 5), ...options };
+    const cluster = { protocol: 'orchestrator', nodes, options: all, uses: { store: 'db' } };
+    return run({}, { until: '5s', ...fields }, { cluster }, seed);
+  }
+
+  it.each([
+    [1, 1],
+    [3, 3],
+    [3, 5],
+  ])('stop while %i of %i workers are cut off, and none follows their return', (lost, count) => {
+    for (const seed of ['1', '2', '3']) {
+      const { marks } = runWith(count, {}, { faults: cutOff(lost, 2_000) }, seed);
+      expect([marks('worker-lost').length, marks('pod-deleted')]).toEqual([lost, []]);
+    }
+  });
+
+  it.each([
+    [2, 3, {}, 600],
+    [3, 6, {}, 600],
+    [3, 5, { unhealthyFraction: 0.7 }, 600],
+    [30, 51, { evictionMs: 50 }, 600],
+  ])('of %i of %i workers with %j are %i ms apart', (lost, count, options, gapMs) => {
+    const { marks } = runWith(count, { evictionMs: 500, ...options }, { faults: cutOff(lost, 9_000), until: '3600ms' });
+    const [first, second] = marks('pod-deleted');
+    // The controller acts in the first period after the interval has passed.
+    expect(second!.time - first!.time).toBeCloseTo(ms(gapMs), -4);
+  });
+
+  it('resume for a worker that stays away when the others return', () => {
+    const { details } = runWith(3, {}, { faults: [...cutOff(3, 1_500), crash('w3', 2_000)] });
+    expect(details('pod-deleted')).toEqual([{ pod: 'p3' }]);
+  });
+
+  it('are not replaced by a scale-down, and clients are served, while all workers are cut off', () => {
+    const options = { autoscale: true, scaleMs: 400, stabilisationMs: 1_200, targetUtilisation: 0.01, replicasMax: 3 };
+    const clients = { count: 3, target: 'random', start: '1s', think: '50ms', operations: work };
+    const { answers, marks } = runWith(3, options, { faults: cutOff(3, 9_000), clients });
+    expect([marks('pod-deleted'), new Set(answers)]).toEqual([[], new Set(['ok'])]);
   });
 });
 
@@ -167,6 +218,20 @@ describe('orchestrator/stormy fails', () => {
     ['pods never start', replacesHandlers({ onTimer: { started: () => undefined } }), 'progress'],
   ])('if %s', (_, sabotage, property) => {
     expect(assertFailsWithoutGuarantee('orchestrator/stormy', inPart('cluster', sabotage))).toBe(property);
+  });
+
+  it('if the controller evicts although all workers are lost', () => {
+    // The controller believes in three more workers. It never reads their heartbeats, so they are never lost.
+    const unaware = overridesNode<Orchestrator>((node) => ({
+      members: node.id === 'controller' ? [...node.members, ...['x1', 'x2', 'x3'].map(nodeId)] : node.members,
+      call(port, request, args, context, options) {
+        if (context.step !== 'heartbeat' || !context.worker.startsWith('x'))
+          node.call(port, request, args, context, options);
+      },
+    }));
+    const cut = { do: 'partition', shape: { groups: [['w1', 'w2', 'w3'], 'store'] }, at: '2s', for: '4s' };
+    const storm = withSettings(named('orchestrator/stormy'), { faults: JSON.stringify([cut]) });
+    expect(assertFailsWithoutGuarantee(storm, inPart('cluster', unaware))).toBe('No Mass Eviction');
   });
 
   it('if one worker never starts its pods', () => {

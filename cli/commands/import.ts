@@ -48,7 +48,7 @@ function addReadingOptions(command: Command): void {
     .optionsGroup('Reading the input:')
     .option(
       '--as <format>',
-      'outages, changes, matrix, prometheus, statuspage, google, alibaba, backblaze, faults, lanl, fta, avt, disks, profile, latencies or history (default: detected)',
+      'outages, changes, matrix, prometheus, statuspage, google, alibaba, backblaze, faults, skypilot, bamboo, lanl, fta, avt, disks, profile, latencies or history (default: detected)',
     )
     .option(
       '--columns <roles>',
@@ -72,7 +72,7 @@ function addReadingOptions(command: Command): void {
     .option('--day-first', 'read 01/02/2024 as 1 February (default: detected)')
     .addOption(new Option('--month-first', 'read 01/02/2024 as 2 January').conflicts('dayFirst'))
     .option('--time-zone <name>', 'time zone of the dates, e.g. Europe/Berlin')
-    .option('--every <time>', 'sampling interval of an availability matrix (default: 10min)', instantOption)
+    .option('--every <time>', 'sampling interval of a matrix (default: 10min) or of instance counts', instantOption)
     .option('--lasts <time>', 'duration of failures that have no end time', instantOption)
     .option('--zone <columns>', "columns that give a node's location, e.g. rack or rack,enclosure")
     .option('--round-trip', 'the latency table holds round-trip times')

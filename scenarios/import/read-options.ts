@@ -15,7 +15,7 @@ export interface ReadOptions extends TableOptions, TimeOptions {
   readonly severities?: Severities;
   /**
    * The sampling interval of an availability matrix without times. Default: 600, the interval at which Bakkaloglu et
-   * al. probed web servers.
+   * al. probed web servers. It also overrides the interval of SkyPilot's counts.
    */
   readonly everySeconds?: number;
   /**

@@ -198,9 +198,9 @@ export class TraceBuilder implements TableTarget {
   finish(readings: readonly Reading[]): FailureRecord {
     const { log, names } = this;
     checkHasRows(readings, log);
+    for (const state of this.sharedStates.values()) state.finish();
     if (names.length === 0 || this.from > this.to)
       log.fail(null, `the file contains no usable data: ${log.remarks()[0] ?? 'it has no times'}`);
-    for (const state of this.sharedStates.values()) state.finish();
     const down = this.states
       .finish(this.to)
       .map(({ node, since, line }) => ({ node, from: since, line, details: null, latestEnd: Infinity }));

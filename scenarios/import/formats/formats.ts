@@ -1,6 +1,7 @@
 import { alibaba } from './alibaba.js';
 import { archive } from './archive.js';
 import { backblaze } from './backblaze.js';
+import { bamboo } from './bamboo.js';
 import { changeLines, changeTable } from './changes.js';
 import { disks } from './disks.js';
 import type { TraceFormat } from './format.js';
@@ -12,6 +13,7 @@ import { outageTable } from './outage-table.js';
 import { profile } from './profile.js';
 import { prometheus } from './prometheus.js';
 import { sessions } from './sessions.js';
+import { skypilot } from './skypilot.js';
 import { statuspage } from './statuspage.js';
 
 /**
@@ -20,7 +22,7 @@ import { statuspage } from './statuspage.js';
  * could be mistaken for its header of host names.
  */
 export const TRACE_FORMATS: readonly TraceFormat[] = [
-  ...[prometheus, statuspage, lanl, backblaze, disks, archive, google, alibaba, faultEvents],
+  ...[prometheus, statuspage, lanl, backblaze, disks, archive, google, alibaba, faultEvents, skypilot, bamboo],
   ...[changeTable, timedMatrix, outageTable],
   ...[changeLines, sessions, profile, matrix],
 ];

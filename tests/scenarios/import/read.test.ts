@@ -88,6 +88,7 @@ describe('a failure trace', () => {
         'a 1 0 5\n',
         ',',
       ],
+      ...['{"metadata":{"gap_seconds":30},"data":[2,', '0,3]}', '0,add,a\n', '9,remove,a\n', 'time,event,node\n'],
     );
     const text = fc.array(fc.oneof(part, fc.string()), { maxLength: 20 }).map((parts) => parts.join(''));
     fc.assert(

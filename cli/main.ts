@@ -2,6 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { withSourceLocations } from '../node/loading/source-locations.js';
+import { refusePasswordsIn, removePasswordFromEnvironment, withoutPasswords } from '../node/passwords.js';
 import { RunawayHandler } from '../node/pool/executor.js';
 import { isDebugged } from '../node/pool/is-debugged.js';
 import { WorkerPool } from '../node/pool/pool.js';
@@ -29,6 +30,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  *   interrupted
  */
 export async function main(argv: readonly string[]): Promise<number> {
+  removePasswordFromEnvironment();
   const terminal = terminalOf(process);
   const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')) });
   const interrupt = new AbortController();
@@ -81,20 +83,35 @@ export async function execute(argv: readonly string[], context: CommandContext):
   const done = (status: ExitCode): void => {
     code = status;
   };
-  const program = await makeProgram(context, done, argv[0]);
-  await program.parseAsync(argv, { from: 'user' });
+  refusePasswordsIn(argv);
+  const program = await makeProgram(context, done, argv);
+  try {
+    await program.parseAsync(argv, { from: 'user' });
+  } catch (error) {
+    for (const key of ['message', 'hint', 'stack']) {
+      const text: unknown = Reflect.get(Object(error) as object, key);
+      if (typeof text === 'string') Reflect.set(error as object, key, masked(text, argv));
+    }
+    throw error;
+  }
   return code;
+}
+
+/** Masks the passwords that an error may quote from the arguments or from splitbrain's environment variables. */
+function masked(text: string, argv: readonly string[]): string {
+  const variables = Object.entries(process.env).filter(([name]) => name.startsWith('SPLITBRAIN_'));
+  return withoutPasswords(text, [...argv, ...variables.map(([, value = '']) => value)]);
 }
 
 /**
  * Builds the command-line parser.
  *
- * @param verb the first argument; if it names a command, only that command is loaded
+ * @param argv the arguments; if the first names a command, only that command is loaded
  */
 export async function makeProgram(
   context: CommandContext,
   done: (code: ExitCode) => void,
-  verb = '',
+  argv: readonly string[] = [],
 ): Promise<Command> {
   const { terminal } = context;
   const program = new Command('splitbrain')
@@ -108,13 +125,13 @@ export async function makeProgram(
     .configureOutput({
       writeOut: (text) => terminal.out(text.trimEnd()),
       writeErr: (text) => terminal.err(text.trimEnd()),
-      outputError: (text, write) => write(`splitbrain: ${shortenError(text)}`),
+      outputError: (text, write) => write(`splitbrain: ${masked(shortenError(text), argv)}`),
     })
     .addHelpText(
       'after',
       '\nGetting started:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
     );
-  for (const add of await commandsFor(verb)) add(program, context, done);
+  for (const add of await commandsFor(argv[0] ?? '')) add(program, context, done);
   for (const command of program.commands) command.exitOverride().copyInheritedSettings(program);
   return program;
 }

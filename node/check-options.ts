@@ -2,6 +2,7 @@ import { isRecord } from '../checkers/values.js';
 import { formatPlain } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
 import { nearest } from '../scenarios/nearest.js';
+import { withoutPasswords } from './passwords.js';
 
 /**
  * A validation rule. Returns an error message, or null if the value is valid. These rules do not use zod, which is slow
@@ -82,7 +83,8 @@ export const rules = {
 /** @throws UsageError if the value breaks the rule */
 export function checkArgument(name: string, value: unknown, check: Rule): void {
   const problem = check(value);
-  if (problem !== null) throw new UsageError('option', `${name}: ${problem}`);
+  if (problem === null) return;
+  throw new UsageError('option', `${name}: ${withoutPasswords(problem, typeof value === 'string' ? [value] : [])}`);
 }
 
 /**

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type * as BullMq from 'bullmq';
 import type { Redis, RedisOptions } from 'ioredis';
 import { UsageError } from '../../engine/errors.js';
+import { PASSWORD_VARIABLE, redisPassword, refusePasswordsIn, withoutPasswords } from '../passwords.js';
 import { OFFERS_KEY } from './keys.js';
 
-const PASSWORD = 'SPLITBRAIN_REDIS_PASSWORD';
 const CONNECT_MS = 4_000;
 /** A connection that owes a reply for this long is replaced. Blocking commands wait for at most five seconds. */
 const SILENCE_MS = 20_000;
@@ -46,7 +46,7 @@ export class RedisConnection {
     const [bullmq, ioredis] = await loadPackages();
     const redis = new ioredis.Redis({
       ...address,
-      ...(process.env[PASSWORD] ? { password: process.env[PASSWORD] } : {}),
+      password: redisPassword(),
       protocol: 2,
       connectTimeout: CONNECT_MS,
       socketTimeout: SILENCE_MS,
@@ -83,7 +83,21 @@ export class RedisConnection {
       isLost = false;
       this.restoredAtMs = performance.now();
       this.log(`reconnected to ${this.name}`);
+      void this.checkAgain();
     });
+  }
+
+  /**
+   * The server may have come back with another configuration. The work continues, because the coordinator replaces lost
+   * jobs, and because the configuration can be corrected while the server runs.
+   */
+  private async checkAgain(): Promise<void> {
+    try {
+      await checkServer(this.redis, this.name);
+    } catch (error) {
+      if (error instanceof UsageError) this.log(`splitbrain: warning: ${error.message}\n  ${error.hint}`);
+      else this.report(error);
+    }
   }
 
   /** Logs an error, unless it merely follows from an outage, which has its own message. */
@@ -95,7 +109,7 @@ export class RedisConnection {
     for (const [known, atMs] of this.reportedAtMs) if (now - atMs > REPEAT_MS) this.reportedAtMs.delete(known);
     if (this.reportedAtMs.has(message)) return;
     this.reportedAtMs.set(message, now);
-    this.log(`splitbrain: warning: ${this.name}: ${withoutPassword(message)}`);
+    this.log(`splitbrain: warning: ${this.name}: ${safeText(message)}`);
   };
 
   /** Gives the last commands a moment to finish, and disconnects. It returns promptly even if Redis is away. */
@@ -125,13 +139,8 @@ async function loadPackages() {
 
 /** The messages do not quote an invalid URL, because it may contain a password. */
 function parseUrl(text: string): { name: string; address: Pick<RedisOptions, 'host' | 'port' | 'db' | 'tls'> } {
+  refusePasswordsIn([String(text)]);
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url !== undefined && url.password !== '')
-    throw new UsageError(
-      'redis-url',
-      'the Redis URL contains a password, which other users can see in the list of processes',
-      `remove it from the URL, and set ${PASSWORD}`,
-    );
   const isValid = url !== undefined && /^rediss?:\/\/([\w.-]+@)?[^/?#@]+(\/\d{0,5})?$/.test(url.href);
   if (!isValid)
     throw new UsageError(
@@ -181,20 +190,18 @@ async function checkServer(redis: Redis, name: string): Promise<void> {
 
 function connectionError({ message, code = '' }: Error & { readonly code?: string }, name: string): UsageError {
   if (/^(WRONGPASS|NOAUTH)/.test(message)) {
-    const problem = process.env[PASSWORD] ? 'rejected the user name or password' : 'needs a password';
-    return new UsageError('redis-password', `${name} ${problem}`, `set ${PASSWORD} to the server's password`);
+    const problem = redisPassword() === undefined ? 'needs a password' : 'rejected the user name or password';
+    return new UsageError('redis-password', `${name} ${problem}`, `set ${PASSWORD_VARIABLE} to the server's password`);
   }
   const hint = /CERT|SIGNATURE/.test(code)
     ? 'to trust a private certificate authority, set NODE_EXTRA_CA_CERTS to its file'
     : /^(READONLY|NOPERM)/.test(message)
       ? 'connect to the primary, as a user who may write the keys splitbrain:*'
       : 'check the address, that Redis is running, and whether it expects redis:// or rediss://';
-  return new UsageError('redis-connection', `cannot use ${name}: ${withoutPassword(message.trim() || code)}`, hint);
+  return new UsageError('redis-connection', `cannot use ${name}: ${safeText(message.trim() || code)}`, hint);
 }
 
 /** Redis quotes the arguments of a command that it does not know, and that command could be `AUTH`. */
-function withoutPassword(message: string): string {
-  const password = process.env[PASSWORD];
-  const text = message.replace(/, with args beginning with:.*/s, '');
-  return password ? text.replaceAll(password, '***') : text;
+function safeText(message: string): string {
+  return withoutPasswords(message.replace(/, with args beginning with:.*/s, ''));
 }

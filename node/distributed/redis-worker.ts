@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../engine/errors.js';
 import { counted } from '../../report/text/layout.js';
 import { checkOptions, rules } from '../check-options.js';
+import { withoutPasswords } from '../passwords.js';
 import { beatMsFor, pause } from './heartbeats.js';
 import { OFFERS_KEY, QUEUE_NAME } from './keys.js';
 import { Membership, type WorkerIdentity } from './membership.js';
@@ -57,10 +58,8 @@ export class RedisWorker {
     checkOptions(options, { workers: rules.workers, paths: rules.paths, onLog: rules.callback });
     const { workers = availableParallelism(), paths = ['.'], onLog = () => {} } = options;
     const missing = paths.find((path) => !existsSync(path));
-    if (missing !== undefined) {
-      const shown = missing.includes('://') ? 'a second URL' : missing;
-      throw new UsageError('file', `cannot read ${shown}: no such file or folder`);
-    }
+    if (missing !== undefined)
+      throw new UsageError('file', `cannot read ${withoutPasswords(missing, [missing])}: no such file or folder`);
     const build = thisBuild();
     const connection = await RedisConnection.open(url, 'worker', onLog);
     const name = `${hostname()}:${process.pid}`;

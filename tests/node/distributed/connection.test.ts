@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { UsageError } from '../../../engine/index.js';
 import { ended, Workplace } from '../../cli/workplace.js';
 import { node } from '../built.js';
-import { freePort, LACKS_REDIS, TestRedis } from './test-redis.js';
+import { freePort, LACKS_REDIS, TestRedis, until } from './test-redis.js';
 
 const PASSWORD = 'correct-horse';
 
@@ -30,7 +30,7 @@ async function started(...flags: string[]): Promise<TestRedis> {
 
 it.each([
   [`redis://:${PASSWORD}@127.0.0.1:PORT`, 'remove it from the URL, and set SPLITBRAIN_REDIS_PASSWORD'],
-  [`redis://127.0.0.1:PORT?password=${PASSWORD}`, 'the Redis URL is invalid'],
+  [`redis://127.0.0.1:PORT?password=${PASSWORD}`, 'the Redis URL contains a password'],
   [`${PASSWORD}@127.0.0.1:PORT`, 'the Redis URL is invalid'],
   ['http://127.0.0.1:PORT', 'expected redis://'],
   ['redis://127.0.0.1:PORT', 'ECONNREFUSED'],
@@ -84,6 +84,17 @@ describe.skipIf(LACKS_REDIS)('a real Redis', () => {
   it('must not evict keys', async () => {
     const { url } = await started('--maxmemory-policy', 'allkeys-lru');
     expect(await refusal(url)).toContain('has maxmemory-policy allkeys-lru');
+  });
+
+  it('is checked again after the connection was lost', async () => {
+    const { url, client } = await started();
+    const log: string[] = [];
+    const pool = await node.RedisPool.connect(url, { onLog: (text) => log.push(text) });
+    onTestFinished(() => pool.close());
+    await client.config('SET', 'maxmemory-policy', 'allkeys-lru');
+    await client.client('KILL', 'TYPE', 'normal');
+    await until(() => log.length === 3);
+    expect(log[2]).toContain(`warning: ${url} has maxmemory-policy allkeys-lru`);
   });
 
   it('is reached with TLS, if its certificate is trusted', async () => {

@@ -26,7 +26,8 @@ export const bamboo: TraceFormat = {
     const [first = [], ...rows] = preview.rows;
     const isEvent = ([time, event = '']: Cells): boolean => isTime(time) && EVENT.test(event);
     const isHeaderless = preview.syntax !== 'json' && !preview.hasHeaderAbove;
-    const isBare = isHeaderless && first.length > 2 && isEvent(first) && isMostly(preview.rows, isEvent);
+    // The first row needs no valid time, so that a malformed one is reported instead of being taken for a header.
+    const isBare = isHeaderless && first.length > 2 && EVENT.test(first[1]!) && isMostly(preview.rows, isEvent);
     const roles = isBare ? BAMBOO_ROLES : rolesInHeader(first, rows);
     return roles && { roles, hasHeader: !isBare, open: (table, into) => eventRows(table, roles, into) };
   },
@@ -41,7 +42,9 @@ function rolesInHeader(header: Cells, rows: readonly Cells[]): EventRoles | null
     matchingColumns(header, TIMES).find((column) => column !== state) ??
     header.findIndex((cell) => unitInHeading(cell) !== undefined);
   const node = nodeColumns(header).slice(0, 1);
-  return timed < 0 || node.length === 0 ? null : { time: [timed], state: [state], node };
+  if (timed >= 0 && node.length > 0) return { time: [timed], state: [state], node };
+  const isInOrder = header.length === 3 && state === 1 && !header.some(isTime);
+  return isInOrder && isMostly(valuesIn(sample, 0), isTime) ? BAMBOO_ROLES : null;
 }
 
 function eventRows(table: Table, roles: EventRoles, into: TraceBuilder): RowParser {

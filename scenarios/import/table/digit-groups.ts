@@ -2,7 +2,8 @@ import type { Cells } from './cells.js';
 
 /** A number such as 1,200 or 1.200, in which the mark is either a decimal mark or a thousands separator. */
 const AMBIGUOUS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
-const DECIMAL_COMMA = /^[+-]?(\d+|[\d.]+\.\d{3}),\d+$/;
+/** `1.860.000` is evidence of decimal commas too. With one more group, it could be an IP address. */
+const DECIMAL_COMMA = /^[+-]?(\d+|[\d.]+\.\d{3}),\d+$|^[+-]?\d{1,3}(\.\d{3}){2}$/;
 const DECIMAL_POINT = /^[+-]?(\d+|[\d,]+,\d{3})\.\d+$|^[+-]?\d{1,3}(,\d{3}){2,}$/;
 
 /** The thousands separator of a table, and a note if the decision affects any of its first rows. */

@@ -84,6 +84,7 @@ describe('spot instances that are added and removed', () => {
         '\n',
       ),
     ],
+    ['with unknown headings', ['delta,op,who', ...EVENTS].join('\n')],
     ['out of time order', [...EVENTS.slice(3), ...EVENTS.slice(0, 3)].join('\n')],
   ])('%s are down until their replacements arrive', (_, text) => {
     expect(readTrace(text)).toMatchObject({
@@ -93,6 +94,18 @@ describe('spot instances that are added and removed', () => {
         ['a', 90, 180],
       ],
     });
+  });
+
+  it('may have points between the thousands of their times', () => {
+    expect(readTrace('0;add;a\n540.000;remove;a\n1.860.000;add;b').outages).toEqual([['a', 540, 1_860]]);
+  });
+
+  it('are rejected with the line of a malformed first row', () => {
+    expect(errorOf(['N/A,add,z', ...EVENTS].join('\n'))).toContain('x.csv:1: expected a time in column 1, got "N/A"');
+  });
+
+  it('remain a general table if their column is a state', () => {
+    expect(readTrace(['time,state,node', ...EVENTS].join('\n'), { down: ['remove'] }).format).toBe('changes');
   });
 
   it('return to their own node, and replace each other at one instant', () => {

@@ -65,6 +65,7 @@ const CALL_KINDS: Readonly<Record<number, PendingLook['kind']>> = {
   [CALL.faultEnds]: 'fault',
   [CALL.resetIsNoticed]: 'connection',
   [CALL.connectionOpens]: 'connection',
+  [CALL.connectionIsNoticed]: 'connection',
   [CALL.diskAnswers]: 'disk',
   [CALL.clientAsks]: 'client',
   [CALL.clientAsksAgain]: 'client',

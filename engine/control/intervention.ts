@@ -44,6 +44,13 @@ export type HandAction =
    * neither is given, the one that is due next fires.
    */
   | { readonly do: 'timeout'; readonly node: string; readonly timer?: string; readonly key?: string }
+  /**
+   * Makes the local events of all nodes wait until the given time: their messages to themselves, the completions of
+   * their syncs, and the notices about their connections. A crash discards those of the node.
+   */
+  | { readonly do: 'hold'; readonly until: Micros }
+  /** Lets a node handle its oldest held notice about the connection to `peer` or, without a peer, its oldest sync. */
+  | { readonly do: 'release'; readonly node: string; readonly peer?: string }
   /** Reseeds all random streams from this point on. */
   | { readonly do: 'reseed'; readonly seed: string };
 
@@ -73,6 +80,8 @@ const NOT_FAULTS: ReadonlySet<HandAction['do']> = new Set([
   'give-up',
   'deliver',
   'timeout',
+  'hold',
+  'release',
   'tick',
   'advance',
   'reseed',

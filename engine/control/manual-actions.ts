@@ -49,6 +49,11 @@ export class ManualActions {
         return null;
       case 'timeout':
         return this.timeout(action);
+      case 'hold':
+        kernel.held.until = this.laterTime('hold events', action.until);
+        return null;
+      case 'release':
+        return this.release(action.node, action.peer);
       case 'deliver':
         return this.withMessage(action.message, (message) => this.deliver(message));
       case 'lose':
@@ -130,6 +135,24 @@ export class ManualActions {
     return null;
   }
 
+  private release(name: string, peer: string | undefined): string | null {
+    const { kernel, dispatcher, faults } = this.system;
+    const node = nodeIndex(kernel, name);
+    const what = peer === undefined ? 'sync' : `notice about ${peer}`;
+    const entry = kernel.held.takeFirst(node, peer === undefined ? NONE : nodeIndex(kernel, peer));
+    if (entry === undefined) return `${name} has no held ${what}`;
+    faults.recordManualAction(`by hand: the held ${what} of ${name} is released`, [node]);
+    dispatcher.dispatch(entry);
+    return null;
+  }
+
+  private laterTime(action: string, until: Micros): Micros {
+    const { now } = this.system.kernel;
+    if (Number.isSafeInteger(until) && until >= now) return until;
+    const expected = `expected a whole number of microseconds, no earlier than ${formatDuration(now)}`;
+    throw new UsageError('delay', `cannot ${action} until ${until} µs: ${expected}`);
+  }
+
   private withMessage(name: string, act: (message: MessageInFlight) => string | null): string | null {
     if (!MESSAGE_NAME.test(name))
       throw new UsageError(
@@ -175,13 +198,7 @@ export class ManualActions {
 
   private delay(message: MessageInFlight, until: Micros): string | null {
     const { kernel } = this.system;
-    if (!(Number.isSafeInteger(until) && until >= kernel.now)) {
-      const now = formatDuration(kernel.now);
-      throw new UsageError(
-        'delay',
-        `cannot delay a message until ${until} µs: expected a whole number of microseconds, no earlier than ${now}`,
-      );
-    }
+    this.laterTime('delay a message', until);
     if (message.entry === null) return heldByFaultReason(message);
     this.record(message, `arrives at ${formatDuration(until)}`);
     for (const one of this.inOrder(message)) {

@@ -24,9 +24,12 @@ import { partOf, PRINTED, printed, type AnyPart, type Step } from './part.js';
  * ends.
  */
 
-/** Creates the draft of `state` for one step. */
-export function createDraft<T extends object>(state: T): T {
-  return draftOf(state, null, { over: false, byteCopies: null, visited: null, draftOf }) as T;
+/**
+ * Creates the draft of `state` for one step.
+ * @param modified receives the objects of `state` that the step modifies
+ */
+export function createDraft<T extends object>(state: T, modified?: object[]): T {
+  return draftOf(state, null, { over: false, byteCopies: null, visited: null, modified, draftOf }) as T;
 }
 
 /** Ends the step and returns the new state, or the original if nothing changed. */
@@ -45,6 +48,7 @@ function keepModified(copies: NonNullable<Step['byteCopies']>): void {
   for (const [copy, { original, parent }] of copies) {
     if (sameBytes(original, copy)) continue;
     parent.changing();
+    parent.step.modified?.push(original);
     copies.delete(copy);
   }
 }

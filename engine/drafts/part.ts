@@ -8,6 +8,8 @@ export interface Step {
   byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyPart }> | null;
   /** The objects that `resultOf` has visited since it started to guard against cycles, or null before then. */
   visited: Set<object> | null;
+  /** If set, receives each object of the old state that the handler modifies, once for each path by which it does. */
+  readonly modified: object[] | undefined;
   /** Creates a draft for an object nested in `parent`. */
   readonly draftOf: (value: object, parent: AnyPart | null, step: Step) => object;
 }
@@ -87,6 +89,7 @@ export abstract class Part<Container extends object, Key> implements AnyPart {
   changing(): Container {
     if (this.copy !== null) return this.copy;
     this.parent?.changing();
+    this.step.modified?.push(this.original);
     const copy = (this.copy = this.copyOf(this.original));
     if (this.drafts !== null) {
       this.places = [];

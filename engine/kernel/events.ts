@@ -29,6 +29,7 @@ export const CALL = {
   systemActs: 11,
   callTimesOut: 12,
   callIsRedirected: 13,
+  connectionIsNoticed: 14,
 } as const;
 
 /** Descriptions of the `CALL` values, for `Simulation.pendingEvents`. */
@@ -46,6 +47,7 @@ export const CALL_DESCRIPTIONS: Readonly<Record<number, string>> = {
   [CALL.systemActs]: 'its operating system acts',
   [CALL.callTimesOut]: 'a call times out',
   [CALL.callIsRedirected]: 'follows a redirect',
+  [CALL.connectionIsNoticed]: 'notices a change of a connection',
 };
 
 const FIRST_CAPACITY = 256;

@@ -63,7 +63,8 @@ export class MessageSender {
     if (isStale) return this.drop(ids, sent, body, 'connection reset');
     const latency = kernel.network.offer(from, to, type, bytes, kernel.now);
     if (latency === SLOW_PATH) this.sendThroughFaults(ids, sent, body);
-    else this.deliverAt(kernel.now + latency, ids, sent, 0, body);
+    else
+      this.deliverAt(from === to ? Math.max(kernel.now, kernel.held.until) : kernel.now + latency, ids, sent, 0, body);
   }
 
   /**

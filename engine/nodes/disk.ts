@@ -94,9 +94,10 @@ export class Disk {
     this.writes.push(state);
   }
 
-  beginSync(): void {
+  /** @param later the number of the most recent writes that the sync leaves out */
+  beginSync(later = 0): void {
     this.active = true;
-    this.covered = this.writes.length;
+    this.covered = Math.max(0, this.writes.length - later);
   }
 
   endSync(lies: boolean): void {

@@ -13,7 +13,7 @@ import { HELD_UP, STATUS, type DiskState, type NodeTable } from './nodes.js';
 import type { CrashScope } from '../programs/operating-system.js';
 import type { Start, StartReason } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
-import type { NodeId, Plain } from '../protocol/shape.js';
+import type { Plain } from '../protocol/shape.js';
 import type { AnyHandler, Runtime } from '../protocol/runtime.js';
 import type { StepRunner } from './step-runner.js';
 import { US_PER_MS, type Micros } from '../time.js';
@@ -139,6 +139,7 @@ export class Lifecycle {
     nodes.volatiles[node] = {};
     this.timers.cancelAll(node);
     this.dropInbox(node);
+    for (const entry of kernel.held.takeAll(node)) this.dispatch(entry);
     const { recorder } = kernel;
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
@@ -230,6 +231,7 @@ export class Lifecycle {
   /** Handles a call to `node.sync`. The token is passed to `onDisk` when the sync completes. */
   requestSync(node: Endpoint, token: Plain, event: EventId): void {
     const state = this.nodes.disks[node];
+    if (this.kernel.held.isHolding) return this.holdSync(node, token, event);
     if (state === undefined) {
       // Without a simulated disk, everything is synced immediately.
       this.answerSync(node, 'synced', token, undefined, event);
@@ -237,6 +239,20 @@ export class Lifecycle {
     }
     state.tokens.push(token);
     this.needSync(node, this.kernel.events);
+  }
+
+  /** A held sync covers exactly the writes that were made before it was requested. */
+  private holdSync(node: Endpoint, token: Plain, event: EventId): void {
+    const state = this.nodes.disks[node];
+    const written = state?.written ?? 0;
+    this.kernel.held.add(node, NONE, event, (at) => {
+      if (state !== undefined && !state.disk.syncing) {
+        state.disk.beginSync(state.written - written);
+        state.disk.endSync(false);
+        state.synced = Math.max(state.synced, written);
+      }
+      this.notifySync(node, 'synced', token, undefined, at);
+    });
   }
 
   /**
@@ -368,8 +384,8 @@ export class Lifecycle {
   private open(connection: Connection, cause: EventId): void {
     if (!this.kernel.network.links.connections.open(connection)) return;
     const { a, b } = connection;
-    this.kernel.inTurn(a, cause, (at) => this.connectionEvent(a, b, 'open', at));
-    this.kernel.inTurn(b, cause, (at) => this.connectionEvent(b, a, 'open', at));
+    this.notifyEnd(a, b, 'open', cause);
+    this.notifyEnd(b, a, 'open', cause);
   }
 
   private isRunning(index: number): boolean {
@@ -390,29 +406,25 @@ export class Lifecycle {
     const { epoch } = connection;
     kernel.call(kernel.now + this.notice, cause, CALL.resetIsNoticed, connection.a, () => {
       ends.forEach(([node, peer], i) => {
-        if (nodes.incarnation[node] !== incarnations[i]) return;
-        kernel.inTurn(node, cause, (at) => {
-          kernel.network.links.connections.heard(connection, node, epoch);
-          this.connectionEvent(node, peer, 'reset', at);
-        });
+        const heard = (): void => kernel.network.links.connections.heard(connection, node, epoch);
+        if (nodes.incarnation[node] === incarnations[i]) this.notifyEnd(node, peer, 'reset', cause, heard);
       });
     });
   }
 
-  private connectionEvent(node: Endpoint, peer: Endpoint, what: 'reset' | 'open', cause: EventId): void {
+  /** @param first called just before the node handles the notice */
+  private notifyEnd(node: Endpoint, peer: Endpoint, what: 'reset' | 'open', cause: EventId, first = nothing): void {
     const { kernel, nodes } = this;
-    if (!nodes.isUp(node)) return;
-    const event = kernel.recorder.recordConnection(node, peer, cause, what);
     const handler = nodes.runtimes[node]!.protocol.onConnection?.[what] as AnyHandler | undefined;
-    if (handler === undefined) return;
-    this.steps.run(
-      node,
-      event,
-      handler,
-      nodes.ids[peer] as NodeId,
-      undefined,
-      kernel.types.index(`onConnection.${what}`),
-    );
+    const notify = (at: EventId): void => {
+      first();
+      if (!nodes.isUp(node)) return;
+      const event = kernel.recorder.recordConnection(node, peer, at, what);
+      if (handler === undefined) return;
+      this.steps.run(node, event, handler, nodes.ids[peer], undefined, kernel.types.index(`onConnection.${what}`));
+    };
+    if (handler !== undefined && kernel.held.isHolding && nodes.isUp(node)) kernel.held.add(node, peer, cause, notify);
+    else kernel.inTurn(node, cause, notify);
   }
 
   /**
@@ -469,5 +481,5 @@ function idleState(disk: Disk): DiskState {
 }
 
 function nothing(): void {
-  // The default `onStart` handler.
+  // The default of a handler or a callback.
 }

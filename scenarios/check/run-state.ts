@@ -1,6 +1,7 @@
 import { compareText } from '../../checkers/values.js';
 import { isStale, messagesInFlight } from '../../engine/control/messages-in-flight.js';
 import type { Exploration, FairStep, Intervention, PendingLook, Simulation } from '../../engine/index.js';
+import { CALL, CALL_DESCRIPTIONS } from '../../engine/kernel/events.js';
 import { STATUS } from '../../engine/nodes/nodes.js';
 
 /** A step that a run can take without a further fault or request. */
@@ -51,6 +52,14 @@ export function repairs(simulation: Simulation): EnabledStep[] {
 /** True if the intervention takes this step. */
 export function takes(intervention: Intervention, { says }: EnabledStep): boolean {
   if (intervention.do === 'deliver') return says === arrivalText(intervention.message);
+  if (intervention.do === 'release')
+    return (
+      says ===
+      localText(
+        CALL_DESCRIPTIONS[intervention.peer === undefined ? CALL.diskAnswers : CALL.connectionIsNoticed]!,
+        intervention.node,
+      )
+    );
   if (intervention.do === 'start')
     return typeof intervention.whom === 'string' && says === restartText(intervention.whom);
   if (intervention.do !== 'timeout') return false;
@@ -89,12 +98,16 @@ function stepOf(event: PendingLook, declared: Exploration<object>): EnabledStep 
     const fairnessClass = `${what.replace(/#\d+$/, '')} ${contentOf(event, declared)}`;
     return { kind: 'deliver', fairnessClass, says: arrivalText(what) };
   }
-  const says = kind === 'timer' ? timeoutText(what, at!) : `an event is pending (${what})`;
+  const says = kind === 'timer' ? timeoutText(what, at!) : localText(what, at);
   return { kind: kind === 'timer' ? 'timer' : null, fairnessClass: `${at} ${what}`, says };
 }
 
 function arrivalText(message: string): string {
   return `${message} can arrive`;
+}
+
+function localText(what: string, node: string | null): string {
+  return `an event is pending${node === null ? '' : ` at ${node}`} (${what})`;
 }
 
 function restartText(node: string): string {

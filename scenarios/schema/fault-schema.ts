@@ -203,6 +203,13 @@ export const intervention = z
       key: z.string().optional().describe('The key of the timer, if it was set with one'),
       ...placed,
     }),
+    z.strictObject({ do: z.literal('hold'), until: duration, ...placed }),
+    z.strictObject({
+      do: z.literal('release'),
+      node: name.describe('The node that handles a held event now'),
+      peer: name.optional().describe('The other end of the connection; without it, a sync completes'),
+      ...placed,
+    }),
     z.strictObject({
       do: z.literal('reseed'),
       seed: name.describe('The seed for all later random choices'),

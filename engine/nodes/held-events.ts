@@ -1,0 +1,57 @@
+import { CALL, PENDING } from '../kernel/events.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
+import type { Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
+
+/**
+ * Implements the interventions `hold` and `release`. A node's local events are its messages to itself, the completions
+ * of its syncs and the notices about its connections. They normally take little or no time, so only a pause or a slow
+ * disk can put another step before them. Holding them lets a repro choose that order directly.
+ */
+export class HeldEvents {
+  /** The time at which held events happen by themselves. */
+  until: Micros = -1;
+
+  constructor(private readonly kernel: Kernel) {}
+
+  get isHolding(): boolean {
+    return this.until >= this.kernel.now;
+  }
+
+  /**
+   * Schedules a sync's completion or a connection's notice.
+   * @param peer the other end of the connection, or `NONE` for a sync
+   */
+  add(node: Endpoint, peer: Endpoint, cause: EventId, action: (cause: EventId) => void): void {
+    const { kernel } = this;
+    const what = peer === NONE ? CALL.diskAnswers : CALL.connectionIsNoticed;
+    const unlessCrashed = (at: EventId): void => {
+      if (kernel.nodes.isUp(node)) kernel.inTurn(node, at, action);
+    };
+    kernel.call(this.until, cause, what, node, unlessCrashed, NONE, peer);
+  }
+
+  /** Removes the oldest event that `add` scheduled for this node and peer from the queue, and returns it. */
+  takeFirst(node: Endpoint, peer: Endpoint): PendingIndex | undefined {
+    const { pending } = this.kernel;
+    const first = this.of(node).find((one) => pending.kindOf(one) === PENDING.call && pending.messageOf(one) === peer);
+    return first === undefined ? undefined : pending.detach(first);
+  }
+
+  /** Removes all held events of a node from the queue, and returns them. */
+  takeAll(node: Endpoint): PendingIndex[] {
+    return this.of(node).map((entry) => this.kernel.pending.detach(entry));
+  }
+
+  private of(node: Endpoint): PendingIndex[] {
+    if (!this.isHolding) return [];
+    const { queue, pending } = this.kernel;
+    const calls: readonly number[] = [CALL.diskAnswers, CALL.connectionIsNoticed];
+    const isLocal = (entry: PendingIndex): boolean =>
+      pending.kindOf(entry) === PENDING.deliver
+        ? pending.peerOf(entry) === node
+        : pending.kindOf(entry) === PENDING.call && calls.includes(pending.subjectOf(entry));
+    return queue.list().flatMap(({ item }) => (pending.nodeOf(item) === node && isLocal(item) ? item : []));
+  }
+}

@@ -26,10 +26,16 @@ function actionInWords(step: Step): string {
       return `the timer ${step.name}${step.key === undefined ? '' : ` ${step.key}`} of ${step.node} fires`;
     case 'request':
       return `${step.client} sends ${step.name}${values(step.args)} to ${step.target}${step.attempt > 1 ? ' again' : ''}`;
+    case 'issue':
+      return `${step.client} sends ${step.name}${values(step.args)}${step.attempt > 1 ? ' again' : ''}, which is delayed`;
+    case 'late-request':
+      return `${step.target} receives the delayed ${step.name}${values(step.args)} from ${step.client}`;
+    case 'late-reply':
+      return `${step.message.to} receives the delayed ${messageInWords(step.message)} from ${step.message.from}`;
     case 'client-timeout':
       return `${step.client} stops waiting`;
     case 'crash':
-      return `${step.node} crashes`;
+      return `${step.node} crashes${lostWrites(step)}`;
     case 'restart':
       return `${step.node} restarts`;
     case 'reset':
@@ -42,6 +48,11 @@ function actionInWords(step: Step): string {
     case 'tick':
       return `${formatDuration(step.byUs)} pass`;
   }
+}
+
+function lostWrites({ choices: [survivors] }: Step): string {
+  const lost = survivors === undefined ? 0 : survivors.range[1] - survivors.value;
+  return lost === 0 ? '' : ` and loses ${lost} unsynced write${lost === 1 ? '' : 's'}`;
 }
 
 function messageInWords({ type, body }: StepMessage): string {

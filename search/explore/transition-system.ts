@@ -61,8 +61,33 @@ export interface Move<Step> {
   readonly outcome?: number;
   /** True for a step that never has to happen, such as a fault. A state with only such moves is an end state. */
   readonly optional?: boolean;
+  /** True if the limit on messages in flight does not apply, because every run has to take the step. */
+  readonly isUnbounded?: boolean;
   /** The weak fairness class, an integer from 0. A class that stays enabled must eventually take a step. */
   readonly fairness?: number;
+}
+
+/** The reductions that a search uses. */
+export interface Reductions {
+  readonly symmetry: boolean;
+  readonly partialOrder: boolean;
+  /** The names of the model's own reductions that must not be used. */
+  readonly refuted: readonly string[];
+}
+
+/** Evidence that reductions are unsound for a model. */
+export interface Refutation {
+  /** `symmetry`, `partialOrder`, or names for `Reductions.refuted`. */
+  readonly reductions: readonly string[];
+  readonly reason: string;
+}
+
+/** The limits of a liveness check without a violation, as masks of goals. */
+export interface GoalCoverage {
+  /** The goals that are unmet in a state in which a bound cuts off a move. */
+  readonly cutOff: number;
+  /** The goals that are unmet in some state, and that no move leads back to. */
+  readonly neverRegained: number;
 }
 
 /** A model of a distributed system. `Step` describes a move, and `Violation` a failed safety property. */
@@ -72,7 +97,10 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   readonly slotCount: number;
   /** The names of the bounds that can cut off a move. */
   readonly bounds: readonly string[];
-  /** The limit on unordered messages in flight, and the index of its name in `bounds`. */
+  /**
+   * The limit on unordered messages in flight, and the index of its name in `bounds`. A move may exceed it if it leaves
+   * no more messages in flight than it found or than it sends. Otherwise a large broadcast could never happen.
+   */
   readonly inFlight?: { readonly max: number; readonly bound: number };
   /** The names of the liveness goals, at most 30. */
   readonly goals: readonly string[];
@@ -81,8 +109,13 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   /** The reason why messages that their receiver ignores must stay in flight, such as a property that reads them. */
   readonly partialOrderObstacle?: string;
 
-  /** Called before each pass. With symmetry, the model must check that its properties hold after any renaming. */
-  useSymmetry?(isUsed: boolean): void;
+  /** Called before a search, and whenever its reductions change. All parts and operations become invalid. */
+  use?(reductions: Reductions): void;
+  /**
+   * Checks the reductions against the answers given so far. The search calls this regularly.
+   * @param isLast true if a verdict depends on the result
+   */
+  verify?(isLast: boolean): Refutation | undefined;
   /** The part in each slot before the first step. Starting a node is a move, so it may choose, send and fail. */
   initial(): readonly Part[];
   /** The moves that a part can start by itself. */
@@ -106,11 +139,14 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
   isValidEnd(row: readonly Part[]): boolean;
   /** Returns a mask with bit n set if goal n does not hold in these slots. A goal must not stay unmet forever. */
   unmetGoals(slots: readonly Part[]): number;
+  goalsChecked?(coverage: GoalCoverage): void;
 
   /** A well-mixed 64-bit hash of a part's location and contents, as two 32-bit integers. Equal in every thread. */
   hash(part: Part): readonly [number, number];
   /** The part with its nodes renamed by a permutation. The search checks that the handlers respect the symmetry. */
   rename(part: Part, permutation: number): Part;
+  /** A part that stands for the effects that a move has through its updates, or `NONE`. It is compared under renamings. */
+  updatesOf?(move: Move<Step>): Part;
   /** The contents of a part in a form that survives `structuredClone`, for other threads and for checkpoints. */
   exportPart(part: Part): unknown;
   importPart(contents: unknown): Part;

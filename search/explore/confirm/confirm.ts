@@ -1,4 +1,4 @@
-import { ms, seconds, type Micros, type SimulationConfig } from '../../../engine/index.js';
+import { ms, seconds, type Micros } from '../../../engine/index.js';
 import { TRUE_CLOCKS } from '../../../engine/nodes/clock.js';
 import { DEFAULT_CHOICE } from '../../../engine/random/choices.js';
 import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
@@ -12,7 +12,7 @@ import { Model } from '../model/model.js';
 import { setUp, type Setup } from '../model/setup.js';
 import type { Step, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
-import { choiceOverrides, followSteps, isAutomatic, nodeOf, type Pacing } from './follow-steps.js';
+import { choiceOverrides, followSteps, isAutomatic, NEVER, nodeOf, type Pacing } from './follow-steps.js';
 import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRange } from './real-times.js';
 
 /** A path that exploration found, with the run that its model stands for. */
@@ -35,8 +35,6 @@ export type Confirmation =
   /** The reason why the engine did not reproduce the counterexample. */
   | { readonly unconfirmed: string };
 
-/** Longer than any counterexample, so that no message arrives and no client times out by itself. */
-const NEVER: Micros = seconds(3_600);
 /** The time between steps while clocks stand still. */
 const STEP_US: Micros = ms(10);
 /** The time between steps if the path has ticks, which must account for almost all of the time. */
@@ -54,7 +52,7 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   const repro = { ...found.repro, explored: exploredAs(counterexample) };
   const setup = setUp(scenario, found.bounds, repro.bug, null);
   const steps = own[0]?.kind === 'start' ? own : [...silentStarts(scenario, setup), ...own];
-  const plan = emptyPlan(setup.config, found.bounds);
+  const plan = emptyPlan(setup, found.bounds);
   const attempt: Attempt = (path, changes, pacing) => {
     const overrides = choiceOverrides(path, new Map());
     return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: 'dull' }, path, pacing, found);
@@ -194,7 +192,7 @@ function silentStarts(scenario: Scenario, setup: Setup): Step[] {
 }
 
 /** Returns a plan in which nothing happens unless an intervention causes it. */
-function emptyPlan(config: SimulationConfig, bounds: Bounds): RunPlan {
+function emptyPlan({ config, losesWrites }: Setup, bounds: Bounds): RunPlan {
   const { nodes, standby, options, nodeOptions, network, clients } = config;
   const retries = clients?.retry === true && { retry: true, attemptTimeout: NEVER };
   const fields = {
@@ -205,6 +203,7 @@ function emptyPlan(config: SimulationConfig, bounds: Bounds): RunPlan {
     network: { latency: NEVER, notice: 0, ...(network?.transport && { transport: network.transport }) },
     clients:
       bounds.clients === 0 ? undefined : { count: bounds.clients, operations: [], stop: 0, timeout: NEVER, ...retries },
+    disk: losesWrites ? {} : undefined,
     until: NEVER - 1,
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as unknown as RunPlan;

@@ -1,5 +1,6 @@
 import {
   choiceKey,
+  seconds,
   toJson,
   UsageError,
   type HandAction,
@@ -11,7 +12,11 @@ import {
 import { CALL, CALL_DESCRIPTIONS } from '../../../engine/kernel/events.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { awaitedEvents } from '../../../scenarios/check/run-state.js';
-import type { Step, StepMessage } from '../model/step.js';
+import { refOf } from '../model/clients.js';
+import { SURVIVORS, type Step, type StepMessage, type StepRequest } from '../model/step.js';
+
+/** Longer than any counterexample, so that no message arrives and no client times out by itself. */
+export const NEVER: Micros = seconds(3_600);
 
 export type TimerStep = Extract<Step, { readonly kind: 'timer' }>;
 
@@ -35,6 +40,7 @@ export interface Pacing {
  */
 export function followSteps(simulation: Simulation, steps: readonly Step[], pacing: Pacing): string | null {
   const follower = new Follower(simulation, pacing);
+  if (needsHolding(simulation, steps)) follower.hold();
   for (const [index, step] of steps.entries()) {
     try {
       follower.take(step, index, steps.slice(index + 1));
@@ -57,7 +63,7 @@ export function choiceOverrides(steps: readonly Step[], drawn: ReadonlyMap<strin
   const overrides: Record<string, number> = {};
   for (const step of steps) {
     for (const { label, draw } of step.choices) {
-      const [name, node] = [`node.${label}`, nodeOf(step)!];
+      const [name, node] = [label === SURVIVORS ? label : `node.${label}`, nodeOf(step)!];
       const count = (counts.get(`${name} ${node}`) ?? 0) + 1;
       counts.set(`${name} ${node}`, count);
       overrides[choiceKey(name, node, count)] = draw;
@@ -76,7 +82,16 @@ export function nodeOf(step: Step): string | undefined {
   return 'node' in step ? step.node : 'message' in step ? step.message.to : 'target' in step ? step.target : undefined;
 }
 
+/** True if the path has local events, which the engine would otherwise run at once. */
+function needsHolding({ system }: Simulation, steps: readonly Step[]): boolean {
+  const { onDisk, onConnection } = system.config.protocol;
+  const sendsToItself = steps.some(({ sent }) => sent.some(({ from, to }) => from === to));
+  return sendsToItself || onDisk !== undefined || onConnection !== undefined;
+}
+
 class Follower {
+  /** The engine's names for the requests that are delayed, by their refs in the model. */
+  private readonly delayed = new Map<string, string>();
   /** The partitions that keep connections closed until the path reopens them. */
   private readonly closed = new Set<string>();
 
@@ -85,6 +100,12 @@ class Follower {
     private readonly pacing: Pacing,
   ) {}
 
+  /** Holds the local events for the whole run or, in a run that continues by itself, for the present instant. */
+  hold(): void {
+    const { simulation } = this;
+    simulation.intervene({ do: 'hold', until: this.isTimed ? NEVER : simulation.now });
+  }
+
   take(step: Step, index: number, later: readonly Step[]): void {
     const { simulation, pacing } = this;
     const time =
@@ -92,17 +113,18 @@ class Follower {
         ? (this.pendingTimer(step)?.time ?? null)
         : pacing.timeOf(index);
     if (time !== null) simulation.goTo({ time: Math.max(time, simulation.now) });
-    if (!this.isTimed || !isAutomatic(step)) this.perform(step);
-    for (const reply of step.sent.filter(({ type }) => type.startsWith('reply:'))) this.deliverReply(reply, later);
+    this.perform(step, later);
+    const replies = step.delaysReplies === true ? [] : step.sent.filter(({ type }) => type.startsWith('reply:'));
+    for (const reply of replies) this.deliverReply(reply, later);
     this.settle();
   }
 
-  /** True if time passes between the steps. Messages that a node sends to itself then arrive by themselves. */
+  /** True if time passes between the steps. */
   private get isTimed(): boolean {
     return this.pacing.timeOf(0) !== null;
   }
 
-  private perform(step: Step): void {
+  private perform(step: Step, later: readonly Step[]): void {
     switch (step.kind) {
       case 'deliver':
       case 'lose':
@@ -112,7 +134,17 @@ class Follower {
       case 'timer':
         return this.fire(step);
       case 'request':
-        return this.request(step);
+        return this.act({ do: 'deliver', message: this.send(step, step.target) });
+      case 'issue':
+        return this.issue(step, later);
+      case 'late-request':
+        return this.act({ do: 'deliver', message: this.delayed.get(refOf(step))! });
+      case 'late-reply':
+        return this.deliverReply(step.message, later);
+      case 'connection':
+        return this.act({ do: 'release', node: step.node, peer: step.peer });
+      case 'synced':
+        return this.act({ do: 'release', node: step.node });
       case 'client-timeout':
         return this.act({ do: 'give-up', client: step.client });
       case 'crash':
@@ -127,10 +159,8 @@ class Follower {
         if (this.pacing.timers === 'wait') return;
         for (const { id } of this.simulation.world.nodes) this.act({ do: 'advance', node: id, by: step.byUs });
         return;
-      // The engine takes these steps by itself.
+      // The engine takes this step by itself.
       case 'start':
-      case 'connection':
-      case 'synced':
     }
   }
 
@@ -145,7 +175,18 @@ class Follower {
     this.act({ do: 'timeout', node, timer: name, ...(key !== undefined && { key }) });
   }
 
-  private request({ client, target, name, args, attempt }: Extract<Step, { readonly kind: 'request' }>): void {
+  /** Sends a request to the node at which it arrives later in the path, or to any node if it never does. */
+  private issue(request: StepRequest, later: readonly Step[]): void {
+    const ref = refOf(request);
+    const arrival = later.find((step) => step.kind === 'late-request' && refOf(step) === ref);
+    this.delayed.set(
+      ref,
+      this.send(request, arrival === undefined ? this.simulation.system.nodes.ids[0]! : nodeOf(arrival)!),
+    );
+  }
+
+  /** @returns the name of the message */
+  private send({ client, name, args, attempt }: StepRequest, target: string): string {
     if (attempt > 1) this.act({ do: 'retry', client, target });
     else
       this.act({
@@ -155,7 +196,7 @@ class Follower {
         request: name,
         ...(args !== undefined && { args: toJson(args) as Plain }),
       });
-    this.act({ do: 'deliver', message: this.inFlight(client, target, REQUEST_PREFIX + name).at(-1)!.what });
+    return this.inFlight(client, target, REQUEST_PREFIX + name).at(-1)!.what;
   }
 
   private deliverReply(reply: StepMessage, later: readonly Step[]): void {
@@ -163,8 +204,12 @@ class Follower {
     this.act({ do: 'deliver', message: this.nameOf(reply) });
     // The engine's client would try again by itself, whereas the model's does so only in a later step.
     const isAboutToRetry = this.simulation.pendingEvents().some(({ at, what }) => at === client && what === ASKS_AGAIN);
-    const next = later.find((step) => 'client' in step && step.client === client);
-    const isContinued = next !== undefined && (next.kind !== 'request' || next.attempt > 1);
+    const next = later.find((step) =>
+      step.kind === 'late-reply'
+        ? step.message.to === client
+        : 'client' in step && step.client === client && step.kind !== 'late-request',
+    );
+    const isContinued = next !== undefined && !('attempt' in next && next.attempt === 1);
     if (reply.type !== 'reply:ok' && isAboutToRetry && !isContinued) this.act({ do: 'give-up', client });
   }
 
@@ -186,12 +231,17 @@ class Follower {
     if (this.closed.delete(name)) this.act({ do: 'heal', name });
   }
 
-  /** Lets disks and connections finish the work that a step started. The model does so within the step. */
+  /** Lets disks and connections finish the work that a step started, up to the events that are held. */
   private settle(): void {
     const { simulation } = this;
+    const { isHolding } = simulation.system.kernel.held;
     for (;;) {
-      const next = simulation.pendingEvents().find(({ kind }) => kind === 'disk' || kind === 'connection');
-      if (next === undefined || next.time === null || !simulation.goTo({ time: next.time })) return;
+      const next = simulation
+        .pendingEvents()
+        .find(({ kind, what }) => (kind === 'disk' || kind === 'connection') && !(isHolding && HELD.includes(what)));
+      if (next === undefined || next.time === null) return;
+      // Going to the present time would also run the events that are held until then.
+      if (!(this.isTimed ? simulation.goTo({ time: next.time }) : simulation.step())) return;
     }
   }
 
@@ -229,6 +279,7 @@ class Follower {
   }
 }
 
+const HELD = [CALL_DESCRIPTIONS[CALL.diskAnswers], CALL_DESCRIPTIONS[CALL.connectionIsNoticed]];
 const ASKS_AGAIN = CALL_DESCRIPTIONS[CALL.clientAsksAgain];
 
 function connectionName(a: string, b: string): string {
@@ -245,8 +296,6 @@ function leavesOf(body: Plain): Set<string> {
 }
 
 /** True for the steps that the engine takes by itself, at the same time as the step before. */
-export function isAutomatic(step: Step): boolean {
-  const { kind } = step;
-  if (kind === 'deliver') return step.message.from === step.message.to;
-  return kind === 'start' || kind === 'connection' || kind === 'synced';
+export function isAutomatic({ kind }: Step): boolean {
+  return kind === 'start';
 }

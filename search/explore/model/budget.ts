@@ -24,7 +24,7 @@ export class Budget {
     parts: Parts,
     operations: Operations,
   ) {
-    const table = (this.table = parts.define<Spent>({ name: 'budget', encode }));
+    const table = (this.table = parts.define<Spent>({ name: 'budget', encode: (spent) => encode(spent) }));
     this.slot = operations.newSlot();
     this.fault = operations.update(this.slot, 'fault', (part) => {
       const spent = table.get(part);

@@ -3,7 +3,14 @@ import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
-import { VIOLATED, type Move, type Part, type Read, type TransitionSystem } from '../transition-system.js';
+import {
+  VIOLATED,
+  type Move,
+  type Part,
+  type Read,
+  type Reductions,
+  type TransitionSystem,
+} from '../transition-system.js';
 import type { Bounds } from './bounds.js';
 import type { NodeMove } from './context.js';
 import { coverageOf, whyNoDeadlockCheck, type ModelCoverage } from './coverage.js';
@@ -58,15 +65,25 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
   );
   // Upgrades may have changed the options of a running node.
   from?.system.nodes.options.forEach((options, i) => (setup.nodes.options[i] = options));
-  const model = new Model(scenario, setup, from ? unbornNodes(from.system) : new Set(setup.config.standby));
-  const { parts, operations, renamings } = model;
-  const initial = slotsOf(
-    model,
-    from ? initialRow(model, pausedState(model, from)) : withSilentStarts(model, initialRow(model, freshState(model))),
-  );
-  const goals = (setup.declared.eventually ?? []).map((goal) => goalChecker(model, goal));
+  // Parts are numbered by their encodings, which depend on the reductions, so a change of these builds all of it again.
+  const build = (reductions?: Reductions) => {
+    const model = new Model(
+      scenario,
+      setup,
+      from ? unbornNodes(from.system) : new Set(setup.config.standby),
+      reductions,
+    );
+    const initial = slotsOf(
+      model,
+      from
+        ? initialRow(model, pausedState(model, from))
+        : withSilentStarts(model, initialRow(model, freshState(model))),
+    );
+    const goals = (setup.declared.eventually ?? []).map((goal) => goalChecker(model, goal));
+    return { model, parts: model.parts, initial, goals, reached: new Reached(model, initial) };
+  };
+  let { model, parts, initial, goals, reached } = build();
   const { nodes, options, nodeOptions } = setup.config;
-  const reached = new Reached(model, initial);
   let endViolation: ModelViolation | null = null;
   return {
     identity: encode([
@@ -79,18 +96,22 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
       from?.digest,
       initial.map((part) => parts.hash(part)),
     ]),
-    slotCount: operations.slotCount,
+    slotCount: model.operations.slotCount,
     bounds: CUTTING_BOUNDS,
     ...(setup.bounds.messages < Infinity && {
       inFlight: { max: setup.bounds.messages, bound: CUTTING_BOUNDS.indexOf('messages') },
     }),
     goals: (setup.declared.eventually ?? []).map(({ name }) => name),
-    permutationCount: renamings.length,
+    permutationCount: model.renamings.length,
     limits: limitsOf(model),
     size: setup.size,
     transport: setup.usesConnections ? 'connection' : 'datagram',
     config: setup.config,
-    useSymmetry: (isUsed) => void (model.invariants.renamings = isUsed ? renamings.slice(1) : []),
+    use: (reductions) => void ({ model, parts, initial, goals, reached } = build(reductions)),
+    verify(isLast) {
+      parts.merges.verify(isLast);
+      return parts.merges.refutation ?? model.invariants.refutation ?? model.clients.refutation;
+    },
     initial: () => initial,
     moves: (part) => parts.moves(part),
     receiverOf: (part) => parts.receiverOf(part),
@@ -100,19 +121,21 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
       reached.taken(move);
     },
     apply(operation, part, read) {
-      const result = operations.all[operation]!(part, read);
+      const result = model.operations.all[operation]!(part, read);
       return typeof result === 'number' ? result : VIOLATED;
     },
     violation: (move: NodeMove, cause) =>
-      cause ? (operations.all[cause.operation]!(cause.part, cause.read) as ModelViolation) : move.violation!,
+      cause ? (model.operations.all[cause.operation]!(cause.part, cause.read) as ModelViolation) : move.violation!,
     isValidEnd(row) {
       const violation = violationAtEnd(model, row);
       endViolation = violation ?? endViolation;
       return violation === null;
     },
     unmetGoals: (slots) => reached.unmet(goals.reduce((mask, holds, i) => (holds(slots) ? mask : mask | (1 << i)), 0)),
+    goalsChecked: (coverage) => void (reached.goals = coverage),
     hash: (part) => parts.hash(part),
-    rename: (part, permutation) => parts.rename(part, renamings[permutation]!),
+    rename: (part, permutation) => parts.rename(part, model.renamings[permutation]!),
+    updatesOf: ({ step }) => model.nodes.updatesOf(step),
     exportPart: (part) => parts.export(part),
     importPart: (contents) => parts.import(contents),
     endViolation: () => endViolation,
@@ -137,6 +160,7 @@ function slotsOf({ parts, operations, nodes, budget, setup }: Model, row: readon
     source: slots[budget.slot]!,
     updates: others,
     sends,
+    isUnbounded: true,
   };
   const paused = parts.define<number>({
     name: 'paused',
@@ -168,12 +192,13 @@ function violationAtEnd(model: Model, row: readonly Part[]): ModelViolation | nu
   return message === undefined ? null : { property: DEADLOCK, message };
 }
 
-function goalChecker({ world }: Model, goal: LivenessGoal<object>): (slots: readonly Part[]) => boolean {
+function goalChecker({ world, parts }: Model, goal: LivenessGoal<object>): (slots: readonly Part[]) => boolean {
   const results = new ReadTree();
   const holds = (read: Read): number => (goal.holds(world.show(read, 0)) ? 1 : 0);
+  const observed = (read: Read): number => parts.merges.observe(() => `the goal "${goal.name}"`, read, holds, String);
   return (slots) => {
     const read: Read = (slot) => slots[slot]!;
     const known = results.find(0, 0, read);
-    return (known !== MISSING ? known : results.compute(0, 0, read, holds)) === 1;
+    return (known !== MISSING ? known : results.compute(0, 0, read, observed)) === 1;
   };
 }

@@ -1,15 +1,16 @@
 import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, VIOLATED, type Move, type Part, type Read, type Update } from '../transition-system.js';
-import { Clients, type Attempt, type ClientsState } from './clients.js';
-import type { ModelContext, NodeMove } from './context.js';
+import { NONE, VIOLATED, type Part, type Read, type Refutation, type Update } from '../transition-system.js';
+import { Clients, refOf, type Attempt, type ClientsState } from './clients.js';
+import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
 import type { ModelViolation } from './handler-runner.js';
 import type { HistoryMonitor } from './history-monitor.js';
+import { NEW_REQUESTS } from './mailboxes.js';
 import type { Network } from './network.js';
 import type { PartTable } from './parts.js';
-import { silentStep, stepMessage, type Step, type StepMessage } from './step.js';
+import { silentStep, stepMessage, type StepAction, type StepMessage, type StepRequest } from './step.js';
 import type { Workload } from './workload.js';
 
 interface Context extends ModelContext {
@@ -25,35 +26,54 @@ interface Context extends ModelContext {
 interface Offer {
   readonly node: string;
   readonly attempts: readonly Attempt[];
+  /** The requests that have been sent and can arrive at this node. */
+  readonly delayed: readonly Attempt[];
 }
 
-/** The moves of the clients. A request reaches its node, and a reply its client, within one step. */
+/**
+ * The name of the reduction by which a reply is not delayed unless that can matter. It holds while no request gets a
+ * second reply: a client that would time out during the delay can as well time out just before the reply is sent.
+ */
+export const SINGLE_REPLIES = 'one reply to each request';
+
+/** The moves of the clients. A request or a reply arrives either within the step that sends it, or in any later one. */
 export class ClientMoves {
   readonly behaviour: Clients;
   private readonly states: PartTable<ClientsState>;
   private readonly offers: PartTable<Offer>;
   private readonly slot: number = NONE;
   private readonly refresh: Update[] = [];
+  private readonly delaysAllReplies: boolean;
 
   constructor(private readonly model: Context) {
     const { setup, parts, operations, workload, history } = model;
     this.behaviour = new Clients(setup, workload, history);
+    const mayRetry = this.behaviour.retries && setup.bounds.attempts > 1;
+    this.delaysAllReplies = mayRetry || model.reductions.refuted.includes(SINGLE_REPLIES);
     this.states = parts.define<ClientsState>({
       name: 'clients',
-      encode: (state) => encode(state, FieldRules.NONE, false),
-      moves: (state) => this.timeouts(state),
+      encode: (state) => encode(state, FieldRules.UNORDERED),
+      moves: (state) => [...this.timeouts(state), ...this.lateReplies(state), ...this.delayedRequests(state)],
     });
     this.offers = parts.define<Offer>({
       name: 'offer',
-      encode,
-      receiver: ({ node, attempts }) => (attempts.length > 0 ? setup.nodes.index(node) : NONE),
-      deliveries: ({ node, attempts }, part, receiver) =>
-        attempts.flatMap((one) => this.request(one, node, part, receiver)),
+      encode: (offer) => encode(offer),
+      receiver: ({ node, attempts, delayed }) =>
+        attempts.length + delayed.length > 0 ? setup.nodes.index(node) : NONE,
+      deliveries: ({ node, attempts, delayed }, part, receiver) => [
+        ...attempts.flatMap((one) => this.arrive(one, node, receiver, this.request(one, node, part))),
+        ...delayed.flatMap((one) => this.arrive(one, node, receiver, this.lateRequest(one, node, part))),
+      ],
     });
     if (setup.origin === null && (workload.templates.length === 0 || setup.bounds.requests === 0)) return;
     this.slot = operations.newSlot();
     const offer = (part: Part, read: Read): Part => this.offerOf(read(this.slot), this.offers.get(part).node);
     this.refresh = setup.nodes.ids.map(() => operations.update(operations.newSlot(), 'offer', offer));
+  }
+
+  get refutation(): Refutation | undefined {
+    if (this.delaysAllReplies || !this.behaviour.hasSecondReply) return undefined;
+    return { reductions: [SINGLE_REPLIES], reason: 'a request gets a second reply' };
   }
 
   /** Fills in the clients' slots. */
@@ -71,7 +91,22 @@ export class ClientMoves {
       .map((reply) =>
         this.update(`reply ${encode([reply.type, reply.body])}`, (state) => this.behaviour.receive(state, reply)),
       );
-    return [...updates, ...this.refresh];
+    return [...updates, ...this.refresh, ...this.model.network.mailboxes.replied()];
+  }
+
+  /** Returns the updates that put replies on their way. */
+  delay(replies: readonly StepMessage[]): Update[] {
+    const guard = this.delaysAllReplies && this.slot !== NONE ? [] : [this.model.network.mailboxes.anyWaiting];
+    if (this.slot === NONE) return guard;
+    const updates = replies.map(stepMessage).map((reply) =>
+      this.update(`delay ${encode(reply)}`, (state) => {
+        const isNew = ![...state.replies].some((other) => encode(other) === encode(reply));
+        return isNew && this.behaviour.awaits(state, reply)
+          ? { ...state, replies: new Set([...state.replies, reply]) }
+          : state;
+      }),
+    );
+    return [...guard, ...updates];
   }
 
   /** Describes a request that is waiting for its reply, if there is one. */
@@ -81,8 +116,15 @@ export class ClientMoves {
     return open ? `${open.client} waits forever for the reply to ${open.name}` : undefined;
   }
 
-  private offerOf(state: Part, node: string): Part {
-    return this.offers.intern({ node, attempts: this.behaviour.attempts(this.states.get(state), node) });
+  private offerOf(part: Part, node: string): Part {
+    const { behaviour } = this;
+    const state = this.states.get(part);
+    const reaching = (all: readonly Attempt[]): Attempt[] => all.filter((one) => behaviour.mayReach(one, node));
+    return this.offers.intern({
+      node,
+      attempts: reaching(behaviour.attempts(state)),
+      delayed: reaching(state.delayed),
+    });
   }
 
   private update(key: string, change: (state: ClientsState) => ClientsState | ModelViolation): Update {
@@ -92,26 +134,74 @@ export class ClientMoves {
     });
   }
 
-  private request(attempt: Attempt, target: string, source: Part, receiver: Part): Move<Step>[] {
-    const { client, name, args } = attempt;
+  private arrive(attempt: Attempt, target: string, receiver: Part, cause: Cause): NodeMove[] {
     const body = freeze(this.behaviour.bodyOf(attempt), true);
-    const message = { from: client, to: target, type: REQUEST_PREFIX + name, body, deadline: Infinity };
+    const message = { from: attempt.client, to: target, type: REQUEST_PREFIX + attempt.name, body, deadline: Infinity };
+    return this.model.nodes.receive(message, receiver, cause);
+  }
+
+  private request(attempt: Attempt, target: string, source: Part): Cause {
     const send = this.update(`send ${encode(attempt)}`, (state) => this.behaviour.send(state, attempt));
-    return this.model.nodes.receive(message, receiver, {
-      action: { kind: 'request', client, target, name, args, attempt: attempt.attempt },
-      guards: [...this.model.network.gate, send, ...this.refresh],
+    return {
+      action: { kind: 'request', target, ...requestOf(attempt) },
+      guards: [this.model.network.mailboxes.guard(target, NEW_REQUESTS), send, ...this.refresh],
       source,
       scheduling: { optional: true },
+    };
+  }
+
+  private lateRequest(attempt: Attempt, target: string, source: Part): Cause {
+    const ref = refOf(attempt);
+    const take = this.update(`take ${ref}`, (state) => ({
+      ...state,
+      delayed: state.delayed.filter((one) => refOf(one) !== ref),
+    }));
+    return {
+      action: { kind: 'late-request', target, ...requestOf(attempt) },
+      guards: [this.model.network.mailboxes.guard(target, ref), take, ...this.refresh],
+      source,
+      scheduling: this.model.fairness('deliver', ref),
+    };
+  }
+
+  private delayedRequests(state: ClientsState): NodeMove[] {
+    const { behaviour } = this;
+    const attempts = behaviour.attempts(state).filter((attempt) => behaviour.mayBeOvertaken(state, attempt));
+    return attempts.map((attempt) => {
+      const updates = this.model.network.mailboxes.requested(refOf(attempt));
+      const next = behaviour.sendDelayed(state, attempt);
+      return { ...this.moveTo(state, next, { kind: 'issue', ...requestOf(attempt) }, updates), optional: true };
+    });
+  }
+
+  private lateReplies(state: ClientsState): NodeMove[] {
+    return [...state.replies].map((message) => {
+      const replies = new Set([...state.replies].filter((other) => other !== message));
+      const next = this.behaviour.receive({ ...state, replies }, message);
+      const move = this.moveTo(state, next, { kind: 'late-reply', message }, this.model.network.mailboxes.replied());
+      return { ...move, ...this.model.fairness('deliver', encode(message)) };
     });
   }
 
   private timeouts(state: ClientsState): NodeMove[] {
     return this.behaviour.impatient(state).map((client) => {
       const next = this.behaviour.timeOut(state, client);
-      const step = silentStep({ kind: 'client-timeout', client: client.name });
-      const move = { step, updates: [...this.model.network.gate, ...this.refresh], optional: true };
-      if ('property' in next) return { ...move, source: this.states.intern(state), outcome: VIOLATED, violation: next };
-      return { ...move, source: this.states.intern(next) };
+      return { ...this.moveTo(state, next, { kind: 'client-timeout', client: client.name }, []), optional: true };
     });
   }
+
+  private moveTo(
+    state: ClientsState,
+    next: ClientsState | ModelViolation,
+    action: StepAction,
+    updates: readonly Update[],
+  ): NodeMove {
+    const move = { step: silentStep(action), updates: [...updates, ...this.refresh] };
+    if ('property' in next) return { ...move, source: this.states.intern(state), outcome: VIOLATED, violation: next };
+    return { ...move, source: this.states.intern(next) };
+  }
+}
+
+function requestOf({ client, sequence, attempt, name, args }: Attempt): StepRequest {
+  return { client, sequence, attempt, name, args };
 }

@@ -1,21 +1,19 @@
+import { compareText } from '../../../checkers/values.js';
 import { completionOf, isRecord, keyOf, valueOf } from '../../../engine/clients/operation-value.js';
 import { formatRef, parseRef } from '../../../engine/clients/request-ref.js';
 import type { Plain } from '../../../engine/index.js';
 import type { ModelViolation } from './handler-runner.js';
 import type { ClientEvent, Histories, HistoryMonitor } from './history-monitor.js';
 import type { Setup } from './setup.js';
-import type { StepMessage } from './step.js';
+import type { StepMessage, StepRequest } from './step.js';
 import type { Workload } from './workload.js';
 
 /** An attempt of a request that a client can make next. */
-export interface Attempt {
-  readonly client: string;
-  readonly sequence: number;
-  readonly attempt: number;
-  readonly name: string;
-  readonly args: Plain;
+export interface Attempt extends StepRequest {
   /** The index of the request's template, or -1 for a request that a paused run had issued. */
   readonly template: number;
+  /** The node to which the client was redirected. */
+  readonly hint: string | null;
 }
 
 /** A request that has not completed. */
@@ -23,8 +21,6 @@ export interface OpenRequest extends Attempt {
   readonly isWaiting: boolean;
   /** True if an earlier attempt may have taken effect. */
   readonly isUncertain: boolean;
-  /** The node to which the client was redirected. */
-  readonly hint: string | null;
 }
 
 export interface Client {
@@ -35,6 +31,8 @@ export interface Client {
   /** The template that must come next, or -1 if the client is free to choose. */
   readonly next: number;
   readonly variables: Readonly<Record<string, Plain>>;
+  /** The sequence numbers of the requests that have timed out. */
+  readonly timedOut: readonly number[];
 }
 
 /** The state of all clients and of their history. It is immutable. */
@@ -43,6 +41,10 @@ export interface ClientsState {
   readonly issued: number;
   readonly nextUnique: number;
   readonly histories: Histories;
+  /** The requests that are on their way, sorted by ref. They can still arrive after their clients have moved on. */
+  readonly delayed: readonly Attempt[];
+  /** The replies that are on their way. */
+  readonly replies: ReadonlySet<StepMessage>;
 }
 
 type Next = ClientsState | ModelViolation;
@@ -52,7 +54,9 @@ const PROCESS_STRIDE = 1_000_000;
 
 /** The behaviour of clients, as functions from state to state. It follows the engine's `Clients`. */
 export class Clients {
-  private readonly retries: boolean;
+  readonly retries: boolean;
+  /** True once a request has had a second reply, so that the order of replies can matter. */
+  hasSecondReply = false;
 
   constructor(
     private readonly setup: Setup,
@@ -71,32 +75,29 @@ export class Clients {
 
   newClient(name: string, process: number): Client {
     const next = this.workload.templates.findIndex(({ client }) => client === name);
-    return { name, process, sequence: 0, open: null, next, variables: {} };
+    return { name, process, sequence: 0, open: null, next, variables: {}, timedOut: [] };
   }
 
-  /** Returns the attempts that clients can send to a node. */
-  attempts(state: ClientsState, node: string): Attempt[] {
-    const { templates } = this.workload;
-    const accepts = ({ template }: Attempt): boolean => templates[template]?.targets.includes(node) ?? true;
+  /** Returns the attempts that clients can send next. */
+  attempts(state: ClientsState): Attempt[] {
     const repeated = state.clients.flatMap(({ open }): Attempt[] => {
       if (open === null || !this.mayRepeat(open) || (open.isWaiting && !this.retries)) return [];
       const { client, sequence, attempt, name, args, template, hint } = open;
-      return hint === node || (hint === null && accepts(open))
-        ? [{ client, sequence, attempt: attempt + 1, name, args, template }]
-        : [];
+      return [{ client, sequence, attempt: attempt + 1, name, args, template, hint }];
     });
-    return [
-      ...repeated,
-      ...this.issuers(state)
-        .flatMap((client) => this.firstAttempts(state, client))
-        .filter(accepts),
-    ];
+    return [...repeated, ...this.issuers(state).flatMap((client) => this.firstAttempts(state, client))];
+  }
+
+  /** Whether a client follows a redirect depends on its target policy, so the usual targets stay possible. */
+  mayReach({ template, hint }: Attempt, node: string): boolean {
+    return hint === node || (this.workload.templates[template]?.targets.includes(node) ?? true);
   }
 
   /** Returns the body of the message that carries an attempt. */
-  bodyOf({ client, sequence, attempt, name, args }: Attempt): Plain {
+  bodyOf(attempt: Attempt): Plain {
+    const { client, sequence, name, args } = attempt;
     return {
-      ref: formatRef(client, sequence, attempt),
+      ref: refOf(attempt),
       name,
       args,
       session: this.retries ? { client, sequence } : null,
@@ -116,12 +117,31 @@ export class Clients {
     return this.record({ ...state, issued: state.issued + 1, nextUnique }, client, client, { type: 'invoke' });
   }
 
+  /** Sends an attempt that does not arrive yet. */
+  sendDelayed(state: ClientsState, attempt: Attempt): Next {
+    const delayed = [...state.delayed, attempt].sort((a, b) => compareText(refOf(a), refOf(b)));
+    return this.send({ ...state, delayed }, attempt);
+  }
+
+  /** True if delaying an attempt can change the order of arrivals, because clients may send something after it. */
+  mayBeOvertaken({ issued }: ClientsState, attempt: Attempt): boolean {
+    const requestsLeft = this.setup.bounds.requests - issued - (attempt.attempt === 1 ? 1 : 0);
+    return requestsLeft > 0 || (this.retries && this.mayRepeat(attempt));
+  }
+
+  /** True if the reply can still have an effect on its client. */
+  awaits({ clients }: ClientsState, { to, body }: StepMessage): boolean {
+    return clients.find(({ name }) => name === to)?.open?.sequence === parseRef((body as { ref: string }).ref)[0];
+  }
+
   receive(state: ClientsState, { to, type, body }: StepMessage): Next {
     const reply = body as { ref: string; result: Plain; reason: string; to: string | null };
     const [sequence, attempt] = parseRef(reply.ref);
     const client = state.clients.find(({ name }) => name === to);
-    if (client?.open?.sequence !== sequence) return state;
-    const { open } = client;
+    const open = client?.open?.sequence === sequence ? client.open : null;
+    const isFirst = open === null ? client?.timedOut.includes(sequence) : attempt === open.attempt && open.isWaiting;
+    this.hasSecondReply ||= isFirst !== true;
+    if (client === undefined || open === null) return state;
     if (type === 'reply:ok') return this.succeed(state, client, reply.result);
     if (attempt !== open.attempt || !open.isWaiting) return state;
     const isUncertain = open.isUncertain || type === 'reply:unknown';
@@ -139,15 +159,19 @@ export class Clients {
     if (state.issued >= this.setup.bounds.requests) return [];
     const busy = state.clients.filter(({ open }) => open !== null);
     if (this.workload.isScript) return busy.filter((client) => this.following(client, 'info') >= 0);
-    return this.issuers(state).length > 0 ? [] : busy;
+    return this.issuers(state).length > 0 ? busy.filter((client) => this.hasMemory(client)) : busy;
   }
 
   timeOut(state: ClientsState, client: Client): Next {
-    const { isWaiting, isUncertain } = client.open!;
-    return this.close(state, client, { type: isWaiting || isUncertain ? 'info' : 'fail', error: 'timed out' });
+    const { isWaiting, isUncertain, sequence } = client.open!;
+    return this.close(
+      state,
+      { ...client, timedOut: [...client.timedOut, sequence] },
+      { type: isWaiting || isUncertain ? 'info' : 'fail', error: 'timed out' },
+    );
   }
 
-  private mayRepeat({ attempt }: OpenRequest): boolean {
+  private mayRepeat({ attempt }: Attempt): boolean {
     return attempt < this.setup.bounds.attempts;
   }
 
@@ -157,15 +181,18 @@ export class Clients {
     const idle = clients.filter(({ open }) => open === null);
     if (this.workload.isScript) return idle.filter(({ next }) => next >= 0);
     const [fresh, used] = [idle.filter(({ sequence }) => sequence === 0), idle.filter(({ sequence }) => sequence > 0)];
-    const hasMemory = ({ next, variables }: Client): boolean =>
-      this.retries || next >= 0 || Object.keys(variables).length > 0;
+    const hasMemory = (client: Client): boolean => this.hasMemory(client);
     return [...used.filter(hasMemory), ...[...fresh, ...used.filter((client) => !hasMemory(client))].slice(0, 1)];
+  }
+
+  private hasMemory({ next, variables }: Client): boolean {
+    return this.retries || next >= 0 || Object.keys(variables).length > 0;
   }
 
   private firstAttempts({ nextUnique }: ClientsState, { name: client, sequence, next, variables }: Client): Attempt[] {
     return this.workload.templates.flatMap((one, template) => {
       if (next >= 0 ? template !== next : !one.isFirst) return [];
-      const first = { client, sequence: sequence + 1, attempt: 1, name: one.name, template };
+      const first = { client, sequence: sequence + 1, attempt: 1, name: one.name, template, hint: null };
       return this.workload.argumentsOf(one, nextUnique, variables).map((args) => ({ ...first, args }));
     });
   }
@@ -215,8 +242,14 @@ export class Clients {
     const value = 'value' in outcome ? (outcome.value ?? null) : valueOf(open!.args);
     const event = { ...outcome, process, f: open!.name, value };
     const result = this.monitor.record(state.histories, key === undefined ? event : { ...event, key });
-    return 'property' in result ? result : withClient({ ...state, ...result }, after);
+    if ('property' in result) return result;
+    const next = withClient({ ...state, ...result }, after);
+    return { ...next, replies: new Set([...next.replies].filter((reply) => this.awaits(next, reply))) };
   }
+}
+
+export function refOf({ client, sequence, attempt }: StepRequest): string {
+  return formatRef(client, sequence, attempt);
 }
 
 function withClient(state: ClientsState, client: Client): ClientsState {

@@ -1,7 +1,8 @@
 import type { FairStep } from '../../../engine/index.js';
-import type { Move, Part, Update } from '../transition-system.js';
+import type { Move, Part, Reductions, Update } from '../transition-system.js';
 import type { Budget } from './budget.js';
 import type { Notice } from './connections.js';
+import type { Renaming } from './deep-copy.js';
 import type { ModelViolation } from './handler-runner.js';
 import type { Envelope } from './node-state.js';
 import type { Operations } from './operations.js';
@@ -29,13 +30,16 @@ export interface Cause {
 /** The services of a `Model` that all its components use. */
 export interface ModelContext {
   readonly setup: Setup;
+  readonly reductions: Reductions;
+  /** The permutations of the symmetric nodes, starting with the identity. */
+  readonly renamings: readonly Renaming[];
   readonly parts: Parts;
   readonly operations: Operations;
   readonly budget: Budget;
   readonly nodes: {
     deliver(message: Envelope, receiver: Part, source: Part): NodeMove[];
     receive(message: Envelope, receiver: Part, cause: Cause): NodeMove[];
-    notify(notice: Notice, receiver: Part, source: Part): NodeMove[];
+    notify(notice: Notice, peer: string, receiver: Part, source: Part): NodeMove[];
   };
   fairness(kind: FairStep | null, key: string): Scheduling;
   repair(kind: 'restart' | 'reopen', key: string): Scheduling;

@@ -1,8 +1,8 @@
 import { compareText } from '../../../checkers/values.js';
-import { formatPlain } from '../../../engine/content/format-plain.js';
-import { formatDuration, type NotChecked } from '../../../engine/index.js';
+import type { NotChecked } from '../../../engine/index.js';
 import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import { assumptionsOf, caveatsOf, obstaclesOf } from './caveats.js';
 import type { Model } from './model.js';
 import type { Reached, Unreached } from './reached.js';
 
@@ -15,7 +15,7 @@ export interface ModelCoverage {
   /** The names of the liveness goals. */
   readonly goals: readonly string[];
   readonly notChecked: readonly NotChecked[];
-  /** The behaviours of the real system that the model leaves out, one phrase each. */
+  /** The protocol's own restrictions on the model, one phrase each. */
   readonly assumptions: readonly string[];
   /** The marks that handlers recorded in steps within the bounds. */
   readonly marks: readonly string[];
@@ -52,13 +52,13 @@ export function coverageOf(model: Model, scenario: Scenario, reached: Reached): 
       ...invariants.notChecked,
       ...others.flatMap(([name, reason]) => (reason === null ? [] : { check: name, reason })),
     ],
-    assumptions: [...timeAssumptions(model), ...environmentAssumptions(model), ...declaredAssumptions(model)],
+    assumptions: assumptionsOf(model),
     marks: [...model.nodes.marks].sort(compareText),
     unreached: reached.unreached(),
     hasCompletedRequest: reached.hasCompletedRequest,
     sampled: [...model.nodes.runner.choiceTree.sampled.keys()],
-    caveats: [],
-    obstacles: [],
+    caveats: caveatsOf(model, scenario, reached),
+    obstacles: obstaclesOf(model, reached),
   };
 }
 
@@ -90,49 +90,4 @@ export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
     caveats: union('caveats'),
     obstacles: union('obstacles'),
   };
-}
-
-function timeAssumptions({ setup: { tickUs, delayUsMax, origin }, nodes: { runner } }: Model): string[] {
-  if (tickUs !== null) {
-    const clocks = `all clocks advance together, in ticks of ${formatDuration(tickUs)}`;
-    if (delayUsMax === null) return [clocks];
-    return [clocks, `timers fire on time, and messages arrive within ${delayUsMax / tickUs} ticks`];
-  }
-  if (!runner.hasReadClock) return [];
-  if (origin !== null) return ["a node's clock advances only when one of its timers fires"];
-  return ['clocks stand still, so code that waits for a clock to advance never proceeds (see exploration.clock)'];
-}
-
-function environmentAssumptions({ setup, workload, nodes }: Model): string[] {
-  const { protocol, config, usesConnections, bounds } = setup;
-  const hasClients = workload.templates.length > 0 && bounds.requests > 0;
-  const source = workload.isScript ? 'follow the start of the script' : 'use one key';
-  return [
-    'writes reach the disk within their step, and disks do not fail',
-    ...(usesConnections && protocol.onConnection !== undefined
-      ? ['both ends notice a reset or a reconnection at once']
-      : []),
-    ...(hasClients ? [`clients ${source}, and their requests and replies are not delayed or duplicated`] : []),
-    ...(protocol.invariants?.length && !usesConnections
-      ? ['invariants are not checked again after a message that changes nothing']
-      : []),
-    ...(config.standby?.length ? [`the standby nodes ${config.standby.join(', ')} are not started`] : []),
-    ...Array.from(
-      nodes.runner.choiceTree.sampled,
-      ([label, values]) => `the random choice "${label}" takes only ${values}`,
-    ),
-  ];
-}
-
-function declaredAssumptions({ setup: { declared, origin } }: Model): string[] {
-  const { constraint, options = {}, sets = [], ignored = [], saturating = {} } = declared;
-  return [
-    ...(constraint === undefined ? [] : [constraint.says]),
-    ...(origin === null && Object.keys(options).length > 0
-      ? [`the options are ${formatPlain(options, Infinity)}`]
-      : []),
-    ...(sets.length > 0 ? [`order does not matter in ${sets.join(', ')}`] : []),
-    ...(ignored.length > 0 ? [`nothing depends on ${ignored.join(', ')}`] : []),
-    ...Object.entries(saturating).map(([path, limit]) => `all values of ${path} from ${limit} behave alike`),
-  ];
 }

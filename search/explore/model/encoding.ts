@@ -18,22 +18,24 @@ const TAG = {
   object: 9,
   function: 10,
   end: 11,
+  bytes: 12,
 };
 
 /** The state of the hash that is being computed. A typed array holds 32-bit integers without allocating. */
 const lanes = new Int32Array(2);
 const ancestors: object[] = [];
+/** During `encodeExactly`, the number of each object that has been met. */
+let numbers: Map<unknown, number> | null = null;
 
 /**
  * Returns a short string that stands for an immutable value: its hash. Two values are the same state if their encodings
- * are equal.
- * @param isOrdered false to disregard the insertion order of all maps, sets and objects. Handlers can observe that
- *   order, so it is part of a node's state.
+ * are equal. Handlers can observe the insertion order of maps, sets and objects, so it counts unless `rules` say
+ * otherwise.
  */
-export function encode(value: unknown, rules = FieldRules.NONE, isOrdered = true): string {
+export function encode(value: unknown, rules = FieldRules.NONE): string {
   begin();
   ancestors.length = 0;
-  mixValue(value, rules, isOrdered);
+  mixValue(value, rules, !rules.isUnordered);
   const a = lanes[0]!;
   const b = lanes[1]!;
   // prettier-ignore
@@ -41,6 +43,16 @@ export function encode(value: unknown, rules = FieldRules.NONE, isOrdered = true
     digit(a), digit(a >>> 6), digit(a >>> 12), digit(a >>> 18), digit(a >>> 24), digit((a >>> 30) | ((b >>> 30) << 2)),
     digit(b), digit(b >>> 6), digit(b >>> 12), digit(b >>> 18), digit(b >>> 24),
   );
+}
+
+/** Like `encode` without rules, but also tells two references to one object from two equal objects. */
+export function encodeExactly(value: unknown): string {
+  numbers = new Map();
+  try {
+    return encode(value);
+  } finally {
+    numbers = null;
+  }
 }
 
 /** Returns the hash of a part, given the name of its kind and its encoding. */
@@ -92,19 +104,28 @@ function mixValue(value: unknown, rules: FieldRules, isOrdered: boolean): void {
   if (typeof value === 'boolean' || value === null || value === undefined)
     return mix(((value === undefined ? 1 : value === null ? 2 : value ? 3 : 4) << 4) | TAG.other);
   if (typeof value === 'function') return mix(TAG.function);
-  if (typeof value !== 'object' || ArrayBuffer.isView(value)) {
+  if (typeof value !== 'object') {
     mix(TAG.other);
     return mixString(`${typeof value} ${(value as bigint).toString()}`);
   }
-  const ancestor = ancestors.indexOf(value);
+  const ancestor = numbers === null ? ancestors.indexOf(value) : (numbers.get(value) ?? -1);
   if (ancestor >= 0) return mix((ancestor << 4) | TAG.ancestor);
+  numbers?.set(value, numbers.size);
+  if (ArrayBuffer.isView(value)) return mixBytes(value);
   ancestors.push(value);
   mixItems(value, rules, isOrdered);
   ancestors.pop();
 }
 
+/** The class counts, because a `Buffer` and a `Uint8Array` have different methods. */
+function mixBytes(view: ArrayBufferView): void {
+  mixString(view.constructor.name);
+  mix((view.byteLength << 4) | TAG.bytes);
+  for (const byte of new Uint8Array(view.buffer, view.byteOffset, view.byteLength)) mix(byte);
+}
+
 function mixNumber(value: number): void {
-  if ((value | 0) === value) {
+  if (Object.is(value | 0, value)) {
     mix(TAG.integer);
     mix(value);
   } else {

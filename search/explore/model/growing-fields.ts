@@ -27,7 +27,7 @@ interface Tally {
 }
 
 /** Finds the fields that keep the state space from closing, those with the most values first. */
-export function growingFields({ nodes, network, invariants, setup }: Model): GrowingField[] {
+export function growingFields({ nodes, network, invariants, setup, parts }: Model): GrowingField[] {
   const tallies = { value: new Map<string, Tally>(), size: new Map<string, Tally>() };
   let progress = 0;
   const count = (grows: GrowingField['grows'], path: string, value: unknown): void => {
@@ -55,7 +55,7 @@ export function growingFields({ nodes, network, invariants, setup }: Model): Gro
         visit(
           path,
           root,
-          path.reduce((rules, field) => rules.at(field), setup.rules),
+          path.reduce((rules, field) => rules.at(field), parts.rules),
         );
     });
   visitAll(nodes.states.all(), ({ durable, volatile, timers }) => [
@@ -63,8 +63,7 @@ export function growingFields({ nodes, network, invariants, setup }: Model): Gro
     [['volatile'], volatile],
     ...timers.map(({ name, payload }): [string[], unknown] => [['timers', name], payload]),
   ]);
-  const messages = [...network.datagrams.all(), ...network.links.all().flatMap(({ queue }) => queue.slice(-1))];
-  visitAll(messages, ({ type, body }) => [[['messages', type], body]]);
+  visitAll(network.messages.all(), ({ type, body }) => [[['messages', type], body]]);
   for (const [name, memories] of invariants.memories()) visitAll(memories, (memory) => [[['memory', name], memory]]);
   // A collection with an item for each node has this many sizes, which is no sign of growth.
   const valuesMax = setup.nodes.count + 1;

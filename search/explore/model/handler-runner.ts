@@ -1,4 +1,5 @@
 import { freeze } from 'immer';
+import { compareText } from '../../../checkers/values.js';
 import { copyBytes, mapBytes } from '../../../engine/content/bytes.js';
 import { createDraft, finishDraft } from '../../../engine/drafts/draft.js';
 import { asProtocolFault } from '../../../engine/errors.js';
@@ -9,7 +10,8 @@ import type { AnyHandler } from '../../../engine/protocol/runtime.js';
 import { ChoiceTree, TooManyDraws } from './choice-tree.js';
 import { crashed, type Envelope, type NodeState, type Timer } from './node-state.js';
 import type { Setup } from './setup.js';
-import type { StepChoice } from './step.js';
+import { SharedObjects } from './shared-objects.js';
+import { SURVIVORS, type StepChoice } from './step.js';
 
 /** A property that a step violates. */
 export interface ModelViolation {
@@ -30,8 +32,6 @@ export interface HandlerCall {
 export interface HandlerResult {
   readonly state: NodeState;
   readonly sent: readonly Envelope[];
-  /** The tokens that the handler passed to `node.sync`. */
-  readonly syncs: readonly Plain[];
   readonly choices: readonly StepChoice[];
   readonly marks: readonly string[];
   readonly violation: ModelViolation | null;
@@ -64,8 +64,11 @@ class BranchingNode extends StepNode {
 /** Runs handlers outside the engine, as functions from a node's state to its next states. */
 export class HandlerRunner {
   readonly choiceTree: ChoiceTree;
+  readonly sharing: SharedObjects;
   /** True once a handler has read a clock. */
   hasReadClock = false;
+  /** True once a handler has changed its durable state. */
+  hasWritten = false;
   private readonly node: BranchingNode;
   private elapsed: Micros = 0;
   private timers: readonly Timer[] = [];
@@ -73,6 +76,7 @@ export class HandlerRunner {
 
   constructor(private readonly setup: Setup) {
     this.choiceTree = new ChoiceTree(setup.bounds.choices);
+    this.sharing = new SharedObjects(setup.hasDisks);
     this.node = new BranchingNode(this.host(), this.choiceTree);
   }
 
@@ -82,23 +86,24 @@ export class HandlerRunner {
       const marks = (this.marks = []);
       const choices = this.choiceTree.made;
       try {
-        const { state, sent, syncs } = this.runOnce(call);
-        return { state, sent, syncs, choices, marks, violation: null, isCutOff: false };
+        const { state, sent } = this.runOnce(call);
+        return { state, sent, choices, marks, violation: null, isCutOff: false };
       } catch (error) {
         const isCutOff = error instanceof TooManyDraws;
         const where = `${this.setup.protocol.name}'s ${call.name} at ${call.state.id}`;
         const violation = isCutOff ? null : violationOf(error, where);
-        return { state: call.state, sent: [], syncs: [], choices, marks, violation, isCutOff };
+        return { state: call.state, sent: [], choices, marks, violation, isCutOff };
       } finally {
         this.node.index = -1;
       }
     });
   }
 
-  private runOnce({ name, handler, state, args }: HandlerCall): Pick<HandlerResult, 'state' | 'sent' | 'syncs'> {
+  private runOnce({ name, handler, state, args }: HandlerCall): Pick<HandlerResult, 'state' | 'sent'> {
     const { node } = this;
     const { nodes } = this.setup;
-    const draft = createDraft({ durable: state.durable, volatile: state.volatile });
+    const modified: object[] = [];
+    const draft = createDraft({ durable: state.durable, volatile: state.volatile }, modified);
     node.index = nodes.index(state.id);
     node.id = state.id;
     node.options = nodes.options[node.index]!;
@@ -113,15 +118,31 @@ export class HandlerRunner {
         `${name} returned a value; handlers must be synchronous and return nothing`,
       );
     const sent: Envelope[] = [];
-    const syncs: Plain[] = [];
-    const halts = this.perform(sent, syncs);
-    const { durable, volatile } = finishDraft(draft);
-    const { timers } = this;
-    const isSame = durable === state.durable && volatile === state.volatile && timers === state.timers;
-    const next = isSame
-      ? state
-      : { id: state.id, status: state.status, durable, volatile, timers, elapsed: state.elapsed };
-    return { state: halts ? crashed(next) : next, sent, syncs };
+    const tokens: Plain[] = [];
+    const halts = this.perform(sent, tokens);
+    const halves = finishDraft(draft);
+    if (modified.length > 0) this.sharing.check(state, halves, modified, args[0]);
+    const isSame = modified.length === 0 && this.timers === state.timers && tokens.length === 0;
+    const next = isSame ? state : this.changed(state, halves, tokens);
+    if (!halts) return { state: next, sent };
+    const writes = next.beforeWrites.length;
+    const counts = Array.from({ length: writes + 1 }, (_, i) => i);
+    return { state: crashed(next, writes === 0 ? 0 : this.choiceTree.pick(SURVIVORS, counts)), sent };
+  }
+
+  private changed(
+    state: NodeState,
+    { durable, volatile }: Pick<NodeState, 'durable' | 'volatile'>,
+    tokens: readonly Plain[],
+  ): NodeState {
+    const { id, status, elapsed } = state;
+    this.hasWritten ||= durable !== state.durable;
+    const isAtRisk = this.setup.losesWrites && durable !== state.durable;
+    const beforeWrites = isAtRisk ? [...state.beforeWrites, state.durable] : state.beforeWrites;
+    // Without `onDisk`, nobody hears of a sync.
+    const requested = this.setup.protocol.onDisk === undefined ? [] : tokens;
+    const syncs = [...state.syncs, ...requested.map((token) => ({ token, writes: beforeWrites.length }))];
+    return { id, status, durable, volatile, timers: this.timers, beforeWrites, syncs, elapsed };
   }
 
   /** @returns true if the node halts */
@@ -129,9 +150,11 @@ export class HandlerRunner {
     const { effects, id: from, index } = this.node;
     const { nodes, delayUsMax } = this.setup;
     const deadline = delayUsMax === null ? Infinity : this.elapsed + delayUsMax;
+    let body: Plain;
     for (let i = 0; i < effects.count; i++) {
       const kind = effects.kind[i]!;
-      const body = freeze(clone(effects.body[i]), true) as Plain;
+      // As in the engine, a message that is sent to several nodes in a row is copied once.
+      if (i === 0 || effects.body[i] !== effects.body[i - 1]) body = freeze(clone(effects.body[i]), true) as Plain;
       if (kind === EFFECT.halt) return true;
       if (kind === EFFECT.timer)
         this.setTimer(effects.timerName[i]!, effects.timerAfter[i]!, body, effects.timerKey[i]);
@@ -160,7 +183,9 @@ export class HandlerRunner {
     this.cancelTimer(name, key);
     const rounded = tickUs === null ? after : Math.ceil(after / tickUs) * tickUs;
     const due = tickUs === null && origin === null ? 0 : this.elapsed + rounded;
-    this.timers = [...this.timers, { name, key, payload, due }];
+    this.timers = [...this.timers, { name, key, payload, due }].sort(
+      (a, b) => compareText(a.name, b.name) || compareText(a.key ?? '', b.key ?? ''),
+    );
   }
 
   private cancelTimer(name: string, key: string | undefined): void {

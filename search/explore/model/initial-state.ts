@@ -1,14 +1,14 @@
 import type { NodeId } from '../../../engine/index.js';
 import { NONE, type Part } from '../transition-system.js';
 import type { ClientsState } from './clients.js';
-import type { Connections } from './connections.js';
+import type { ConnectionStatus } from './connections.js';
 import type { Model } from './model.js';
 import type { Envelope, NodeState } from './node-state.js';
 
 /** The contents of a model's initial state. */
 export interface InitialState {
   readonly nodes: readonly NodeState[];
-  readonly connections: Connections;
+  readonly connections: ConnectionStatus;
   readonly inFlight: readonly Envelope[];
   readonly clients: ClientsState;
   /** The invariants' memories by name, or undefined for new ones. */
@@ -16,32 +16,33 @@ export interface InitialState {
 }
 
 /** Returns the state before any node has started. */
-export function freshState({ setup, clients: { behaviour } }: Model): InitialState {
-  const { protocol, config, nodes } = setup;
+export function freshState({ setup, nodes: moves, clients: { behaviour } }: Model): InitialState {
+  const { config, nodes } = setup;
   const standby = new Set(config.standby as readonly NodeId[] | undefined);
   const clients = behaviour.names().map((name, i) => behaviour.newClient(name, i));
   return {
     nodes: nodes.ids.map((id) => {
       const status = standby.has(id) ? 'standby' : 'new';
-      return { id, status, durable: protocol.durable(), volatile: protocol.volatile(), timers: [], elapsed: 0 };
+      const [durable, volatile] = [moves.fresh(id, 'durable'), moves.fresh(id, 'volatile')];
+      return { id, status, durable, volatile, timers: [], beforeWrites: [], syncs: [], elapsed: 0 };
     }),
-    connections: { all: new Set(), down: standby, notices: [] },
+    connections: { all: new Set(), down: standby },
     inFlight: [],
-    clients: { clients, issued: 0, nextUnique: 1, histories: {} },
+    clients: { clients, issued: 0, nextUnique: 1, histories: {}, delayed: [], replies: new Set() },
     memories: undefined,
   };
 }
 
 /** Returns the part in each slot, followed by the datagrams in flight. */
 export function initialRow(model: Model, { nodes, connections, inFlight, clients, memories }: InitialState): Part[] {
-  const { budget, network, invariants, clock, setup } = model;
+  const { budget, network, invariants, clock } = model;
   const row = nodes.map((state) => model.nodes.states.intern(state));
   row[budget.slot] = budget.unspent(nodes.every(({ status }) => status !== 'new'));
-  network.initialize(row, connections, inFlight);
+  const datagrams = network.initialize(row, connections, inFlight);
   model.clients.initialize(row, clients);
   if (invariants.slot !== NONE) row[invariants.slot] = invariants.initial(memories);
   if (clock !== null) row[clock.slot] = clock.table.intern(0);
-  return [...row, ...(setup.usesConnections ? [] : inFlight.map((message) => network.datagrams.intern(message)))];
+  return [...row, ...datagrams];
 }
 
 /** Starts all nodes within the initial state, if that involves no choice, datagram or violation. */

@@ -1,12 +1,13 @@
-import { UsageError, type Invariant, type NotChecked } from '../../../engine/index.js';
+import type { Invariant, NotChecked } from '../../../engine/index.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
-import { NONE, type Part, type Read, type Update } from '../transition-system.js';
+import { NONE, type Part, type Read, type Refutation, type Update } from '../transition-system.js';
 import type { ModelContext } from './context.js';
 import { deepCopy, type Renaming } from './deep-copy.js';
 import { encode } from './encoding.js';
 import { violationOf, type ModelViolation } from './handler-runner.js';
 import type { ModelWorld } from './model-world.js';
+import type { NodeState } from './node-state.js';
 import type { PartTable } from './parts.js';
 import { portableMemory } from './portable-memory.js';
 
@@ -27,8 +28,15 @@ interface Group {
 export class InvariantMonitor {
   /** `NONE` if there is nothing to check. */
   readonly slot: number;
-  /** A search with symmetry skips the renamed forms of a state, so each step is checked under these renamings too. */
-  renamings: readonly Renaming[] = [];
+  /**
+   * Partial-order reduction skips the checks after a datagram that changes nothing. These updates, which belong to every
+   * other step, verify that such a check would have no effect at any node.
+   */
+  readonly recheck: readonly Update[] = [];
+  /** Set if an invariant contradicts symmetry or partial-order reduction. */
+  refutation: Refutation | undefined;
+  /** A search with symmetry skips the renamed forms of a state, so each check is made under these renamings too. */
+  private readonly renamings: readonly Renaming[];
   private groups: Group[] = [];
   private readonly skipped: NotChecked[] = [];
   /** For each invariant that has had nothing to check so far, the reason. */
@@ -36,17 +44,23 @@ export class InvariantMonitor {
   private readonly combined: PartTable<readonly Part[]>;
   /** The next memory of a group, by its memory and the state of the node that stepped. */
   private readonly results = new ReadTree();
+  /** Has an entry if the final checks of a group pass, by its memory. */
+  private readonly endResults = new ReadTree();
   private readonly latest: Part[] = [];
   private hasCheckedEnd = false;
 
   constructor(
     private readonly model: ModelContext,
     private readonly world: ModelWorld,
+    private readonly states: PartTable<NodeState>,
   ) {
     const { setup, parts, operations } = model;
+    this.renamings = model.reductions.symmetry ? model.renamings.slice(1) : [];
     for (const invariant of setup.protocol.invariants ?? []) this.add(invariant);
     this.groups = this.groups.filter(({ checked }) => checked.length > 0);
     this.slot = this.groups.length === 0 ? NONE : operations.newSlot();
+    if (this.slot !== NONE && model.reductions.partialOrder && !setup.usesConnections)
+      this.recheck = [operations.update(this.slot, 'recheck', (memory, read) => this.checkAgain(memory, read))];
     this.combined = parts.define<readonly Part[]>({
       name: 'memories',
       encode: (ids) => encode(ids.map((id) => parts.hash(id))),
@@ -73,14 +87,20 @@ export class InvariantMonitor {
   /** Runs the invariants' final checks in a state in which nothing more can happen. */
   atEnd(row: readonly Part[]): ModelViolation | null {
     this.hasCheckedEnd = true;
-    this.world.show((node) => row[node]!, 0);
-    for (const [i, { checked, memories }] of this.groups.entries()) {
-      for (const invariant of checked) {
-        if (invariant.atEnd === undefined) continue;
-        const copy = deepCopy(memories.get(this.combined.get(row[this.slot]!)[i]!));
-        const violation = attempt(invariant, () => invariant.atEnd!(copy, this.world));
-        if (violation !== null) return violation;
-        this.noteCoverage(invariant, copy);
+    if (this.slot === NONE) return null;
+    const read: Read = (slot) => row[slot]!;
+    for (const [i, memory] of this.combined.get(row[this.slot]!).entries()) {
+      const group = this.groups[i]!;
+      if (group.checked.every((invariant) => invariant.atEnd === undefined)) continue;
+      const violation = this.finalVerdictOf(group, memory, read);
+      if (typeof violation !== 'number') return violation;
+      for (const renaming of this.renamings) {
+        const image = this.finalVerdictOf(
+          group,
+          this.model.parts.rename(memory, renaming),
+          this.renamed(read, renaming),
+        );
+        if (typeof image !== 'number') this.refuteSymmetry(group);
       }
     }
     return null;
@@ -108,15 +128,15 @@ export class InvariantMonitor {
   }
 
   private add(invariant: AnyInvariant): void {
-    const { declared, nodes, rules, protocol } = this.model.setup;
+    const { declared, nodes, protocol } = this.model.setup;
     const { name } = invariant;
     let group = this.groups.find(({ owner }) => sharesMemory(owner, invariant));
     if (group === undefined) {
-      const own = rules.at('memory').at(name);
       const fresh = invariant.memory();
       const memories = this.model.parts.define<unknown>({
         name: `memory ${protocol.invariants!.indexOf(invariant)}`,
-        encode: (memory) => encode(memory, own, false),
+        encode: (memory, rules) => encode(memory, rules.at('memory').at(name)),
+        isMerged: true,
         ...portableMemory(name, fresh),
       });
       this.groups.push((group = { owner: invariant, fresh, checked: [], memories }));
@@ -137,44 +157,85 @@ export class InvariantMonitor {
       if (typeof verdict !== 'number') return verdict;
       if (verdict !== before[i]) after = after.with(i, verdict);
     }
-    for (const renaming of this.renamings) this.checkRenamed(before, node, state, read, renaming);
+    for (const renaming of this.renamings) this.checkRenamed(before, after, node, state, read, renaming);
     return after === before ? memory : this.combined.intern(after);
   }
 
-  private checkRenamed(memories: readonly Part[], node: number, state: Part, read: Read, renaming: Renaming): void {
+  private checkAgain(memory: Part, read: Read): Part {
+    const memories = this.combined.get(memory);
+    for (const node of this.model.operations.nodeSlots) {
+      const state = read(node);
+      if (this.states.get(state).status !== 'up') continue;
+      const group = this.groups.find((one, i) => this.verdictOf(one, memories[i]!, node, state, read) !== memories[i]);
+      if (group !== undefined)
+        this.refutation ??= {
+          reductions: ['partialOrder'],
+          reason: `${subjectOf(group)} reacts to steps that change nothing`,
+        };
+    }
+    return memory;
+  }
+
+  private checkRenamed(
+    before: readonly Part[],
+    after: readonly Part[],
+    node: number,
+    state: Part,
+    read: Read,
+    renaming: Renaming,
+  ): void {
+    const { parts, setup } = this.model;
+    const image = setup.nodes.index(renaming(setup.nodes.ids[node]!));
+    const [stateImage, readImage] = [parts.rename(state, renaming), this.renamed(read, renaming)];
+    this.groups.forEach((group, i) => {
+      const verdict = this.verdictOf(group, parts.rename(before[i]!, renaming), image, stateImage, readImage);
+      if (verdict !== parts.rename(after[i]!, renaming)) this.refuteSymmetry(group);
+    });
+  }
+
+  private renamed(read: Read, renaming: Renaming): Read {
     const { parts, setup } = this.model;
     const images = setup.nodes.ids.map((id) => setup.nodes.index(renaming(id)));
-    const readImage: Read = (slot) => parts.rename(read(images.indexOf(slot)), renaming);
-    const stateImage = parts.rename(state, renaming);
-    memories.forEach((one, i) => {
-      const verdict = this.verdictOf(
-        this.groups[i]!,
-        parts.rename(one, renaming),
-        images[node]!,
-        stateImage,
-        readImage,
-      );
-      if (typeof verdict === 'number') return;
-      throw new UsageError(
-        'bad-exploration',
-        `exploration.symmetric does not hold: "${verdict.property}" fails after renaming (${verdict.message})`,
-        'leave the nodes that the invariant treats differently out of exploration.symmetric',
-      );
-    });
+    return (slot) => parts.rename(read(images.indexOf(slot)), renaming);
+  }
+
+  private refuteSymmetry(group: Group): void {
+    this.refutation ??= { reductions: ['symmetry'], reason: `${subjectOf(group)} changes when the nodes are renamed` };
   }
 
   private verdictOf(group: Group, memory: Part, node: number, state: Part, read: Read): Verdict {
     const known = this.results.find(memory, state, read);
     if (known !== MISSING) return known;
-    return this.results.compute(memory, state, read, (other) => {
+    const call = (other: Read): Verdict => {
       this.world.show((slot) => (slot === node ? state : other(slot)), node);
       const copy = deepCopy(group.memories.get(memory));
-      const violation = this.check(group, copy, node);
-      if (violation !== null) return violation;
-      const next = group.memories.intern(copy);
-      this.noteStep(group, copy, node, state);
-      return next;
-    });
+      return this.check(group, copy, node) ?? group.memories.intern(copy);
+    };
+    const verdict = this.results.compute(memory, state, read, (other) => this.observed(group, other, call));
+    if (typeof verdict === 'number') this.noteStep(group, group.memories.get(verdict), node, state);
+    return verdict;
+  }
+
+  /** Returns the memory if the final checks pass. */
+  private finalVerdictOf(group: Group, memory: Part, read: Read): Verdict {
+    const known = this.endResults.find(memory, 0, read);
+    if (known !== MISSING) return known;
+    const call = (other: Read): Verdict => {
+      this.world.show(other, 0);
+      for (const invariant of group.checked.filter((one) => one.atEnd !== undefined)) {
+        const copy = deepCopy(group.memories.get(memory));
+        const violation = attempt(invariant, () => invariant.atEnd!(copy, this.world));
+        if (violation !== null) return violation;
+        this.noteCoverage(invariant, copy);
+      }
+      return memory;
+    };
+    return this.endResults.compute(memory, 0, read, (other) => this.observed(group, other, call));
+  }
+
+  private observed(group: Group, read: Read, call: (read: Read) => Verdict): Verdict {
+    const signature = (verdict: Verdict): string => (typeof verdict === 'number' ? String(verdict) : verdict.property);
+    return this.model.parts.merges.observe(() => subjectOf(group), read, call, signature);
   }
 
   private check({ owner, checked }: Group, memory: unknown, node: number): ModelViolation | null {
@@ -198,6 +259,10 @@ export class InvariantMonitor {
     if (reason === null) this.vacuous.delete(invariant);
     else this.vacuous.set(invariant, reason.message);
   }
+}
+
+function subjectOf({ owner }: Group): string {
+  return `the invariant "${owner.name}"`;
 }
 
 function sharesMemory(a: AnyInvariant, b: AnyInvariant): boolean {

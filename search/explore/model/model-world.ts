@@ -8,6 +8,8 @@ import type { Setup } from './setup.js';
 export class ModelWorld implements World<object> {
   readonly nodes: readonly NodeView<object>[];
   readonly views: readonly NodeView<object>[];
+  /** True once an invariant or a goal has read the time. */
+  hasReadClock = false;
   private read: Read = () => NONE;
   private clockOwner = 0;
 
@@ -21,6 +23,7 @@ export class ModelWorld implements World<object> {
   }
 
   get now(): number {
+    this.hasReadClock = true;
     return (this.setup.origin?.now ?? 0) + this.states.get(this.read(this.clockOwner)).elapsed;
   }
 

@@ -1,11 +1,12 @@
 import { numbered } from '../../../checkers/values.js';
 import type { FairStep } from '../../../engine/index.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import type { Move } from '../transition-system.js';
+import type { Move, Reductions } from '../transition-system.js';
 import { Budget } from './budget.js';
 import { ClientMoves } from './client-moves.js';
 import type { ModelContext, Scheduling } from './context.js';
 import type { Renaming } from './deep-copy.js';
+import { declarationsOf } from './field-rules.js';
 import { HistoryMonitor } from './history-monitor.js';
 import { InvariantMonitor } from './invariant-monitor.js';
 import { Network } from './network.js';
@@ -20,7 +21,7 @@ import { ModelWorld } from './model-world.js';
 
 /** The components of a model. Each owns some slots of the state, and contributes moves or updates. */
 export class Model implements ModelContext {
-  readonly parts = new Parts();
+  readonly parts: Parts;
   readonly operations: Operations;
   readonly workload: Workload;
   readonly renamings: readonly Renaming[];
@@ -40,8 +41,10 @@ export class Model implements ModelContext {
     scenario: Scenario,
     readonly setup: Setup,
     standby: ReadonlySet<string>,
+    readonly reductions: Reductions = { symmetry: false, partialOrder: false, refuted: [] },
   ) {
-    const { parts } = this;
+    const declarations = declarationsOf(setup.protocol).filter(({ name }) => !reductions.refuted.includes(name));
+    const parts = (this.parts = new Parts(declarations));
     const operations = (this.operations = new Operations(setup.nodes.count));
     this.workload = new Workload(setup);
     this.renamings = renamingsOf(setup, this.workload);
@@ -51,7 +54,7 @@ export class Model implements ModelContext {
     this.network = new Network(this);
     this.clients = new ClientMoves(this);
     this.world = new ModelWorld(setup, this.nodes.states, standby);
-    this.invariants = new InvariantMonitor(this, this.world);
+    this.invariants = new InvariantMonitor(this, this.world, this.nodes.states);
     if (setup.tickUs === null) return;
     const table = parts.define<number>({ name: 'clock', encode: String, moves: (ticks) => [this.tick(ticks)] });
     this.clock = { table, slot: operations.newSlot() };
@@ -83,7 +86,7 @@ export class Model implements ModelContext {
       step: silentStep({ kind: 'tick', byUs }),
       source: this.clock!.table.intern(ticks + 1),
       ...deadlines,
-      updates: [...network.gate, ...this.nodes.tick(), ...deadlines.updates],
+      updates: [...this.nodes.tick(), ...deadlines.updates, ...this.invariants.recheck],
       ...(ticks >= setup.bounds.ticks && { outcome: cutBy('ticks') }),
       ...this.fairness(null, 'tick'),
     };

@@ -1,14 +1,16 @@
-import type { StartReason } from '../../../engine/index.js';
+import type { Node, StartReason } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
-import { BLOCKED, NONE, VIOLATED, type Part, type Read, type Update } from '../transition-system.js';
+import { BLOCKED, CUT, NONE, VIOLATED, type Part, type Read, type Update } from '../transition-system.js';
 import type { ClientMoves } from './client-moves.js';
 import type { Notice } from './connections.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
+import { encode } from './encoding.js';
+import { FieldRules } from './field-rules.js';
 import { HandlerRunner, type HandlerCall, type HandlerResult } from './handler-runner.js';
 import type { InvariantMonitor } from './invariant-monitor.js';
 import type { Network } from './network.js';
 import {
-  crashed,
+  afterSync,
   encodeEnvelope,
   encodeNodeState,
   isRunning,
@@ -19,12 +21,18 @@ import {
 } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
-import { silentStep, stepMessage } from './step.js';
+import { effectsKey, silentStep, stepMessage, type Step, type StepMessage } from './step.js';
 
 interface Context extends ModelContext {
   readonly network: Network;
   readonly clients: ClientMoves;
   readonly invariants: InvariantMonitor;
+}
+
+interface SideEffects {
+  readonly request: unknown;
+  readonly own: readonly StepMessage[];
+  readonly replies: ReadonlySet<StepMessage>;
 }
 
 /** Turns the handlers of a protocol into the moves of its nodes. */
@@ -33,27 +41,42 @@ export class NodeMoves {
   readonly runner: HandlerRunner;
   /** The marks of the steps that the search has taken. */
   readonly marks = new Set<string>();
+  /** A node whose first step is always cut off. */
+  unstartable: string | undefined;
+  private readonly sideEffects: PartTable<SideEffects>;
 
   constructor(private readonly model: Context) {
     const { setup, parts } = model;
     this.runner = new HandlerRunner(setup);
+    this.sideEffects = parts.define<SideEffects>({
+      name: 'side effects',
+      encode: ({ request, own, replies }, rules) =>
+        encode(request) +
+        own.map((one) => encodeEnvelope(rules, { ...one, deadline: 0 })).join() +
+        encode(replies, FieldRules.UNORDERED),
+    });
     this.states = parts.define<NodeState>({
       name: 'node',
-      encode: (state) => encodeNodeState(setup, state),
+      encode: (state, rules) => encodeNodeState(rules, state),
+      isMerged: true,
       moves: (state) => this.ownMoves(state),
     });
   }
 
-  deliver(message: Envelope, receiver: Part, source: Part): NodeMove[] {
+  deliver(given: Envelope, receiver: Part, source: Part): NodeMove[] {
     const { model } = this;
+    const { messages, mailboxes } = model.network;
+    // A message in a queue passes through the table too, so that its merging is verified.
+    const message = source === NONE ? given : messages.get(messages.intern(given));
     const action = { kind: 'deliver', message: stepMessage(message) } as const;
-    const scheduling = model.fairness('deliver', encodeEnvelope(model.setup, message));
-    const moves = this.receive(message, receiver, { action, guards: model.network.gate, source, scheduling });
+    const scheduling = model.fairness('deliver', encodeEnvelope(model.parts.rules, message));
+    const guards = message.from === message.to ? [] : [mailboxes.guard(message.to, message)];
+    const moves = this.receive(message, receiver, { action, guards, source, scheduling });
     const [only] = moves;
     const isIgnored = moves.length === 1 && only!.receiver === receiver && only!.outcome === undefined;
-    if (!isIgnored || source !== NONE || only!.step.sent.length > 0 || model.setup.protocol.onDisk !== undefined)
-      return moves;
-    // Partial-order reduction recognizes an ignored datagram by its lack of effects.
+    if (!isIgnored || source !== NONE || only!.step.sent.length > 0 || !model.reductions.partialOrder) return moves;
+    // Partial-order reduction recognizes an ignored datagram by its lack of effects. `InvariantMonitor.recheck` verifies
+    // that the invariants need not run.
     return [{ step: only!.step, source, receiver, ...scheduling }];
   }
 
@@ -73,26 +96,34 @@ export class NodeMoves {
     return this.movesOf(cause, { name, handler, state, args: [body, isRequest ? undefined : from] });
   }
 
-  notify(notice: Notice, receiver: Part, source: Part): NodeMove[] {
-    const { onDisk = {}, onConnection = {} } = this.model.setup.protocol;
+  notify(event: Notice, peer: string, receiver: Part, source: Part): NodeMove[] {
+    const { model } = this;
     const state = this.states.get(receiver);
     if (isStarting(state)) return [];
-    const { node } = notice;
-    const cause = { guards: [], source, scheduling: this.model.fairness(null, 'notice') };
-    if (notice.event === 'message') {
-      const { message } = notice;
-      return this.receive(message, receiver, { ...cause, action: { kind: 'deliver', message: stepMessage(message) } });
-    }
-    if (notice.event === 'synced') {
-      const call = { name: 'onDisk.synced', handler: handlerIn(onDisk, 'synced'), state };
-      return this.movesOf({ ...cause, action: { kind: 'synced', node } }, { ...call, args: [notice.token, undefined] });
-    }
-    const { event, peer } = notice;
-    const call = { name: `onConnection.${event}`, handler: handlerIn(onConnection, event), state };
+    const action = { kind: 'connection', node: state.id, peer, event } as const;
+    const handler = handlerIn(model.setup.protocol.onConnection!, event);
     return this.movesOf(
-      { ...cause, action: { kind: 'connection', node, peer, event } },
-      { ...call, args: [peer, undefined] },
+      { action, guards: [], source, scheduling: model.fairness(null, `notice ${state.id} ${peer}`) },
+      { name: `onConnection.${event}`, handler, state, args: [peer, undefined] },
     );
+  }
+
+  /** Returns a part for those inputs and outputs of a step that are neither in its node's state nor datagrams. */
+  updatesOf(step: Step): Part {
+    const { nodes } = this.model.setup;
+    const own = step.sent.filter(({ from, to }) => from === to);
+    const replies = step.sent.filter(({ to }) => nodes.index(to) < 0);
+    const request =
+      'client' in step && 'args' in step ? [step.kind, step.client, step.attempt, step.name, step.args] : null;
+    const isPlain = own.length + replies.length === 0 && request === null && step.kind !== 'crash';
+    return isPlain ? NONE : this.sideEffects.intern({ request, own, replies: new Set(replies) });
+  }
+
+  /** Returns a new durable or volatile state. */
+  fresh(node: string, half: 'durable' | 'volatile'): object {
+    const value = this.model.setup.protocol[half]();
+    this.runner.sharing.noteFresh(node, value);
+    return value;
   }
 
   /** Returns the updates that advance every node's clock. In a synchronous system, a timer that is due blocks them. */
@@ -100,31 +131,44 @@ export class NodeMoves {
     const { setup, operations } = this.model;
     const operation = operations.intern('tick', (part) => {
       const state = this.states.get(part);
-      if (isStarting(state) || (setup.delayUsMax !== null && state.timers.some(({ due }) => due <= state.elapsed)))
-        return BLOCKED;
+      const isDue = state.syncs.length > 0 || state.timers.some(({ due }) => due <= state.elapsed);
+      if (isStarting(state) || (setup.delayUsMax !== null && isDue)) return BLOCKED;
       return this.states.intern({ ...state, elapsed: state.elapsed + setup.tickUs! });
     });
     return operations.nodeSlots.map((slot) => ({ slot, operation }));
   }
 
   private ownMoves(state: NodeState): NodeMove[] {
-    const { setup, network, budget } = this.model;
+    const { setup, budget } = this.model;
     const { id: node, status } = state;
     if (status === 'new') return this.start({ ...state, status: 'started' }, 'first');
     if (status === 'down')
-      return this.start({ ...state, status: 'up', volatile: setup.protocol.volatile() }, 'restart');
+      return this.start({ ...state, status: 'up', volatile: this.fresh(node, 'volatile') }, 'restart');
     if (status !== 'up') return [];
-    const moves = state.timers
-      .filter(({ due }) => setup.tickUs === null || due <= state.elapsed)
-      .flatMap((timer) => this.fire(state, timer));
-    if (!budget.allows('crash')) return moves;
-    const { updates } = network.effectsOf({ node, messages: [], syncs: [], status: 'stops' });
-    const crash = {
-      step: silentStep({ kind: 'crash', node }),
-      source: this.states.intern(crashed(state)),
-      optional: true,
-    };
-    return [...moves, { ...crash, updates: [...network.gate, budget.fault, ...updates] }];
+    const timers = state.timers.filter(({ due }) => setup.tickUs === null || due <= state.elapsed);
+    return [
+      ...timers.flatMap((timer) => this.fire(state, timer)),
+      ...(state.syncs.length > 0 ? this.completeSync(state) : []),
+      ...(budget.allows('crash') ? this.crash(state) : []),
+    ];
+  }
+
+  private crash(state: NodeState): NodeMove[] {
+    const action = { kind: 'crash', node: state.id } as const;
+    const halt = ((node: Node<object>) => node.halt('crash')) as AnyHandler;
+    return this.movesOf(
+      { action, guards: [this.model.budget.fault], scheduling: { optional: true } },
+      { name: 'crash', handler: halt, state, args: [undefined, undefined] },
+    );
+  }
+
+  private completeSync(state: NodeState): NodeMove[] {
+    const { model } = this;
+    const handler = handlerIn(model.setup.protocol.onDisk!, 'synced');
+    return this.movesOf(
+      { action: { kind: 'synced', node: state.id }, guards: [], scheduling: model.fairness(null, `sync ${state.id}`) },
+      { name: 'onDisk.synced', handler, state: afterSync(state), args: [state.syncs[0]!.token, undefined] },
+    );
   }
 
   private start(state: NodeState, reason: StartReason): NodeMove[] {
@@ -133,11 +177,12 @@ export class NodeMoves {
     const call = { name: 'onStart', handler: handlerIn(model.setup.protocol, 'onStart'), state };
     const args = [{ reason, damage: [] }, undefined] as const;
     if (reason === 'restart') {
-      const cause = { guards: model.network.gate, scheduling: model.repair('restart', node) };
+      const cause = { guards: [], scheduling: model.repair('restart', node) };
       return this.movesOf({ ...cause, action: { kind: 'restart', node } }, { ...call, args });
     }
     const moves = this.movesOf({ action: { kind: 'start', node }, guards: [] }, { ...call, args });
-    return moves.map((move) => ({ ...move, updates: [...move.updates!, ...this.release()] }));
+    if (moves.every(({ outcome = 0 }) => outcome <= CUT)) this.unstartable = node;
+    return moves.map((move) => ({ ...move, updates: [...move.updates!, ...this.release()], isUnbounded: true }));
   }
 
   /** Returns the updates that let the run begin if no node is still `new`. */
@@ -163,7 +208,7 @@ export class NodeMoves {
     const state = { ...before, timers, elapsed: before.elapsed + advanceUs };
     const cause: Cause = {
       action: { kind: 'timer', node: state.id, name, key, advanceUs },
-      guards: [...model.network.gate, ...model.budget.timeout],
+      guards: model.budget.timeout,
       scheduling: model.fairness('timer', [state.id, name, key].join()),
     };
     // If no timer may fire, the guards cut the step off, so its handler need not run.
@@ -174,39 +219,41 @@ export class NodeMoves {
   }
 
   private movesOf(cause: Cause, call: HandlerCall): NodeMove[] {
-    const moves = this.runner.run(call).map((result) => this.moveOf(cause, result));
+    const moves = this.runner.run(call).flatMap((result) => this.outcomesOf(cause, result));
     if (moves.length === 1) return moves;
     // Random choices often differ only in a timer's duration, which leaves no trace in the state.
     const distinct = new Map<string, NodeMove>();
-    for (const move of moves) {
-      const { source, receiver, sends, updates, outcome } = move;
-      const key = [source, receiver, sends, updates!.map(({ operation }) => operation), outcome].join(' ');
-      if (!distinct.has(key)) distinct.set(key, move);
-    }
+    for (const move of moves) if (!distinct.has(effectsKey(move))) distinct.set(effectsKey(move), move);
     return [...distinct.values()];
   }
 
   /** This runs for every call of a handler. It avoids spreading objects, which V8 does slowly if their shapes vary. */
-  private moveOf({ action, guards, source, scheduling }: Cause, result: HandlerResult): NodeMove {
+  private outcomesOf({ action, guards, source, scheduling }: Cause, result: HandlerResult): NodeMove[] {
     const { model } = this;
-    const { state, sent, syncs, choices, marks, violation } = result;
+    const { state, sent, choices, marks, violation } = result;
     const { nodes, declared } = model.setup;
     const index = nodes.index(state.id);
     const after = this.states.intern(state);
     const step = Object.assign({ choices, sent: sent.map(stepMessage), marks }, action);
     const moveWith = (effects: Omit<NodeMove, 'step' | 'source'>): NodeMove =>
       Object.assign({ step, source: source ?? after, receiver: after }, effects, scheduling);
-    if (violation !== null) return moveWith({ updates: guards, outcome: VIOLATED, violation });
-    if (result.isCutOff) return moveWith({ updates: guards, outcome: cutBy('choices') });
+    if (violation !== null) return [moveWith({ updates: guards, outcome: VIOLATED, violation })];
+    if (result.isCutOff) return [moveWith({ updates: guards, outcome: cutBy('choices') })];
     const isUp = isRunning(state);
     if (isUp && declared.constraint?.holds(viewOf(model.setup, index, () => state)) === false)
-      return moveWith({ updates: guards, outcome: cutBy('constraint') });
+      return [moveWith({ updates: guards, outcome: cutBy('constraint') })];
     const status = isUp ? (action.kind === 'restart' ? 'restarts' : null) : 'stops';
     const messages = sent.filter(({ to }) => nodes.index(to) >= 0);
-    const { updates, sends } = model.network.effectsOf({ node: state.id, messages, syncs, status });
+    const { updates, sends } = model.network.effectsOf({ node: state.id, messages, status });
     const checks = isUp ? model.invariants.checksAfter(index, after) : [];
-    const replies = model.clients.receive(sent.filter((message) => !messages.includes(message)));
-    return moveWith({ sends, updates: guards.concat(checks, replies, updates) });
+    const effects = guards.concat(checks, model.invariants.recheck, updates);
+    if (messages.length === sent.length) return [moveWith({ sends, updates: effects })];
+    const replies = sent.filter((message) => !messages.includes(message));
+    const delayed = moveWith({ sends, updates: effects.concat(model.clients.delay(replies)) });
+    return [
+      moveWith({ sends, updates: effects.concat(model.clients.receive(replies)) }),
+      { ...delayed, step: { ...step, delaysReplies: true } },
+    ];
   }
 }
 

@@ -1,6 +1,7 @@
 import { compareText } from '../../../checkers/values.js';
 import type { Micros, NodeId, NodeView, Plain } from '../../../engine/index.js';
 import { encode } from './encoding.js';
+import type { FieldRules } from './field-rules.js';
 import type { Setup } from './setup.js';
 import type { StepMessage } from './step.js';
 
@@ -13,6 +14,13 @@ export interface Timer {
   readonly due: Micros;
 }
 
+/** A call of `node.sync` that has not completed. */
+export interface Sync {
+  readonly token: Plain;
+  /** The number of unsynced writes that it covers. */
+  readonly writes: number;
+}
+
 /** The state of one node. It is immutable. */
 export interface NodeState {
   readonly id: NodeId;
@@ -20,7 +28,11 @@ export interface NodeState {
   readonly status: 'new' | 'started' | 'up' | 'down' | 'standby';
   readonly durable: object;
   readonly volatile: object;
+  /** Sorted by name and key. */
   readonly timers: readonly Timer[];
+  /** The durable state before each unsynced write, oldest first. A crash may go back to any of them. */
+  readonly beforeWrites: readonly object[];
+  readonly syncs: readonly Sync[];
   /** The time that has passed on this node since the initial state. */
   readonly elapsed: Micros;
 }
@@ -31,19 +43,19 @@ export interface Envelope extends StepMessage {
   readonly deadline: Micros;
 }
 
-export function encodeNodeState({ rules }: Setup, state: NodeState): string {
+export function encodeNodeState(rules: FieldRules, state: NodeState): string {
   const timers = state.timers.map(
     ({ name, key, due, payload }) => encode([name, key, due]) + encode(payload, rules.at('timers').at(name)),
   );
   return [
-    encode([state.id, state.status, state.elapsed]),
-    encode(state.durable, rules.at('durable')),
+    encode([state.id, state.status, state.elapsed, state.syncs]),
+    [...state.beforeWrites, state.durable].map((one) => encode(one, rules.at('durable'))).join(' '),
     encode(state.volatile, rules.at('volatile')),
     ...timers.sort(compareText),
   ].join();
 }
 
-export function encodeEnvelope({ rules }: Setup, { from, to, type, body, deadline }: Envelope): string {
+export function encodeEnvelope(rules: FieldRules, { from, to, type, body, deadline }: Envelope): string {
   return encode([from, to, type, deadline]) + encode(body, rules.at('messages').at(type));
 }
 
@@ -57,7 +69,7 @@ export function viewOf({ nodes }: Setup, index: number, state: () => NodeState):
       return state().durable;
     },
     get synced() {
-      return state().durable;
+      return state().beforeWrites[0] ?? state().durable;
     },
     get volatile() {
       return state().volatile;
@@ -72,7 +84,15 @@ export function isRunning({ status }: NodeState): boolean {
   return status !== 'down' && status !== 'standby';
 }
 
-/** Returns the state of a node after a crash. */
-export function crashed(state: NodeState): NodeState {
-  return { ...state, status: 'down', volatile: {}, timers: [] };
+/** Returns the state of a node after a crash that this many of its unsynced writes survive. */
+export function crashed(state: NodeState, survivors: number): NodeState {
+  const durable = state.beforeWrites[survivors] ?? state.durable;
+  return { ...state, status: 'down', durable, volatile: {}, timers: [], beforeWrites: [], syncs: [] };
+}
+
+/** Returns the state of a node whose oldest sync has completed. */
+export function afterSync(state: NodeState): NodeState {
+  const { writes } = state.syncs[0]!;
+  const syncs = state.syncs.slice(1).map((sync) => ({ ...sync, writes: sync.writes - writes }));
+  return { ...state, beforeWrites: state.beforeWrites.slice(writes), syncs };
 }

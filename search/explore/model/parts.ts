@@ -1,14 +1,19 @@
+import { compareText } from '../../../checkers/values.js';
 import { NONE, type Move, type Part } from '../transition-system.js';
 import type { Renaming } from './deep-copy.js';
 import { hashOf, type Hash } from './encoding.js';
-import type { Step } from './step.js';
+import { FieldRules, type Declaration } from './field-rules.js';
+import { MergeCheck } from './merge-check.js';
+import { effectsKey, type Step } from './step.js';
 
 /** The behaviour of the parts of one kind, such as node states or messages. */
 export interface PartKind<T> {
   /** Unique within a model. */
   readonly name: string;
   /** Values with the same encoding are one part, and the first of them represents the others. */
-  encode(value: T): string;
+  encode(value: T, rules: FieldRules): string;
+  /** True if protocol code reads the values, so that it could tell those with the same encoding apart. */
+  readonly isMerged?: boolean;
   moves?(value: T, part: Part): readonly Move<Step>[];
   receiver?(value: T): number;
   deliveries?(value: T, part: Part, receiver: Part): readonly Move<Step>[];
@@ -28,7 +33,14 @@ interface Entry {
 /** Numbers the parts of states. Numbers depend on the order of discovery, but hashes depend only on contents. */
 export class Parts {
   readonly entries: Entry[] = [];
+  readonly rules: FieldRules;
+  readonly merges: MergeCheck;
   private readonly tables = new Map<string, PartTable<unknown>>();
+
+  constructor(declarations: readonly Declaration[]) {
+    this.rules = new FieldRules(declarations);
+    this.merges = new MergeCheck(declarations, (part) => this.entries[part]!.value);
+  }
 
   define<T>(kind: PartKind<T>): PartTable<T> {
     const table = new PartTable(this, kind);
@@ -37,8 +49,11 @@ export class Parts {
   }
 
   moves(part: Part): readonly Move<Step>[] {
-    const { table, value } = this.entries[part]!;
-    return table.kind.moves?.(value, part) ?? [];
+    const { table } = this.entries[part]!;
+    const { kind } = table;
+    if (kind.moves === undefined) return [];
+    const call = (): readonly Move<Step>[] => kind.moves!(table.get(part), part);
+    return kind.isMerged === true ? this.observed(call) : call();
   }
 
   receiverOf(part: Part): number {
@@ -47,8 +62,8 @@ export class Parts {
   }
 
   deliveries(part: Part, receiver: Part): readonly Move<Step>[] {
-    const { table, value } = this.entries[part]!;
-    return table.kind.deliveries?.(value, part, receiver) ?? [];
+    const { table } = this.entries[part]!;
+    return this.observed(() => table.kind.deliveries?.(table.get(part), part, receiver) ?? []);
   }
 
   hash(part: Part): Hash {
@@ -70,10 +85,22 @@ export class Parts {
   }
 
   import(contents: unknown): Part {
+    this.merges.noteExchange();
     const [name, value] = contents as [string, unknown];
     const table = this.tables.get(name)!;
     return table.intern(table.kind.import === undefined ? value : table.kind.import(value));
   }
+
+  private observed(call: () => readonly Move<Step>[]): readonly Move<Step>[] {
+    return this.merges.observe(aHandler, noSlots, call, signatureOf);
+  }
+}
+
+const aHandler = (): string => 'a handler';
+const noSlots = (): Part => NONE;
+
+function signatureOf(moves: readonly Move<Step>[]): string {
+  return [...new Set(moves.map(effectsKey))].sort(compareText).join('\n');
 }
 
 /** The parts of one kind. */
@@ -81,6 +108,7 @@ export class PartTable<T> {
   private readonly ids = new Map<string, Part>();
   /** The part that was read last. */
   private latest: Part = NONE;
+  private readonly encode = (value: unknown, rules: FieldRules): string => this.kind.encode(value as T, rules);
 
   constructor(
     private readonly parts: Parts,
@@ -90,12 +118,12 @@ export class PartTable<T> {
   intern(value: T): Part {
     // Many steps leave their node as it is, and recognizing the object is much faster than encoding it.
     if (this.latest !== NONE && value === this.parts.entries[this.latest]!.value) return this.latest;
-    const key = this.kind.encode(value);
+    const key = this.encode(value, this.parts.rules);
     let id = this.ids.get(key);
     if (id === undefined) {
       id = this.parts.entries.push({ table: this, value, hash: hashOf(this.kind.name, key), images: null }) - 1;
       this.ids.set(key, id);
-    }
+    } else if (this.kind.isMerged === true) this.parts.merges.noteMerge(id, value, this.encode);
     return id;
   }
 
@@ -104,6 +132,9 @@ export class PartTable<T> {
   }
 
   get(id: Part): T {
+    const { merges } = this.parts;
+    if (this.kind.isMerged === true) merges.touched?.push(id);
+    if (id === merges.substituted) return merges.substitute as T;
     this.latest = id;
     return this.parts.entries[id]!.value as T;
   }

@@ -8,7 +8,7 @@ import { CALL, PENDING } from '../../../engine/kernel/events.js';
 import { STATUS } from '../../../engine/nodes/nodes.js';
 import type { System } from '../../../engine/system.js';
 import type { Client, ClientsState } from './clients.js';
-import type { Connections } from './connections.js';
+import type { ConnectionStatus } from './connections.js';
 import { deepCopy } from './deep-copy.js';
 import type { Histories } from './history-monitor.js';
 import type { InitialState } from './initial-state.js';
@@ -48,13 +48,8 @@ export function pausedState(model: Model, simulation: Simulation): InitialState 
   const replies = all.filter((message) => !inFlight.includes(message));
   return {
     nodes: system.nodes.ids.map((_, i) => nodeState(model, system, i)),
-    connections: {
-      ...connectionsOf(system),
-      notices: inFlight
-        .filter(({ from, to }) => from === to)
-        .map((message) => ({ node: message.to as NodeId, event: 'message', message })),
-    },
-    inFlight: inFlight.filter(({ from, to }) => from !== to),
+    connections: connectionsOf(system),
+    inFlight,
     clients: clientsOf(model, simulation, replies),
     memories: simulation.invariantMemories(),
   };
@@ -70,7 +65,7 @@ function refuseUnsupported({ system, events, violations }: Simulation): void {
   if (nodes.runtimes.some(({ protocol }) => protocol !== config.protocol))
     refuse('a node runs another protocol version');
   const isSyncing = nodes.disks.some((disk) => disk !== undefined && (disk.held.length > 0 || disk.disk.syncing));
-  const urgent: readonly number[] = [CALL.resetIsNoticed, CALL.diskAnswers];
+  const urgent: readonly number[] = [CALL.resetIsNoticed, CALL.connectionIsNoticed, CALL.diskAnswers];
   const hasNotice = kernel.queue
     .list()
     .some(
@@ -99,11 +94,13 @@ function nodeState({ setup }: Model, { nodes, kernel, timers }: System, index: n
     durable,
     volatile: deepCopy(nodes.volatiles[index] ?? {}),
     timers: running,
+    beforeWrites: [],
+    syncs: [],
     elapsed: 0,
   };
 }
 
-function connectionsOf({ nodes, kernel }: System): Omit<Connections, 'notices'> {
+function connectionsOf({ nodes, kernel }: System): ConnectionStatus {
   const found = nodes.ids.flatMap((_, a) => nodes.ids.map((__, b) => kernel.network.links.look(a, b).connection));
   const all = [...new Set(found)].flatMap((one) =>
     one === null || one.a === one.b
@@ -139,7 +136,8 @@ function clientsOf(model: Model, { system, history, events }: Simulation, replie
   const clients = [...known, ...added.map((name, i) => behaviour.newClient(name, processes + i))];
   const numbers = history.flatMap(({ value }) => [value].flat(3).filter((one) => typeof one === 'number'));
   const nextUnique = 1 + numbers.reduce((highest, one) => Math.max(highest, Math.ceil(one)), 0);
-  let state: ClientsState = { clients, issued: 0, nextUnique, histories: historiesOf(model, history, clients) };
+  const histories = historiesOf(model, history, clients);
+  let state: ClientsState = { clients, issued: 0, nextUnique, histories, delayed: [], replies: new Set() };
   for (const reply of replies) {
     const next = behaviour.receive(state, reply);
     if ('property' in next)

@@ -1,5 +1,5 @@
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, type Move, type Part } from '../transition-system.js';
+import { NONE, type GoalCoverage, type Move, type Part } from '../transition-system.js';
 import type { Model } from './model.js';
 import type { Step } from './step.js';
 
@@ -26,6 +26,8 @@ export class Reached {
   /** The deliveries to nodes that are not running, in which no handler runs. */
   private readonly discards = new WeakSet<Move<Step>>();
   private neverMetGoals = -1;
+  /** The result of the liveness check, if it has found no violation. */
+  goals: GoalCoverage = { cutOff: 0, neverRegained: 0 };
 
   constructor(
     private readonly model: Model,
@@ -91,7 +93,7 @@ function handlerOf(step: Step): string | null {
   if (step.kind === 'start') return FIRST_START;
   if (step.kind === 'restart') return RESTART;
   if (step.kind === 'timer') return `onTimer.${step.name}`;
-  if (step.kind === 'request') return `onRequest.${step.name}`;
+  if (step.kind === 'request' || step.kind === 'late-request') return `onRequest.${step.name}`;
   if (step.kind === 'synced') return 'onDisk.synced';
   if (step.kind === 'connection') return `onConnection.${step.event}`;
   if (step.kind !== 'deliver') return null;

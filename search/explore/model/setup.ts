@@ -13,7 +13,6 @@ import { simulationConfig } from '../../../scenarios/run/run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
 import { allowedFaults } from '../../../scenarios/swarm/allowed-faults.js';
 import type { Bounds, FaultKind } from './bounds.js';
-import { FieldRules } from './field-rules.js';
 
 /** Everything about a model that is the same in all its states. */
 export interface Setup {
@@ -25,8 +24,11 @@ export interface Setup {
   readonly size: ScenarioSize;
   /** The names, options and members of the nodes. Their states are not kept here. */
   readonly nodes: NodeTable;
-  readonly rules: FieldRules;
   readonly usesConnections: boolean;
+  /** True if runs of the scenario may simulate disks. */
+  readonly hasDisks: boolean;
+  /** True if the protocol syncs by itself (`onDisk`), and a crash may lose the writes that it has not synced. */
+  readonly losesWrites: boolean;
   /** The length of a clock tick, or null if time does not pass in ticks. */
   readonly tickUs: Micros | null;
   /** The longest delay of a message, or null if there is no limit. */
@@ -49,7 +51,7 @@ export interface ClockOrigin {
 }
 
 const FAULT_KINDS: readonly FaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
-const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 8 };
+const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
 const LOWEST: Readonly<Record<string, number>> = { nodes: 1, attempts: 1, choices: 2 };
 /** The slots of a model grow with the square of its nodes, so a larger one takes too long even to build. */
 const HIGHEST = { nodes: 100, clients: 100, attempts: 1_000, choices: 100_000 };
@@ -98,6 +100,7 @@ export function setUp(
       'bad-bound',
       `bound nodes: this run has the fixed nodes ${nodes.ids.join(', ')}, got ${given.nodes}`,
     );
+  const hasDisks = own.disk !== undefined || (paused === null && allowedFaults(scenario).disk);
   const tickUs = clock === undefined ? null : ms(clock.tickMs);
   return {
     protocol,
@@ -106,7 +109,8 @@ export function setUp(
     bounds: { ...wanted, nodes: nodes.count, ticks: tickUs === null ? 0 : wanted.ticks },
     size: { nodes: ownCount, isAdjustable: !keepsNodes && (given.nodes ?? declared.bounds?.nodes) === undefined },
     nodes,
-    rules: FieldRules.of(declared),
+    hasDisks,
+    losesWrites: hasDisks && protocol.onDisk !== undefined && own.disk?.loseUnsynced !== false && paused === null,
     usesConnections,
     tickUs,
     delayUsMax: clock?.delayTicksMax === undefined ? null : clock.delayTicksMax * tickUs!,

@@ -1,4 +1,5 @@
 import type { Micros, Plain } from '../../../engine/index.js';
+import type { Move } from '../transition-system.js';
 
 /** A message between two nodes, or a reply from a node to a client. */
 export interface StepMessage {
@@ -10,7 +11,10 @@ export interface StepMessage {
   readonly body: Plain;
 }
 
-/** A random choice that a handler made. */
+/** The label of the engine's choice of how many unsynced writes survive a crash. */
+export const SURVIVORS = 'disk.survivors';
+
+/** A random choice that a handler made, or `SURVIVORS`. */
 export interface StepChoice {
   /** The label, as the handler gave it. For `node.rarely(label)` it is `rarely LABEL`. */
   readonly label: string;
@@ -20,6 +24,15 @@ export interface StepChoice {
   readonly value: number;
   /** The number in [0, 1) that makes the engine's stream `node.LABEL` of this node produce the value. */
   readonly draw: number;
+}
+
+/** One attempt of a client's request. Attempts after the first repeat the open request. */
+export interface StepRequest {
+  readonly client: string;
+  readonly sequence: number;
+  readonly attempt: number;
+  readonly name: string;
+  readonly args: Plain;
 }
 
 /** The event that a step consists of. */
@@ -39,23 +52,20 @@ export type StepAction =
       readonly key: string | undefined;
       readonly advanceUs: Micros;
     }
-  /** A client sends a request, which reaches `target` at once. Attempts after the first repeat the open request. */
-  | {
-      readonly kind: 'request';
-      readonly client: string;
-      readonly target: string;
-      readonly name: string;
-      readonly args: Plain;
-      readonly attempt: number;
-    }
+  /** A client sends a request, which reaches `target` at once. With `late-request`, it was sent in an `issue` step. */
+  | (StepRequest & { readonly kind: 'request' | 'late-request'; readonly target: string })
+  /** A client sends a request that is delayed. Its target is decided when it arrives. */
+  | (StepRequest & { readonly kind: 'issue' })
+  /** A delayed reply reaches its client. */
+  | { readonly kind: 'late-reply'; readonly message: StepMessage }
   /** A client stops waiting for its open request. */
   | { readonly kind: 'client-timeout'; readonly client: string }
   | { readonly kind: 'crash' | 'restart'; readonly node: string }
-  /** The connection between two nodes breaks, or is established again. `connection` steps follow at once. */
+  /** The connection between two nodes breaks, or is established again. `connection` steps follow later. */
   | { readonly kind: 'reset' | 'reopen'; readonly nodes: readonly [string, string] }
-  /** A node's `onConnection` handler runs. The engine takes this step without being asked. */
+  /** A node's `onConnection` handler runs. */
   | { readonly kind: 'connection'; readonly node: string; readonly peer: string; readonly event: 'reset' | 'open' }
-  /** A node's `onDisk.synced` handler runs. The engine takes this step without being asked. */
+  /** A node's `onDisk.synced` handler runs. */
   | { readonly kind: 'synced'; readonly node: string }
   /** All clocks advance. Timers that become due fire in later steps. */
   | { readonly kind: 'tick'; readonly byUs: Micros };
@@ -64,8 +74,10 @@ export type StepAction =
 export type Step = StepAction & {
   /** The random choices of the step's handler, in order. */
   readonly choices: readonly StepChoice[];
-  /** The messages and replies that the handler sent, in order. Replies reach their clients within the step. */
+  /** The messages and replies that the handler sent, in order. */
   readonly sent: readonly StepMessage[];
+  /** True if the replies arrive in later steps. Otherwise they reach their clients within this step. */
+  readonly delaysReplies?: boolean;
   /** The names of the marks that the handler recorded. */
   readonly marks: readonly string[];
 };
@@ -73,6 +85,12 @@ export type Step = StepAction & {
 /** Creates a step in which no handler runs. */
 export function silentStep(action: StepAction): Step {
   return Object.assign({ choices: [], sent: [], marks: [] }, action);
+}
+
+/** Returns a string that is equal for moves with the same effects. */
+export function effectsKey({ source, receiver, sends = [], updates = [], outcome }: Move<Step>): string {
+  const sorted = (numbers: readonly number[]): number[] => numbers.toSorted((a, b) => a - b);
+  return [source, receiver, sorted(sends), sorted(updates.map(({ operation }) => operation)), outcome].join(' ');
 }
 
 /** Returns a message without the fields that only the model uses. */

@@ -1,4 +1,5 @@
 import { UsageError } from '../../../engine/errors.js';
+import type { Refutation } from '../transition-system.js';
 import type { PortableRows } from './portable-rows.js';
 import type { Failure } from './rebuild-path.js';
 import type { Counterexample, Interruption, SearchOptions, SearchProgress, SearchResult } from './search-types.js';
@@ -88,14 +89,21 @@ export class Coordinator {
     this.model = yield* this.ask(0, 'describe');
     if (snapshot === undefined) yield* this.start(...this.firstAttempt());
     else yield* this.resume(snapshot);
+    for (;;) {
+      const ending = yield* this.searchOnce();
+      const hasVerdict = ending === 'exhausted' || typeof ending !== 'string';
+      if (!hasVerdict || !(yield* this.restartWithout(yield* this.askAll('verify', () => [true]))))
+        return this.result(ending);
+    }
+  }
+
+  private *searchOnce(): Coordination<Ending> {
     let ending: Ending | undefined;
     while (ending === undefined) ending = yield* this.step();
-    if (ending === 'exhausted' && this.model.goals.length > 0) {
-      this.phase = 'liveness';
-      yield* this.ask(0, 'startLiveness');
-      ending = (yield* this.finishTask()) ?? 'exhausted';
-    }
-    return this.result(ending);
+    if (ending !== 'exhausted' || this.model.goals.length === 0) return ending;
+    this.phase = 'liveness';
+    yield* this.ask(0, 'startLiveness');
+    return (yield* this.finishTask()) ?? 'exhausted';
   }
 
   /** Takes the waiting states out of the searchers, after `run` has returned an undecided result. */
@@ -116,6 +124,7 @@ export class Coordinator {
       depthFirst: order === 'depth-first',
       symmetry: symmetry && permutationCount > 1,
       partialOrder: partialOrder && obstacle === undefined,
+      refuted: [],
       kept: [],
     };
     const reasons = {
@@ -130,6 +139,7 @@ export class Coordinator {
     const capacity = INITIAL_CAPACITY;
     this.totals = { attempt, reasons, capacity, states: 1, transitions: 0, depth: 0, cuts, checkedStates: 0 };
     this.phase = 'safety';
+    this.liveness = undefined;
     yield* this.ask(0, 'clear');
     yield* this.askAll('begin', () => [attempt, capacity]);
     yield* this.ask(0, 'addInitial');
@@ -149,6 +159,17 @@ export class Coordinator {
   private startWithout(reduction: 'symmetry' | 'partialOrder', reason: string): Coordination<undefined> {
     const { attempt, reasons } = this.totals;
     return this.start({ ...attempt, [reduction]: false }, { ...reasons, [reduction]: reason });
+  }
+
+  /** Starts again without the reductions of the first refutation, if there is one. */
+  private *restartWithout(found: readonly (Refutation | undefined)[]): Coordination<boolean> {
+    const refutation = found.find((one) => one !== undefined);
+    if (refutation === undefined) return false;
+    const { attempt, reasons } = this.totals;
+    const [first] = refutation.reductions;
+    if (first === 'symmetry' || first === 'partialOrder') yield* this.startWithout(first, refutation.reason);
+    else yield* this.start({ ...attempt, refuted: [...attempt.refuted, ...refutation.reductions] }, reasons);
+    return true;
   }
 
   /** Runs one round. Returns `undefined` if the safety search has to continue. */
@@ -173,11 +194,7 @@ export class Coordinator {
     const rounds = yield* this.askAll('expand', () => [this.round, quota]);
     this.loads = rounds.map(({ load }) => load);
     for (const round of rounds) this.count(round);
-    const asymmetry = rounds.find((round) => round.asymmetry !== undefined)?.asymmetry;
-    if (asymmetry !== undefined)
-      return yield* this.startWithout('symmetry', `this step changes when the nodes are renamed: ${asymmetry}`);
-    if (totals.attempt.partialOrder && rounds.some((round) => round.hasMessageOperations))
-      return yield* this.startWithout('partialOrder', 'some steps, such as clock ticks, change the messages in flight');
+    if (yield* this.restartWithout(rounds.map((round) => round.refutation))) return undefined;
     const failure = rounds.find((round) => round.failure !== undefined)?.failure;
     return failure === undefined ? undefined : yield* this.explain(failure);
   }

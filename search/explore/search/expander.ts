@@ -194,7 +194,9 @@ export class Expander<Step, Violation> {
     }
     for (let send = 0; send < sendCount; send++) this.insert(code[sends + send]!);
     if (this.ignored !== undefined) this.removeIgnored(this.ignored, sendCount > 0);
-    if (this.nextLength > this.lengthMax) return CUT - tables.system.inFlight!.bound;
+    const lengthMax = Math.max(this.lengthMax, this.length, slotCount + sendCount);
+    if (this.nextLength > lengthMax && this.move(index).isUnbounded !== true)
+      return CUT - tables.system.inFlight!.bound;
     this.minimize();
     return TAKEN;
   }

@@ -1,3 +1,4 @@
+import { NONE, type GoalCoverage } from '../transition-system.js';
 import type { Counterexample } from './search-types.js';
 import type { StateGraph } from './state-graph.js';
 
@@ -33,6 +34,23 @@ export function* findLasso<Step, Violation>(
     return { kind: 'liveness', goal, steps: prefix.map(stepOf), cycle: cycle.map(stepOf) };
   }
   return null;
+}
+
+export function goalCoverage<Step, Violation>({
+  unmet,
+  targets,
+  edgeStart,
+  edgeEnd,
+}: StateGraph<Step, Violation>): GoalCoverage {
+  let [cutOff, missed, regained] = [0, 0, 0];
+  unmet.forEach((goals, state) => {
+    missed |= goals;
+    for (let edge = edgeStart[state]!; goals !== 0 && edge < edgeEnd[state]!; edge++) {
+      if (targets[edge] === NONE) cutOff |= goals;
+      else regained |= goals & ~unmet[targets[edge]!]!;
+    }
+  });
+  return { cutOff, neverRegained: missed & ~regained };
 }
 
 function isEnd<Step, Violation>(graph: StateGraph<Step, Violation>, state: number): boolean {

@@ -53,6 +53,7 @@ export class MoveTables<Step, Violation> {
   private readonly deliveryLists = new PairTable();
   /** Lists by part and receiver, including those that only the symmetry check has asked for. */
   private readonly compiled = new PairTable();
+  private readonly updateParts: Part[] = [];
   private results = new ReadTree();
   private row: Int32Array = new Int32Array(0);
   private readonly read: Read = (slot) => {
@@ -158,10 +159,15 @@ export class MoveTables<Step, Violation> {
   /** Finds a move in `list` whose effect no move in `other` has. The columns select a permutation in each delta. */
   private unmatched(list: number, column: number, other: number, otherColumn: number): Step | undefined {
     const { code } = this;
-    const effect = (at: number, offset: number): number => code[at + OUTCOME] || code[at + DELTA + offset]!;
+    const effect = (at: number, offset: number): number =>
+      code[at + OUTCOME] || (code[at + DELTA + offset]! + this.sum([this.updatesOf(at)], offset)) | 0;
     const effects = new Set(this.movesIn(other).map((at) => effect(at, otherColumn)));
     const found = this.movesIn(list).find((at) => !effects.has(effect(at, column)));
     return found === undefined ? undefined : this.moveAt(found).step;
+  }
+
+  private updatesOf(at: number): Part {
+    return (this.updateParts[this.code[at + INDEX]!] ??= this.system.updatesOf?.(this.moveAt(at)) ?? NONE);
   }
 
   private compile(part: Part, receiver: Part): number {

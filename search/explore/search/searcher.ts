@@ -1,7 +1,15 @@
-import { CUT, NONE, VIOLATED, type Part, type TransitionSystem } from '../transition-system.js';
+import {
+  CUT,
+  NONE,
+  VIOLATED,
+  type Part,
+  type Reductions,
+  type Refutation,
+  type TransitionSystem,
+} from '../transition-system.js';
 import { Expander, TAKEN } from './expander.js';
 import { IgnoredMessages } from './ignored-messages.js';
-import { findLasso } from './liveness.js';
+import { findLasso, goalCoverage } from './liveness.js';
 import { MoveTables } from './move-tables.js';
 import { withRoom } from './pair-table.js';
 import { readRows, RowWriter, type PortableRows } from './portable-rows.js';
@@ -12,10 +20,8 @@ import { StateGraph } from './state-graph.js';
 import { tagOf, type VisitedSet } from './visited-set.js';
 
 /** The settings of one pass over the state space. The search starts a new attempt if a reduction proves unsound. */
-export interface Attempt {
+export interface Attempt extends Reductions {
   readonly depthFirst: boolean;
-  readonly symmetry: boolean;
-  readonly partialOrder: boolean;
   /** The messages that partial-order reduction must keep in flight. */
   readonly kept: readonly PortableRows[];
 }
@@ -27,9 +33,7 @@ export interface Round {
   depth: number;
   readonly cuts: number[];
   failure?: Failure;
-  /** A description of a step that contradicts the declared symmetry. */
-  asymmetry?: string;
-  hasMessageOperations?: boolean;
+  refutation?: Refutation | undefined;
 }
 
 /** The numbers of states that wait in this level and in the next, and the memory used apart from the visited set. */
@@ -61,6 +65,8 @@ export const SHARE_MIN = 512;
 /** One thread's part of a search. `coordinate` calls its methods, whose arguments and results can cross threads. */
 export class Searcher<Step, Violation> {
   private tables!: MoveTables<Step, Violation>;
+  /** The reductions for which `tables` were made. */
+  private reductions = '';
   private expander!: Expander<Step, Violation>;
   private ignored: IgnoredMessages<Step, Violation> | undefined;
   /** Breadth-first search pops from `current` and pushes to `next`. In depth-first search they are one stack. */
@@ -85,19 +91,17 @@ export class Searcher<Step, Violation> {
   }
 
   /** Forgets the previous attempt, apart from the model's answers. One thread must `clear` the visited set first. */
-  begin({ depthFirst, symmetry, partialOrder, kept }: Attempt, capacity: number): void {
-    const permutationCount = symmetry ? this.system.permutationCount : 1;
-    if (this.tables?.permutationCount !== permutationCount) {
-      this.system.useSymmetry?.(symmetry);
-      this.tables = new MoveTables(this.system, permutationCount);
-      this.ignored = undefined;
+  begin({ depthFirst, symmetry, partialOrder, refuted, kept }: Attempt, capacity: number): void {
+    const reductions = JSON.stringify([symmetry, partialOrder, refuted]);
+    if (this.reductions !== reductions) {
+      this.reductions = reductions;
+      this.system.use?.({ symmetry, partialOrder, refuted });
+      this.tables = new MoveTables(this.system, symmetry ? this.system.permutationCount : 1);
+      this.ignored = partialOrder ? new IgnoredMessages(this.tables) : undefined;
     }
     const keptParts = new Set<Part>();
     for (const rows of kept) readRows(rows, this.tables, (_, row) => keptParts.add(row[0]!));
-    // A reduction that is off stays off in all later attempts.
-    this.ignored = partialOrder ? (this.ignored ?? new IgnoredMessages(this.tables)) : undefined;
     this.ignored?.begin(keptParts);
-    if (!partialOrder) this.tables.onChange = undefined;
     this.expander = new Expander(this.tables, this.ignored);
     this.current = new RowStack();
     this.next = depthFirst ? this.current : new RowStack();
@@ -145,8 +149,21 @@ export class Searcher<Step, Violation> {
     }
     if (hadWork) signal?.end(roundNumber);
     this.visited.writeTags();
-    if (tables.asymmetricStep !== undefined) round.asymmetry = JSON.stringify(tables.asymmetricStep);
-    return { ...round, hasMessageOperations: tables.hasMessageOperations, load: this.load() };
+    return { ...round, refutation: this.verify(false), load: this.load() };
+  }
+
+  /** @param isLast true if a verdict depends on the result */
+  verify(isLast: boolean): Refutation | undefined {
+    const { asymmetricStep, hasMessageOperations } = this.tables;
+    const own = this.system.verify?.(isLast);
+    if (own !== undefined) return own;
+    if (asymmetricStep !== undefined)
+      return {
+        reductions: ['symmetry'],
+        reason: `this step changes when the nodes are renamed: ${JSON.stringify(asymmetricStep)}`,
+      };
+    if (this.ignored === undefined || !hasMessageOperations) return undefined;
+    return { reductions: ['partialOrder'], reason: 'some steps, such as clock ticks, change the messages in flight' };
   }
 
   /** Removes waiting states, for another thread or for a checkpoint. */
@@ -226,7 +243,9 @@ export class Searcher<Step, Violation> {
     const tables = this.tables.permutationCount === 1 ? this.tables : new MoveTables(system, 1);
     this.task = (function* () {
       yield* graph.build(new Expander(tables));
-      return yield* findLasso(graph, system.goals);
+      const lasso = yield* findLasso(graph, system.goals);
+      if (lasso === null) system.goalsChecked?.(goalCoverage(graph));
+      return lasso;
     })();
   }
 

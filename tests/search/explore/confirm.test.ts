@@ -109,9 +109,12 @@ describe('a counterexample becomes a repro', () => {
   it('that resets and reopens a connection', () => {
     const scenario = race('a,reset,open', notes, 'connection');
     expect(actions(failing(scenario, confirmed(scenario, { faultKinds: ['reset'] })))).toEqual([
+      'hold',
       'deliver',
       'partition',
+      'release',
       'heal',
+      'release',
     ]);
   });
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deepCopy } from '../../../search/explore/model/deep-copy.js';
 import { encode, hashOf } from '../../../search/explore/model/encoding.js';
-import { FieldRules } from '../../../search/explore/model/field-rules.js';
+import { declarationsOf, FieldRules } from '../../../search/explore/model/field-rules.js';
 
 const { value: values } = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
@@ -24,19 +24,22 @@ function spelled(value: unknown, isOrdered: boolean): string {
   return `${value.constructor.name}(${(isOrdered || Array.isArray(value) ? items : items.sort()).join()})`;
 }
 
+const rulesOf = (exploration: object) => new FieldRules(declarationsOf({ exploration } as never));
+
 describe('encode', () => {
   it.each([true, false])('is equal exactly for equal values, with isOrdered %s', (isOrdered) => {
     const samples = fc.sample(values, { seed: 1, numRuns: 3_000 });
-    const encodings = samples.map((value) => encode(value, FieldRules.NONE, isOrdered));
+    const rules = isOrdered ? FieldRules.NONE : FieldRules.UNORDERED;
+    const encodings = samples.map((value) => encode(value, rules));
     const spellings = samples.map((value) => spelled(value, isOrdered));
     const pairs = new Set(encodings.map((encoding, i) => encoding + spellings[i]));
     expect(pairs.size).toBeGreaterThan(500);
     expect([new Set(encodings).size, new Set(spellings).size]).toEqual([pairs.size, pairs.size]);
-    expect(samples.map((value) => encode(deepCopy(value), FieldRules.NONE, isOrdered))).toEqual(encodings);
+    expect(samples.map((value) => encode(deepCopy(value), rules))).toEqual(encodings);
   });
 
   it('applies the rules for a field together with those for any field', () => {
-    const rules = FieldRules.of({
+    const rules = rulesOf({
       sets: ['volatile.*.votes'],
       ignored: ['volatile.a.note'],
       saturating: { 'volatile.*.count': 2 },

@@ -195,10 +195,10 @@ describe('properties', () => {
         onStart: (node) => void (node.volatile.count = node.random.integer('count', 0, max)),
         invariants: [never(({ volatile }) => volatile.count === 5)],
       });
-    expect(explore(drawing(7)).failed).toBe('never');
+    expect(explore(drawing(15)).failed).toBe('never');
     const { model, failed } = explore(drawing(100));
     expect(failed).toBeNull();
-    expect(model.coverage().assumptions.join()).toContain('"count" takes only the lowest and the highest value');
+    expect(model.coverage().caveats.join()).toContain('"count" takes only the lowest and the highest value');
   });
 
   it('reports a handler that throws', () => {
@@ -234,9 +234,8 @@ describe('declarations', () => {
     });
     expect(explore(biased).result.symmetry.used).toBe(false);
     const invariants = [never(({ id, volatile }) => id === 'n3' && volatile.count === 1)];
-    expect(() => explore(greeters({ ...counting, exploration, invariants }))).toThrow(
-      /exploration.symmetric does not hold/,
-    );
+    const { failed, result } = explore(greeters({ ...counting, exploration, invariants }));
+    expect([failed, result.symmetry.reason]).toEqual(['never', expect.stringContaining('"never" changes when')]);
     const model = buildModel(greeters({ ...counting, exploration, invariants }));
     expect(searchToEnd(model, { symmetry: false }).verdict).toBe('violation');
   });

@@ -38,7 +38,8 @@ export function edgesOf<Step>(
     const failure = messages.find((part) => part < NONE);
     if (failure !== undefined) return failure;
     messages = [...messages.filter((part) => part !== NONE), ...(move.sends ?? [])].sort((a, b) => a - b);
-    if (messages.length > (inFlightMax ?? Infinity)) return CUT - system.inFlight!.bound;
+    const allowed = Math.max(inFlightMax ?? Infinity, row.length - system.slotCount, move.sends?.length ?? 0);
+    if (messages.length > allowed && move.isUnbounded !== true) return CUT - system.inFlight!.bound;
     return [...next.slice(0, system.slotCount), ...messages];
   };
   return row

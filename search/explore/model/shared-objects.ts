@@ -1,0 +1,118 @@
+import { isBytes } from '../../../engine/content/bytes.js';
+import { entriesOf } from './deep-copy.js';
+import type { NodeState } from './node-state.js';
+
+type Halves = Pick<NodeState, 'durable' | 'volatile'>;
+
+/** The history of an object that some node's state has held. */
+interface Origin {
+  readonly node: string;
+  /** True if the object has entered a state twice, so that it comes from outside the handler that stored it. */
+  isShared: boolean;
+  /** The path at which a handler has modified it. */
+  modifiedAt: string | undefined;
+}
+
+const COPY_ADVICE = 'store a copy made with clone';
+
+/**
+ * Detects states that are more than their contents. Exploration treats a state as a value, whereas the engine lets
+ * handlers modify objects in place. The two agree unless a handler modifies an object to which there is a second
+ * reference: after `committed = log`, appending to `log` changes `committed` on the engine, but not in the model.
+ */
+export class SharedObjects {
+  /** The first problem found. */
+  problem: string | undefined;
+  private readonly origins = new WeakMap<object, Origin>();
+  private latest: { readonly state: Halves; readonly objects: Set<object> } | undefined;
+
+  /** @param hasDisks true if the engine may simulate disks, and therefore give handlers a draft of the durable state */
+  constructor(private readonly hasDisks: boolean) {}
+
+  /** Notes a value that the protocol's `durable()` or `volatile()` has returned. */
+  noteFresh(node: string, half: object): void {
+    for (const object of this.objectsOf([half])) this.introduce(node, object, false);
+  }
+
+  /**
+   * Checks a step that has changed its node's state.
+   * @param modified the objects of `before` that the handler modified
+   * @param input the message, payload or token that the handler received
+   */
+  check(before: NodeState, after: Halves, modified: readonly object[], input: unknown): void {
+    if (this.latest?.state !== before) this.latest = { state: before, objects: this.objectsOf(rootsOf(before)) };
+    const [old, present, received] = [this.latest.objects, this.objectsOf(rootsOf(after)), this.objectsOf([input])];
+    for (const [i, object] of modified.entries()) {
+      if (present.has(object) || modified.indexOf(object) < i) {
+        const paths = pathsTo(object, before).slice(0, 2).join(' and ');
+        this.problem ??= `${paths} of ${before.id} are the same object, which a handler modifies; ${COPY_ADVICE}`;
+      }
+      const origin = this.origins.get(object);
+      if (origin !== undefined && origin.modifiedAt === undefined) {
+        origin.modifiedAt = pathsTo(object, before)[0];
+        this.checkOrigin(origin);
+      }
+    }
+    for (const object of present) if (!old.has(object)) this.introduce(before.id, object, received.has(object));
+    if (this.hasDisks && after.volatile !== before.volatile) this.checkDrafts(before, after);
+  }
+
+  /** The model passes the same message to a node in many states, so only a second receiver makes that shared. */
+  private introduce(node: string, object: object, isReceived: boolean): void {
+    const origin = this.origins.get(object);
+    if (origin === undefined) this.origins.set(object, { node, isShared: false, modifiedAt: undefined });
+    else if (!isReceived || origin.node !== node) {
+      origin.isShared = true;
+      this.checkOrigin(origin);
+    }
+  }
+
+  private checkOrigin({ isShared, modifiedAt }: Origin): void {
+    if (isShared && modifiedAt !== undefined)
+      this.problem ??= `a handler modifies ${modifiedAt}, an object that other nodes or runs share; ${COPY_ADVICE}`;
+  }
+
+  private checkDrafts(before: Halves, after: Halves): void {
+    const [durable, volatile] = [this.objectsOf([before.durable]), this.objectsOf([before.volatile])];
+    for (const object of durable.size > 1 ? this.objectsOf([after.volatile]) : [])
+      if (durable.has(object) && !volatile.has(object) && !isBytes(object))
+        this.problem ??= `${pathsTo(object, after).at(-1)} keeps a part of the durable state; ${COPY_ADVICE}`;
+  }
+
+  private objectsOf(roots: readonly unknown[]): Set<object> {
+    const objects = new Set<object>();
+    const visit = (value: unknown): void => {
+      if (typeof value === 'function') this.problem ??= "a node's state holds a function, which is not plain data";
+      if (typeof value !== 'object' || value === null || objects.has(value)) return;
+      objects.add(value);
+      if (Array.isArray(value) || value instanceof Map) (value as unknown[]).forEach(visit);
+      else if (isRecord(value)) for (const key in value) visit(value[key]);
+      else if (!(value instanceof Set || isBytes(value)))
+        this.problem ??= `a node's state holds an instance of ${value.constructor.name}, which is not plain data`;
+    };
+    roots.forEach(visit);
+    return objects;
+  }
+}
+
+function rootsOf({ durable, volatile }: Halves): object[] {
+  return [durable, volatile];
+}
+
+/** The prototype is not compared with `Object.prototype`, because test runners have several realms. */
+function isRecord(value: object): value is Record<string, unknown> {
+  if (value.constructor === Object) return true;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+function pathsTo(target: object, { durable, volatile }: Halves): string[] {
+  const seen = new Set<object>();
+  const search = (value: unknown, path: string): string[] => {
+    if (value === target) return [path];
+    if (typeof value !== 'object' || value === null || isBytes(value) || seen.has(value)) return [];
+    seen.add(value);
+    return entriesOf(value).flatMap(([key, item]) => search(item, `${path}.${String(key)}`));
+  };
+  return [...search(durable, 'durable'), ...search(volatile, 'volatile')];
+}

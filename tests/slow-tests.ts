@@ -147,6 +147,7 @@ const LONG_RUNNING = [
   'tests/scenarios/spectrum.test.ts',
   'tests/search/dense-plan.test.ts',
   'tests/search/explain.test.ts',
+  'tests/search/explore/differential.test.ts',
   'tests/search/explore/model.test.ts',
   'tests/search/explore/search.test.ts',
   'tests/search/explore/stuck-runs.test.ts',

@@ -24,7 +24,7 @@ export interface ExplorationBounds {
   readonly messages: number;
   /** The number of clock ticks, if the protocol declares a `clock`. Default 4. */
   readonly ticks: number;
-  /** The size of the largest range of random integers that is enumerated. Default 8. */
+  /** The size of the largest range of random integers that is enumerated. Default 16. */
   readonly choices: number;
 }
 
@@ -52,6 +52,7 @@ export type FairStep = 'deliver' | 'timer' | 'restart' | 'reopen';
 
 /**
  * Facts about a protocol that let `splitbrain explore` search further. They have no effect on other commands.
+ * The search checks `sets`, `ignored`, `saturating` and `symmetric`, and switches off those that do not hold.
  *
  * A path names fields, separated by dots. It starts with `durable`, `volatile`, `messages.TYPE`, `timers.NAME` or
  * `memory.INVARIANT`, and `*` stands for any field, index or map key: `volatile.progress.*.round`.
@@ -64,8 +65,8 @@ export interface Exploration<P> {
   /** The paths of counters, each with the value from which all larger values behave alike. */
   readonly saturating?: Readonly<Record<string, number>>;
   /**
-   * The nodes that are interchangeable: all of them, or those that the function selects. The search checks
-   * this claim. It has no effect on a protocol that uses connections.
+   * The nodes that are interchangeable: all of them, or those that the function selects. It has
+   * no effect on a protocol that uses connections.
    */
   readonly symmetric?: true | ((members: readonly NodeId[]) => readonly NodeId[]);
   /** Limits the search to states in which `holds` is true for every running node. `says` describes the limit. */

@@ -22,7 +22,7 @@ import { Model } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './reached.js';
-import { setUp, type ScenarioSize } from './setup.js';
+import { setUp, type ScenarioSize, type Setup } from './setup.js';
 import { silentStep, type Step } from './step.js';
 
 export type { ModelViolation };
@@ -65,37 +65,10 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
   );
   // Upgrades may have changed the options of a running node.
   from?.system.nodes.options.forEach((options, i) => (setup.nodes.options[i] = options));
-  // Parts are numbered by their encodings, which depend on the reductions, so a change of these builds all of it again.
-  const build = (reductions?: Reductions) => {
-    const model = new Model(
-      scenario,
-      setup,
-      from ? unbornNodes(from.system) : new Set(setup.config.standby),
-      reductions,
-    );
-    const initial = slotsOf(
-      model,
-      from
-        ? initialRow(model, pausedState(model, from))
-        : withSilentStarts(model, initialRow(model, freshState(model))),
-    );
-    const goals = (setup.declared.eventually ?? []).map((goal) => goalChecker(model, goal));
-    return { model, parts: model.parts, initial, goals, reached: new Reached(model, initial) };
-  };
-  let { model, parts, initial, goals, reached } = build();
-  const { nodes, options, nodeOptions } = setup.config;
+  let { model, parts, initial, goals, reached } = assemble(scenario, setup, from);
   let endViolation: ModelViolation | null = null;
   return {
-    identity: encode([
-      scenario.name,
-      setup.bounds,
-      nodes,
-      options,
-      nodeOptions,
-      setup.config.bug,
-      from?.digest,
-      initial.map((part) => parts.hash(part)),
-    ]),
+    identity: identityOf(scenario, model, initial, from),
     slotCount: model.operations.slotCount,
     bounds: CUTTING_BOUNDS,
     ...(setup.bounds.messages < Infinity && {
@@ -107,7 +80,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     size: setup.size,
     transport: setup.usesConnections ? 'connection' : 'datagram',
     config: setup.config,
-    use: (reductions) => void ({ model, parts, initial, goals, reached } = build(reductions)),
+    use: (reductions) => void ({ model, parts, initial, goals, reached } = assemble(scenario, setup, from, reductions)),
     verify(isLast) {
       parts.merges.verify(isLast);
       return parts.merges.refutation ?? model.invariants.refutation ?? model.clients.refutation;
@@ -144,11 +117,39 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
   };
 }
 
+/** The components of a model. Its parts depend on the reductions, so a change of these needs new components. */
+interface Assembly {
+  readonly model: Model;
+  readonly parts: Model['parts'];
+  readonly initial: readonly Part[];
+  readonly goals: readonly ((slots: readonly Part[]) => boolean)[];
+  readonly reached: Reached;
+}
+
+function assemble(scenario: Scenario, setup: Setup, from: Simulation | undefined, reductions?: Reductions): Assembly {
+  const model = new Model(scenario, setup, from ? unbornNodes(from.system) : new Set(setup.config.standby), reductions);
+  const initial = slotsOf(
+    model,
+    from ? initialRow(model, pausedState(model, from)) : withSilentStarts(model, initialRow(model, freshState(model))),
+  );
+  const goals = (setup.declared.eventually ?? []).map((goal) => goalChecker(model, goal));
+  return { model, parts: model.parts, initial, goals, reached: new Reached(model, initial) };
+}
+
+function identityOf({ name }: Scenario, { setup, parts }: Model, initial: readonly Part[], from?: Simulation): string {
+  const { nodes, options, nodeOptions, bug } = setup.config;
+  const hashes = initial.map((part) => parts.hash(part));
+  return encode([name, setup.bounds, nodes, options, nodeOptions, bug, from?.digest, hashes]);
+}
+
 /**
  * An initial state has only slots. The datagrams of a paused run therefore enter through a first move, for which all
  * other slots wait.
  */
-function slotsOf({ parts, operations, nodes, budget, setup }: Model, row: readonly Part[]): readonly Part[] {
+function slotsOf(
+  { parts, operations, nodes, budget, invariants, setup }: Model,
+  row: readonly Part[],
+): readonly Part[] {
   const slots = row.slice(0, operations.slotCount);
   const sends = row.slice(operations.slotCount);
   if (sends.length === 0) return slots;
@@ -158,7 +159,7 @@ function slotsOf({ parts, operations, nodes, budget, setup }: Model, row: readon
   const resume: Move<Step> = {
     step: silentStep({ kind: 'start', node: setup.nodes.ids[0]! }),
     source: slots[budget.slot]!,
-    updates: others,
+    updates: [...others, ...invariants.recheck],
     sends,
     isUnbounded: true,
   };

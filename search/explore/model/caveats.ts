@@ -35,6 +35,7 @@ export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): s
     ),
     ...diskCaveats(model, scenario),
     ...clientCaveats(model),
+    setup.usesConnections && setup.bounds.faults > 0 && 'a broken connection loses all unhandled messages at once',
     standby.length > 0 && `the standby nodes ${standby.join(', ')} are not started`,
     constraint?.says,
     setup.origin === null &&

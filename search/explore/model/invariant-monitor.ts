@@ -165,7 +165,8 @@ export class InvariantMonitor {
     const memories = this.combined.get(memory);
     for (const node of this.model.operations.nodeSlots) {
       const state = read(node);
-      if (this.states.get(state).status !== 'up') continue;
+      const { status } = this.states.get(state);
+      if (status !== 'up' && status !== 'started') continue;
       const group = this.groups.find((one, i) => this.verdictOf(one, memories[i]!, node, state, read) !== memories[i]);
       if (group !== undefined)
         this.refutation ??= {

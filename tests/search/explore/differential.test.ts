@@ -1,0 +1,143 @@
+// Compares exploration with the engine: every state that runs of a random protocol reach must also be explored.
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { invariant, ms, Simulation } from '../../../engine/index.js';
+import { defineScenario } from '../../../scenarios/index.js';
+import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
+import { buildModel } from '../../../search/explore/model/build-model.js';
+import { searchToEnd } from '../../../search/explore/search/search.js';
+import { descriptions, protocolOf } from './random-protocol.js';
+
+const PROTOCOLS = 40 * Number(process.env['SOAK'] ?? 1);
+const SEEDS = 40;
+const STATES_MAX = 2_500;
+const REDUCTIONS = [false, true].flatMap((symmetry) =>
+  [false, true].map((partialOrder) => ({ symmetry, partialOrder })),
+);
+
+/** Leaves out the fields that declarations may merge, and the names that symmetry may permute. */
+function stateOf({ nodes }) {
+  const states = nodes.map(({ up, volatile }) => (up ? `${volatile.log}${volatile.bytes[0]}` : 'down'));
+  return joined(states);
+}
+
+const joined = (states: string[]) => states.sort((a, b) => a.localeCompare(b)).join(' | ');
+
+function protocolWith(description, afterStep: (state: string) => string | null) {
+  const recorder = invariant({
+    name: 'recorder',
+    says: '',
+    memory: () => null,
+    afterStep: (_, __, world) => afterStep(stateOf(world)),
+  });
+  return protocolOf(description, [recorder]);
+}
+
+const FIRST = { request: 'put', args: { value: '$unique', last: null }, keep: 'last' };
+const SECOND = { request: 'put', args: { value: '$unique', last: '$last' } };
+const SCRIPTS = {
+  none: [],
+  two: ['c1', 'c2'].map((client) => ({ ...FIRST, client })),
+  retry: [FIRST, SECOND].map((one) => ({ ...one, client: 'c1' })),
+};
+
+/** Returns the states of runs with random latencies, slow nodes and disks, pauses, retries and at most one crash. */
+function engineStates(description): Set<string> {
+  const states = new Set<string>();
+  const protocol = protocolWith(description, (state) => void states.add(state) ?? null);
+  const choices = fc.record({
+    at: fc.nat(ms(8)),
+    node: fc.constantFrom('n1', 'n2'),
+    fault: fc.constantFrom('pause', 'slow', 'none'),
+    hasDisk: fc.boolean(),
+  });
+  for (const [seed, { at, node, fault, hasDisk }] of fc.sample(choices, { seed: 1, numRuns: SEEDS }).entries()) {
+    const slow = { do: 'slow', whom: node, processing: { uniform: [0, ms(4)] }, at: 0 };
+    const faults = [
+      ...(fault === 'slow' ? [slow] : fault === 'pause' ? [{ do: 'pause', whom: node, at: 1, for: ms(6) }] : []),
+      ...(description.crashes ? [{ do: 'crash', whom: { random: 1 }, at: at + 1, for: ms(3) }] : []),
+    ];
+    const simulation = new Simulation({
+      ...{ protocol, nodes: description.nodes, seed: String(seed), until: ms(40), faults, choices: { rarely: 0.5 } },
+      network: { latency: { uniform: [100, ms(6)] } },
+      ...(hasDisk && { disk: { syncLatency: { uniform: [0, ms(5)] } } }),
+      script: SCRIPTS[description.clients].map((one) => ({ ...one, at: 1 })),
+      clients: {
+        count: 2,
+        operations: [],
+        retry: description.clients === 'retry',
+        attemptTimeout: ms(5),
+        timeout: ms(9),
+        target: 'random',
+      },
+    } as never);
+    // A third attempt is beyond the bounds, so the rest of such a run does not count.
+    const hasThirdAttempt = () =>
+      simulation.pendingEvents().some(({ body }) => /\.3$/.test((body as { ref?: string })?.ref ?? ''));
+    if (description.clients === 'none') simulation.run();
+    else while (simulation.step() && !hasThirdAttempt());
+    expect(simulation.violations).toEqual([]);
+  }
+  return states;
+}
+
+function modelOf(description, afterStep: (state: string) => string | null) {
+  const { nodes, clients, crashes } = description;
+  const scenario = defineScenario({
+    ...{ protocol: protocolWith(description, afterStep), name: 'random', summary: 'A test.', nodes, until: '1s' },
+    script: SCRIPTS[clients].map((one) => ({ ...one, at: '1ms' })),
+    ...(clients !== 'none' && { clients: { count: 2, operations: [], retry: clients === 'retry' } }),
+  } as never);
+  const bounds = {
+    attempts: clients === 'none' ? 1 : 2,
+    faults: Number(crashes),
+    faultKinds: ['crash'],
+    timeouts: Infinity,
+    messages: Infinity,
+  } as const;
+  return { scenario, model: buildModel(scenario, { bounds }) };
+}
+
+/** Returns the engine's states that a search misses, or null if the protocol has too many states. */
+function missed(description, reductions, reached: () => Set<string>): string[] | null {
+  const explored = new Set<string>();
+  const { model } = modelOf(description, (state) => void explored.add(state) ?? null);
+  const { verdict } = searchToEnd(model, { ...reductions, statesMax: STATES_MAX });
+  expect(verdict).not.toBe('violation');
+  // A paused node can handle a message whose sender has crashed since. The model reaches the same state with the crash
+  // as its last step, after which no invariant runs.
+  if (description.transport === 'connection')
+    for (const nodes of Array.from(explored, (state) => state.split(' | ')))
+      nodes.forEach((_, i) => explored.add(joined(nodes.with(i, 'down'))));
+  return verdict === 'ok' ? [...reached()].filter((state) => !explored.has(state)) : null;
+}
+
+/** Searches for one state as a violation, and has the engine confirm the path. */
+function finds(description, reductions, wanted: string): boolean {
+  const { scenario, model } = modelOf(description, (state) => (state === wanted ? 'found' : null));
+  const { counterexample } = searchToEnd(model, reductions);
+  if (counterexample === undefined) return false;
+  const repro = startingRepro(scenario, {}, undefined);
+  expect(confirm(scenario, { counterexample, bounds: model.limits, repro }), JSON.stringify(description)).toEqual(
+    expect.objectContaining({ repro: expect.anything() }),
+  );
+  return true;
+}
+
+it('exploration reaches every state that the engine does, with each reduction on and off', () => {
+  let compared = 0;
+  for (const description of fc.sample(descriptions, { seed: 1, numRuns: 20 * PROTOCOLS })) {
+    let states: Set<string> | undefined;
+    const reached = () => (states ??= engineStates(description));
+    const first = missed(description, REDUCTIONS[0], reached);
+    if (first === null) continue;
+    const name = JSON.stringify(description);
+    expect(first, name).toEqual([]);
+    for (const reductions of REDUCTIONS.slice(1)) expect(missed(description, reductions, reached), name).toEqual([]);
+    const longest = [...reached()].reduce((a, b) => (b.length > a.length && !b.includes('down') ? b : a));
+    expect(finds(description, REDUCTIONS.at(-1), longest), name).toBe(true);
+    if (++compared === PROTOCOLS) break;
+  }
+  expect(compared).toBe(PROTOCOLS);
+});

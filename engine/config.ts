@@ -135,6 +135,11 @@ export interface ClientsConfig {
   /** How clients choose a node. Default `leader`. */
   readonly target?: TargetPolicy;
   /**
+   * In a composed system, the node that a call between parts asks first, unless the call names one: the last known
+   * `leader` of the backend, or a `random` node. Redirects are followed either way. Default `leader`.
+   */
+  readonly calls?: 'leader' | 'random';
+  /**
    * The timeout of an operation. An operation with no reply by then is recorded as unknown, and its process is retired.
    * Default 1 s.
    */
@@ -156,7 +161,7 @@ export interface ClientsConfig {
 }
 
 /** Client settings that apply from the start of a run until a given time. Omitted settings keep their usual values. */
-export interface OpeningPhase extends Pick<ClientsConfig, 'keys' | 'think' | 'target' | 'timeout'> {
+export interface OpeningPhase extends Pick<ClientsConfig, 'keys' | 'think' | 'target' | 'calls' | 'timeout'> {
   /** The time at which the phase ends. */
   readonly until: Micros;
   /** The number of additional closed-loop clients, which start no operation after the phase. Default 0. */

@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
+import { FRONT_PARTS, type FrontPart } from '../../scenarios/catalogue/front-parts.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, countOrZeroOption, POOL_HELP, seedOption, workersOption } from '../options.js';
@@ -16,6 +17,7 @@ interface ZooFlags {
   readonly shrink: boolean;
   readonly generic?: boolean;
   readonly baseline?: boolean;
+  readonly behind?: FrontPart;
   readonly seconds: number;
   readonly controls: number;
   readonly markdown?: boolean;
@@ -26,7 +28,7 @@ const BUDGET = 40;
 const CAMPAIGNS = 5;
 const SECONDS = 60;
 const CONTROLS = 2_000;
-const GENERIC_ONLY = ['baseline', 'seconds', 'controls'];
+const GENERIC_ONLY = ['baseline', 'behind', 'seconds', 'controls'];
 
 export function addZoo(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -56,6 +58,11 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
       ]),
     )
     .option('--baseline', 'with --generic: also measure planner 1, and compare')
+    .addOption(
+      new Option('--behind <part>', 'with --generic: put this part in front, and compare with the bare protocol')
+        .choices(FRONT_PARTS)
+        .conflicts('baseline'),
+    )
     .option('--seconds <n>', 'with --generic: CPU seconds after which a bug counts as missed', countOption, SECONDS)
     .option(
       '--controls <seeds>',

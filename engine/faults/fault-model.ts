@@ -20,4 +20,9 @@ export interface FaultModel {
    * different jobs.
    */
   readonly permanent?: boolean;
+  /**
+   * True if only a minority of the nodes may have failed at a time, as in a diskless protocol. A fuzzed run that
+   * may crash such a node is then `survivable`. Default false.
+   */
+  readonly survivable?: boolean;
 }

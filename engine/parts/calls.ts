@@ -177,7 +177,8 @@ export class Calls implements CallHooks {
   private attempt(call: OpenCall, target: Endpoint): OutgoingRequest {
     const { kernel } = this;
     const { request: name, args, session } = call;
-    const leader = this.callers[call.node]!.leaders.get(call.group) ?? NONE;
+    const followsLeader = call.attempt > 0 || this.policy() === 'leader';
+    const leader = followsLeader ? (this.callers[call.node]!.leaders.get(call.group) ?? NONE) : NONE;
     call.asked = target !== NONE ? target : leader !== NONE ? leader : this.randomNode(call);
     call.isWaiting = true;
     const body = { ref: formatRef(call.caller, call.sequence, ++call.attempt), name, args, session } as Plain;
@@ -186,6 +187,11 @@ export class Calls implements CallHooks {
       type: kernel.types.prefixed(REQUEST_PREFIX, name),
       body: kernel.recorded ? freeze(body) : body,
     };
+  }
+
+  private policy(): 'leader' | 'random' {
+    const { opening, calls = 'leader' } = this.kernel.config.clients ?? {};
+    return opening !== undefined && this.kernel.now < opening.until ? (opening.calls ?? calls) : calls;
   }
 
   /** Picks a node of the backend that is not on standby and, if possible, did not receive the previous attempt. */

@@ -1,6 +1,8 @@
 import type { GenericZooControl, GenericZooReport, GenericZooRow } from '../../report/json/generic-zoo-report.js';
 import { genericZooSummary } from '../../report/json/generic-zoo-summary.js';
 import { counted } from '../../report/text/layout.js';
+import type { FrontPart } from '../../scenarios/catalogue/front-parts.js';
+import { whyNotBehind } from '../../scenarios/catalogue/generic-scenarios.js';
 import { PLANNER_VERSION } from '../../scenarios/swarm/planner-version.js';
 import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
 import type { SubmitOptions } from '../pool/executor.js';
@@ -18,6 +20,8 @@ interface GenericZooPlan {
   readonly controls: number;
   /** Whether to measure planner 1 too. */
   readonly baseline: boolean;
+  /** The component to put in front of each protocol. The bare protocol is then the baseline. */
+  readonly behind?: FrontPart;
 }
 
 /** Measures the CPU time to find each reachable bug from its protocol's generic scenario, and runs the controls. */
@@ -28,10 +32,10 @@ export function runGenericZoo(
 ): Promise<GenericZooReport> {
   const begun = performance.now();
   const unreachable = specimens.flatMap((one) => {
-    const needs = needsOf(one);
-    return needs === undefined ? [] : [{ protocol: one.protocol, bug: one.bug!, needs }];
+    const needs = needsOf(one, plan);
+    return needs === undefined || one.bug === null ? [] : [{ protocol: one.protocol, bug: one.bug, needs }];
   });
-  const jobs = specimens.filter((one) => (one.bug === null ? plan.controls > 0 : needsOf(one) === undefined));
+  const jobs = specimens.filter((one) => needsOf(one, plan) === undefined && (one.bug !== null || plan.controls > 0));
   return runTask(options, {}, async (task) => {
     const results = await measureAll(jobs, plan, onCluster(task));
     const rows = results.filter((result) => 'bug' in result);
@@ -40,8 +44,12 @@ export function runGenericZoo(
       rows,
       controls,
       unreachable,
-      summary: genericZooSummary(rows, { secondsMax: plan.seconds, hasBaseline: plan.baseline }),
+      summary: genericZooSummary(rows, {
+        secondsMax: plan.seconds,
+        hasBaseline: plan.baseline || plan.behind !== undefined,
+      }),
       planner: PLANNER_VERSION,
+      ...(plan.behind && { behind: plan.behind }),
       clock: hasThreadClock() ? 'thread' : 'elapsed',
       seed: plan.seed,
       secondsMax: plan.seconds,
@@ -53,8 +61,8 @@ export function runGenericZoo(
   });
 }
 
-function needsOf({ protocol, bug }: Specimen): string | undefined {
-  return bug === null ? undefined : UNREACHABLE_BUGS[protocol]?.[bug];
+function needsOf({ protocol, bug }: Specimen, { behind }: GenericZooPlan): string | undefined {
+  return (bug === null ? undefined : UNREACHABLE_BUGS[protocol]?.[bug]) ?? (behind && whyNotBehind(protocol, behind));
 }
 
 function measureAll(
@@ -78,19 +86,20 @@ function measureAll(
 /** @returns undefined if the job was cancelled before it had a result */
 async function measure(
   { protocol, bug }: Specimen,
-  { seed, seconds, campaigns, controls, baseline }: GenericZooPlan,
+  { seed, seconds, campaigns, controls, baseline, behind }: GenericZooPlan,
   { executor }: Task,
   options: SubmitOptions,
 ): Promise<GenericZooRow | GenericZooControl | undefined> {
+  const subject = { protocol, seed, ...(behind && { behind }) };
   if (bug === null) {
-    const control = await executor.submit({ kind: 'generic-control', protocol, seed, seeds: controls }, options);
+    const control = await executor.submit({ kind: 'generic-control', ...subject, seeds: controls }, options);
     return control.runs === 0 ? undefined : { protocol, ...control };
   }
   // The baseline runs second, so that compiling the code of the bug itself cannot count against it.
-  const planners = baseline ? ([PLANNER_VERSION, 1] as const) : ([PLANNER_VERSION] as const);
+  const planners = (baseline ? [PLANNER_VERSION, 1] : [PLANNER_VERSION]) as (1 | 2)[];
   const limits = { seconds, failures: campaigns };
-  const results = await executor.submit({ kind: 'generic-bug', protocol, bug, seed, planners, limits }, options);
+  const results = await executor.submit({ kind: 'generic-bug', ...subject, bug, planners, limits }, options);
   if (results === null) return undefined;
-  const [current, before = null] = results.map((result, i) => ({ planner: planners[i]!, ...result }));
+  const [current, before = null] = results.map((result, i) => ({ planner: planners[i] ?? PLANNER_VERSION, ...result }));
   return { protocol, bug, current: current!, baseline: before };
 }

@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
+import { FRONT_PARTS } from '../../scenarios/catalogue/front-parts.js';
 import { count } from '../../report/json/fields.js';
 import { eventPattern } from '../../scenarios/schema/property-schema.js';
 import { isYaml, shown } from '../files/files.js';
@@ -48,10 +49,17 @@ export const remoteJobSchema = z.discriminatedUnion('kind', [
     protocol: name,
     bug: name,
     seed: name,
-    planners: z.array(z.literal([1, 2])),
+    planners: z.array(z.literal([1, 2, 3])),
+    behind: z.enum(FRONT_PARTS).optional(),
     limits: z.strictObject({ seconds: limit, failures: limit }),
   }),
-  z.strictObject({ kind: z.literal('generic-control'), protocol: name, seed: name, seeds: count }),
+  z.strictObject({
+    kind: z.literal('generic-control'),
+    protocol: name,
+    seed: name,
+    seeds: count,
+    behind: z.enum(FRONT_PARTS).optional(),
+  }),
   z.strictObject({
     kind: z.literal('trials'),
     targets: names,

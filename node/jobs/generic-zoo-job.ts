@@ -1,4 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
+import type { FrontPart } from '../../scenarios/catalogue/front-parts.js';
 import { genericScenario } from '../../scenarios/catalogue/generic-scenarios.js';
 import type { Scenario } from '../../scenarios/index.js';
 import { plannerOf } from '../../scenarios/swarm/planner-version.js';
@@ -8,8 +9,9 @@ import { seedSeries } from '../campaign/seeds.js';
 import { SHARED, type Job, type JobResults } from '../pool/jobs.js';
 import { hasThreadClock, threadCpuNs } from '../pool/thread-time.js';
 
-type BugJob = Extract<Job, { kind: 'generic-bug' }>;
-type ControlJob = Extract<Job, { kind: 'generic-control' }>;
+type Behind = { readonly behind?: FrontPart };
+type BugJob = Extract<Job, { kind: 'generic-bug' }> & Behind;
+type ControlJob = Extract<Job, { kind: 'generic-control' }> & Behind;
 
 /** The services of the worker that runs the job. */
 interface WorkerServices {
@@ -28,17 +30,24 @@ const PROGRESS_INTERVAL_MS = 250;
 /** The combinations of scenario and planner whose code this thread has already compiled. */
 const warmed = new Set<string>();
 
-/** Measures one bug with each of the job's planners in turn. Returns null if the job was cancelled. */
+/** Measures one bug with each of the job's planners, first behind a part if it names one. Returns null if the job was cancelled. */
 export function executeGenericBug(job: BugJob, services: WorkerServices): JobResults['generic-bug'] {
   const clocks = clocksOf(services);
-  const scenarios = job.planners.map((planner) => genericScenario(job.protocol, { planner })!);
+  const scenarios = job.planners.flatMap((planner) => [
+    ...(job.behind === undefined ? [] : [genericScenario(job.protocol, { planner }, job.behind)!]),
+    genericScenario(job.protocol, { planner })!,
+  ]);
   for (const scenario of scenarios) warmUp(scenario, services.host, clocks);
   const results = scenarios.map((scenario) => timeToFailure(seedRunner(scenario, job, services), job.limits, clocks));
   return results.every((result) => result !== null) ? results : null;
 }
 
 export function executeGenericControl(job: ControlJob, services: WorkerServices): JobResults['generic-control'] {
-  return runControl(seedRunner(genericScenario(job.protocol)!, job, services), job.seeds, clocksOf(services));
+  return runControl(
+    seedRunner(genericScenario(job.protocol, {}, job.behind)!, job, services),
+    job.seeds,
+    clocksOf(services),
+  );
 }
 
 function clocksOf({ host, shared }: WorkerServices): BenchmarkHost {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { FRONT_PARTS } from '../../scenarios/catalogue/front-parts.js';
 import { count } from './fields.js';
 
 /* The output of `zoo --generic --json`. As in reports.ts, fields may be added but are never removed. */
@@ -28,7 +29,9 @@ const row = z.object({
   protocol: z.string(),
   bug: z.string(),
   current: bugMeasurementShape.describe('The result with the default planner'),
-  baseline: bugMeasurementShape.nullable().describe('The result with planner 1; null without --baseline'),
+  baseline: bugMeasurementShape
+    .nullable()
+    .describe('The result with planner 1, or of the bare protocol with --behind; otherwise null'),
 });
 export type GenericZooRow = z.infer<typeof row>;
 
@@ -58,7 +61,7 @@ const summary = z.object({
       ),
     })
     .nullable()
-    .describe('Null without --baseline'),
+    .describe('Null without --baseline or --behind. With --behind, the bare protocol takes the place of planner 1'),
 });
 export type GenericZooSummary = z.infer<typeof summary>;
 
@@ -79,6 +82,7 @@ export const genericZooShape = z.object({
     .readonly(),
   summary,
   planner: planner.describe('The version of the default planner'),
+  behind: z.enum(FRONT_PARTS).optional().describe('The part in front of each protocol'),
   clock: z
     .enum(['thread', 'elapsed'])
     .describe("thread: each worker's own CPU time. elapsed: wall-clock time, on systems without such a clock"),

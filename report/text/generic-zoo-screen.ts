@@ -1,4 +1,5 @@
 import { legible } from '../../checkers/report/legible.js';
+import { genericName } from '../../scenarios/catalogue/front-parts.js';
 import type { BugMeasurement, GenericZooControl, GenericZooReport, GenericZooRow } from '../json/generic-zoo-report.js';
 import { timeRatio } from '../json/generic-zoo-summary.js';
 import { commandLine } from '../reproduce.js';
@@ -22,7 +23,7 @@ export function genericZooScreen(report: GenericZooReport, terminal: Terminal): 
       `  ${paint('bold', name)}${note}`,
       ...(control?.falseAlarms ?? []).flatMap(({ seed, message }) => [
         `    ${paint('red', '✗')} seed ${legible(seed)}: ${legible(message)}`,
-        `      ${commandLine('fuzz', `${name}/generic`, seed, {})}`,
+        `      ${commandLine('fuzz', genericName(name, report.behind), seed, {})}`,
       ]),
       ...(cells.length === 0 ? [] : table(['bug', ...titlesOf(report)], cells, terminal)),
       ...unreachable.filter(isHere).flatMap(({ bug, needs }) => dim(`${bug} is unreachable: it needs ${needs}`, 4)),
@@ -109,29 +110,32 @@ function summaryLines(report: GenericZooReport): string[] {
   return lines;
 }
 
-function foundLines({ summary: { bugs, found, baseline }, planner, secondsMax }: GenericZooReport): string[] {
+function foundLines({ summary: { bugs, found, baseline }, planner, behind, secondsMax }: GenericZooReport): string[] {
   if (bugs === 0) return [];
+  const subject = behind === undefined ? `Planner ${planner}` : `Fuzzing behind the ${behind}`;
   // Round down, so that 89.96% is not reported as 90%.
   const line = (name: string, count: number): string =>
     `${name} found ${count} of ${counted(bugs, 'reachable bug')} (${Math.floor((1_000 * count) / bugs) / 10}%) within ${counted(secondsMax, 'CPU second')} each.`;
-  const lines = [line(`Planner ${planner}`, found)];
+  const lines = [line(subject, found)];
   if (baseline === null) return lines;
-  lines.push(line('Planner 1, the baseline,', baseline.found));
+  lines.push(
+    line(`${behind === undefined ? 'Planner 1' : 'Fuzzing the bare protocol'}, the baseline,`, baseline.found),
+  );
   if (baseline.timeRatio !== null)
     lines.push(
-      `Planner ${planner} takes ${ratioText(baseline.timeRatio)} times the baseline's CPU time per failure (geometric mean over the ${counted(baseline.found, 'bug')} that the baseline found).`,
+      `${subject} takes ${ratioText(baseline.timeRatio)} times the baseline's CPU time per failure (geometric mean over the ${counted(baseline.found, 'bug')} that the baseline found).`,
     );
   if (baseline.countedAsLimit > 0)
     lines.push(
-      `Planner ${planner} missed ${baseline.countedAsLimit} of the bugs that the baseline found; in that mean, a miss counts as ${counted(secondsMax, 'second')}.`,
+      `${subject} missed ${baseline.countedAsLimit} of the bugs that the baseline found; in that mean, a miss counts as ${counted(secondsMax, 'second')}.`,
     );
   return lines;
 }
 
-function legend({ failuresMax, summary }: GenericZooReport): string {
+function legend({ failuresMax, summary, behind }: GenericZooReport): string {
   return (
     `First is the CPU time to the first failure, and mean is the CPU time per failure, over up to ${counted(failuresMax, 'failure')}. ` +
-    'To reproduce the first failure: splitbrain fuzz PROTOCOL/generic --bug BUG --seed SEED' +
-    (summary.baseline === null ? '' : ' (for the baseline, add --set swarm.planner=1)')
+    `To reproduce the first failure: splitbrain fuzz ${genericName('PROTOCOL', behind)} --bug BUG --seed SEED` +
+    (summary.baseline === null || behind !== undefined ? '' : ' (for the baseline, add --set swarm.planner=1)')
   );
 }

@@ -24,6 +24,7 @@ import { generic as swim } from './swim/generic.js';
 import { generic as phiAccrual } from './phi-accrual/generic.js';
 import { generic as lsmTree } from './lsm-tree/generic.js';
 import { generic as sessionRouter } from './session-router/generic.js';
+import { genericName, type FrontPart } from './front-parts.js';
 import { linearizableStore } from './key-value-workload.js';
 import { mixed, skewed } from './transactions/workload.js';
 
@@ -160,11 +161,41 @@ const GENERIC: Readonly<Record<string, Fields | SystemFields>> = {
  * Returns the generic scenario of a built-in protocol, or null if the protocol has none because it has no planted bugs.
  *
  * @param swarm replaces `swarm: {}`, for example to select a planner version
+ * @param behind a component to put between the clients and the protocol. The result is null if `whyNotBehind` objects.
  */
-export function genericScenario(protocol: string, swarm: ScenarioInput['swarm'] = {}): Scenario | null {
+export function genericScenario(
+  protocol: string,
+  swarm: ScenarioInput['swarm'] = {},
+  behind?: FrontPart,
+): Scenario | null {
   if (!Object.hasOwn(GENERIC, protocol)) return null;
-  const about = { name: `${protocol}/generic`, summary: 'A plain workload with the default swarm.' };
-  const input = { ...about, ...GENERIC[protocol]!, swarm };
+  if (behind !== undefined && whyNotBehind(protocol, behind) !== undefined) return null;
+  const about = { name: genericName(protocol, behind), summary: 'A plain workload with the default swarm.' };
+  const fields = behind === undefined ? GENERIC[protocol]! : withFront(protocol, behind);
+  const input = { ...about, ...fields, swarm };
   if (!('nodes' in input)) return makeSystemScenario(input, { partProtocols: protocolNamed });
   return makeScenario(input, { protocol: protocolNamed(protocol) });
+}
+
+/** Returns what a protocol's generic scenario needs and the component cannot provide, or undefined if they fit. */
+export function whyNotBehind(protocol: string, front: FrontPart): string | undefined {
+  const fields = GENERIC[protocol]!;
+  if (!('nodes' in fields)) return 'a system of its own';
+  if (fields.clients === undefined) return 'a run without clients';
+  if (typeof fields.nodes !== 'number') return 'nodes with different jobs';
+  const sendsTransactions = fields.clients.operations.some(({ request }) => request === 'txn');
+  return front === 'shard-router' && sendsTransactions ? 'txn requests, which the router does not forward' : undefined;
+}
+
+/** Keeps the size, workload, checks and limits of the generic scenario. Behind a router, there are two shards. */
+function withFront(protocol: string, front: FrontPart): SystemFields {
+  const { nodes, options, survivable: _, ...fields } = GENERIC[protocol] as Fields;
+  const isRouter = front === 'shard-router';
+  return {
+    ...fields,
+    parts: {
+      front: { protocol: front, uses: { [isRouter ? 'shards' : 'backends']: 'db' } },
+      db: { protocol, nodes, copies: isRouter ? 2 : 1, ...(options && { options }) },
+    },
+  };
 }

@@ -4,9 +4,8 @@ import { definitions } from '../generated/catalogue.js';
 import { nearest } from '../nearest.js';
 import { withBuiltInProtocols } from '../registry.js';
 import { defineScenario, type Scenario } from '../schema/scenario.js';
+import { FRONT_PARTS, genericName } from './front-parts.js';
 import { genericScenario } from './generic-scenarios.js';
-
-const GENERIC = '/generic';
 
 /**
  * All built-in scenarios and experiments. Validating every scenario would take as long as a few hundred runs, so each
@@ -39,7 +38,9 @@ function lazyMap<From, To>(from: readonly From[], make: (item: From) => To): rea
 export function scenarioNamed(name: string): Scenario | Experiment {
   const found = catalogue[definitions.findIndex((definition) => definition.name === name)];
   if (found !== undefined) return found;
-  const generic = name.endsWith(GENERIC) ? genericScenario(name.slice(0, -GENERIC.length)) : null;
+  const [protocol = ''] = name.split('/');
+  const behind = FRONT_PARTS.find((front) => name === genericName(protocol, front));
+  const generic = name === genericName(protocol, behind) ? genericScenario(protocol, {}, behind) : null;
   if (generic !== null) return generic;
   const names = definitions.map((definition) => definition.name);
   throw new UsageError('unknown-scenario', `unknown scenario ${JSON.stringify(name)}`, nearest(name, names));

@@ -26,9 +26,11 @@ export interface Added {
   /** Overrides the scenario's disk settings, field by field. */
   readonly disk?: DiskConfig;
   /** Overrides these fields of the scenario's clients. Ignored if the scenario has no clients. */
-  readonly clients?: Pick<ClientsConfig, 'target' | 'opening'>;
+  readonly clients?: Pick<ClientsConfig, 'target' | 'calls' | 'opening'>;
   /** Overrides the scenario's clock settings, field by field. */
   readonly clocks?: ClockConfig;
+  /** Skips any fault that would leave no working majority. */
+  readonly survivable?: true;
   /**
    * Checks the run as exploration does: for deadlock and for the protocol's liveness goals, and with the invariants'
    * final checks only if nothing more can happen. With `unlimited-faults`, a cycle may contain faults.
@@ -47,6 +49,7 @@ export function addedBy({
   disk,
   clients,
   clocks,
+  survivable,
   explored,
 }: Added): Added {
   return {
@@ -59,6 +62,7 @@ export function addedBy({
     ...(disk === undefined || Object.keys(disk).length === 0 ? {} : { disk }),
     ...(clients === undefined || Object.keys(clients).length === 0 ? {} : { clients }),
     ...(clocks === undefined || Object.keys(clocks).length === 0 ? {} : { clocks }),
+    ...(survivable === undefined ? {} : { survivable }),
     ...(explored === undefined ? {} : { explored }),
   };
 }

@@ -61,6 +61,7 @@ export const programsSchema = z.strictObject({
       duplicates: z.boolean().optional().describe('Whether the network may duplicate messages'),
       disk: z.boolean().optional().describe('Whether a crash may tear unsynced writes. With false, it keeps them all'),
       permanent: z.boolean().optional().describe('Whether a minority of the nodes may stay down for good'),
+      survivable: z.boolean().optional().describe('Whether only a minority of the nodes may have failed at a time'),
     })
     .optional()
     .describe('The faults that the programs are designed to tolerate. Fuzzing stays within them by default'),

@@ -44,10 +44,11 @@ export const reproSchema = z.strictObject({
   network: network.optional().describe("Overrides individual fields of the scenario's network"),
   disk: disk.optional().describe("Overrides individual fields of the scenario's disk"),
   clients: clients
-    .pick({ target: true, opening: true })
+    .pick({ target: true, calls: true, opening: true })
     .optional()
     .describe("Overrides these fields of the scenario's clients"),
   clocks: clocks.optional().describe("Overrides individual fields of the scenario's clocks"),
+  survivable: z.literal(true).optional().describe('Skips any fault that would leave no healthy, connected majority'),
   overrides: z
     .record(name, z.union([z.number().min(0).lt(1), z.enum(['default', 'dull']).transform(() => 'dull' as const)]))
     .optional()

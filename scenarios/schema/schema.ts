@@ -102,6 +102,11 @@ const target = z
   .optional()
   .describe('How clients choose the node to send a request to');
 
+const calls = z
+  .enum(['leader', 'random'])
+  .optional()
+  .describe('In a composed system, whether a call between parts goes to the last known leader or to a random node');
+
 export const clients = z.strictObject({
   count: z.int().min(0).max(CLIENTS_MAX).describe('The number of clients'),
   operations: z
@@ -136,6 +141,7 @@ export const clients = z.strictObject({
   think: distribution.optional(),
   to: name.optional().describe('The part that clients call. Default: the part that no other part uses'),
   target,
+  calls,
   timeout: duration.optional(),
   retry: z.boolean().optional().describe('Whether clients retry a request that gets no reply'),
   attemptTimeout: duration.optional(),
@@ -149,6 +155,7 @@ export const clients = z.strictObject({
       keys,
       think: distribution.optional(),
       target,
+      calls,
       timeout: duration.optional(),
     })
     .optional()
@@ -275,9 +282,9 @@ const expectation = z.union([
 const swarm = z
   .strictObject({
     planner: z
-      .literal([1, 2])
+      .literal([1, 2, 3])
       .optional()
-      .describe('The version of the planner that turns a seed into faults. Default: 2'),
+      .describe('The version of the planner that turns a seed into faults. Default: 3'),
     families: z.array(z.enum(FAULT_FAMILIES)).optional(),
     faultsMax: count.optional(),
     duplicates: z.boolean().optional(),

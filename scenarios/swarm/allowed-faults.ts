@@ -1,6 +1,9 @@
-import type { FaultFamily } from '../../engine/index.js';
-import type { Scenario } from '../schema/scenario.js';
+import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
+import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/schema.js';
+import { plannerOf } from './planner-version.js';
+import { namedBy } from './time-scales.js';
 
 /** The faults that fuzzing may add to a scenario. */
 export interface AllowedFaults {
@@ -28,4 +31,51 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
     torn: (swarm.disk ?? model.disk) === true,
     permanent: swarm.permanent ?? model.permanent ?? typeof nodes === 'number',
   };
+}
+
+/**
+ * Returns the faults that one part of a system may get. One `swarm` field covers parts with different assumptions, so
+ * from planner 3 on, it cannot add a fault that a part's declared model rules out.
+ */
+export function allowedInPart(scenario: Scenario, protocol: AnyProtocol): AllowedFaults {
+  const asked = allowedFaults({ ...scenario, protocol });
+  const model = protocol.faultModel;
+  if (plannerOf(scenario) < 3 || model === undefined) return asked;
+  return {
+    ...asked,
+    families: asked.families.filter((family) => model.families?.includes(family) ?? true),
+    duplicates: asked.duplicates && model.duplicates !== false,
+    disk: asked.disk && model.disk !== false,
+    torn: asked.torn && model.disk === true,
+  };
+}
+
+/** Returns the faults that may affect all nodes. Disk and clock settings reach every part, so each must allow them. */
+export function allowedEverywhere(scenario: Scenario): AllowedFaults {
+  const whole = allowedFaults(scenario);
+  if (plannerOf(scenario) < 3) return whole;
+  const parts = (scenario.protocol.system?.parts ?? []).map(({ protocol }) => allowedInPart(scenario, protocol));
+  return {
+    ...whole,
+    families: whole.families.filter((family) => parts.every(({ families }) => families.includes(family))),
+    disk: whole.disk && parts.every(({ disk }) => disk),
+    torn: whole.torn && parts.every(({ torn }) => torn),
+  };
+}
+
+/**
+ * True if the faults may destroy state in a protocol that tolerates only a minority of failures. The run must then be
+ * `survivable`. Other runs are not, so that a part with a single node can still crash.
+ */
+export function needsMajority(scenario: Scenario, faults: readonly Fault[]): boolean {
+  const { protocol, survivable, groupSize } = scenario;
+  if (plannerOf(scenario) < 3 || (survivable ?? groupSize) !== undefined) return false;
+  const isLimited = (node: string): boolean => protocolOfNode(protocol, node).faultModel?.survivable === true;
+  if (!nodesOf(scenario).some(isLimited)) return false;
+  const unlimited = new Set(nodesOf(scenario).filter((node) => !isLimited(node)));
+  return faults.some((fault) => {
+    if (fault.do !== 'crash' && fault.do !== 'restart' && fault.do !== 'disk') return false;
+    const names = namedBy(scenario, fault.whom === 'subject' ? (fault.when?.node ?? 'all') : fault.whom);
+    return names === null || [...names].some((name) => !unlimited.has(name));
+  });
 }

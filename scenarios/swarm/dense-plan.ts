@@ -1,37 +1,49 @@
-import type { ClientsConfig, ClockConfig, DiskConfig, Fault } from '../../engine/index.js';
+import type { ClientsConfig, ClockConfig, DiskConfig, Fault, Micros } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { addedBy, type Added } from '../run/added.js';
 import { namesNodeAbove } from '../schema/missing-nodes.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import { allowedFaults, type AllowedFaults } from './allowed-faults.js';
+import { allowedEverywhere, needsMajority, type AllowedFaults } from './allowed-faults.js';
 import { clusterFaults } from './fault-episodes.js';
 import { drawOpening } from './opening-phase.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawWindow, hasOwnTimeline, trafficOf, type PlanFrame } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
+import { plannerOf } from './planner-version.js';
 import { Dice } from './seeded-draws.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Swarm } from './swarm-plan.js';
 import { callDepth, familiesOfParts, outageOfBackend, systemFaults } from './system-faults.js';
+import { workTimeAmong } from './time-scales.js';
 
 /** The smallest cluster in which a majority survives a failure. */
 const FEW_NODES = 3;
+/**
+ * From planner 3 on, the fraction of the short and long runs that use `asynchronousFaults`. A protocol with a leader
+ * needs most of its runs for faults that depose the leader.
+ */
+const ASYNCHRONOUS = { leaderless: 0.4, withLeader: 0.1 } as const;
 
 /**
- * Version 2 of the planner. It packs many faults into a window that is usually short, ties most of them to the
+ * Versions 2 and 3 of the planner. It packs many faults into a window that is usually short, ties most of them to the
  * protocol's own events, and lets the run end as soon as the system has recovered. The probabilities and ranges were
  * chosen by measuring the generic scenarios (`zoo --generic`). Changing any of them changes the plan of every seed.
+ *
+ * Version 3 adds asynchronous seeds, and gives each part of a system its own time scale and its own limits.
  */
 export function densePlan(scenario: Scenario, seed: string): Swarm {
   const { clients, swarm: { faultsMax = Infinity } = {} } = scenario;
   const [random, dice] = [new PlanRandom(seed), new Dice(seed)];
-  const allowed = allowedFaults(scenario);
+  const allowed = allowedEverywhere(scenario);
+  const isVersion3 = plannerOf(scenario) >= 3;
   const window = drawWindow(random, scenario);
   const isPermanent = mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12);
   // A protocol may have a fixed quorum size, which a smaller cluster still reaches only while all its nodes are up.
   const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(0.65);
   const environment = { ...drawEnvironment(dice, scenario), ...(isSmaller && { nodes: FEW_NODES }) };
+  const hasLeader = scenario.protocol.roles?.includes('leader') === true;
+  const hasManyRounds = window.kind === 'short' || window.kind === 'long';
   const frame: PlanFrame = {
     ...window,
     scenario,
@@ -39,8 +51,11 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     allowed,
     nodes: nodeNames(environment.nodes ?? scenario.nodes),
     ...trafficOf(scenario),
+    workTime: isVersion3 ? shortestWorkTime(scenario) : window.roundTrip,
+    isAsynchronous:
+      isVersion3 && hasManyRounds && dice.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
   };
-  const isSerial = (window.kind === 'short' || window.kind === 'long') && random.chance(0.35);
+  const isSerial = hasManyRounds && random.chance(0.35);
   const isComposed = scenario.protocol.system !== undefined;
   const temporary = (isComposed ? systemFaults : clusterFaults)(frame, isSerial);
   const outage = isPermanent ? (isComposed ? outageOfBackend : permanentOutage)(frame) : [];
@@ -63,10 +78,17 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
       script: optional.script,
       disk: optional.disk ?? drawDisk(frame),
       clocks: drawClocks(frame),
+      ...(needsMajority(scenario, faults) && { survivable: true }),
       clients: clients === undefined ? {} : drawClients(frame, clients, !isComposed && outage.length > 0),
     }),
     ...(endsEarly && { endOnRecoveryFrom: window.end + 1 }),
   };
+}
+
+/** All parts share one disk setting, so it must suit the fastest of them. */
+function shortestWorkTime(scenario: Scenario): Micros {
+  const groups = scenario.protocol.system?.parts.flatMap(({ copies }) => copies.map(({ nodes }) => nodes));
+  return Math.min(...(groups ?? [nodesOf(scenario)]).map((nodes) => workTimeAmong(scenario, nodes)));
 }
 
 /** True if the scenario itself asks for a check that may need the end of the run. */
@@ -125,11 +147,11 @@ function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolea
 }
 
 /** Delays disk syncs, so that a crash just after a write can lose or tear it. */
-function drawDisk({ random, allowed, roundTrip, scenario }: PlanFrame): DiskConfig {
+function drawDisk({ random, allowed, workTime, scenario }: PlanFrame): DiskConfig {
   // By default, a lost machine loses the unsynced data in its files, even without a `disk` setting.
   if (scenario.protocol.programs !== undefined && scenario.swarm?.disk === false) return { loseUnsynced: false };
   if (!allowed.disk || !random.chance(0.35)) return {};
-  const latencyMax = random.logUniform(roundTrip / 5, 2 * roundTrip);
+  const latencyMax = random.logUniform(workTime / 5, 2 * workTime);
   const torn = random.pick([0, 0.5, 1]);
   return { syncLatency: { uniform: [0, latencyMax] }, ...(allowed.torn && { torn }) };
 }

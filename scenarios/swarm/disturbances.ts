@@ -170,8 +170,8 @@ function linkAction({ random, types }: PlanFrame, whom: Whom): Action {
   };
 }
 
-function slowAction({ random, roundTrip }: PlanFrame, whom: Whom): Action {
-  return { do: 'slow', whom, processing: { exponential: { mean: random.logUniform(roundTrip / 10, 2 * roundTrip) } } };
+function slowAction({ random, workTime }: PlanFrame, whom: Whom): Action {
+  return { do: 'slow', whom, processing: { exponential: { mean: random.logUniform(workTime / 10, 2 * workTime) } } };
 }
 
 function clockAction({ random }: PlanFrame, whom: Whom): Action {

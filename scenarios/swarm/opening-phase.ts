@@ -1,6 +1,8 @@
 import type { ClientsConfig, OpeningPhase } from '../../engine/index.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { mayBeAsynchronous } from './asynchronous-faults.js';
 import type { PlanFrame } from './plan-frame.js';
+import { plannerOf } from './planner-version.js';
 
 /** The weights of short think times and of long ones, by kind of run. The scenario's own has a weight of 2. */
 const THINK_WEIGHTS = { brief: [5, 1], short: [4, 1.5], long: [1, 2] } as const;
@@ -26,7 +28,15 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
     ...(isImpatient && timeoutMax >= 4 * roundTrip && { timeout: random.logUniform(4 * roundTrip, timeoutMax) }),
     // Clients that ignore redirects keep asking a deposed leader while others already use the new one.
     ...(!isFlood && target === 'leader' && random.chance(0.2) && { target: 'random' as const }),
+    ...(frame.isAsynchronous && mayBeAsynchronous(frame) && { keys: 1 }),
+    ...(spreadsCalls(frame, clients) && { calls: 'random' as const }),
   };
+}
+
+/** True if calls ignore redirects in this seed. They usually do if the clients would reach every node of a bare store. */
+function spreadsCalls({ scenario, random }: PlanFrame, { target = 'leader', calls }: ClientsConfig): boolean {
+  if (plannerOf(scenario) < 3 || scenario.parts === undefined || calls !== undefined) return false;
+  return random.chance(target === 'leader' ? 0.35 : 0.7);
 }
 
 /** True for closed-loop clients that never run out of operations. */

@@ -1,9 +1,8 @@
 import type { FaultFamily, Micros } from '../../engine/index.js';
-import { DEFAULT_LATENCY } from '../../engine/network/links.js';
-import { compileDistribution } from '../../engine/random/distribution.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
 import type { PlanRandom } from './plan-random.js';
+import { slowestRoundTrip } from './time-scales.js';
 
 /**
  * The kinds of run. `brief` and `short` runs are cheap, and find most bugs. A `long` run goes on to the end of the
@@ -36,6 +35,10 @@ export interface PlanFrame extends FaultWindow {
   /** The names of the requests that the nodes are expected to receive. */
   readonly requests: readonly string[];
   readonly isDatagram: boolean;
+  /** The time scale of disk syncs and of slow handlers. */
+  readonly workTime: Micros;
+  /** True if the seed uses `asynchronousFaults` wherever they are allowed. */
+  readonly isAsynchronous: boolean;
 }
 
 /** Returns the fields of a frame that follow from a scenario's protocol and workload. */
@@ -58,8 +61,6 @@ export function trafficOf({
 const FAULT_PERIOD_MAX = 0.8;
 /** Faults may use this fraction even if the clients stop earlier, because there would otherwise be nothing to test. */
 const FAULT_PERIOD_MIN = 0.3;
-/** The round trip time that is assumed for a network without latency. */
-const ROUND_TRIP_MIN: Micros = 100;
 
 /** Returns `weight` if the family is allowed, and otherwise 0. */
 export function ifAllowed({ allowed }: PlanFrame, family: FaultFamily, weight: number): number {
@@ -82,7 +83,7 @@ export function hasOwnTimeline({ faults = [], script = [], swarm = {} }: Scenari
 export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow {
   const { until, clients, progress = until / 5 } = scenario;
   const limit = Math.min(progress, until / 3);
-  const roundTrip = roundTripOf(scenario);
+  const roundTrip = slowestRoundTrip(scenario);
   const lastChecked = Math.min(FAULT_PERIOD_MAX * until, (clients?.stop ?? until) - limit);
   const last = Math.floor(Math.max(FAULT_PERIOD_MIN * until, lastChecked));
   const isOwn = hasOwnTimeline(scenario);
@@ -102,13 +103,4 @@ export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow 
   const length = Math.min(last, random.logUniform(lengths[kind][0], lengths[kind][1]));
   const begin = isOwn ? random.integer(0, last - length) : Math.min(clients?.start ?? 0, last - length);
   return { kind, begin, end: begin + length, roundTrip, longest: Math.min(limit, 2 * length) };
-}
-
-/** Returns twice the median latency of the slowest link. */
-function roundTripOf({ network = {} }: Scenario): Micros {
-  const latencies = [
-    network.latency ?? DEFAULT_LATENCY,
-    ...(network.links ?? []).flatMap(({ latency }) => latency ?? []),
-  ];
-  return latencies.reduce((most, one) => Math.max(most, 2 * compileDistribution(one).sample(0.5)), ROUND_TRIP_MIN);
 }

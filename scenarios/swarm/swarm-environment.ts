@@ -5,7 +5,7 @@ import { optionProblems } from '../schema/option-problems.js';
 import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
 type Options = Readonly<Record<string, Plain>>;
-type Environment = Pick<Added, 'nodes' | 'options' | 'clients' | 'clocks'>;
+type Environment = Pick<Added, 'nodes' | 'options' | 'clients' | 'clocks' | 'survivable'>;
 
 /**
  * Picks a node count and protocol options for a seed, and returns the values that differ from the scenario's. Most bugs
@@ -46,12 +46,13 @@ function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): 
 }
 
 /**
- * Returns the scenario with a seed's node count, options, clients and clocks applied.
+ * Returns the scenario with a seed's node count, options, clients, clocks and `survivable` applied.
  *
  * @throws ScenarioError if an option is unknown or invalid.
  */
-export function withEnvironment(scenario: Scenario, { nodes, options, clients, clocks }: Environment): Scenario {
-  if ((nodes ?? options ?? clients ?? clocks) === undefined) return scenario;
+export function withEnvironment(scenario: Scenario, environment: Environment): Scenario {
+  const { nodes, options, clients, clocks, survivable } = environment;
+  if ((nodes ?? options ?? clients ?? clocks ?? survivable) === undefined) return scenario;
   const problems = optionProblems(options ?? {}, ['options'], scenario.protocol, scenario.options);
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
   return {
@@ -60,5 +61,6 @@ export function withEnvironment(scenario: Scenario, { nodes, options, clients, c
     ...(options === undefined ? {} : { options: { ...scenario.options, ...options } }),
     ...(clients && scenario.clients && { clients: { ...scenario.clients, ...clients } }),
     ...(clocks && { clocks: { ...scenario.clocks, ...clocks } }),
+    ...(survivable && { survivable }),
   };
 }

@@ -3,11 +3,13 @@ import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
 import type { Backend } from '../../engine/protocol/ports.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
-import { allowedFaults } from './allowed-faults.js';
+import { allowedInPart } from './allowed-faults.js';
 import { boundaryFaults, type Boundary } from './boundary-faults.js';
 import { confinedTo } from './confine-fault.js';
 import { clusterFaults, recurringFaults, serialFaults } from './fault-episodes.js';
 import { trafficOf, type PlanFrame } from './plan-frame.js';
+import { plannerOf } from './planner-version.js';
+import { roundTripsAmong, workTimeAmong } from './time-scales.js';
 
 type SystemPart = Part<AnyProtocol>;
 
@@ -15,6 +17,8 @@ type SystemPart = Part<AnyProtocol>;
 const WEIGHTS = { cluster: 4.5, servers: 2, boundary: 3.5 } as const;
 /** The largest number of copies of one part that get faults in one run. */
 const COPIES_MAX = 4;
+/** From planner 3 on, the fraction of seeds that disturb only one cluster. Other faults would keep requests from it. */
+const FOCUSED = 0.5;
 
 /**
  * Returns the temporary faults for a composed system. A seed concentrates them on one to three sites, where a site is a
@@ -24,12 +28,15 @@ const COPIES_MAX = 4;
 export function systemFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
   const { random, scenario } = frame;
   const parts = partsOf(scenario).filter((part) => familiesOf(scenario, part).length > 0);
+  const clusters = parts.filter(hasPeers);
+  if (plannerOf(scenario) >= 3 && clusters.length > 0 && (frame.isAsynchronous || random.chance(FOCUSED)))
+    return partFaults(frame, random.pick(clusters), isSerial);
   const ofPart = (part: SystemPart) => () => partFaults(frame, part, isSerial);
   const ofBoundary = (boundary: Boundary) => () => boundaryFaults(frame, boundary, isSerial);
   const sharing = (weight: number, draws: readonly (() => Fault[])[]) =>
     draws.map((draw) => [weight / draws.length, draw] as const);
   let sites = [
-    ...sharing(WEIGHTS.cluster, parts.filter(hasPeers).map(ofPart)),
+    ...sharing(WEIGHTS.cluster, clusters.map(ofPart)),
     ...sharing(WEIGHTS.servers, parts.filter((part) => !hasPeers(part)).map(ofPart)),
     ...sharing(WEIGHTS.boundary, boundariesOf(frame).map(ofBoundary)),
   ];
@@ -71,13 +78,22 @@ export function callDepth(scenario: Scenario): number {
 function partFaults(frame: PlanFrame, part: SystemPart, isSerial: boolean): Fault[] {
   const { random } = frame;
   const scenario = { ...frame.scenario, protocol: part.protocol };
-  const own = { ...frame, ...trafficOf(scenario), scenario, allowed: allowedFaults(scenario) };
+  const own = { ...frame, ...trafficOf(scenario), scenario, allowed: allowedInPart(frame.scenario, part.protocol) };
   // The workload may use only one of the copies, so most runs disturb several.
   return random.sample(part.copies, random.chance(0.7) ? COPIES_MAX : 1).flatMap((copy) => {
-    const local = { ...own, nodes: copy.nodes, requests: likelyRequests(frame, copy) };
+    const local = { ...own, ...timeScalesOf(frame, copy), nodes: copy.nodes, requests: likelyRequests(frame, copy) };
     const faults = hasPeers(part) ? clusterFaults(local, isSerial) : (isSerial ? serialFaults : recurringFaults)(local);
     return faults.map((fault) => confinedTo(local, copy.name, hasPeers(part), fault));
   });
+}
+
+/** Returns the time scales of one copy of a part. Planner 2 uses those of the whole system. */
+function timeScalesOf({ scenario, random, ...system }: PlanFrame, { nodes }: Backend): Partial<PlanFrame> {
+  if (plannerOf(scenario) < 3) return {};
+  const roundTrip = Math.max(...roundTripsAmong(scenario, nodes));
+  // The progress limit allows for the slowest link, so the timeouts of a faster part may be far below it.
+  const longest = random.logUniform(Math.max(roundTrip / system.roundTrip, 0.1) * system.longest, system.longest);
+  return { roundTrip, longest, workTime: workTimeAmong(scenario, nodes) };
 }
 
 /** Lists each pair of a caller and a part that it calls. The clients count as a caller. */
@@ -119,7 +135,7 @@ function hasPeers({ protocol, copies }: SystemPart): boolean {
 }
 
 function familiesOf(scenario: Scenario, { protocol }: SystemPart): readonly FaultFamily[] {
-  return allowedFaults({ ...scenario, protocol }).families;
+  return allowedInPart(scenario, protocol).families;
 }
 
 function partsOf({ protocol }: Scenario): readonly SystemPart[] {

@@ -27,7 +27,20 @@ it('measures a bug, runs the control, lists the unreachable bug, and fuzz reprod
   expect((await place.run(['replay', found.failures[0]!.repro])).stdout).toContain('the failure still occurs');
 });
 
+it('compares a bug behind a part with the bare protocol, and lists what cannot be wired', async () => {
+  const names = 'skips-log-check relays-smaller';
+  const done = await place.run(`zoo --generic ${names} --behind shard-router -c 1 -w 1 --json`.split(' '));
+  const { rows, unreachable, behind } = genericZooShape.parse(JSON.parse(done.stdout));
+  expect([behind, unreachable[0]?.needs]).toEqual(['shard-router', 'a run without clients']);
+  const { bug, current, baseline } = rows[0]!;
+  expect(baseline!.failures).toBe(1);
+  const { seed, message } = current.first!;
+  const command = `fuzz raft/generic-behind-shard-router -b ${bug} -s ${seed} -n 1 -w 1 --no-shrink --json`;
+  expect(JSON.parse((await place.run(command.split(' '))).stdout)).toMatchObject({ failures: [{ message }] });
+});
+
 it.each([
+  ['--generic --behind cache', 'load-balancer, shard-router'],
   ['--baseline', '--baseline applies only to the generic benchmark'],
   ['--controls 2000', '--controls applies only'],
   ['--generic --budget 40', '--budget'],

@@ -32,19 +32,20 @@ async function oldCampaign(scenario: string, name: string, options: FuzzOptions)
   return place.path(place.write(name, JSON.stringify({ ...stored, version: 1, key })));
 }
 
-/** Returns a seed that fails with planner 1 and passes with the default planner. */
+/** Returns a seed that fails with planner 1 and passes with the later ones. */
 function seedOfPlanner1(scenario: Scenario, bug?: string): string {
   const verdict = (one: Scenario, seed: string) => fuzzSeed(one, seed, { settings: {}, ...(bug && { bug }) }).verdict;
   const old = withSettings(scenario, PLANNER_1);
   const seeds = Array.from({ length: 500 }, (_, i) => String(i + 1));
-  return seeds.find((seed) => verdict(old, seed) === 'violation' && verdict(scenario, seed) === 'ok')!;
+  const later = [scenario, withSettings(scenario, { 'swarm.planner': '2' })];
+  return seeds.find((seed) => verdict(old, seed) === 'violation' && later.every((one) => verdict(one, seed) === 'ok'))!;
 }
 
 describe('a campaign from before planner 2', () => {
   it('is resumed only with planner 1', async () => {
     const file = await oldCampaign(SWARM, 'a/lcr-generic.campaign', { runs: 3, set: PLANNER_1 });
     await expect(campaign(SWARM, 'a', { runs: 6, resume: true })).rejects.toMatchObject({
-      message: `cannot resume: ${file} ran with planner 1, not planner 2, so its seeds have different faults`,
+      message: `cannot resume: ${file} ran with planner 1, not planner 3, so its seeds have different faults`,
       hint: expect.stringContaining('use --set swarm.planner=1 to continue it') as string,
     });
     const resumed = await campaign(SWARM, 'a', { runs: 6, resume: true, set: PLANNER_1 });
@@ -58,7 +59,7 @@ describe('a campaign from before planner 2', () => {
     const merged = async (set: Record<string, string>) =>
       mergeCampaigns([(await campaign(SWARM, 'b', { ...shard(2), set })).campaign, first], { out: place.path('b') });
     await expect(merged({})).rejects.toMatchObject({
-      message: expect.stringContaining('it ran with planner 2, not planner 1') as string,
+      message: expect.stringContaining('it ran with planner 3, not planner 1') as string,
       hint: 'run shard 2/2 again with --set swarm.planner=1',
     });
     expect(await merged(PLANNER_1)).toMatchObject({ missing: [], verdict: 'ok' });

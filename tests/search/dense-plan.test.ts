@@ -5,6 +5,7 @@ import {
   defineScenario,
   protocolNamed,
   scenarioNamed,
+  withSettings,
   type Scenario,
   type ScenarioInput,
 } from '../../scenarios/index.js';
@@ -35,9 +36,9 @@ function firstFailure(scenario: Scenario, count: number, bug?: string): SeedOutc
   return undefined;
 }
 
-describe('the plans of planner 2', () => {
-  it('stay the same, because stored seeds refer to them', () => {
-    const scenario = scenarioNamed('abd/generic') as Scenario;
+describe('the plans of the dense planner', () => {
+  it('stay the same in version 2, because stored seeds refer to them', () => {
+    const scenario = withSettings(scenarioNamed('abd/generic') as Scenario, { 'swarm.planner': '2' });
     const digests = seeds(8).map((seed) => fuzzSeed(scenario, seed, { settings: {} }).digest!.slice(0, 6));
     expect(digests.join(' ')).toMatchInlineSnapshot(`"ac6711 7e7a49 9ba42a 4dc69a c69f10 d2aa93 e651b7 0cf2ea"`);
   });

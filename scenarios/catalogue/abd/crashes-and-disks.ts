@@ -37,7 +37,7 @@ export const minorityCrash: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const singleWriter: ScenarioDefinition = {
@@ -57,7 +57,7 @@ export const singleWriter: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const majorityLost: ScenarioDefinition = {
@@ -137,7 +137,7 @@ export const unsyncedDisk: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 3, every: '900ms' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const bugForgottenRegister: ScenarioDefinition = {

@@ -143,5 +143,5 @@ export const stormyRaftWriteBack: SystemDefinition = {
   progress: '2s',
   properties: bothAreServed('2s'),
   until: '6s',
-  swarm: { families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
+  swarm: { planner: 2, families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
 };

@@ -134,6 +134,7 @@ const stormy: SystemDefinition = {
   properties: bothAreServed('2s'),
   until: '6s',
   swarm: {
+    planner: 2,
     options: {
       'edge/coalesce': [true, false],
       'edge/ttlMs': [100, 2_000],

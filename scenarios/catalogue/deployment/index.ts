@@ -103,7 +103,7 @@ const stormy: SystemDefinition = {
   check: linearizableStore,
   progress: '2s',
   until: '8s',
-  swarm: { options: true },
+  swarm: { planner: 2, options: true },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

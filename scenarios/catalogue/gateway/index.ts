@@ -144,6 +144,7 @@ const stormy: SystemDefinition = {
   progress: '2s',
   until: '6s',
   swarm: {
+    planner: 2,
     requests: ['service', 'monolith'].map((to) => ({
       request: 'setRoutes',
       args: { version: '$unique', routes: half(to) },

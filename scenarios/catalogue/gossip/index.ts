@@ -101,7 +101,7 @@ const stormy: ScenarioDefinition = {
   // A scenario with properties runs to its end, where Convergence is checked.
   properties: [{ property: 'eventually', name: 'a read succeeds', holds: { event: 'ok', name: 'read' }, within: '5s' }],
   until: '12s',
-  swarm: { options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
+  swarm: { planner: 2, options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
 };
 
 export const scenarios = [happyPath, staleRead, overtakenWrite, behindBalancer, stormy, rounds];

@@ -120,7 +120,7 @@ const stormy: SystemDefinition = {
   progress: '2s',
   until: '8s',
   // Without idempotency keys, a request that the network duplicates would take effect twice behind any proxy.
-  swarm: { duplicates: false, options: true },
+  swarm: { planner: 2, duplicates: false, options: true },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

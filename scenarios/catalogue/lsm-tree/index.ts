@@ -123,7 +123,10 @@ const stormy: ScenarioDefinition = {
     { property: 'eventually', name: 'a compaction ends', holds: { mark: 'compacted' }, within: '1s' },
   ],
   until: '3s',
-  swarm: { options: { compaction: ['leveled', 'size-tiered'], bloomBitsPerKey: [0, 3, 10], stalledMax: [1, 20] } },
+  swarm: {
+    planner: 2,
+    options: { compaction: ['leveled', 'size-tiered'], bloomBitsPerKey: [0, 3, 10], stalledMax: [1, 20] },
+  },
 };
 
 export const scenarios: readonly (ScenarioDefinition | SystemDefinition | Experiment)[] = [

@@ -206,7 +206,7 @@ const stormy: SystemDefinition = {
     { property: 'eventually', name: 'a cutover succeeds', holds: { event: 'ok', name: 'cutover' }, within: '2500ms' },
   ],
   until: '5s',
-  swarm: { options: { 'proxy/lanes': [1, 8], 'proxy/pauseMsMax': [100, 500] } },
+  swarm: { planner: 2, options: { 'proxy/lanes': [1, 8], 'proxy/pauseMsMax': [100, 500] } },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

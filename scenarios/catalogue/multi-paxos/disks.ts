@@ -24,7 +24,7 @@ export const unsyncedDisk: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 5, every: '1100ms' }],
   check: linearizableStore,
   progress: '2s',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const unsyncedDiskCareless: ScenarioDefinition = {

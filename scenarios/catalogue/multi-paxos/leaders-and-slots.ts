@@ -39,7 +39,7 @@ export const leaderCrash: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const gap: ScenarioDefinition = {
@@ -98,7 +98,7 @@ export const laggingLearner: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const minority: ScenarioDefinition = {

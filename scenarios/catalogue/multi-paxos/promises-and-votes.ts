@@ -20,7 +20,7 @@ export const flexibleQuorums: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: { random: 3, of: { not: 'leader' } }, at: '1s', for: '3s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const flexibleQuorumsStuck: ScenarioDefinition = {

@@ -16,7 +16,7 @@ export const lossyDisks: ScenarioDefinition = {
   clients: { ...proposers, think: { exponential: { mean: '150ms' } } },
   faults: [{ do: 'crash', whom: { random: 2 }, at: '30ms', for: '20ms', times: 12, every: '47ms' }],
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const wipedDisk: ScenarioDefinition = {

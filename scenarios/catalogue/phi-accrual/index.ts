@@ -80,7 +80,7 @@ const stormy: ScenarioDefinition = {
   options: { windowSize: 20, intervalMaxMs: 400, repairedAfterMs: 11_200 },
   progress: '4s',
   until: '14s',
-  swarm: { options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
+  swarm: { planner: 2, options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
 };
 
 export const scenarios = [secondCrash, earlyCrash, growingJitter, suddenPause, discovery, stormy, thresholds];

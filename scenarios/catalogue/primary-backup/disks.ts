@@ -37,5 +37,5 @@ export const unsyncedDisk: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 3, every: '1200ms' }],
   check: linearizableStore,
   progress: '2s',
-  swarm: {},
+  swarm: { planner: 2 },
 };

@@ -37,7 +37,7 @@ export const primaryCrash: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '2500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const manualFailover: ScenarioDefinition = {
@@ -155,7 +155,7 @@ export const twoSites: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: { zone: 'active' }, at: '2s', for: '3s' }],
   check: linearizableStore,
   progress: '2s',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const lastCopy: ScenarioDefinition = {

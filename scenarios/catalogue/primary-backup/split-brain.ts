@@ -93,7 +93,7 @@ export const splitBrainWitness: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 /** Messages from n1 are lost for a while, and n2 takes over. n1 receives only direct replies from n2 and n3. */

@@ -19,7 +19,7 @@ export const unsyncedDisk: ScenarioDefinition = {
   faults: blackouts,
   check: linearizableStore,
   progress: '2s',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const unsyncedDiskCareless: ScenarioDefinition = {

@@ -22,7 +22,7 @@ export const leadershipTransfer: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n4' }, at: '3900ms', for: '800ms' }],
   check: linearizableWithAdministration,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const bugDuplicatedVote: ScenarioDefinition = {

@@ -63,7 +63,7 @@ export const leaderCrash: ScenarioDefinition = {
     },
   ],
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const minorityPartition: ScenarioDefinition = {
@@ -81,7 +81,7 @@ export const minorityPartition: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '1500ms', for: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const majorityPartition: ScenarioDefinition = {
@@ -108,7 +108,7 @@ export const majorityPartition: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const pausedLeader: ScenarioDefinition = {
@@ -126,7 +126,7 @@ export const pausedLeader: ScenarioDefinition = {
   faults: [{ do: 'pause', whom: 'leader', at: '1500ms', for: '1s', times: 3, every: '1500ms' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const slowLeader: ScenarioDefinition = {
@@ -213,7 +213,7 @@ export const restartAll: ScenarioDefinition = {
   faults: [{ do: 'crash', whom: 'all', at: '2s', for: '500ms', times: 2, every: '2s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const rollingUpgrade: ScenarioDefinition = {

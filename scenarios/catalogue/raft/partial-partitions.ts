@@ -20,7 +20,7 @@ export const deafLeader: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { from: { not: 'leader' }, to: 'leader' }, at: '2s', for: '3s' }],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const flappingLink: ScenarioDefinition = {
@@ -55,7 +55,7 @@ export const preVote: ScenarioDefinition = {
   faults: flapping,
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 /** The constrained-election scenario from Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023). */

@@ -23,7 +23,7 @@ export const logCompaction: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 /** Drops all AppendEntries, including heartbeats, from n1 to this server from time `at` onwards. */

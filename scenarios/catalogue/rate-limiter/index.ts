@@ -118,7 +118,7 @@ const stormy: SystemDefinition = {
   check: linearizableStore,
   progress: '2s',
   until: '6s',
-  swarm: { options: true },
+  swarm: { planner: 2, options: true },
 };
 
 export const scenarios = [windowBoundary, smoothing, localLimits, twoLimiters, skewedClocks, stormy, bursts];

@@ -54,7 +54,7 @@ const stormy: SystemDefinition = {
   check: linearizableStore,
   progress: '2s',
   until: '6s',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

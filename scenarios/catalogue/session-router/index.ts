@@ -130,7 +130,7 @@ const stormy: SystemDefinition = {
   progress: '2s',
   properties: bothAreServed('2s'),
   until: '4s',
-  swarm: { options: { 'router/waitMs': [0, 50], 'router/sessionsMax': [1, 1_000] } },
+  swarm: { planner: 2, options: { 'router/waitMs': [0, 50], 'router/sessionsMax': [1, 1_000] } },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

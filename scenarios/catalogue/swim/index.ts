@@ -79,6 +79,7 @@ const stormy: ScenarioDefinition = {
   progress: '4s',
   until: '22s',
   swarm: {
+    planner: 2,
     options: {
       suspicionMultiplier: [0, 1, 3],
       indirectProbes: [0, 2],

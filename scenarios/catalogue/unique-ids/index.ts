@@ -115,6 +115,7 @@ const stormy: SystemDefinition = {
   progress: '1500ms',
   until: '4s',
   swarm: {
+    planner: 2,
     families: ['crash', 'pause', 'partition', 'link'],
     options: { 'ids/design': ['snowflake', 'ticket', 'ranges'], 'ids/prefetch': [true, false] },
   },

@@ -84,7 +84,7 @@ const stormy: SystemDefinition = {
   // Some seeds give the clients a timeout that is shorter than an upload, so this checks the outcome at the device.
   properties: [{ property: 'eventually', name: 'an upload succeeds', holds: { mark: 'uploaded' }, within: '3s' }],
   until: '6s',
-  swarm: { options: { 'files/partBytes': [100_000, 150_000, null] } },
+  swarm: { planner: 2, options: { 'files/partBytes': [100_000, 150_000, null] } },
 };
 
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [

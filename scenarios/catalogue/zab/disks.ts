@@ -30,7 +30,7 @@ export const unsyncedDisk: ScenarioDefinition = {
     '(ACK-E, ACK-LD and ACK) promise that data is durable, so they are the only messages that must wait for a sync.',
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   progress: '2s',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const lyingDisk: ScenarioDefinition = {

@@ -36,7 +36,7 @@ export const leaderCrash: ScenarioDefinition = {
   check: linearizableStore,
   properties: [{ property: 'one leader a term', leads: { mark: 'became-leader' }, term: 'epoch' }],
   progress: '3500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const lateFollowers: ScenarioDefinition = {
@@ -61,7 +61,7 @@ export const lateFollowers: ScenarioDefinition = {
   ],
   check: linearizableStore,
   progress: '1500ms',
-  swarm: {},
+  swarm: { planner: 2 },
 };
 
 export const twoLeaders: ScenarioDefinition = {

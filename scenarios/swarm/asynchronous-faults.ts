@@ -1,0 +1,79 @@
+import type { Distribution, Fault, Micros } from '../../engine/index.js';
+import type { PlanFrame } from './plan-frame.js';
+
+/** The largest numbers of link faults and of restarts in one plan. */
+const LINK_FAULTS_MAX = 100;
+const RESTARTS_MAX = 30;
+
+/** True if a protocol's messages may be late, and may overtake each other. */
+export function mayBeAsynchronous({ allowed, types, nodes, isDatagram, scenario }: PlanFrame): boolean {
+  const isAllowed = allowed.families.includes('link') && scenario.swarm?.late !== false;
+  return isAllowed && isDatagram && types.length > 0 && nodes.length > 1;
+}
+
+/**
+ * Returns faults that separate the phases of a protocol, while its nodes stay reachable and its rounds keep completing.
+ * A message is prompt, lost, or late by one or more rounds. A node therefore often misses one phase and receives the
+ * next. Restarts take almost no time, so a late message reaches the next incarnation instead of a node that is down.
+ */
+export function asynchronousFaults(frame: PlanFrame): Fault[] {
+  const { random, allowed, types, begin, end, roundTrip, longest } = frame;
+  // A round takes either a few round trips, or one of the protocol's timeouts.
+  const delayMax = random.logUniform(2 * roundTrip, Math.max(8 * roundTrip, random.chance(0.3) ? longest / 3 : 0));
+  const percent = random.integer(25, 45);
+  // A round completes quickly if the other messages are prompt, so more rounds overtake a late message.
+  const latency: Distribution = {
+    mixture: [
+      { weight: 100 - percent, of: { uniform: [0, Math.ceil(roundTrip * random.pick([0.1, 0.3, 0.5]))] } },
+      { weight: percent, of: { uniform: [0, delayMax] } },
+    ],
+  };
+  const rule = {
+    latency,
+    ...(random.chance(0.25) && { loss: random.integer(5, 25) / 100 }),
+    ...(allowed.duplicates && random.chance(0.3) && { duplicate: random.integer(10, 50) / 100 }),
+  };
+  return [
+    { do: 'link', types, rule, at: begin, for: end - begin },
+    ...(random.chance(0.6) ? missedPhases(frame, delayMax) : []),
+    ...(allowed.families.includes('crash') && random.chance(0.55) ? quickRestarts(frame, delayMax) : []),
+  ];
+}
+
+/** Returns faults that each drop or hold one type of message on some links to one node, for a few rounds. */
+function missedPhases(frame: PlanFrame, delayMax: Micros): Fault[] {
+  const { random, nodes, types, end } = frame;
+  const lasts = random.logUniform(delayMax, 3 * delayMax);
+  const rule = random.chance(0.4) ? { loss: 1 } : { hold: true };
+  return timesIn(frame, lasts / 4, LINK_FAULTS_MAX).map((at) => ({
+    do: 'link',
+    from: random.sample(nodes, Math.ceil(nodes.length / 2)),
+    to: random.pick(nodes),
+    types: [random.pick(types)],
+    rule,
+    at,
+    for: Math.min(end - at, lasts),
+  }));
+}
+
+/** Returns restarts that are about as far apart as messages are late. Most wait for one type of message. */
+function quickRestarts(frame: PlanFrame, delayMax: Micros): Fault[] {
+  const { random, nodes, types, end, roundTrip } = frame;
+  const gap = random.logUniform(delayMax / 2, 2 * delayMax);
+  const downtime = Math.ceil(roundTrip / 100);
+  const victim = random.chance(0.6) ? { node: random.pick(nodes) } : {};
+  const event = random.chance(0.75) ? { sent: random.pick(types), ...victim } : null;
+  return timesIn(frame, gap, RESTARTS_MAX).flatMap((at): Fault[] => {
+    const after = random.logUniform(roundTrip / 100, roundTrip / 2);
+    const until = Math.min(at + 2 * gap, end - after - downtime);
+    if (until < at) return [];
+    if (event === null) return [{ do: 'crash', whom: victim.node ?? random.pick(nodes), at, for: downtime }];
+    return [{ do: 'crash', whom: 'subject', when: { ...event, from: at, until }, after, for: downtime, times: 3 }];
+  });
+}
+
+/** Returns random times in the fault window that are `gap` apart on average, unless that would be too many. */
+function timesIn({ random, begin, end }: PlanFrame, gap: Micros, countMax: number): Micros[] {
+  const length = Math.min(countMax, Math.ceil((end - begin) / gap));
+  return Array.from({ length }, () => random.integer(begin, end - 1)).sort((a, b) => a - b);
+}

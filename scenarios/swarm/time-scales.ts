@@ -1,0 +1,61 @@
+import type { Distribution, Micros, Whom } from '../../engine/index.js';
+import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import { zonesOfParts } from '../../engine/protocol/system-layout.js';
+import { compileDistribution } from '../../engine/random/distribution.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+
+/** The round trip time that is assumed for a network without latency. */
+const ROUND_TRIP_MIN: Micros = 100;
+
+/** Returns twice the median latency of the slowest link. */
+export function slowestRoundTrip({ network = {} }: Scenario): Micros {
+  const links = (network.links ?? []).flatMap(({ latency }) => latency ?? []);
+  return Math.max(...[network.latency ?? DEFAULT_LATENCY, ...links].map(roundTripOf));
+}
+
+/** Returns the round trip times of the rules that may apply between these nodes. */
+export function roundTripsAmong(scenario: Scenario, nodes: readonly string[]): Micros[] {
+  const { latency: usual = DEFAULT_LATENCY, links = [] } = scenario.network ?? {};
+  let latencies = [usual];
+  for (const { from = 'all', to = 'all', types, latency } of links) {
+    if (latency === undefined) continue;
+    const ends = [from, to].map((whom) => namedBy(scenario, whom));
+    if (!ends.every((end) => end === null || nodes.some((node) => end.has(node)))) continue;
+    const replacesAll = types === undefined && ends.every((end) => nodes.every((node) => end?.has(node)));
+    latencies = [...(replacesAll ? [] : latencies), latency];
+  }
+  return latencies.map(roundTripOf);
+}
+
+/**
+ * Returns the time scale of a node's own work, such as a disk sync. It follows the fastest link, because one distant
+ * client or replica says nothing about the timeouts of the others. It also stays far below the progress limit.
+ */
+export function workTimeAmong(scenario: Scenario, nodes: readonly string[]): Micros {
+  const { until, progress = until / 5 } = scenario;
+  return Math.min(...roundTripsAmong(scenario, nodes), Math.max(ROUND_TRIP_MIN, progress / 100));
+}
+
+function roundTripOf(latency: Distribution): Micros {
+  return Math.max(ROUND_TRIP_MIN, 2 * compileDistribution(latency).sample(0.5));
+}
+
+/** Returns the names that a selector matches, or null if only a run can tell. */
+export function namedBy(scenario: Scenario, whom: Whom): ReadonlySet<string> | null {
+  const { zones, protocol } = scenario;
+  if (whom === 'all') return new Set(nodesOf(scenario));
+  if (typeof whom === 'string') {
+    const groups = { ...(protocol.system && zonesOfParts(protocol.system)), ...zones };
+    return Object.hasOwn(groups, whom) && !groups[whom]!.includes(whom)
+      ? namedBy(scenario, groups[whom]!)
+      : new Set([whom]);
+  }
+  if ('zone' in whom) return namedBy(scenario, whom.zone);
+  if ('not' in whom) {
+    const excluded = namedBy(scenario, whom.not);
+    return excluded && new Set(nodesOf(scenario).filter((node) => !excluded.has(node)));
+  }
+  if (!Array.isArray(whom)) return null;
+  const each = whom.map((one: Whom) => namedBy(scenario, one));
+  return each.includes(null) ? null : new Set(each.flatMap((names) => [...names!]));
+}

@@ -18,7 +18,10 @@ export async function mutableOf(targets: readonly string[]): Promise<Mutable> {
 }
 
 export function listOf({ scenarios, mutants }: Mutable): MutantList {
-  const named = scenarios.map(({ file, name, swarm }) => ({ name: file ?? name, hasSwarm: swarm !== undefined }));
+  const named = scenarios.map(({ file, name, swarm }) => ({
+    name: file ?? name,
+    usesAllSeeds: file !== undefined || swarm !== undefined,
+  }));
   return { scenarios: named, mutants };
 }
 

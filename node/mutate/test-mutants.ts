@@ -107,8 +107,8 @@ export async function testMutants(
   // Iterate over seeds in the outer loop, because most mutants are killed by the first seed of some scenario.
   for (let seed = 1; seed <= seeds; seed++) {
     const left = chosen.filter((mutant) => !killers.has(mutant));
-    const trials = scenarios.flatMap(({ hasSwarm }, scenario) =>
-      hasSwarm || seed === 1 ? [{ ...UNLIMITED, scenario, seed: `${seed}` }] : [],
+    const trials = scenarios.flatMap(({ usesAllSeeds }, scenario) =>
+      usesAllSeeds || seed === 1 ? [{ ...UNLIMITED, scenario, seed: `${seed}` }] : [],
     );
     if (left.length === 0 || trials.length === 0) break;
     const baselines = (await mapInParallel(trials, task, baselineOf)).flat();

@@ -35,8 +35,8 @@ export interface MutantList {
   readonly scenarios: readonly {
     /** The scenario's file path or catalogue name. */
     readonly name: string;
-    /** True if each seed generates its own random faults. Otherwise, running more seeds adds little coverage. */
-    readonly hasSwarm: boolean;
+    /** False for a catalogue scenario without `swarm`, which scripts one situation and runs only with the first seed. */
+    readonly usesAllSeeds: boolean;
   }[];
   readonly mutants: readonly Mutant[];
 }

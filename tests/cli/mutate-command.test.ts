@@ -109,6 +109,11 @@ describe('mutate', () => {
     `);
   });
 
+  it('runs a scenario file with every seed, even if it has no swarm', async () => {
+    // Each seed runs the original code and the surviving mutant.
+    expect(await reportOf('js/scenario.js', '--only', 'rule.js', '--seeds', '3')).toMatchObject({ total: 1, runs: 6 });
+  });
+
   it('writes nothing', () => {
     expect(readdirSync(place.path('js'))).toEqual(['rule.js', 'scenario.js']);
   });

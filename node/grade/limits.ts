@@ -1,5 +1,5 @@
 /** The total CPU time allowed for one submission. */
-export const CPU_MS_MAX = 120_000;
+export const CPU_MS_MAX = 300_000;
 /** The memory limits of a grading process: resident size in bytes, and heap per thread in megabytes. */
 export const MEMORY_MAX = 1.5e9;
 export const HEAP_MAX_MB = 500;

@@ -1,4 +1,7 @@
-import type { Exercise } from './exercise.js';
+import type { Exercise, Goal } from './exercise.js';
+import { repeated, stragglers } from './random-faults.js';
+
+type Faults = NonNullable<Goal['scenario']['faults']>;
 
 const leads = { mark: 'became-leader' };
 const leaves = { mark: 'stepped-down' };
@@ -18,12 +21,82 @@ const onePerTerm = { property: 'one leader a term', name: 'one leader per term',
 const properties = [onePerTerm, oneLeader, leaderStays];
 const network = { latency: { uniform: ['1ms', '10ms'] } } as const;
 
+/**
+ * Returns faults that make candidates compete, if election timeouts are near `timeoutMs`. They last for 20 timeouts.
+ * Each new leader is soon replaced, requests and votes arrive late, and nodes restart between two requests.
+ */
+function contestedElections(timeoutMs: number, fromMs: number): Faults {
+  const untilMs = fromMs + 20 * timeoutMs;
+  const period = { from: `${fromMs}ms`, until: `${untilMs}ms` };
+  return [
+    stragglers(50, 2 * timeoutMs, fromMs, untilMs),
+    // Paused nodes time out together when they resume, and so stand in the same term.
+    { do: 'pause', target: { random: 3 }, for: `${timeoutMs}ms`, ...repeated(fromMs, untilMs, 2 * timeoutMs) },
+    // A candidate with a slow clock keeps collecting votes while the others move on to later terms.
+    {
+      do: 'clock',
+      target: { random: 1 },
+      driftPpm: -800_000,
+      for: `${4 * timeoutMs}ms`,
+      ...repeated(fromMs, untilMs, 5 * timeoutMs),
+    },
+    { do: 'crash', target: 'subject', when: { ...leads, ...period }, after: '5ms', for: '1ms', times: 20 },
+    { do: 'crash', target: { random: 1 }, for: '1ms', ...repeated(fromMs, untilMs, timeoutMs / 2) },
+  ];
+}
+
+/**
+ * Returns faults that keep a node down during an election. The node returns seconds later, cannot hear the leader, and
+ * so stands in a term that already has a leader.
+ */
+function lateCandidate(node: string, atSeconds: number): Faults {
+  const at = `${atSeconds}s`;
+  return [
+    { do: 'crash', target: node, at, for: '4s' },
+    { do: 'crash', target: { not: node }, at, for: '1ms' },
+    { do: 'link', from: 'subject', to: node, rule: { loss: 1 }, when: { ...leads, from: at }, for: '5s' },
+  ];
+}
+
+const [firstLeader, secondLeader] = [1, 2].map((nth) => ({ ...leads, nth, until: '13s' }));
+const sends = (node: string) => ({ sent: '*', node, until: '13s' });
+
+/** Faults that deliver a candidate's request a whole term late, while the candidate is still waiting for votes. */
+const requestFromEarlierTerm: Faults = [
+  // n1 stands first, and gets the vote of n2. Its slow clock keeps it in that term.
+  { do: 'clock', target: 'n1', driftPpm: -900_000, at: 0, for: '14s' },
+  { do: 'restart', target: 'n1', at: '1ms' },
+  { do: 'crash', target: { not: 'n1' }, at: 0, for: '14s' },
+  { do: 'restart', target: { not: 'n1' }, when: sends('n1') },
+  { do: 'crash', target: 'n2', when: sends('n2'), for: '3s' },
+  // The other three nodes elect a leader in the same term.
+  { do: 'link', from: 'n1', to: ['n4', 'n5'], rule: { loss: 1 }, at: 0, for: '14s' },
+  { do: 'link', from: 'n1', to: 'n3', rule: { hold: true }, at: 0, for: '14s' },
+  { do: 'link', from: ['n3', 'n4', 'n5'], to: 'n1', rule: { loss: 1 }, at: 0, for: '14s' },
+  // n2, n4 and n5 elect the next leader, so n3 reaches the next term without voting in it.
+  { do: 'link', from: 'n2', to: 'n1', rule: { loss: 1 }, when: firstLeader, for: '3s' },
+  { do: 'restart', target: ['subject', 'n2'], when: firstLeader },
+  { do: 'crash', target: 'n3', when: firstLeader, for: '3s' },
+  { do: 'restart', target: 'n3', when: secondLeader },
+  // n1's request finally reaches n3, whose vote would complete a second majority.
+  {
+    do: 'link',
+    from: 'n1',
+    to: 'n3',
+    bothWays: true,
+    rule: { hold: false, loss: 0 },
+    when: secondLeader,
+    after: '250ms',
+    for: '1s',
+  },
+];
+
 export const election: Exercise = {
   name: 'election',
   title: 'Elect a leader',
   task: `Implement leader election for a cluster of four or five nodes. When the leader crashes, another node must
 take over, as long as a majority of the nodes is up. The network may drop or duplicate messages, or delay them across
-several elections. Your protocol must have two properties:
+several elections. Clocks may run at different speeds. Your protocol must have two properties:
 
 - **Safety:** there is never more than one leader in a *term* (a numbered election round).
 - **Liveness:** three seconds after the last fault, exactly one node is leader, and it remains the leader.
@@ -149,6 +222,28 @@ export const protocol = defineProtocol<Election>({
           { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },
         ],
       },
+    },
+    {
+      says: 'nor in contested elections',
+      scenario: {
+        ...{ nodes: 5, until: '65s', network, properties },
+        faults: [
+          ...contestedElections(100, 0),
+          ...contestedElections(300, 2000),
+          ...contestedElections(1000, 8000),
+          // Both sides of a long partition start from the same term, and the minority never wins.
+          { do: 'crash', target: 'all', at: '30s', for: '1ms' },
+          { do: 'partition', shape: { groups: [['n1', 'n2'], ['n3', 'n4'], 'n5'] }, at: '30s', for: '10s' },
+          ...lateCandidate('n1', 44),
+          // The voters restart between the two candidates' requests.
+          ...lateCandidate('n5', 52),
+          { do: 'crash', target: { not: 'subject' }, when: { ...leads, from: '52s' }, after: '100ms', for: '1ms' },
+        ],
+      },
+    },
+    {
+      says: 'nor when a request arrives a term late',
+      scenario: { nodes: 5, until: '20s', network, properties, faults: requestFromEarlierTerm },
     },
   ],
 };

@@ -1,8 +1,15 @@
 import { succeedAfterFaults } from '../../scenarios/catalogue/liveness-properties.js';
-import type { Exercise } from './exercise.js';
+import type { Exercise, Goal } from './exercise.js';
+import {
+  interruptedWrites,
+  longPartitions,
+  partialWrites,
+  read,
+  twoSites,
+  write,
+  type Schedule,
+} from './register-schedules.js';
 
-const read = { request: 'read', args: {} } as const;
-const write = { request: 'write', args: { value: '$unique' } } as const;
 const operations = [{ ...read, weight: 2 }, write];
 const clients = { count: 1, operations, target: 'random', think: { uniform: ['5ms', '30ms'] } } as const;
 /** Faults between replicas only: the exercise is not about clients whose requests are lost or duplicated. */
@@ -35,12 +42,27 @@ const slowWrite = [
   })),
 ];
 
+/**
+ * Returns a scenario for a schedule. Clients are close to the nodes, so that they observe even a short-lived stale
+ * value. Liveness is checked with requests from two more clients, which no earlier request can block.
+ */
+function scheduled({ endMs, clients: workload, script, faults }: Schedule): Goal['scenario'] {
+  const at = `${endMs + 100}ms`;
+  return {
+    ...{ ...checked, until: `${endMs + 2200}ms`, clients: workload, faults },
+    network: { latency: { uniform: ['0.5ms', '1ms'] } },
+    clocks: { offsetMax: '1s' },
+    script: [...script, { ...write, at, client: 'c11' }, { ...read, at, client: 'c12' }],
+  };
+}
+
 export const register: Exercise = {
   name: 'register',
   title: 'Replicate a register',
   task: `Implement a register that holds one value and is replicated on five nodes. A client may send a \`read\` or a
 \`write\` to any node. Before the first write, the value is \`null\`. Nodes may crash and restart, and the network may
-delay, reorder, drop or duplicate the messages between them. Your protocol must have two properties:
+delay, reorder, drop or duplicate the messages between them. Clocks are not synchronized. Your protocol must have two
+properties:
 
 - **Safety:** the register is *linearizable*. Each operation appears to take effect at one instant between its request
   and its reply. For example, once a read has returned a new value, no later read may return an older one.
@@ -174,5 +196,9 @@ export const protocol = defineProtocol<Register>({
         ],
       },
     },
+    { says: 'never returns an older value than an earlier read', scenario: scheduled(partialWrites) },
+    { says: 'is linearizable when messages overtake each other', scenario: scheduled(twoSites) },
+    { says: 'is linearizable when nodes restart during operations', scenario: scheduled(interruptedWrites) },
+    { says: 'waits for a majority during long partitions', scenario: scheduled(longPartitions) },
   ],
 };

@@ -1,5 +1,6 @@
 import { follows, never } from '../../scenarios/catalogue/liveness-properties.js';
 import type { Exercise, Goal } from './exercise.js';
+import { repeated, stragglers } from './random-faults.js';
 
 type Script = NonNullable<Goal['scenario']['script']>;
 type Faults = NonNullable<Goal['scenario']['faults']>;
@@ -56,12 +57,53 @@ function underFaults(faults: Faults): Goal['scenario'] {
   };
 }
 
+const ids = Array.from({ length: 100 }, (_, i) => i + 1);
+const isRefused = (id: number): boolean => id % 4 === 0;
+
+/**
+ * A hundred overlapping transactions, of which n4 refuses every fourth. Messages are delayed, lost and duplicated, and
+ * nodes restart at random. A final transaction, whose amount is exactly n4's limit, must commit.
+ */
+const underRandomFaults: Goal['scenario'] = {
+  ...{ nodes: 4, nodeOptions: { n4: { limit: 50 } }, until: '15s' },
+  script: [
+    ...ids.map((id) => transaction(id, isRefused(id) ? LARGE : SMALL, `${60 * id}ms`)),
+    transaction(101, 50, '11s'),
+  ],
+  faults: [
+    stragglers(25, 600, 0, 3000),
+    stragglers(25, 2000, 3000, 7500),
+    { do: 'link', from: 'all', to: 'all', rule: { loss: 0.1, duplicate: 0.5 }, at: 0, for: '9500ms' },
+    {
+      do: 'link',
+      from: 'n1',
+      to: { random: 1, of: participants },
+      rule: { hold: true },
+      for: '400ms',
+      ...repeated(50, 6000, 900),
+    },
+    { do: 'crash', target: { random: 1, of: participants }, for: '20ms', ...repeated(105, 7000, 301) },
+    // The coordinator stays up after four seconds, so that its timeouts expire too.
+    { do: 'crash', target: 'n1', for: '1ms', ...repeated(304, 4000, 240) },
+  ],
+  properties: [
+    atomic,
+    never('n4 refuses an amount above its limit', { mark: 'voted-yes', node: 'n4', detail: { id: 4 } }),
+    reaches('n2', 'committed', 101),
+  ],
+};
+
+/** Drops all messages from the coordinator for ten seconds, starting at the first yes vote after this time. */
+function silentCoordinator(from: string): Faults[number] {
+  return { do: 'link', from: 'n1', to: participants, rule: { loss: 1 }, when: { mark: 'voted-yes', from }, for: '10s' };
+}
+
 export const twoPhaseCommit: Exercise = {
   name: 'two-phase-commit',
   title: 'Commit a transaction',
   task: `Implement two-phase commit. Clients send transactions to the *coordinator*, n1. Each transaction has an \`id\`
-and an \`amount\`, and several may be in progress at once. The other nodes are the *participants*. A participant votes
-yes if the amount is at most its own \`node.options.limit\`, and no otherwise. Nodes may crash and restart, and the
+and an \`amount\`, and several may be in progress at once. The other three nodes are the *participants*. A participant
+votes yes if the amount is at most its own \`node.options.limit\`, and no otherwise. Nodes may crash and restart, and the
 network may delay, drop or duplicate the messages between them. Your protocol must have three properties:
 
 - **Agreement:** no transaction is both committed and aborted, whether on two nodes or on one.
@@ -209,6 +251,25 @@ export const protocol = defineProtocol<Commit>({
         // The coordinator crashes before it has decided.
         { do: 'crash', target: 'n1', when: { mark: 'voted-yes', ...during(4) }, for: '3500ms' },
       ]),
+    },
+    { says: 'agrees under random faults', scenario: underRandomFaults },
+    {
+      says: 'waits for the outcome during long outages',
+      scenario: {
+        ...{ ...cluster, nodeOptions: { n2: { limit: 50 } }, until: '70s' },
+        script: [...transactions(LARGE, SMALL, SMALL), transaction(4, SMALL, '43s'), transaction(5, SMALL, '56s')],
+        faults: [
+          // n3 waits for a transaction that can commit, and n4 for one that must abort, because n3 cannot vote on it.
+          deafAfterVote('n3', 2, '40s'),
+          deafAfterVote('n4', 3, '40s'),
+          // All participants vote yes and then wait, so asking each other does not help. One vote on transaction 4
+          // arrives after the coordinator's timeout, but transaction 5 commits.
+          { do: 'link', from: 'n2', to: 'n1', rule: { hold: true }, at: '43s', for: '10s' },
+          silentCoordinator('43s'),
+          silentCoordinator('56s'),
+        ],
+        properties: [atomic, reaches('n1', 'aborted', 1)],
+      },
     },
   ],
 };

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { exercises } from '../../teaching/exercises/index.js';
 import { Workplace } from '../cli/workplace.js';
+import { answerTo } from '../teaching/answers.js';
 import { fencesOf } from '../tidy/repository.js';
 import { commandsOf, itMatchesShownOutput } from './shown-output.js';
 
@@ -10,16 +11,10 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const place = new Workplace();
 afterAll(() => place.remove());
 
-/** A student's solution to the exercise, optionally with one mistake. */
-function solution(mistake?: string): string {
-  return readFileSync(`${root}tests/teaching/solution.ts`, 'utf8')
-    .replace('../../engine/index.js', 'splitbrain')
-    .replaceAll(/node\.bug\('([\w-]+)'\)/g, (_, bug: string) => String(bug === mistake));
-}
-
 describe('docs/guides/lessons.md', () => {
-  place.write('class/anna.ts', solution());
-  place.write('class/ben.ts', solution('never-again'));
+  place.write('class/anna.ts', answerTo('election'));
+  const electsOnce = { "node.setTimer('election'": "if (node.durable.term === 0) node.setTimer('election'" };
+  place.write('class/ben.ts', answerTo('election', electsOnce));
   place.write('class/carla.ts', exercises[0]!.start);
   const fences = fencesOf('docs/guides/lessons.md', readFileSync(`${root}docs/guides/lessons.md`, 'utf8'));
   it('shows the grades of a class', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));

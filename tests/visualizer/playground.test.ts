@@ -1,17 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { twoPhaseCommit } from '../../teaching/exercises/two-phase-commit.js';
+import { answerTo } from '../teaching/answers.js';
 import { accessibilityViolations } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, shippedPage, type OpenedPage } from './page-browser.js';
 
 // This exercise has the shortest runs, so it is the cheapest one to pass with all seeds.
 const { name, start } = twoPhaseCommit;
-const SOLUTION = readFileSync(new URL('../teaching/commit-solution.ts', import.meta.url), 'utf8').replace(
-  '../../engine/index.js',
-  'splitbrain',
-);
-const SLOW = { timeout: 30_000 };
+const SLOW = { timeout: 50_000 };
 
 /** Returns the starter code with a statement in the request handler, and the position of a word of that statement. */
 function inHandler(statement: string, word: string): [code: string, position: string] {
@@ -55,7 +51,7 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
 
   it('fails the starter code and opens the failing run', async () => {
     await run(start);
-    expect((await goals()).map((goal) => goal[0])).toEqual(['✗', '✗', '✗', '✗', '✗']);
+    expect((await goals()).map((goal) => goal[0])).toEqual(twoPhaseCommit.goals.map(() => '✗'));
     await page.getByRole('button', { name: 'view run' }).first().click();
     await page.getByRole('region', { name: 'Messages over time' }).waitFor(SLOW);
     await page.getByRole('button', { name: 'back to the exercise' }).click();
@@ -105,18 +101,18 @@ describe.skipIf(browserMissing)('the exercise playground', () => {
     await page.keyboard.press('Control+Enter');
     await page.locator('.code-message').waitFor(SLOW);
     expect(await shownError()).toEqual(['all', expect.stringMatching(`^${position}: .*does not terminate`)]);
-    // Two more goals would fail in the same way.
+    // Later goals would fail in the same way.
     await page.evaluate(() => document.querySelector<HTMLElement>('[role=status] button')?.click());
     await page.locator('button.main:enabled').waitFor(SLOW);
   });
 
   it('reports the first seed with which a subtle mistake shows', async () => {
-    await run(SOLUTION.replace("node.bug('majority-commits')", 'true'));
+    await run(answerTo(name, { 'node.peers.length': '2' }));
     expect((await goals())[1]).toMatch(/^✗[^]*Seed \d+: .*although n\d had not voted yes/);
   });
 
   it('passes a correct solution, without using the network', async () => {
-    await run(SOLUTION);
+    await run(answerTo(name));
     expect(await page.locator('.playground [role=status]').innerText()).toBe('✓ All goals reached.');
     expect(opened.complaints).toEqual([]);
     expect(opened.requests.filter((url) => !/^(file|blob|data):/.test(url))).toEqual([]);

@@ -1,4 +1,4 @@
-import { defineProtocol, ms, type AnyProtocol, type Node } from '../../engine/index.js';
+import { defineProtocol, ms, type AnyProtocol, type Node } from '../../../engine/index.js';
 
 interface Election {
   durable: { term: number };

@@ -105,7 +105,10 @@ export async function expectHoldsAsync(
 function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, called: string): void {
   const repro = reproOfRun(scenario, run);
   const result = runRepro(scenario, repro, { evidence: false });
-  if (!fails(result, repro)) return expectCoverage(scenario, result);
+  if (!fails(result, repro)) {
+    if (result.stalls[0] !== undefined) console.warn(`! ${scenario.name}: ${result.stalls[0].message}`);
+    return expectCoverage(scenario, result);
+  }
   const look = page ?? `${called}(scenario, { … }, { page: 'run.html' })`;
   const advice = { reproduce: 'this test', look, ...(page === undefined ? {} : { page }) };
   throw new ScenarioFailure(failureText(scenario, repro, advice));

@@ -1,4 +1,5 @@
 // Defining and running scenarios.
+export type { Stall } from './check/stalls.js';
 export type { BoundaryJudgement } from './check/boundaries.js';
 export {
   defineScenario,

@@ -53,6 +53,11 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const runs = runsOf(scenario, options, file);
   const found = await findFailure(runs, bug);
   if ('checks' in found) {
+    const [first] = found.stalled;
+    if (first !== undefined)
+      console.warn(
+        `! ${scenario.name}: ${found.stalled.length} of ${runs.length} runs stalled; seed ${first.seed}: ${first.stall}`,
+      );
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object')
       expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);

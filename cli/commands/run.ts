@@ -193,19 +193,23 @@ function publicOutcome({
   message,
   digest,
   events,
+  stall,
 }: SeedOutcome): SeedsReport['outcomes'][number] {
-  return { seed, verdict, property, message, digest, events };
+  return { seed, verdict, property, message, digest, events, ...(stall !== undefined && { stall }) };
 }
 
 function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: CommandContext): string {
-  const { scenario, failures, undecided, runs } = legibleReport(report);
+  const { scenario, failures, undecided, runs, outcomes } = legibleReport(report);
+  const stalled = outcomes.filter(({ stall }) => stall !== undefined);
   const { paint } = terminal;
-  const good = runs - failures.length - undecided;
-  const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : paint('green', '✓');
+  const good = runs - failures.length - undecided - stalled.length;
+  const passMark = stalled.length > 0 ? paint('yellow', '!') : paint('green', '✓');
+  const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : passMark;
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
+    ...(stalled.length === 0 ? [] : [`${stalled.length} stalled`]),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const lines = [`${mark} ${paint('bold', scenario)}${bug}   ${counted(runs, 'seed')}: ${parts.join(', ')}`];
@@ -213,6 +217,7 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
     lines.push(`    seed ${seed}   ${property === null ? '' : `${property}: `}${message ?? ''}`);
   }
   if (failures.length > SHOWN_MAX) lines.push(`    and ${failures.length - SHOWN_MAX} more`);
+  for (const { seed, stall } of stalled.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${stall}`);
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
   if (first !== undefined) {

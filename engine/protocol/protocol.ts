@@ -239,6 +239,8 @@ interface ProtocolCore<P> {
   readonly background?: { readonly [K in MessageType<P>]?: true | ((message: MessageOfType<P, K>) => boolean) };
   /** The arguments of each request. If given, a scenario that passes other arguments is rejected. */
   readonly requests?: RequestKinds<P>;
+  /** The requests that the protocol always refuses. A port that needs one of them cannot be connected to it. */
+  readonly refuses?: readonly string[];
   /**
    * Returns true if a node that lost synced data (through a wiped or damaged disk) has recovered all of it from its
    * peers. Without this hook, a run with `survivable: true` treats such a loss as permanent. If the protocol has no

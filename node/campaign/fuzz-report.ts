@@ -29,6 +29,7 @@ export function fuzzReport(
     ...(bug === undefined ? {} : { bug }),
     verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
     ...{ runs, undecided, undecidedFor: tally.undecided, events, failed },
+    ...(tally.stalled && { stalled: tally.stalled }),
     failures: failures.map((failure) => {
       const { seed, property, message, stack, file, unwritten, digest, repro } = failure;
       const added = addedReport(repro ?? {});

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { stack } from '../../report/json/fields.js';
+import { stack, stalledRuns } from '../../report/json/fields.js';
 import { parseWith } from '../../scenarios/schema/problems.js';
 import { readText } from '../files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
@@ -23,6 +23,7 @@ export const failureShape = z.object({
   verdict: z.literal('violation'),
   property: z.string().nullable(),
   message: z.string().nullable(),
+  stall: z.string().optional(),
   stack: stack.optional(),
   digest: z.string().nullable(),
   events: count,
@@ -53,6 +54,7 @@ const campaign = z.object({
     runs: count,
     events: count,
     undecided: z.array(z.object({ reason: z.string(), runs: count, first: z.string() })),
+    stalled: stalledRuns,
     failures: z.array(failureShape),
     alike: z.record(z.string(), count).optional(),
     marks,

@@ -61,6 +61,7 @@ function plainSeed(one: Scenario, seed: string, { bug, online, settings }: Seeds
     events: run.result.events,
     faults: NO_FAULTS,
     marks: Object.fromEntries(run.result.marks),
+    ...(run.verdict === 'ok' && run.stalls[0] !== undefined && { stall: run.stalls[0].message }),
     repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
   };
 }

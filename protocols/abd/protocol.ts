@@ -47,6 +47,7 @@ export const abd = defineProtocol<Abd>({
   onTimer: { again: onRetransmitTimer },
   guarantee: () => linearizableKeyValue(0),
   requests: keyValueRequests,
+  refuses: ['cas', 'append'],
   onRequest: {
     read: (node, { ref, args }) => onRead(node, ref, args.key),
     write: (node, { ref, args }) => onWrite(node, ref, args.key, args.value),

@@ -25,6 +25,9 @@ export function junitReport(report: FuzzReport, name: string): string {
   const totals = { tests: 1, failures: countOf('failure'), errors: countOf('error') };
   const summary = [
     `${counted(report.runs, 'run')}, ${report.failed} failed, ${report.undecided} undecided`,
+    ...(report.stalled ?? []).map(
+      ({ reason, runs, first }) => `stalled in ${counted(runs, 'run')}, first seed ${first}: ${reason}`,
+    ),
     ...report.checked.map(({ check, runs }) => `checked: ${check}, in ${counted(runs, 'run')}`),
     ...notCheckedLines(report),
   ];

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, marks, notChecked, stack } from './fields.js';
+import { count, marks, notChecked, stack, stalledRuns } from './fields.js';
 import { added, small } from './reports.js';
 
 export const fuzzShape = z.object({
@@ -72,6 +72,7 @@ export const fuzzShape = z.object({
       }),
     )
     .readonly(),
+  stalled: stalledRuns,
   notChecked: notChecked.describe('Checks that were disabled or had no data to examine in any run'),
   marks,
   missed: z

@@ -7,8 +7,13 @@ import type { RunReport } from './reports.js';
  * Builds the part of a run's report that lists which checks were performed, which were not, and what the online checks
  * found.
  */
-export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'online'> {
-  return { checked: checkedBy(run), notChecked: notCheckedIn(run.coverage), online: onlineReport(run) };
+export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'stalls' | 'online'> {
+  return {
+    checked: checkedBy(run),
+    notChecked: notCheckedIn(run.coverage),
+    ...(run.stalls.length > 0 && { stalls: run.stalls }),
+    online: onlineReport(run),
+  };
 }
 
 /**

@@ -27,6 +27,12 @@ export const violation = z.object({
   stack: stack.optional(),
 });
 
+export const stalledRuns = z
+  .array(z.object({ reason: z.string(), runs: count, first: z.string().describe('The seed of the first such run') }))
+  .readonly()
+  .optional()
+  .describe('The runs that passed although a kind of request or a part stalled. Absent if there are none');
+
 export const notChecked = z
   .array(z.object({ check: z.string(), reason: z.string() }))
   .readonly()

@@ -116,6 +116,11 @@ export const runShape = z.object({
   marks,
   checked: z.array(z.string()).readonly(),
   notChecked,
+  stalls: z
+    .array(z.object({ part: z.string().optional(), request: z.string().optional(), message: z.string() }))
+    .readonly()
+    .optional()
+    .describe('The requests and parts that did not recover, with the likely cause first. Absent if there are none'),
   online: z
     .object({
       judged: z.array(z.string()).readonly().describe('Checks that were evaluated while the run was in progress'),
@@ -291,6 +296,7 @@ const outcome = z.object({
   message: z.string().nullable(),
   digest: z.string().nullable(),
   events: count,
+  stall: z.string().optional().describe('The first stall of a run that passed'),
 });
 
 export const seedsShape = z.object({

@@ -31,15 +31,18 @@ export function shrunkLine(
 export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Terminal, shown = 0): string {
   const { paint } = terminal;
   const report = legibleReport(campaign);
-  const { runs, failed, failures, undecided, interrupted, seconds } = report;
+  const { runs, failed, failures, undecided, interrupted, seconds, stalled = [] } = report;
   const mark =
     failures.length > 0
       ? paint('red', '✗')
       : report.verdict === 'undecided' || interrupted
         ? paint('magenta', '?')
-        : paint('green', '✓');
+        : stalled.length > 0
+          ? paint('yellow', '!')
+          : paint('green', '✓');
   const parts = [many(failed, 'failure')];
   if (undecided > 0) parts.push(`${undecided} undecided`);
+  if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
   const isUnchecked = report.verdict === 'undecided' && undecided === 0;
   if (isUnchecked) parts.push('undecided: a check had no input');
   if (interrupted) parts.push('interrupted');
@@ -57,6 +60,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
     lines.push(
       ...prose('undecided', `${many(some, 'run')} (first seed: ${first}): ${shorten(reason, MESSAGE_MAX)}`, terminal),
     );
+  lines.push(...stalledLines(stalled, terminal));
   if (runs === 0) return lines.join('\n');
   if (failures.length === 0) lines.push(...checkLines(report, terminal));
   const marks = Object.entries(report.marks).map(([name, count]) => `${name} ×${count}`);
@@ -67,6 +71,14 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (failures.length === 0)
     lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : failureBoundLines(report, terminal)));
   return lines.join('\n');
+}
+
+function stalledLines(stalled: NonNullable<FuzzReport['stalled']>, terminal: Terminal): string[] {
+  return stalled
+    .slice(0, CAUSES_SHOWN_MAX)
+    .flatMap(({ reason, runs, first }) =>
+      prose('stalled', `${many(runs, 'run')} (first seed: ${first}): ${reason}`, terminal),
+    );
 }
 
 function checkLines({ runs, checked, notChecked }: Omit<FuzzReport, 'campaign'>, terminal: Terminal): string[] {

@@ -58,6 +58,9 @@ function headline(report: RunReport, terminal: Terminal): string {
     return `${paint('magenta', '?')} ${about}   ${paint('magenta', `undecided: ${report.undecided}`)}`;
   if (!report.expected)
     return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
+  const [stall] = report.stalls ?? [];
+  if (stall !== undefined)
+    return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${stall.part ?? stall.request} stalled`)}`;
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 
@@ -85,6 +88,7 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
   }
+  lines.push(...stallLines(report, terminal));
   if (report.drawing !== null) lines.push(...evidence(report.drawing, report).map((line) => `  ${line}`.trimEnd()));
   const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
   const story = storyLines(described, report.published, terminal, logs);
@@ -134,6 +138,10 @@ function failureFigures(report: RunReport, terminal: Terminal): string {
   return `${figures}${wide ? '      ' : '\n  '}digest ${terminal.paint('bold', report.digest)}`;
 }
 
+function stallLines({ stalls = [] }: RunReport, terminal: Terminal): string[] {
+  return stalls.flatMap(({ message }) => paragraph(message, 4, terminal));
+}
+
 function summaryLines({ summary }: RunReport, terminal: Terminal): string[] {
   return paragraph(summary, 2, terminal).map((line) => terminal.paint('dim', line));
 }
@@ -153,7 +161,7 @@ function publishedLines({ published, teaches }: RunReport, terminal: Terminal): 
 }
 
 function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
-  const lines = [headline(report, terminal), ...summaryLines(report, terminal), ''];
+  const lines = [headline(report, terminal), ...stallLines(report, terminal), ...summaryLines(report, terminal), ''];
   const story = storyLines(report.story, report.published, terminal, logs);
   if (story.length > 0) lines.push(...story, ...publishedLines(report, terminal), '');
   lines.push(...coverageLines(report.checked, report.notChecked, terminal));

@@ -87,8 +87,13 @@ export function unansweredRequests({ clients }: Scenario, { history, quietSince 
   const requests = new Set(clients?.operations.map(({ request }) => request));
   return [...requests].filter((request) => {
     const outcomes = ended.filter(({ f }) => f === request);
-    return outcomes.length > 0 && outcomes.every(({ type, node }) => type === 'info' || node === undefined);
+    return outcomes.length > 0 && outcomes.every(isUnanswered);
   });
+}
+
+/** The outcomes of client programs name no node, so a missing node does not mean that nobody answered. */
+function isUnanswered(outcome: HistoryEvent): boolean {
+  return !isServed(outcome) && (outcome.type === 'info' || outcome.node === undefined);
 }
 
 /**

@@ -18,7 +18,8 @@ interface RequestCoverage {
  * outcome unknown, which no check objects to, so a server on the wrong port would otherwise pass every check.
  */
 export function requestCoverage({ protocol, clients }: Scenario, history: History): RequestCoverage[] {
-  if (protocol.programs === undefined || clients === undefined) return [];
+  if (clients === undefined || clients.operations.length === 0) return [];
+  if (protocol.programs === undefined) return anyRequestCoverage(history);
   const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
   const servesAny = history.some(isServed);
   return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
@@ -31,6 +32,15 @@ export function requestCoverage({ protocol, clients }: Scenario, history: Histor
     const reason = `never succeeded (${commonestError(ended)})`;
     return [{ check, reason, isRequired: suspect.length >= ATTEMPTS_MIN }];
   });
+}
+
+/** A protocol may refuse one kind of request by design, but a run in which it served nothing has tested nothing. */
+function anyRequestCoverage(history: History): RequestCoverage[] {
+  const check = `${PREFIX}of any kind`;
+  if (history.some(isServed)) return [{ check, reason: null, isRequired: false }];
+  const ended = history.filter(({ type }) => type !== 'invoke');
+  if (ended.length < ATTEMPTS_MIN) return [];
+  return [{ check, reason: `never succeeded (${commonestError(ended)})`, isRequired: true }];
 }
 
 /** True for the entries of `requestCoverage`. They are preconditions, so reports list them only if they do not hold. */

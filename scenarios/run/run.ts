@@ -31,6 +31,7 @@ import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/quiescence.js';
 import { isEndless, checkProgress, whyNoMajority, type Progress } from '../check/progress.js';
 import { checkProperties, type JudgedProperty } from '../check/properties.js';
+import { findStalls, type Stall } from '../check/stalls.js';
 import { whyUnchecked, whyUnfinished } from '../check/undecided.js';
 import { nodesOf, NO_BUG, type Scenario } from '../schema/scenario.js';
 import { measuredSummary, summarize, type WorkloadSummary } from './summary.js';
@@ -97,6 +98,8 @@ export interface ScenarioRun {
   readonly violations: readonly Violation[];
   /** The reason for an `undecided` verdict; null for other verdicts. */
   readonly undecided: string | null;
+  /** The requests and parts that did not recover, with the likely cause first. They do not affect the verdict. */
+  readonly stalls: readonly Stall[];
   /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
   readonly coverage: readonly CheckCoverage[];
   /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */
@@ -321,6 +324,7 @@ export function judge(
     expected: asExpected(scenario, verdict, violations),
     violations,
     undecided,
+    stalls: result.ending === 'finished' ? findStalls(scenario, result, recoveryFrom) : [],
     coverage,
     judgement,
     ...(scenario.parts !== undefined && { boundaries }),

@@ -179,6 +179,16 @@ function backendProblems({ name, protocol, ports, copies }: LaidOut, configs: Co
           message: `${subject} cannot call ${mute.part}, whose programs declare no requests; list them under "requests", and pass their functions to splitbrain.serve`,
         },
       ];
+    for (const request of needs) {
+      const refuser = backends.map(({ part }) => refuserOf(request, part, configs)).find((one) => one !== undefined);
+      if (refuser !== undefined)
+        return [
+          {
+            path,
+            message: `${subject} needs the request ${request}, but ${refuser} (${configs[refuser]!.protocol.name}) always refuses it`,
+          },
+        ];
+    }
     const unfit = backends.find(({ requests }) => needs.some((request) => !requests.includes(request)));
     if (unfit === undefined) return [];
     const handled = `${unfit.part} (${configs[unfit.part]!.protocol.name}) handles ${unfit.requests.join(', ') || 'none'}`;
@@ -188,6 +198,18 @@ function backendProblems({ name, protocol, ports, copies }: LaidOut, configs: Co
   const conflict = protocol.wiringConflict?.(protocol.options, (port) => ports[port] ?? [], copies[0]!.nodes.length);
   const field = configs[name]!.options === undefined ? 'uses' : 'options';
   return typeof conflict === 'string' ? [{ path: ['parts', name, field], message: conflict }] : [];
+}
+
+/** Returns the part that refuses a request which is sent to `part`, directly or after it has been forwarded. */
+function refuserOf(request: string, part: string, configs: Configs): string | undefined {
+  const { protocol, uses = {} } = configs[part]!;
+  if (protocol.refuses?.includes(request) === true) return part;
+  if (Object.hasOwn(protocol.onRequest, request)) return undefined;
+  const refusers = Object.entries(uses)
+    .flatMap(([port, used]) => (protocol.ports![port]!.forwards === true ? used : []))
+    .map((next) => refuserOf(request, next, configs));
+  // A router may send the request only to the backends that serve it.
+  return refusers.includes(undefined) ? undefined : refusers[0];
 }
 
 /** Checks the part that clients call, and the fields that a composed system cannot have. */

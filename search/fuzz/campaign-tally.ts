@@ -13,6 +13,8 @@ export interface CampaignTally {
   /** The total number of simulated events. */
   readonly events: number;
   readonly undecided: readonly UndecidedRuns[];
+  /** The runs that passed but stalled, grouped like the undecided runs. Absent if there are none. */
+  readonly stalled?: readonly UndecidedRuns[];
   /** The first 100 failures. After those, a failure is stored only if it has a cause that has not been seen before. */
   readonly failures: readonly SeedOutcome[];
   /**
@@ -64,6 +66,7 @@ export class TallySum {
   failed = 0;
   private events = 0;
   private readonly undecided = new Map<string, UndecidedRuns>();
+  private readonly stalled = new Map<string, UndecidedRuns>();
   private readonly failures: SeedOutcome[] = [];
   /** Maps each cause to the seed of its first failure. */
   private readonly firsts = new Map<string, string>();
@@ -85,6 +88,7 @@ export class TallySum {
       ...outcome,
       runs: 1,
       undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
+      stalled: outcome.stall === undefined ? [] : [{ reason: outcome.stall, runs: 1, first: seed }],
       failures: isKept ? [outcome] : [],
       alike: failed && !isKept ? { [this.firsts.get(causeOf(outcome)) ?? OTHER_CAUSES]: 1 } : {},
       missed,
@@ -97,14 +101,12 @@ export class TallySum {
     return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(causeOf(failure)));
   }
 
-  add({ runs, events, undecided, failures, alike = {}, marks, faults, missed, checks = [] }: CampaignTally): void {
+  add(tally: CampaignTally): void {
+    const { runs, events, undecided, stalled = [], failures, alike = {}, marks, faults, missed, checks = [] } = tally;
     this.runs += runs;
     this.events += events;
-    for (const some of undecided) {
-      const reason = causeIn('undecided', some.reason);
-      const known = this.undecided.get(reason);
-      this.undecided.set(reason, known === undefined ? some : { ...known, runs: known.runs + some.runs });
-    }
+    addByReason(this.undecided, undecided);
+    addByReason(this.stalled, stalled);
     this.failed += failedIn({ failures, alike });
     for (const failure of failures) {
       this.failures.push(failure);
@@ -123,6 +125,7 @@ export class TallySum {
       runs: this.runs,
       events: this.events,
       undecided: [...this.undecided.values()],
+      ...(this.stalled.size > 0 && { stalled: [...this.stalled.values()] }),
       failures: [...this.failures],
       alike: Object.fromEntries(this.alike),
       marks: Object.fromEntries([...this.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
@@ -130,6 +133,14 @@ export class TallySum {
       missed: this.missed,
       checks: this.checks,
     };
+  }
+}
+
+function addByReason(groups: Map<string, UndecidedRuns>, added: readonly UndecidedRuns[]): void {
+  for (const some of added) {
+    const reason = causeIn('undecided', some.reason);
+    const known = groups.get(reason);
+    groups.set(reason, known === undefined ? some : { ...known, runs: known.runs + some.runs });
   }
 }
 
@@ -151,11 +162,15 @@ export function mergedTally(shards: readonly CampaignTally[], place: (seed: stri
   const inOrder = <Part>(parts: readonly Part[], seedOf: (part: Part) => string): Part[] =>
     [...parts].sort((a, b) => place(seedOf(a)) - place(seedOf(b)));
   const sum = new TallySum();
-  for (const shard of shards) sum.add({ ...shard, undecided: [], failures: [] });
+  for (const shard of shards) sum.add({ ...shard, undecided: [], stalled: [], failures: [] });
   sum.add({
     ...NO_RUNS,
     undecided: inOrder(
       shards.flatMap(({ undecided }) => undecided),
+      ({ first }) => first,
+    ),
+    stalled: inOrder(
+      shards.flatMap(({ stalled = [] }) => stalled),
       ({ first }) => first,
     ),
     failures: inOrder(

@@ -1,6 +1,7 @@
 import type { HostServices, StackFrame } from '../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
 import { areCheckedOnline } from '../../scenarios/check/online-properties.js';
+import { mayStall } from '../../scenarios/check/stalls.js';
 import { drawSwarm } from '../../scenarios/swarm/swarm.js';
 import { atFullLength, type Swarm } from '../../scenarios/swarm/swarm-plan.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
@@ -20,6 +21,8 @@ export interface SeedOutcome {
   readonly property: string | null;
   /** The violation message, or the reason why the run is undecided. Null if the run passed. */
   readonly message: string | null;
+  /** The first stall of a run that passed, if it has one. */
+  readonly stall?: string;
   /** If protocol code threw, its stack frames. */
   readonly stack?: readonly StackFrame[];
   /** The digest of the run, or null if a handler hung. */
@@ -98,7 +101,7 @@ function runOnce(
   online: boolean,
 ): ScenarioRun {
   const { endOnRecoveryFrom } = swarm;
-  return runScenario(scenario, {
+  const run = runScenario(scenario, {
     seed,
     speed,
     ...swarm.added,
@@ -111,6 +114,11 @@ function runOnce(
     ...(options.bug === undefined ? {} : { bug: options.bug }),
     ...(options.host === undefined ? {} : { host: options.host }),
   });
+  // The early end follows the clients, which may be served although one kind of request or one part has stalled.
+  const hasEndedEarly = endOnRecoveryFrom !== undefined && run.verdict === 'ok' && run.result.ending !== 'finished';
+  return hasEndedEarly && mayStall(run.scenario, run.result, endOnRecoveryFrom)
+    ? runOnce(scenario, seed, atFullLength(swarm), options, speed, online)
+    : run;
 }
 
 /**
@@ -131,6 +139,7 @@ function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: Hand
     property: first?.property ?? null,
     message: first?.message ?? run.undecided,
     ...(first?.stack !== undefined && { stack: first.stack }),
+    ...(run.verdict === 'ok' && run.stalls[0] !== undefined && { stall: run.stalls[0].message }),
     digest: run.result.digest,
     events: run.result.events,
     faults: faultOutcome(run.scenario, swarm, run.result),

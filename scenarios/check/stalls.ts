@@ -1,0 +1,97 @@
+import { formatDuration, seconds, type Micros, type PartResult, type RunResult } from '../../engine/index.js';
+import type { Scenario } from '../schema/scenario.js';
+import { behind, type SystemPart } from './part-graph.js';
+import { isEndless } from './progress.js';
+import { ServiceRecord, type RecoveryPeriod } from './service-record.js';
+
+/** A kind of request, or a part, that was not working at the end of a run although the faults had ended. */
+export interface Stall {
+  /** The part that did not recover, in a composed system. */
+  readonly part?: string;
+  /** The request that was not served. It is absent if the part stopped working off its queue. */
+  readonly request?: string;
+  readonly message: string;
+}
+
+/** The time that a system may take to recover, unless the scenario's `progress` gives a limit. */
+const PATIENCE = seconds(2);
+
+interface Service {
+  readonly part?: SystemPart;
+  readonly copy?: string;
+  readonly request: string;
+  readonly record: ServiceRecord;
+}
+
+/**
+ * Finds what did not recover after the last fault. A stall spreads to the callers of a part, so the parts are ordered
+ * from the back, and the first stall is the most likely cause of the others.
+ *
+ * @param from the start of the recovery period
+ */
+export function findStalls(scenario: Scenario, result: RunResult, from: Micros): Stall[] {
+  const hasEndlessFault = result.struckFaults.some(isEndless);
+  // A part that stays down by plan cannot recover, and neither can its callers.
+  if (!result.hasMajority || (hasEndlessFault && result.parts !== undefined)) return [];
+  const period: RecoveryPeriod = {
+    faultsFrom: result.struckFaults.reduce((first, { at = 0 }) => Math.min(first, at), Infinity),
+    from,
+    end: scenario.until,
+    patience: scenario.progress ?? PATIENCE,
+  };
+  const stalls = servicesOf(scenario, result).flatMap(({ part, copy, request, record }): Stall[] => {
+    const why = record.whyStopped(period) ?? (hasEndlessFault ? null : record.whyCollapsed(period));
+    if (why === null) return [];
+    const message = `${request} was ${why}`;
+    return [part ? { part: part.name, request, message: `${copy} stalled: ${message}` } : { request, message }];
+  });
+  const parts = scenario.protocol.system?.parts ?? [];
+  const depth = (stall: Stall): number =>
+    parts.filter((part) => behind(part, parts).some(({ name }) => name === stall.part)).length;
+  return [...stalls, ...stuckQueues(parts, result, period)].sort((a, b) => depth(b) - depth(a));
+}
+
+/** True if a run that ended early might have shown a stall at full length. */
+export function mayStall(scenario: Scenario, result: RunResult, from: Micros): boolean {
+  const parts = scenario.protocol.system?.parts ?? [];
+  return (
+    servicesOf(scenario, result).some(({ record }) => record.isInDoubt(from)) ||
+    parts.some((part) => stuckQueueLength(part, parts, result.parts!, from) > 0)
+  );
+}
+
+function servicesOf({ protocol }: Scenario, { history, parts }: RunResult): Service[] {
+  if (parts === undefined)
+    return [...ServiceRecord.byRequest(history)].map(([request, record]) => ({ request, record }));
+  return protocol.system!.parts.flatMap((part, i) =>
+    [...parts[i]!.histories('separate')].flatMap(([copy, calls]) =>
+      [...ServiceRecord.byRequest(calls)].map(([request, record]) => ({ part, copy, request, record })),
+    ),
+  );
+}
+
+/** Finds the parts that still accept work, as a broker does, but no longer pass any of it on. */
+function stuckQueues(parts: readonly SystemPart[], result: RunResult, period: RecoveryPeriod): Stall[] {
+  const since = result.virtualTime - 2 * period.patience;
+  if (since < period.from) return [];
+  return parts.flatMap((part) => {
+    const length = stuckQueueLength(part, parts, result.parts!, since);
+    if (length === 0) return [];
+    const message = `${part.name} stalled: its queue holds ${length}, but it has made no call since ${formatDuration(since)}`;
+    return [{ part: part.name, message }];
+  });
+}
+
+/** Returns the length of a queue that was never empty after `since`, while no backend was called. Otherwise 0. */
+function stuckQueueLength(
+  part: SystemPart,
+  parts: readonly SystemPart[],
+  results: readonly PartResult[],
+  since: Micros,
+): number {
+  const late = (one: SystemPart): PartResult['windows'] =>
+    results[parts.indexOf(one)]!.windows.filter(({ from }) => from >= since);
+  const backends = behind(part, parts);
+  const isSilent = backends.length > 0 && backends.every((one) => late(one).every(({ offered }) => offered === 0));
+  return isSilent && late(part).every(({ queueMean }) => queueMean >= 1) ? (late(part).at(-1)?.queueMax ?? 0) : 0;
+}

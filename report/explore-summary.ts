@@ -23,12 +23,12 @@ const GROWING_SHOWN_MAX = 5;
 /** Combines the result of one search with what its model checked and assumed. */
 export function searchReport(result: SearchResult, model: ModelFacts, seconds: number): SearchReport {
   const { stopped, states, transitions, depth, cutOff, collisionProbability, symmetry, partialOrder } = result;
-  const { vacuous, assumptions, marks } = model.coverage;
+  const { vacuous, assumptions, caveats, obstacles, marks, unreached } = model.coverage;
   return {
     bounds: boundsReport(model.bounds),
     transport: model.transport,
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
-    ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, marks },
+    ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, caveats, obstacles, marks, unreached },
     growing: model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText),
   };
 }
@@ -79,7 +79,8 @@ export function counterexampleReport(
 export function exploreReport(facts: Omit<ExploreReport, 'verdict' | 'summary'>): ExploreReport {
   const { counterexample, stopped } = facts;
   const isViolated = counterexample !== undefined && counterexample.unconfirmed === undefined;
-  const verdict = isViolated ? 'violation' : stopped === 'exhausted' && hasChecked(facts) ? 'ok' : 'undecided';
+  const isProved = stopped === 'exhausted' && hasChecked(facts) && facts.obstacles.length === 0;
+  const verdict = isViolated ? 'violation' : isProved ? 'ok' : 'undecided';
   return { ...facts, verdict, summary: summaryOf(facts) };
 }
 
@@ -108,6 +109,8 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
     return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
   if (stopped !== 'exhausted')
     return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation.`;
+  if (facts.obstacles.length > 0)
+    return `The search of ${subject} found no violation, but proves nothing: ${facts.obstacles.join('; ')}.`;
   const idle = vacuous.length === 0 ? '' : `${vacuous.map((name) => `"${name}"`).join(', ')} had nothing to check`;
   if (!hasChecked(facts)) return `${subject} has ${states}, but ${idle || 'no property to check'} in them.`;
   const cuts = Object.entries(cutOff).filter(([, steps]) => steps > 0);
@@ -116,7 +119,8 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
       ? 'no bound cut off a step'
       : `the bounds cut off steps (${cuts.map(([bound, steps]) => `${bound}: ${grouped(steps)}`).join(', ')})`;
   const collision = `the probability of a hash collision is below ${roundedUp(facts.collisionProbability)}`;
-  return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.`;
+  const fixed = facts.caveats.length === 0 ? '' : ` In this search, ${facts.caveats.join('; ')}.`;
+  return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.${fixed}`;
 }
 
 /** Lists the bounds that apply to a search. */

@@ -1,6 +1,8 @@
 import type { ExplorationBounds } from '../../engine/index.js';
 import { checkOptions, rules } from '../../node/check-options.js';
 import { diagnosticsOf } from '../../node/explore/load-model.js';
+import { watchAmbientCalls } from '../../node/pool/ambient-calls.js';
+import { SHARED } from '../../node/pool/jobs.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../report/explore-summary.js';
 import { exploreScreen } from '../../report/text/explore-screen.js';
 import type { Scenario } from '../../scenarios/index.js';
@@ -38,7 +40,8 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   const withBug = bug === undefined ? {} : { bug };
   const startMs = performance.now();
   const model = buildModel(scenario, { bounds, ...withBug });
-  const result = searchToEnd(model, { statesMax });
+  const ambient: string[] = [];
+  const result = watchingAmbientCalls(ambient, () => searchToEnd(model, { statesMax }));
   const { counterexample } = result;
   const found =
     counterexample &&
@@ -49,7 +52,7 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
     ...withBug,
     ...searchReport(
       result,
-      diagnosticsOf(model, result.verdict === 'undecided'),
+      diagnosticsOf(model, result.verdict === 'undecided', ambient),
       (performance.now() - startMs) / 1_000,
     ),
     ...(counterexample && {
@@ -62,4 +65,14 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   if (repro === undefined) throw new ScenarioFailure(screen);
   const advice = { reproduce: 'this test', look: page ?? `${call}, { page: 'run.html' })`, ...(page && { page }) };
   throw new ScenarioFailure(`${screen}\n\n${failureText(scenario, repro, advice)}`);
+}
+
+/** The search itself reads no clock and draws no random numbers, so every such call in `body` is the protocol's. */
+function watchingAmbientCalls<T>(warnings: string[], body: () => T): T {
+  const restore = watchAmbientCalls(new Int32Array(SHARED.length).fill(1), (warning) => warnings.push(warning));
+  try {
+    return body();
+  } finally {
+    restore();
+  }
 }

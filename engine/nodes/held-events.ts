@@ -1,8 +1,20 @@
-import { CALL, PENDING } from '../kernel/events.js';
-import type { Kernel } from '../kernel/kernel.js';
+import { CALL, PENDING, type PendingEvents } from '../kernel/events.js';
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
+import type { EventQueue } from '../kernel/queue.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
+
+type Action = (cause: EventId) => void;
+
+/** The members of the kernel that holding needs. */
+interface Scheduler {
+  readonly now: Micros;
+  readonly queue: EventQueue;
+  readonly pending: PendingEvents;
+  readonly nodes: { isUp(node: Endpoint): boolean };
+  call(at: Micros, cause: EventId, what: number, node: Endpoint, action: Action, operation: number, peer: number): void;
+  inTurn(node: Endpoint, cause: EventId, action: Action): void;
+}
 
 /**
  * Implements the interventions `hold` and `release`. A node's local events are its messages to itself, the completions
@@ -13,7 +25,7 @@ export class HeldEvents {
   /** The time at which held events happen by themselves. */
   until: Micros = -1;
 
-  constructor(private readonly kernel: Kernel) {}
+  constructor(private readonly kernel: Scheduler) {}
 
   get isHolding(): boolean {
     return this.until >= this.kernel.now;
@@ -23,7 +35,7 @@ export class HeldEvents {
    * Schedules a sync's completion or a connection's notice.
    * @param peer the other end of the connection, or `NONE` for a sync
    */
-  add(node: Endpoint, peer: Endpoint, cause: EventId, action: (cause: EventId) => void): void {
+  add(node: Endpoint, peer: Endpoint, cause: EventId, action: Action): void {
     const { kernel } = this;
     const what = peer === NONE ? CALL.diskAnswers : CALL.connectionIsNoticed;
     const unlessCrashed = (at: EventId): void => {

@@ -38,12 +38,16 @@ export async function loadModel({ target, settings, bug, bounds, from }: ModelSo
   return buildModel(scenario, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
 }
 
-/** @param withGrowth true to look for growing fields, which takes a pass over all node states, messages and memories */
-export function diagnosticsOf(model: ProtocolModel, withGrowth: boolean): ModelDiagnostics {
+/**
+ * @param withGrowth true to look for growing fields, which takes a pass over all node states, messages and memories
+ * @param ambient the warnings about calls of `Math.random` and of the real clock
+ */
+export function diagnosticsOf(model: ProtocolModel, withGrowth: boolean, ambient: readonly string[]): ModelDiagnostics {
+  const coverage = model.coverage();
   return {
     bounds: model.limits,
     transport: model.transport,
-    coverage: model.coverage(),
+    coverage: { ...coverage, obstacles: [...ambient, ...coverage.obstacles] },
     growingFields: withGrowth ? model.growingFields() : [],
     endViolation: model.endViolation(),
   };

@@ -8,6 +8,7 @@ import { execute } from '../../search/explore/search/coordinator.js';
 import { Searcher } from '../../search/explore/search/searcher.js';
 import { VisitedSet } from '../../search/explore/search/visited-set.js';
 import type { TransitionSystem } from '../../search/explore/transition-system.js';
+import { watchAmbientCalls } from '../pool/ambient-calls.js';
 import { LOADING, SHARED } from '../pool/jobs.js';
 import { restrictProcess } from '../pool/protocol-process.js';
 import { serializeError } from '../pool/serialize-error.js';
@@ -27,6 +28,9 @@ restrictProcess(
   () => progress[SHARED.handler] !== 0,
   () => {},
 );
+
+const ambient: string[] = [];
+watchAmbientCalls(progress, (warning) => ambient.push(warning));
 
 /** Makes the calls that run protocol code visible to the watchdog. */
 function watch(system: TransitionSystem): void {
@@ -62,7 +66,7 @@ async function build(bounds: ModelSource['bounds']): Promise<Bounds> {
 
 async function answer(request: SearchRequest): Promise<SearchReply> {
   let result: unknown;
-  if ('withGrowth' in request) result = diagnosticsOf(current!.model, request.withGrowth);
+  if ('withGrowth' in request) result = diagnosticsOf(current!.model, request.withGrowth, ambient);
   else result = 'bounds' in request ? await build(request.bounds) : execute(current!.searcher, request);
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   heapAtStart ??= used;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { count, notChecked, verdict } from './fields.js';
 
 const limit = count.nullable().describe('Null means no limit');
+const names = z.array(z.string()).readonly();
 const reduction = z.object({ used: z.boolean(), reason: z.string().optional() });
 
 const search = z.object({
@@ -36,6 +37,11 @@ const search = z.object({
     .readonly()
     .describe('The properties in notChecked that had nothing to check in any state'),
   assumptions: z.array(z.string()).readonly(),
+  caveats: names.describe('Everything that the search sampled or held fixed, apart from its bounds'),
+  obstacles: names.describe('The reasons why a search without a violation proves nothing'),
+  unreached: z
+    .object({ handlers: names, messages: names, timers: names, goals: names })
+    .describe('The parts of the protocol that no step within the bounds used'),
   marks: z.array(z.string()).readonly().describe('The marks that some step recorded'),
   growing: z.array(z.string()).readonly().describe('If the search did not finish, the fields that kept growing'),
 });

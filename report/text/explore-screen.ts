@@ -51,6 +51,7 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
   return [
     ...coverageLines(checked, notChecked, terminal),
     ...wrapped('reached', marks, terminal),
+    ...wrapped('unreached', unreachedNames(report), terminal),
     ...list('assumed', assumptions),
     ...list('reductions', reductions),
     ...list('unfinished', unfinished === undefined ? [] : [clean(unfinished)]),
@@ -61,6 +62,12 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
       checkpoint === undefined ? [] : ['repeat the command with --resume, or start again with a lower --bound'],
     ),
   ];
+}
+
+/** A search that did not finish says nothing about what cannot be reached. */
+function unreachedNames({ stopped, unreached: { handlers, messages, goals } }: ExploreReport): string[] {
+  if (stopped !== 'exhausted') return [];
+  return [...handlers, ...messages.map((type) => `message ${type}`), ...goals.map((name) => `goal "${name}"`)];
 }
 
 /** Formats the progress of a search on one line. */

@@ -6,7 +6,7 @@ import { FieldRules } from './field-rules.js';
 import { encodeEnvelope, type Envelope } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
-import { silentStep, type Step } from './step.js';
+import { silentStep, type Notice, type Step } from './step.js';
 
 /** A connection. As in the engine, it exists from the first message that either end sends. */
 export interface Connection {
@@ -19,9 +19,6 @@ export interface ConnectionStatus {
   readonly all: ReadonlySet<Connection>;
   readonly down: ReadonlySet<NodeId>;
 }
-
-/** A change of a connection that one end has yet to notice. */
-export type Notice = 'reset' | 'open';
 
 /** One direction of a connection. The receiver's notices wait in the same queue as its messages. */
 interface Link {

@@ -1,14 +1,13 @@
 import type { FairStep } from '../../../engine/index.js';
 import type { Move, Part, Reductions, Update } from '../transition-system.js';
 import type { Budget } from './budget.js';
-import type { Notice } from './connections.js';
 import type { Renaming } from './deep-copy.js';
 import type { ModelViolation } from './handler-runner.js';
 import type { Envelope } from './node-state.js';
 import type { Operations } from './operations.js';
 import type { Parts } from './parts.js';
 import type { Setup } from './setup.js';
-import type { Step, StepAction } from './step.js';
+import type { Notice, Step, StepAction } from './step.js';
 
 export type Scheduling = Pick<Move<Step>, 'fairness' | 'optional'>;
 

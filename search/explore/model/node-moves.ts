@@ -2,7 +2,6 @@ import type { Node, StartReason } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
 import { BLOCKED, CUT, NONE, VIOLATED, type Part, type Read, type Update } from '../transition-system.js';
 import type { ClientMoves } from './client-moves.js';
-import type { Notice } from './connections.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
@@ -21,7 +20,7 @@ import {
 } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
-import { effectsKey, silentStep, stepMessage, type Step, type StepMessage } from './step.js';
+import { effectsKey, silentStep, stepMessage, type Notice, type Step, type StepMessage } from './step.js';
 
 interface Context extends ModelContext {
   readonly network: Network;

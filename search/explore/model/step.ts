@@ -26,6 +26,9 @@ export interface StepChoice {
   readonly draw: number;
 }
 
+/** A change of a connection that one end has yet to notice. */
+export type Notice = 'reset' | 'open';
+
 /** One attempt of a client's request. Attempts after the first repeat the open request. */
 export interface StepRequest {
   readonly client: string;
@@ -64,7 +67,7 @@ export type StepAction =
   /** The connection between two nodes breaks, or is established again. `connection` steps follow later. */
   | { readonly kind: 'reset' | 'reopen'; readonly nodes: readonly [string, string] }
   /** A node's `onConnection` handler runs. */
-  | { readonly kind: 'connection'; readonly node: string; readonly peer: string; readonly event: 'reset' | 'open' }
+  | { readonly kind: 'connection'; readonly node: string; readonly peer: string; readonly event: Notice }
   /** A node's `onDisk.synced` handler runs. */
   | { readonly kind: 'synced'; readonly node: string }
   /** All clocks advance. Timers that become due fire in later steps. */

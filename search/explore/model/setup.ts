@@ -51,7 +51,7 @@ export interface ClockOrigin {
 }
 
 const FAULT_KINDS: readonly FaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
-const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
+const DEFAULT_BOUNDS = { nodes: 3, clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
 const LOWEST: Readonly<Record<string, number>> = { nodes: 1, attempts: 1, choices: 2 };
 /** The slots of a model grow with the square of its nodes, so a larger one takes too long even to build. */
 const HIGHEST = { nodes: 100, clients: 100, attempts: 1_000, choices: 100_000 };
@@ -84,7 +84,7 @@ export function setUp(
     timeouts: clock === undefined ? 2 : Infinity,
     faultKinds: toleratedFaults(scenario, usesConnections),
     ...declared.bounds,
-    nodes: Math.min(ownCount, declared.bounds?.nodes ?? HIGHEST.nodes),
+    nodes: Math.min(ownCount, declared.bounds?.nodes ?? DEFAULT_BOUNDS.nodes),
     ...Object.fromEntries(Object.entries<unknown>(given).filter(([, value]) => value !== undefined)),
   };
   checkBounds(wanted, usesConnections);

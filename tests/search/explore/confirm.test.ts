@@ -112,8 +112,8 @@ describe('a counterexample becomes a repro', () => {
       'hold',
       'deliver',
       'partition',
-      'release',
       'heal',
+      'release',
       'release',
     ]);
   });

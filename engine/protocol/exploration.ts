@@ -6,13 +6,13 @@ export type ExplorationFault = 'crash' | 'lose' | 'duplicate' | 'reset';
 
 /** The limits that make the state space of a protocol finite. `Infinity` removes a limit. */
 export interface ExplorationBounds {
-  /** The number of nodes. Default: the scenario's, capped by a declared bound. Named nodes are all kept. */
+  /** The number of nodes. Default 3, or the scenario's if it has fewer. Named nodes are all kept. */
   readonly nodes: number;
   /** The number of clients, each of which has at most one open request. Default 2. */
   readonly clients: number;
   /** The number of requests of all clients together. Default 2. */
   readonly requests: number;
-  /** The number of times that a client sends one request, counting redirects and retries. Default 1, or 2 with retries. */
+  /** The number of times that a client sends one request, counting redirects. Default 1, or 2 with retries. */
   readonly attempts: number;
   /** The number of faults. Restarting a node and reopening a connection do not count. Default 1. */
   readonly faults: number;

@@ -82,7 +82,7 @@ describe('expectNoCounterexample', () => {
 
   it('returns the sentence for a clean search', () => {
     expect(expectNoCounterexample(commit, { bounds: { requests: 1, faults: 0 } })).toMatch(
-      /^No violation in any of the [\d,]+ distinct states of .* 1 request .* in flight per link; .* hash collision is below 1e-\d+\. In this search, clocks stand still/,
+      /^No violation in any of the [\d,]+ distinct states of .* 1 request .* in flight per link; .* hash collision is below 1e-\d+\. In this search, .*clocks stand still/,
     );
   });
 

@@ -12,7 +12,7 @@ import { Model } from '../model/model.js';
 import { setUp, type Setup } from '../model/setup.js';
 import type { Step, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
-import { choiceOverrides, followSteps, isAutomatic, NEVER, nodeOf, type Pacing } from './follow-steps.js';
+import { choiceOverrides, followSteps, NEVER, nodeOf, type Pacing } from './follow-steps.js';
 import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRange } from './real-times.js';
 
 /** A path that exploration found, with the run that its model stands for. */
@@ -214,7 +214,7 @@ function spacedTimes(steps: readonly Step[], gapUs: Micros, timeoutUs: Micros): 
   let now = 0;
   return steps.map((step) => {
     if (step.kind === 'tick') now += step.byUs;
-    else if (!isAutomatic(step)) now += gapUs + (step.kind === 'timer' ? timeoutUs : 0);
+    else if (step.kind !== 'start') now += gapUs + (step.kind === 'timer' ? timeoutUs : 0);
     return now;
   });
 }

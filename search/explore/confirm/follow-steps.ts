@@ -294,8 +294,3 @@ function leavesOf(body: Plain): Set<string> {
       : [`${path}=${String(value)}`];
   return new Set(leaves(toJson(body), ''));
 }
-
-/** True for the steps that the engine takes by itself, at the same time as the step before. */
-export function isAutomatic({ kind }: Step): boolean {
-  return kind === 'start';
-}

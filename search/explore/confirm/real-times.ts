@@ -1,6 +1,6 @@
 import { US_PER_MS, type Micros, type Simulation } from '../../../engine/index.js';
 import type { Step } from '../model/step.js';
-import { isAutomatic, pendingName } from './follow-steps.js';
+import { pendingName } from './follow-steps.js';
 
 /** One setting of a timer on a path. */
 export interface TimerSpan {
@@ -91,7 +91,8 @@ export function fires(steps: readonly Step[], { node, what, from, to }: TimerSpa
 function earliestTimes(steps: readonly Step[], timers: readonly TimerRange[], gap: Micros): Micros[] | null {
   const constraints: Constraint[] = [];
   for (let i = 1; i < steps.length; i++) {
-    if (isAutomatic(steps[i]!)) constraints.push([i - 1, i, 0], [i, i - 1, 0]);
+    // The engine starts all nodes at the same time.
+    if (steps[i]!.kind === 'start') constraints.push([i - 1, i, 0], [i, i - 1, 0]);
     else constraints.push([i - 1, i, gap]);
   }
   for (const timer of timers) {

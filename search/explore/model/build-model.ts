@@ -22,7 +22,7 @@ import { Model } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './reached.js';
-import { setUp, type ScenarioSize, type Setup } from './setup.js';
+import { setUp, type Setup } from './setup.js';
 import { silentStep, type Step } from './step.js';
 
 export type { ModelViolation };
@@ -41,7 +41,6 @@ export interface ModelOptions {
 export interface ProtocolModel extends TransitionSystem<Step, ModelViolation> {
   /** The bounds in force. */
   readonly limits: Bounds;
-  readonly size: ScenarioSize;
   readonly transport: 'datagram' | 'connection';
   /** The scenario's configuration with the model's nodes, options and bug. */
   readonly config: SimulationConfig;
@@ -77,7 +76,6 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     goals: (setup.declared.eventually ?? []).map(({ name }) => name),
     permutationCount: model.renamings.length,
     limits: limitsOf(model),
-    size: setup.size,
     transport: setup.usesConnections ? 'connection' : 'datagram',
     config: setup.config,
     use: (reductions) => void ({ model, parts, initial, goals, reached } = assemble(scenario, setup, from, reductions)),

@@ -28,8 +28,8 @@ export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): s
   const { constraint, options = {} } = setup.declared;
   const standby = setup.config.standby ?? [];
   return [
-    setup.size.nodes > setup.nodes.count &&
-      `the scenario's ${setup.size.nodes} nodes are reduced to ${setup.nodes.count}`,
+    setup.scenarioNodes > setup.nodes.count &&
+      `the scenario's ${setup.scenarioNodes} nodes are reduced to ${setup.nodes.count}`,
     ...timeCaveats(model),
     ...Array.from(
       nodes.runner.choiceTree.sampled,

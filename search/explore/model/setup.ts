@@ -21,7 +21,8 @@ export interface Setup {
   /** The run that the model stands for, with the model's nodes and options. */
   readonly config: SimulationConfig;
   readonly bounds: Bounds;
-  readonly size: ScenarioSize;
+  /** The number of nodes in the scenario, from which the model's may differ. */
+  readonly scenarioNodes: number;
   /** The names, options and members of the nodes. Their states are not kept here. */
   readonly nodes: NodeTable;
   readonly usesConnections: boolean;
@@ -35,13 +36,6 @@ export interface Setup {
   readonly delayUsMax: Micros | null;
   /** The clock readings of a paused run that the model continues; null for a model that starts at time 0. */
   readonly origin: ClockOrigin | null;
-}
-
-/** The size of the scenario, from which the model's may differ. */
-export interface ScenarioSize {
-  readonly nodes: number;
-  /** True unless a bound, a declaration, the nodes' names or a paused run determines the number of nodes. */
-  readonly isAdjustable: boolean;
 }
 
 /** The true time and each node's clock readings in the initial state. */
@@ -107,7 +101,7 @@ export function setUp(
     declared,
     config,
     bounds: { ...wanted, nodes: nodes.count, ticks: tickUs === null ? 0 : wanted.ticks },
-    size: { nodes: ownCount, isAdjustable: !keepsNodes && (given.nodes ?? declared.bounds?.nodes) === undefined },
+    scenarioNodes: ownCount,
     nodes,
     hasDisks,
     losesWrites: hasDisks && protocol.onDisk !== undefined && own.disk?.loseUnsynced !== false && paused === null,

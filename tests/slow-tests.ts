@@ -93,6 +93,7 @@ const LONG_RUNNING = [
   'tests/laws/state-stays-bounded.test.ts',
   'tests/mutants/mutants.test.ts',
   'tests/node/distributed/connection.test.ts',
+  'tests/node/distributed/data-files.test.ts',
   'tests/node/distributed/faults.test.ts',
   'tests/node/distributed/pool.test.ts',
   'tests/node/distributed/shard-files.test.ts',

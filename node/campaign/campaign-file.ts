@@ -6,6 +6,8 @@ import type { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, plannerFlagFor, type CampaignKey } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 import { removeAbandoned, writeDurably } from '../files/files.js';
+import { changedFiles, ReadLog } from '../loading/file-reads.js';
+import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
 
 const EXTENSION = '.campaign';
@@ -16,6 +18,8 @@ const START_AGAIN = 'omit --resume to start a new campaign';
 /** The checkpoint file of a running campaign. */
 export class CampaignFile {
   readonly path: string;
+  /** The files that the campaign's runs have read. */
+  readonly readLog = new ReadLog();
   private savedAt = performance.now();
 
   constructor(
@@ -35,9 +39,18 @@ export class CampaignFile {
   /**
    * Reads the campaign to resume.
    *
-   * @throws UsageError if there is no saved campaign with the same key
+   * @throws UsageError if there is no saved campaign with the same key, or a file that it read has changed
    */
   async earlier(): Promise<StoredCampaign> {
+    const found = await this.withSameKey();
+    const changed = changedFiles(found.reads ?? {});
+    if (changed.length > 0)
+      throw new UsageError('resume', `cannot resume: ${someOf(changed)} changed after the saved runs`, START_AGAIN);
+    this.readLog.add(found.reads ?? {});
+    return found;
+  }
+
+  private async withSameKey(): Promise<StoredCampaign> {
     const { readCampaign } = await import('./read-campaign.js');
     const { path: folder } = this.folder;
     const names = namesIn(folder).filter((name) => name.endsWith(EXTENSION));
@@ -88,9 +101,11 @@ export class CampaignFile {
       existing !== null &&
       existing.tally.runs > tally.runs &&
       !(existing.isOver && isOver) &&
-      differenceFrom(this.key, existing.key) === null;
+      differenceFrom(this.key, existing.key) === null &&
+      changedFiles(existing.reads ?? {}).length === 0;
     const about = { format: CAMPAIGN_FORMAT, version: CAMPAIGN_VERSION, key: this.key } as const;
-    const kept: StoredCampaign = { ...about, isOver, seconds, tally };
+    const reads = this.key.code === undefined ? {} : { reads: this.readLog.reads };
+    const kept: StoredCampaign = { ...about, ...reads, isOver, seconds, tally };
     if (!isFurther) this.folder.attempt(() => writeDurably(this.path, `${JSON.stringify(kept)}\n`));
     this.savedAt = performance.now();
   }

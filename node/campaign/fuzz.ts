@@ -199,7 +199,7 @@ async function search(
   const { timeMs = Infinity, runs = timeMs === Infinity ? FUZZ_RUNS : Infinity } = options;
   const failuresMax = options.keepGoing === true ? Infinity : 1;
   const isRemote = task.executor.cluster !== undefined;
-  const from = options.resume === true ? await resumeFrom(file, new SeedRunner(key, task)) : undefined;
+  const from = options.resume === true ? await resumeFrom(file, key, task) : undefined;
 
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
   const deadline = new AbortController();
@@ -207,7 +207,7 @@ async function search(
   const timer = timeMs === Infinity ? undefined : setTimeout(() => deadline.abort(), remainingMs);
   const signal = AbortSignal.any([task.signal, deadline.signal]);
   setMaxListeners(0, signal);
-  const seeds = new SeedRunner(key, { ...task, signal });
+  const seeds = new SeedRunner(key, { ...task, signal }, file.readLog);
 
   return runCampaign(
     {
@@ -243,7 +243,16 @@ async function search(
   ).finally(() => clearTimeout(timer));
 }
 
-async function resumeFrom(file: CampaignFile, seeds: SeedRunner): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
-  const { tally, seconds } = await file.earlier();
+async function resumeFrom(
+  file: CampaignFile,
+  key: CampaignKey,
+  task: Task,
+): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
+  const { tally, seconds, reads } = await file.earlier();
+  if (key.code !== undefined && reads === undefined)
+    task.log(
+      'splitbrain: warning: the saved campaign does not list the data files that it read, so they are not compared',
+    );
+  const seeds = new SeedRunner(key, task);
   return { tally: await withCurrentMessages(tally, async (seed) => (await seeds.run([seed]))[0]), seconds };
 }

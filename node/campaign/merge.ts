@@ -5,6 +5,8 @@ import { campaignState } from '../../search/fuzz/campaign.js';
 import { checkArgument, checkOptions, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER } from '../defaults.js';
 import { checkFolder } from '../files/files.js';
+import { ReadLog } from '../loading/file-reads.js';
+import { someOf } from '../study/measured.js';
 import { CampaignFolder } from './campaign-folder.js';
 import { campaignName, differenceFrom, plannerFlagFor, shardText, type Shard } from './campaign-key.js';
 import { fuzzReport } from './fuzz-report.js';
@@ -76,7 +78,8 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
 function checkSameCampaign(shards: readonly ShardFile[]): void {
   const [first] = shards as [ShardFile];
   const seen = new Map<number, string>();
-  for (const { key, place, file } of shards) {
+  const readLog = new ReadLog();
+  for (const { key, place, file, reads = {} } of shards) {
     const { shard: _, ...wanted } = first.key;
     const { shard: __, ...found } = key;
     const difference = differenceFrom(wanted, found);
@@ -90,6 +93,14 @@ function checkSameCampaign(shards: readonly ShardFile[]): void {
         'merge',
         `cannot merge ${file} with ${first.file}: it is shard ${shardText(place)}, but the campaign has ${first.place.of} shards`,
       );
+    const differing = readLog.conflictsWith(reads);
+    if (differing.length > 0)
+      throw new UsageError(
+        'merge',
+        `cannot merge ${file}: ${someOf(differing)} differed from what the earlier shards read`,
+        'give every shard the same files',
+      );
+    readLog.add(reads);
     const twin = seen.get(place.shard);
     if (twin !== undefined)
       throw new UsageError(

@@ -48,6 +48,7 @@ const campaign = z.object({
     seed: z.string(),
     shard: z.object({ shard: count, of: z.int().min(1) }).optional(),
   }),
+  reads: z.record(z.string(), z.string()).optional(),
   isOver: z.boolean(),
   seconds: z.number().min(0),
   tally: z.object({

@@ -1,5 +1,6 @@
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { SeedOutcome } from '../../search/index.js';
+import type { FileReads, ReadLog } from '../loading/file-reads.js';
 import { withSourceLocations } from '../loading/source-locations.js';
 import { FatalJob, isWorkerLost, RunawayHandler, WorkerFailure, type OutOfMemory } from '../pool/executor.js';
 import type { Task } from '../task.js';
@@ -35,6 +36,7 @@ export class SeedRunner {
   constructor(
     private readonly key: CampaignKey,
     private readonly task: Task,
+    private readonly readLog?: ReadLog,
   ) {}
 
   /** The number of seeds that a remote worker runs in `REMOTE_BATCH_MS`; undefined if that is not known. */
@@ -78,10 +80,13 @@ export class SeedRunner {
     const { executor, signal } = this.task;
     const optional = { ...(bug !== undefined && { bug }), ...(executor.cluster && { limitMs: 2 * REMOTE_BATCH_MS }) };
     let elapsedMs = 0;
-    const outcomes = await executor.submit(
-      { kind: 'seeds', target, seeds, swarm: true, settings, ...optional },
-      { signal, isolated, onElapsed: (ms) => (elapsedMs = ms) },
-    );
+    const reads: FileReads = {};
+    const outcomes = await executor
+      .submit(
+        { kind: 'seeds', target, seeds, swarm: true, settings, ...optional },
+        { signal, isolated, onElapsed: (ms) => (elapsedMs = ms), onReads: (more) => Object.assign(reads, more) },
+      )
+      .finally(() => this.readLog?.add(reads, this.task.log));
     if (elapsedMs > 0)
       this.recent = { seeds: this.recent.seeds / 2 + outcomes.length, ms: this.recent.ms / 2 + elapsedMs };
     return outcomes;

@@ -1,4 +1,5 @@
 import type { CampaignState } from '../../search/index.js';
+import type { FileReads } from '../loading/file-reads.js';
 import type { CampaignKey } from './campaign-key.js';
 
 export const CAMPAIGN_FORMAT = 'splitbrain-campaign';
@@ -13,6 +14,8 @@ export interface StoredCampaign extends Pick<CampaignState, 'tally' | 'seconds'>
   readonly format: typeof CAMPAIGN_FORMAT;
   readonly version: number;
   readonly key: CampaignKey;
+  /** The files that the runs have read. Absent for a built-in scenario, and in files from earlier builds. */
+  readonly reads?: FileReads;
   /** False if the campaign is still running or was interrupted. */
   readonly isOver: boolean;
 }

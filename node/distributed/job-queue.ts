@@ -7,6 +7,7 @@ import { decode, toJson } from './encoding.js';
 import { beatMsFor, pause } from './heartbeats.js';
 import { keysOf, OFFERS_KEY, PREFIX, removeQueue } from './keys.js';
 import { fromRemoteError, replySchema, type Offer, type Reply, type Request } from './messages.js';
+import { disputesIn } from './read-check.js';
 import type { RedisConnection } from './redis-connection.js';
 import type { RemoteJob } from './remote-jobs.js';
 import { CANCELLED, checkResult } from './remote-results.js';
@@ -52,7 +53,10 @@ export class JobQueue {
   private readonly replies = { read: 0, sent: 0 };
   private idleMs = 0;
   private unservedMs = 0;
-  private hasBeenAccepted = false;
+  private readonly disputes: Record<string, string> = {};
+  /** The ids of the workers that have accepted the offer, and of those whose jobs read different files. */
+  private readonly accepting = new Set<string>();
+  private readonly differing = new Set<string>();
 
   /** @param onIdle called when the queue is no longer needed; it should call `close` */
   constructor(
@@ -150,9 +154,16 @@ export class JobQueue {
     if (pending === undefined) return;
     // Locks also expire while Redis is away, so the workers may not have died. The next heartbeats add the job afresh.
     if (reply.error?.kind === 'fatal' && pending.outages !== this.connection.outages) return;
+    const { worker = '', reads = {} } = reply;
+    const disputes = disputesIn(reads);
+    Object.assign(this.disputes, disputes);
+    // The next heartbeats add the job afresh, and make the worker refuse it.
+    if (Object.keys(disputes).length > 0) return void this.differing.add(worker);
+    this.differing.delete(worker);
     this.pending.delete(reply.id);
-    this.hasBeenAccepted = true;
+    this.accepting.add(worker);
     try {
+      pending.options.onReads?.(reads);
       if (reply.error !== undefined) throw fromRemoteError(reply.error, pending.job);
       checkResult(pending.job, reply.result);
       pending.options.onElapsed?.(reply.elapsedMs ?? 0);
@@ -173,6 +184,7 @@ export class JobQueue {
       redis.hgetall(this.keys.workers),
       this.queue.getRanges(['wait', 'active'], 0, -1),
     ]);
+    if (Object.keys(this.disputes).length > 0) await redis.hset(this.keys.disputes, this.disputes);
     const unread = await redis.llen(this.keys.replies);
     if (this.ending.signal.aborted) return;
     this.addMissing(new Set(queued), unread);
@@ -201,7 +213,7 @@ export class JobQueue {
     for (const { progress = {} } of workers)
       for (const [id, done] of Object.entries(progress)) this.pending.get(id)?.options.onProgress?.(done, 0);
     const isServed = workers.some(({ threads }) => threads > 0);
-    this.hasBeenAccepted ||= isServed;
+    for (const [id, { threads }] of this.roster.workers) if (threads > 0) this.accepting.add(id);
     const refusing = workers.filter(({ refusal }) => refusal !== undefined);
     const reasons = new Map(
       refusing.map(({ name, refusal }) => [refusal!, `worker ${name} refuses the jobs: ${refusal}`]),
@@ -210,7 +222,7 @@ export class JobQueue {
     this.unservedMs = isServed || this.pending.size === 0 ? 0 : this.unservedMs + beatMs;
 
     // Once a matching worker has been seen, it may only be restarting, so the work waits for it.
-    if (this.hasBeenAccepted) {
+    if ([...this.accepting].some((id) => !this.differing.has(id))) {
       for (const [reason, line] of reasons) {
         if (!this.refusals.has(reason)) this.connection.log(`splitbrain: warning: ${line}`);
         this.refusals.add(reason);

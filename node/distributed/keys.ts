@@ -11,12 +11,14 @@ export const OFFERS_KEY = `${PREFIX}:offers`;
 export const QUEUE_NAME = /^[0-9a-f]{16}$/;
 
 /** Returns the keys that accompany a BullMQ queue. */
-export function keysOf(queue: string): Readonly<Record<'offer' | 'workers' | 'replies', string>> {
+export function keysOf(queue: string): Readonly<Record<'offer' | 'workers' | 'replies' | 'disputes', string>> {
   return {
     /** The queue's `Offer`. */
     offer: `${PREFIX}:${queue}:offer`,
     /** A hash from each worker's id to its `WorkerStatus`. */
     workers: `${PREFIX}:${queue}:workers`,
+    /** A hash with the coordinator's `Disputes`. */
+    disputes: `${PREFIX}:${queue}:disputes`,
     /** A list of `Reply` messages, which the coordinator drains. */
     replies: `${PREFIX}:${queue}:replies`,
   };

@@ -1,3 +1,4 @@
+import { fingerprintLike } from '../loading/file-reads.js';
 import { WorkerPool } from '../pool/pool.js';
 import { toJson } from './encoding.js';
 import { LEASE_MS_DEFAULT, Silence } from './heartbeats.js';
@@ -5,6 +6,7 @@ import { keysOf, OFFERS_KEY, PREFIX, removeQueue } from './keys.js';
 import type { WorkerStatus } from './messages.js';
 import { matchOffer, readOffer } from './offers.js';
 import { QueueConsumer } from './queue-consumer.js';
+import { disputeOver } from './read-check.js';
 import type { RedisConnection } from './redis-connection.js';
 import type { ThreadSlots } from './thread-slots.js';
 
@@ -28,6 +30,8 @@ export class Membership {
   private waitMs = 0;
   /** The pool that loads the scenario while the offer is examined. */
   private examining: WorkerPool | undefined;
+  /** The fingerprints of the files that the jobs of earlier consumers have read, by name. */
+  private readonly earlierReads = new Map<string, string>();
   private beats = 0;
   private hasLeft = false;
 
@@ -49,10 +53,12 @@ export class Membership {
     if (this.coordinator.ms >= this.leaseMs || (coordinatorBeat === undefined && !isAfterOutage)) return false;
     this.waitMs -= intervalMs;
     if (this.consumer?.isBroken === true) {
+      for (const [name, print] of this.consumer.reads) this.earlierReads.set(name, print);
       this.consumer.close(0).catch(this.connection.report);
       this.consumer = undefined;
     }
     if (this.consumer === undefined && this.examining === undefined && this.waitMs <= 0) void this.examine();
+    if (this.consumer !== undefined) this.checkReads(this.consumer).catch(this.connection.report);
     this.writeStatus();
     return true;
   }
@@ -78,6 +84,13 @@ export class Membership {
     await removeQueue(redis, queue).finally(() => queue.close());
   }
 
+  /** Stops a consumer whose replies the coordinator discards. The next examination of the offer gives the reason. */
+  private async checkReads(consumer: QueueConsumer): Promise<void> {
+    if (consumer.reads.size === 0) return;
+    const disputes = await this.connection.redis.hgetall(keysOf(this.queue).disputes);
+    if (disputeOver(consumer.reads, disputes) !== null) consumer.isBroken = true;
+  }
+
   private async examine(): Promise<void> {
     const { redis, log, report } = this.connection;
     const threads = (this.examining = new WorkerPool());
@@ -87,8 +100,12 @@ export class Membership {
       const offer = readOffer(encoded);
       this.leaseMs = offer.leaseMs;
       const sources = await matchOffer(offer, this.worker.allowed, threads);
+      const prints = [...this.earlierReads].map(([name, like]) => [name, fingerprintLike(name, like)] as const);
+      const dispute = disputeOver(prints, await redis.hgetall(keysOf(this.queue).disputes));
+      if (dispute !== null) throw new Error(dispute);
       if (this.hasLeft) return;
-      this.consumer = new QueueConsumer(this.connection, { name: this.queue, offer, sources }, this.worker.slots);
+      const { slots, id } = this.worker;
+      this.consumer = new QueueConsumer(this.connection, { name: this.queue, offer, sources }, slots, id);
       this.refusal = undefined;
       log(`queue ${this.queue}: running ${[...offer.files, ...offer.protocols].join(' ') || 'built-in scenarios'}`);
     } catch (error) {

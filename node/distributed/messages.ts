@@ -55,6 +55,10 @@ export type RemoteError = z.infer<typeof errorSchema>;
 /** A worker's answer to a job. `result` is validated once its job is known. */
 export const replySchema = z.object({
   id: text,
+  /** The worker's id. */
+  worker: text.optional(),
+  /** The files on which the result or the error depends. */
+  reads: z.record(text, text).optional(),
   elapsedMs: z.number().min(0).optional(),
   result: z.unknown().optional(),
   error: errorSchema.optional(),

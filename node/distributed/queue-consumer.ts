@@ -1,5 +1,6 @@
 import type { Job as QueuedJob, Worker } from 'bullmq';
 import type { SeedOutcome } from '../../search/index.js';
+import type { FileReads } from '../loading/file-reads.js';
 import { WorkerPool } from '../pool/pool.js';
 import { decode, invalidMessage, toCompressedJson } from './encoding.js';
 import { keysOf, PREFIX } from './keys.js';
@@ -27,12 +28,16 @@ type Answer = Omit<Reply, 'id'>;
 export class QueueConsumer {
   /** The progress of the running jobs, by id. */
   readonly progress = new Map<string, number>();
+  /** The fingerprints of the files that the jobs have read, by name. */
+  readonly reads = new Map<string, string>();
   /** True if the consumer has stopped by itself, because its files changed or BullMQ gave up. */
   isBroken = false;
   private readonly worker: Worker<unknown>;
   private readonly idleTimer: NodeJS.Timeout;
   /** Each queue has its own threads, because threads cache the scenarios that they have loaded. */
   private threads: WorkerPool | undefined;
+  /** The files that each running job has read, by id. */
+  private readonly jobReads = new Map<string, FileReads>();
   private running = 0;
   private isLeaving = false;
   private isStopped = false;
@@ -41,6 +46,7 @@ export class QueueConsumer {
     private readonly connection: RedisConnection,
     private readonly queue: { readonly name: string; readonly offer: Offer; readonly sources: Sources },
     private readonly slots: ThreadSlots,
+    private readonly workerId: string,
   ) {
     const { leaseMs } = queue.offer;
     this.worker = new connection.bullmq.Worker<unknown>(queue.name, (job, token) => this.process(job, token), {
@@ -89,6 +95,8 @@ export class QueueConsumer {
     const answer = await this.answer(queued).catch((error: unknown): Answer => ({ error: toRemoteError(error) }));
     this.running--;
     this.progress.delete(id);
+    const reads = this.jobReads.get(id);
+    this.jobReads.delete(id);
     if (!this.isLeaving) this.idleTimer.refresh();
     // A thread may have loaded a file after it was changed, so the answer cannot be trusted.
     if (this.queue.sources.hasChanged()) this.isBroken = this.isLeaving = true;
@@ -100,7 +108,8 @@ export class QueueConsumer {
     }
     // BullMQ completes the job on the same connection, so Redis gets the reply first, and both share one round trip.
     const { redis, report } = this.connection;
-    redis.rpush(keysOf(this.queue.name).replies, toCompressedJson({ id, ...answer })).catch(report);
+    const reply: Reply = { id, worker: this.workerId, reads, ...answer };
+    redis.rpush(keysOf(this.queue.name).replies, toCompressedJson(reply)).catch(report);
   }
 
   /** @returns null if the job was not started */
@@ -146,6 +155,10 @@ export class QueueConsumer {
     if (this.isStopped) throw new Error('the worker has stopped');
     this.threads ??= new WorkerPool({ onLog: (text) => this.connection.log(text.replace(/\n$/, '')) });
     const onProgress = (done: number | null): void => void (done !== null && this.progress.set(id!, done));
-    return this.threads.submit(job, { isolated, onProgress });
+    const onReads = (reads: FileReads): void => {
+      this.jobReads.set(id!, Object.assign(this.jobReads.get(id!) ?? {}, reads));
+      for (const [name, print] of Object.entries(reads)) this.reads.set(name, print);
+    };
+    return this.threads.submit(job, { isolated, onProgress, onReads });
   }
 }

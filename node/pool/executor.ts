@@ -60,6 +60,11 @@ export interface SubmitOptions {
    * Supporting it is optional.
    */
   readonly onElapsed?: (elapsedMs: number) => void;
+  /**
+   * Receives fingerprints of the files that the job depends on, by name, before the job resolves or rejects. A later
+   * call overrides an earlier one. Without it, a resumed campaign or study cannot notice that a data file has changed.
+   */
+  readonly onReads?: (reads: Readonly<Record<string, string>>) => void;
 }
 
 /**

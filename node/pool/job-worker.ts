@@ -1,4 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { isYaml } from '../files/files.js';
+import { isCode } from '../loading/load.js';
+import { ReadRecorder } from '../loading/read-recorder.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
 import { SHARED, type WorkerMessage } from './jobs.js';
@@ -24,7 +27,10 @@ watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
 listenForLateHandlers();
 // The default of 10 can be used up by the engine's frames between two functions of the protocol.
 Error.stackTraceLimit = 40;
+const recorder = new ReadRecorder((reads) => post({ type: 'reads', reads }));
 port.on('message', (job: RunningJob) => {
+  const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
+  recorder.begin(targets.filter((target) => isYaml(target) || isCode(target)));
   void runJob(job, context).then(
     (result) => post({ type: 'result', result }),
     (error: unknown) => post({ type: 'error', error: serializeError(error) }),

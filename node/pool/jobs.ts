@@ -19,6 +19,7 @@ import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { ModelSource } from '../explore/load-model.js';
 import type { Assignment, Findings } from '../grade/assignment.js';
+import type { FileReads } from '../loading/file-reads.js';
 import type { MaelstromTest } from '../maelstrom/maelstrom-test.js';
 import type { TimerRule } from '../study/mark-timer.js';
 import type { Measurements } from '../study/measured.js';
@@ -277,6 +278,7 @@ export type WorkerMessage =
   | { readonly type: 'printed'; readonly text: string }
   /** A warning about protocol code. The pool prints each distinct warning once. */
   | { readonly type: 'warning'; readonly text: string }
+  | { readonly type: 'reads'; readonly reads: FileReads }
   | { readonly type: 'result'; readonly result: unknown }
   | { readonly type: 'error'; readonly error: SerializedError };
 

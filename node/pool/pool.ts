@@ -84,7 +84,7 @@ class WatchedWorker {
     readonly file: string,
   ) {}
 
-  run<J extends Job>(job: J, { signal, onProgress }: SubmitOptions): Promise<ResultOf<J>> {
+  run<J extends Job>(job: J, { signal, onProgress, onReads }: SubmitOptions): Promise<ResultOf<J>> {
     this.pool.closed.throwIfAborted();
     const worker = (this.worker ??= startThread(new URL(this.file, import.meta.url), { progress: this.shared }));
     for (const field of [SHARED.handler, SHARED.seed, SHARED.stop]) Atomics.store(this.shared, field, 0);
@@ -129,6 +129,7 @@ class WatchedWorker {
         else if (message.type === 'progress') ({ done, time } = message);
         else if (message.type === 'printed') this.pool.log(message.text);
         else if (message.type === 'warning') this.pool.warn(message.text);
+        else if (message.type === 'reads') onReads?.(message.reads);
         else if (message.type === 'result') finish(() => resolve(message.result as ResultOf<J>));
         else finish(() => reject(deserializeError(message.error, this.at(SHARED.seed))));
       };

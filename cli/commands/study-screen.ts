@@ -1,18 +1,25 @@
 import type { StudyResult } from '../../node/study/run-study.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { estimateLines } from '../../report/html/estimate.js';
+import { failureGroups, outcomeLines } from '../../report/html/failure-groups.js';
 import type { FigureTable } from '../../report/html/figure-table.js';
 import { aligned, flowed, paragraph, roundText } from '../../report/text/layout.js';
 import type { Terminal } from '../../report/text/terminal.js';
 
 /** Formats a study's results: a table of configurations, any experiment metrics out of tolerance, and warnings. */
 export function studyScreen(result: StudyResult, terminal: Terminal): string {
-  const { name, seeds, scenarios, experiments, warnings, resumed, files, interrupted } = result;
+  const { name, seeds, scenarios, experiments, warnings, failures, resumed, files, interrupted } = result;
   const again = resumed === 0 ? '' : `, ${resumed} runs reused`;
   const end = interrupted ? '  interrupted: repeat the command to resume' : `  wrote  ${files.join(', ')}`;
   const tables = [
     scenarios.length === 0 ? [] : metricLines(result, terminal),
     experiments.length === 0 ? [] : figureLines(experiments),
+    ...failureGroups(failures).map(({ title, first }) => [
+      `  ${terminal.paint('red', '✗')} ${title}`,
+      ...first.message.split('\n').map((line) => `    ${line}`),
+      `    ${first.reproduce}`,
+    ]),
+    failures.length === 0 ? [] : ['  The means leave out the failed runs. Repeat the command to try those again.'],
     ...warnings.map(({ message }) => flowed('warning', message, terminal)),
   ];
   const body = tables.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines]);
@@ -25,7 +32,7 @@ function metricLines({ metrics, scenarios }: StudyResult, terminal: Terminal): s
     const cells = [
       [configurationText(row)],
       ...metrics.map((metric) => estimateLines(row, metric.name)),
-      [`${row.violations} of ${row.runs}`, ...(row.undecided === 0 ? [] : [`${row.undecided} undecided`])],
+      outcomeLines(row),
     ];
     const height = Math.max(...cells.map((lines) => lines.length));
     return Array.from({ length: height }, (_, line) => cells.map((lines) => lines[line] ?? ''));

@@ -1,10 +1,13 @@
+import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
+import type { StudyResult } from '../../node/study/run-study.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { POOL_HELP } from '../options.js';
+import { POOL_HELP, workersOption } from '../options.js';
 
 interface StudyFlags {
   readonly out?: string;
+  readonly workers: number;
   readonly pool?: string;
   readonly json?: boolean;
 }
@@ -15,13 +18,14 @@ export function addStudy(program: Command, context: CommandContext, done: (code:
     .command('study')
     .summary('run a parameter sweep or reproduce published results')
     .description(
-      'Runs scenarios with every combination of settings, using many seeds for each. A study can also include experiments. Writes tables with confidence intervals, a manifest and a page of plots. Warns if the configurations had different offered loads. An interrupted study resumes where it stopped. Exits with status 1 if an experiment has a metric that is out of tolerance.',
+      'Runs scenarios with every combination of settings, using many seeds for each. A study can also include experiments. Writes tables with confidence intervals, a manifest and a page of plots. Warns if the configurations had different offered loads. An interrupted study resumes where it stopped. Exits with status 1 if an experiment has a metric that is out of tolerance. A run that hangs or fails is reported, makes the exit status nonzero, and is tried again on resume.',
     )
     .argument(
       '<study>',
       'a YAML file with the keys name, scenarios, set, experiments, seeds, metrics, timeUntil and warnAboutLoad',
     )
     .option('-o, --out <folder>', 'output folder (default: the file name without its extension)')
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--pool <url>', POOL_HELP)
     .option('--json', 'print the result as JSON')
     .addHelpText(
@@ -44,12 +48,21 @@ Example, published.yaml:
   experiments: [quorum/pbs, { name: raft/election-times, set: { runs: 200 } }]
   seeds: 5`,
     )
-    .action(async (file: string, { json, pool, ...flags }: StudyFlags) => {
+    .action(async (file: string, { json, pool, workers, ...flags }: StudyFlags) => {
       const { runStudy } = await import('../../node/study/run-study.js');
       const { studyScreen } = await import('./study-screen.js');
-      const result = await withPool(pool, context, (pooled) => runStudy(file, { ...flags, ...taskOptions(pooled) }));
+      const result = await withPool(pool, context, (pooled) =>
+        runStudy(file, { ...flags, ...taskOptions(pooled, workers) }),
+      );
       terminal.out(json === true ? JSON.stringify(result, null, 2) : studyScreen(result, terminal));
-      const holds = result.experiments.every(({ rows }) => rows.every((row) => row.holds));
-      done(result.interrupted ? EXIT.interrupted : holds ? EXIT.ok : EXIT.violation);
+      done(statusOf(result));
     });
+}
+
+function statusOf({ interrupted, experiments, failures }: StudyResult): ExitCode {
+  if (interrupted) return EXIT.interrupted;
+  const causes = new Set(failures.map(({ cause }) => cause));
+  if (causes.has('runaway') || experiments.some(({ rows }) => rows.some(({ holds }) => !holds))) return EXIT.violation;
+  if (causes.has('internal')) return EXIT.internal;
+  return causes.size > 0 ? EXIT.usage : EXIT.ok;
 }

@@ -3,6 +3,7 @@ import type { Estimate } from '../../report/html/estimate.js';
 import { csvLine } from '../../report/csv.js';
 import type { TimingCounts } from '../../report/json/study-report.js';
 import { mean, meanInterval } from '../../scenarios/statistics.js';
+import type { FailedRun } from './failed-runs.js';
 import { groupsOf, type Measured } from './measured.js';
 import { METRIC_NAMES, METRICS, type Metric } from './metrics.js';
 import { partMetricText } from './part-metrics.js';
@@ -23,6 +24,8 @@ export interface Summed extends Configuration {
   readonly runs: number;
   readonly violations: number;
   readonly undecided: number;
+  /** The number of runs that ended without measurements. They are not counted in `runs`. */
+  readonly failed: number;
   /** Estimates for the built-in metrics and for each entry in `timeUntil` and `metrics`; null if no run has a value. */
   readonly estimates: Readonly<Record<Metric, Estimate | null> & Record<string, Estimate | null>>;
   /** The number of runs that have a value, by metric name. */
@@ -30,7 +33,16 @@ export interface Summed extends Configuration {
   readonly timeUntil: Readonly<Record<string, TimingCounts>>;
 }
 
-export function sumUp(study: Study, measured: readonly Measured[]): readonly Summed[] {
+export function sumUp(
+  study: Study,
+  measured: readonly Measured[],
+  failed: readonly FailedRun[] = [],
+): readonly Summed[] {
+  const failures = new Map<Configuration, number>();
+  for (const { configuration } of failed) {
+    const one = study.configurations[configuration]!;
+    failures.set(one, (failures.get(one) ?? 0) + 1);
+  }
   const { timers } = study;
   return groupsOf(study, measured, 'scenario').map(({ configuration, group }) => {
     const samples = [
@@ -49,6 +61,7 @@ export function sumUp(study: Study, measured: readonly Measured[]): readonly Sum
       runs: group.length,
       violations: group.filter(({ verdict }) => verdict === 'violation').length,
       undecided: group.filter(({ verdict }) => verdict === 'undecided').length,
+      failed: failures.get(configuration) ?? 0,
       estimates: Object.fromEntries(estimates) as Summed['estimates'],
       measuredRuns: Object.fromEntries(samples.map(({ name, values }) => [name, values.length])),
       timeUntil: Object.fromEntries(timers.map((timer) => [timer.name, timingCounts(group, timer)])),
@@ -79,7 +92,8 @@ export function estimateOf(values: readonly number[], max = Infinity): Estimate 
 
 /**
  * Formats one CSV row per configuration, with the mean and confidence interval of each metric. The timers and the
- * metrics of parts come last in both CSV files, so that the other columns keep their positions.
+ * metrics of parts come last in both CSV files, so that the other columns keep their positions. If runs failed, one more
+ * column counts them.
  */
 export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<string> {
   const settings = settingNames({ configurations: summed });
@@ -89,11 +103,13 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
     ...estimateColumns(name),
     ...['runs measured', 'runs without mark', 'runs without start'].map((count) => `${name} ${count}`),
   ]);
+  const hasFailures = summed.some(({ failed }) => failed > 0);
   const columns = [
     ...METRIC_NAMES.flatMap(estimateColumns),
     'undecided',
     ...timerColumns,
     ...partMetricNames(study).flatMap(estimateColumns),
+    ...(hasFailures ? ['failed'] : []),
   ];
   yield `\ufeff${csvLine(['scenario', ...settings, 'runs', 'violations', ...columns])}`;
   for (const { scenario, settings: given, runs, violations, undecided, estimates, ...counts } of summed) {
@@ -106,27 +122,34 @@ export function* tableCsv(study: Study, summed: readonly Summed[]): Generator<st
       return [...cells(name), counts.measuredRuns[name]!, runsWithoutMark, runsWithoutStart];
     });
     const values = [...METRIC_NAMES.flatMap(cells), undecided, ...timerCells, ...partMetricNames(study).flatMap(cells)];
-    yield csvLine([scenario, ...settings.map((name) => valueOf(given[name])), runs, violations, ...values]);
+    const outcome = [runs, runs === 0 ? null : violations, ...values, ...(hasFailures ? [counts.failed] : [])];
+    yield csvLine([scenario, ...settings.map((name) => valueOf(given[name])), ...outcome]);
   }
 }
 
 const TIMING_COUNTS = ['starts', 'intervals', 'unfinished'] as const;
 
-/** Formats the raw data, with one CSV row per run. */
-export function* runsCsv(study: Study, measured: readonly Measured[]): Generator<string> {
+/** Formats the raw data, with one CSV row per run. If runs failed, one more column has their errors. */
+export function* runsCsv(study: Study, runs: readonly (Measured | FailedRun)[]): Generator<string> {
   const settings = settingNames(study);
   const timerColumns = study.timers.flatMap(({ name }) => [name, ...TIMING_COUNTS.map((count) => `${name} ${count}`)]);
   const columns = [...METRIC_NAMES, 'digest', ...timerColumns, ...partMetricNames(study)];
-  yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns])}`;
-  for (const run of measured) {
+  const errorColumn = runs.some((run) => 'error' in run) ? ['error'] : [];
+  yield `\ufeff${csvLine(['scenario', ...settings, 'seed', 'verdict', ...columns, ...errorColumn])}`;
+  for (const run of runs) {
     const { scenario, settings: given } = study.configurations[run.configuration]!;
+    const point = [scenario, ...settings.map((name) => valueOf(given[name])), run.seed];
+    if ('error' in run) {
+      yield csvLine([...point, 'failed', ...columns.map(() => null), run.error.message]);
+      continue;
+    }
     const timerCells = study.timers.flatMap((timer) => {
       const timing = timingOf(run, timer);
       return [rounded(meanIntervalMs(timing)), ...TIMING_COUNTS.map((count) => timing?.[count] ?? null)];
     });
     const cell = (name: string): number | null => rounded(run.values[name] ?? null);
     const values = [...METRIC_NAMES.map(cell), run.digest, ...timerCells, ...partMetricNames(study).map(cell)];
-    yield csvLine([scenario, ...settings.map((name) => valueOf(given[name])), run.seed, run.verdict, ...values]);
+    yield csvLine([...point, run.verdict, ...values, ...errorColumn.map(() => null)]);
   }
 }
 

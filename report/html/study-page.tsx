@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
+import type { StudyFailure } from '../json/study-report.js';
 import { configurationText } from './configuration-text.js';
 import { estimateLines, type Estimates } from './estimate.js';
+import { failureGroups, outcomeLines } from './failure-groups.js';
 import type { FigureTable } from './figure-table.js';
 import { FigureSection, FigureSummary } from './figures.js';
 import { pageText } from './page.js';
@@ -13,6 +15,7 @@ export interface StudyRow extends Estimates {
   readonly settings: Readonly<Record<string, string>>;
   readonly violations: number;
   readonly undecided: number;
+  readonly failed: number;
 }
 
 export interface StudyResults {
@@ -27,6 +30,7 @@ export interface StudyResults {
   readonly rows: readonly StudyRow[];
   /** The results of the study's experiments. */
   readonly figures: readonly FigureTable[];
+  readonly failures?: readonly StudyFailure[];
   readonly warnings: readonly { readonly message: string }[];
 }
 
@@ -37,7 +41,16 @@ const SERIES_MAX = 4;
  * Renders the results of a study as a page with a plot for each metric, a table of all metrics, and the results of each
  * experiment.
  */
-export function studyPage({ name, seeds, metrics, rows, figures, warnings, ...made }: StudyResults): string {
+export function studyPage({
+  name,
+  seeds,
+  metrics,
+  rows,
+  figures,
+  warnings,
+  failures = [],
+  ...made
+}: StudyResults): string {
   const over = xAxisSetting(rows);
   const body = (
     <main>
@@ -49,6 +62,11 @@ export function studyPage({ name, seeds, metrics, rows, figures, warnings, ...ma
       <p class="quiet">
         splitbrain {made.version}, build {made.build}. Digest of all runs: <code>{made.digest.slice(0, 16)}</code>
       </p>
+      {failureGroups(failures).map(({ title, first }) => (
+        <p key={first.reproduce} class="study-warning">
+          <strong class="bad-text">{title}.</strong> {first.message} <code>{first.reproduce}</code>
+        </p>
+      ))}
       {warnings.map(({ message }) => (
         <Warning key={message} message={message} />
       ))}
@@ -92,10 +110,7 @@ function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>):
           {rows.map((row) => (
             <tr key={configurationText(row)}>
               <th scope="row">{configurationText(row)}</th>
-              <td>
-                {row.violations} of {row.runs}
-                {row.undecided === 0 ? null : `, ${row.undecided} undecided`}
-              </td>
+              <td class={row.failed === 0 ? undefined : 'bad-text'}>{outcomeLines(row).join(', ')}</td>
               {metrics.map(({ name: metric }) => (
                 <td key={metric}>
                   {estimateLines(row, metric).map((line, i) => (

@@ -48,6 +48,7 @@ const scenario = z.object({
   runs: count,
   violations: count,
   undecided: count,
+  failed: count.describe('The number of runs that ended without measurements. They are not counted in `runs`'),
   estimates: z.record(z.string(), estimate).describe('Estimates by metric name'),
   measuredRuns: z.record(z.string(), count).describe('The number of runs that have a value, by metric name'),
   timeUntil: z.record(z.string(), timingCounts).describe('Counts for each entry in the study’s `timeUntil`'),
@@ -72,6 +73,17 @@ const experiment = z.object({
     .readonly(),
 });
 
+const failure = z.object({
+  scenario: z.string(),
+  settings: z.record(z.string(), z.string()),
+  seed: count,
+  cause: z
+    .enum(['runaway', 'crash', 'input', 'internal'])
+    .describe('A hung or runaway handler; too little memory or a dead worker; invalid input; or a bug in splitbrain'),
+  message: z.string(),
+  reproduce: z.string(),
+});
+
 /** The output of `study --json`. */
 export const studyShape = z.object({
   name: z.string(),
@@ -80,11 +92,14 @@ export const studyShape = z.object({
   scenarios: z.array(scenario).readonly(),
   experiments: z.array(experiment).readonly(),
   warnings: z.array(z.union([loadWarning, markWarning])).readonly(),
+  failures: z.array(failure).readonly().describe('The runs that ended without measurements'),
   resumed: count.describe('The number of runs that were reused from an earlier attempt'),
   files: z.array(z.string()).readonly(),
   interrupted: z.boolean(),
 });
 
+/** A run of a study that ended without measurements. */
+export type StudyFailure = z.infer<typeof failure>;
 export type TimingCounts = z.infer<typeof timingCounts>;
 export type LoadWarning = z.infer<typeof loadWarning>;
 export type MarkWarning = z.infer<typeof markWarning>;

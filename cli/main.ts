@@ -2,7 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { CheckError } from '../checkers/check-error.js';
 import { UsageError } from '../engine/errors.js';
 import { withSourceLocations } from '../node/loading/source-locations.js';
-import { refusePasswordsIn, removePasswordFromEnvironment, withoutPasswords } from '../node/passwords.js';
+import { removePasswordFromEnvironment, urlMask, withoutPasswords } from '../node/passwords.js';
 import { RunawayHandler } from '../node/pool/executor.js';
 import { isDebugged } from '../node/pool/is-debugged.js';
 import { WorkerPool } from '../node/pool/pool.js';
@@ -31,7 +31,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  */
 export async function main(argv: readonly string[]): Promise<number> {
   removePasswordFromEnvironment();
-  const terminal = terminalOf(process);
+  const terminal = masking(terminalOf(process), argv);
   const pool = new WorkerPool({ onLog: (text) => terminal.err(text.replace(/\n$/, '')) });
   const interrupt = new AbortController();
   let interruptedAt = 0;
@@ -83,7 +83,6 @@ export async function execute(argv: readonly string[], context: CommandContext):
   const done = (status: ExitCode): void => {
     code = status;
   };
-  refusePasswordsIn(argv);
   const program = await makeProgram(context, done, argv);
   try {
     await program.parseAsync(argv, { from: 'user' });
@@ -95,6 +94,17 @@ export async function execute(argv: readonly string[], context: CommandContext):
     throw error;
   }
   return code;
+}
+
+/** Masks the credentials of URLs in all output, except for the file that `export` prints, which must stay usable. */
+function masking(terminal: Terminal, argv: readonly string[]): Terminal {
+  const mask = urlMask(argv);
+  return {
+    ...terminal,
+    out: (text) => terminal.out(argv[0] === 'export' ? text : mask(text)),
+    err: (text) => terminal.err(mask(text)),
+    progress: (text) => terminal.progress(mask(text)),
+  };
 }
 
 /** Masks the passwords that an error may quote from the arguments or from splitbrain's environment variables. */

@@ -6,6 +6,7 @@ import type { Repro, SeedOutcome } from '../../search/index.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { reproYaml } from '../../search/repro/repro-yaml.js';
 import { isYaml, readText, writeNew, writeAtomically } from '../files/files.js';
+import { urlMask } from '../passwords.js';
 import type { CampaignFolder } from './campaign-folder.js';
 
 export interface SavedFailure extends SeedOutcome {
@@ -95,8 +96,9 @@ export function shrunkName(file: string, ending?: '.yaml'): string {
  */
 const PART_MAX = 100;
 
-/** Makes a string safe for use in a file name. */
-export function namePart(text: string): string {
+/** Makes a string safe for use in a file name. File names are printed, so the password of a URL is left out. */
+export function namePart(given: string): string {
+  const text = urlMask([given])(given);
   const name = text.replace(/[^\w-]+/g, '-');
   if (name.length <= PART_MAX) return name;
   return `${name.slice(0, PART_MAX - 9)}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}`;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type * as BullMq from 'bullmq';
 import type { Redis, RedisOptions } from 'ioredis';
 import { UsageError } from '../../engine/errors.js';
-import { PASSWORD_VARIABLE, redisPassword, refusePasswordsIn, withoutPasswords } from '../passwords.js';
+import { PASSWORD_VARIABLE, redisPassword, refusePasswordIn, withoutPasswords } from '../passwords.js';
 import { OFFERS_KEY } from './keys.js';
 
 const CONNECT_MS = 4_000;
@@ -139,7 +139,7 @@ async function loadPackages() {
 
 /** The messages do not quote an invalid URL, because it may contain a password. */
 function parseUrl(text: string): { name: string; address: Pick<RedisOptions, 'host' | 'port' | 'db' | 'tls'> } {
-  refusePasswordsIn([String(text)]);
+  refusePasswordIn(String(text));
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isValid = url !== undefined && /^rediss?:\/\/([\w.-]+@)?[^/?#@]+(\/\d{0,5})?$/.test(url.href);
   if (!isValid)

@@ -1,6 +1,6 @@
-import { readdirSync } from 'node:fs';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
-import { refusePasswordsIn } from '../../node/passwords.js';
+import { urlMask } from '../../node/passwords.js';
+import { commandLine } from '../../report/reproduce.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();
@@ -18,8 +18,6 @@ const MISTAKES = [
   ...['URL', 'worker --pool=URL', 'worker redis://127.0.0.1:1 URL', 'zoo --pools=URL', 'zoo --workers URL'],
   ...['fuzz abd/happy-path --runs=URL', 'list a URL', 'study URL', 'merge URL', 'fuzz abd/happy-path --shard URL'],
 ];
-/** Command lines that would store the URL, or print it in the command that reproduces a run. */
-const STORING = ['run abd/happy-path --json --seed URL', 'fuzz abd/happy-path -o URL', 'run a.yaml --set env.A=URL'];
 
 async function expectRefusals(lines: readonly string[], form: string, passwords = PASSWORDS): Promise<void> {
   for (const line of lines) {
@@ -30,12 +28,34 @@ async function expectRefusals(lines: readonly string[], form: string, passwords 
   }
 }
 
-it.each(REDIS_URLS)('refuses %s anywhere, before it writes anything', async (form) => {
-  await expectRefusals([...MISTAKES, ...STORING], form);
-  expect(readdirSync(place.folder)).toEqual([]);
+it.each([...REDIS_URLS, ...OTHER_URLS])('masks the password of %s in errors', (form) => expectRefusals(MISTAKES, form));
+
+it.each(REDIS_URLS)('refuses %s as the address of a pool', (form) =>
+  expectRefusals(['worker URL', 'zoo --pool URL'], form),
+);
+
+it.each([...REDIS_URLS, 'postgres://ann:PW@db'])('masks the password of %s in commands and JSON', (form) => {
+  for (const password of form.startsWith('postgres') ? ['hunter2'] : [...PASSWORDS, "it's hunter"]) {
+    const url = form.replace('PW', () => password);
+    const command = commandLine('run', 'a.yaml', '1', { 'env.A': url });
+    const mask = urlMask([`env.A=${url}`]);
+    expect(mask(`${url} ${command}`)).not.toContain('hunter');
+    expect(JSON.stringify(JSON.parse(mask(JSON.stringify({ url, command }))))).not.toContain('hunter');
+  }
 });
 
-it.each(OTHER_URLS)('masks the password of %s in errors', (form) => expectRefusals(MISTAKES, form));
+it('passes a URL with a password to a program and its repro, but prints it nowhere', () => {
+  const program = "console.log(process.env.A); if (process.env.A.includes('nter2@')) throw new Error(process.env.A);";
+  place.write('server.cjs', program);
+  place.write('a.yaml', '{ name: a, summary: a, programs: ./server.cjs, env: { A: x }, nodes: 1, until: 10ms }');
+  const fuzz = 'fuzz a.yaml --set options.A=redis://ann:hunter2@db --runs 1 --workers 1 --no-shrink --json';
+  const found = place.spawn(fuzz.split(' '));
+  const [{ repro }] = (JSON.parse(found.stdout) as { failures: [{ repro: string }] }).failures;
+  for (const { status, stdout, stderr } of [found, place.spawn(['replay', repro])]) {
+    expect([status, stdout]).toEqual([1, expect.stringContaining('redis://***@db')]);
+    expect(stdout + stderr).not.toContain('hunter');
+  }
+});
 
 it('masks the password of a URL without a host, and of an option that does not exist', async () => {
   await expectRefusals(MISTAKES, 'redis://ann:PW', ['hunter2']);
@@ -56,7 +76,10 @@ it('does not pass the password on to the code that it runs', () => {
   expect(stderr).toContain('sees undefined');
 });
 
-it('accepts arguments that only resemble a Redis URL with a password', () => {
-  const words = ['redis://ann@host:6379/2', 'env.A=redis://a:1,redis://b:2', 'redis/10:00@host.edn', 'pg://a:b@db'];
-  expect(() => refusePasswordsIn(words)).not.toThrow();
+it('masks a truncated URL, and nothing outside the credentials of a URL', () => {
+  const words = ['redis://ann@host:6379/2', 'redis://a:1,redis://b:2', 'redis/10:00@host.edn', 'http://a:80/@b/c'];
+  const mask = urlMask([...words, 'redis://:ok@host']);
+  const text = `${words.join(' ')} {"verdict":"ok"} verdict:ok`;
+  expect(mask(text)).toBe(text);
+  expect(mask('to redis://ann:hunt…')).toBe('to redis://***…');
 });

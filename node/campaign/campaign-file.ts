@@ -1,9 +1,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
+import { PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
 import type { CampaignState } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
-import { campaignName, differenceFrom, plannerFlagFor, type CampaignKey } from './campaign-key.js';
+import {
+  campaignName,
+  differenceFrom,
+  plannerFlagFor,
+  plannerIn,
+  withPlanner,
+  type CampaignKey,
+} from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 import { removeAbandoned, writeDurably } from '../files/files.js';
 import { changedFiles, ReadLog } from '../loading/file-reads.js';
@@ -24,7 +32,7 @@ export class CampaignFile {
 
   constructor(
     private readonly folder: CampaignFolder,
-    private readonly key: CampaignKey,
+    public key: CampaignKey,
   ) {
     const { seed, shard } = key;
     const parts = [
@@ -37,7 +45,7 @@ export class CampaignFile {
   }
 
   /**
-   * Reads the campaign to resume.
+   * Reads the campaign to resume. Unless a setting selects a planner, `key` takes that of the saved campaign.
    *
    * @throws UsageError if there is no saved campaign with the same key, or a file that it read has changed
    */
@@ -46,8 +54,15 @@ export class CampaignFile {
     const changed = changedFiles(found.reads ?? {});
     if (changed.length > 0)
       throw new UsageError('resume', `cannot resume: ${someOf(changed)} changed after the saved runs`, START_AGAIN);
+    this.key = this.keyToResume(found.key);
     this.readLog.add(found.reads ?? {});
     return found;
+  }
+
+  private keyToResume(found: CampaignKey): CampaignKey {
+    const { key } = this;
+    const isFixed = key.planner === undefined || PLANNER_SETTING in key.settings;
+    return isFixed || key.planner === plannerIn(found) ? key : withPlanner(key, plannerIn(found));
   }
 
   private async withSameKey(): Promise<StoredCampaign> {
@@ -57,16 +72,18 @@ export class CampaignFile {
     const files = names.map((name) => join(folder, name));
     if (files.includes(this.path)) {
       const found = readCampaign(this.path);
-      const difference = differenceFrom(this.key, found.key);
+      const difference = differenceFrom(this.keyToResume(found.key), found.key);
       if (difference === null) return found;
       throw new UsageError('resume', `cannot resume: ${this.path} ${difference}`, this.hintFor(found.key));
     }
     const others = files.flatMap((file) => {
       const key = peek(file)?.key;
-      return key?.scenario === this.key.scenario ? [{ file, key, difference: differenceFrom(this.key, key) }] : [];
+      if (key?.scenario !== this.key.scenario) return [];
+      return [{ file, key, difference: differenceFrom(this.keyToResume(key), key) }];
     });
-    // File names include the settings, so a campaign that is continued with `--set swarm.planner=1` has another name.
-    const same = others.find(({ difference }) => difference === null);
+    // File names include the settings, so a campaign that ran with `--set swarm.planner=1` has another name.
+    const matching = others.filter(({ difference }) => difference === null);
+    const same = matching.find(({ key }) => key.planner === this.key.planner) ?? matching[0];
     if (same !== undefined) return readCampaign(same.file);
     const closest = others.find(({ key }) => plannerFlagFor(this.key, key) !== null) ?? others[0];
     const none = `cannot resume: no matching campaign in ${folder}`;

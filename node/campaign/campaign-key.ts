@@ -88,7 +88,12 @@ export function plannerFlagFor(wanted: CampaignKey, found: CampaignKey): string 
   return isOnlyDifference ? `--set ${PLANNER_SETTING}=${planner}` : null;
 }
 
-function plannerIn({ planner = 1 }: CampaignKey): number {
+/** Returns the key with a setting that selects the planner, so that its seeds do not depend on the default. */
+export function withPlanner(key: CampaignKey, planner: number): CampaignKey {
+  return { ...key, planner, settings: { ...key.settings, [PLANNER_SETTING]: String(planner) } };
+}
+
+export function plannerIn({ planner = 1 }: CampaignKey): number {
   return planner;
 }
 

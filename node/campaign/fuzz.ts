@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { foundLine, fuzzProgress } from '../../report/text/fuzz-screen.js';
-import { earlierPlanners } from '../../scenarios/swarm/earlier-planners.js';
+import { earlierPlanners, PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
 import { runCampaign, type CampaignState } from '../../search/fuzz/campaign.js';
 import { withCurrentMessages } from '../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -106,14 +106,14 @@ export function fuzzKnownFirst(
     const repros = new ReproFiles(folder, campaignName(key), options.yaml === true ? '.yaml' : '.json');
 
     const failing = known === null ? null : await stillFailing([...known, ...file.failedSeeds()], key, options, task);
-    const state = failing?.state ?? (await search(key, options, file, repros, onCluster(task)));
+    const state = failing?.state ?? (await search(options, file, repros, onCluster(task)));
     const interrupted = task.signal.aborted;
     if (failing === null) file.save(state, !interrupted);
     const failures = state.failures.map((failure) => repros.save(failure));
     const small = options.shrink === false ? undefined : await shrinkFailures(failures, repros, task);
     const { writeErrors } = folder;
     return {
-      ...fuzzReport(failing?.key ?? key, state, failures, small),
+      ...fuzzReport(failing?.key ?? file.key, state, failures, small),
       interrupted,
       campaign: file.path,
       writeErrors,
@@ -190,7 +190,6 @@ function runListed(
 }
 
 async function search(
-  key: CampaignKey,
   options: FuzzOptions,
   file: CampaignFile,
   repros: ReproFiles,
@@ -199,7 +198,8 @@ async function search(
   const { timeMs = Infinity, runs = timeMs === Infinity ? FUZZ_RUNS : Infinity } = options;
   const failuresMax = options.keepGoing === true ? Infinity : 1;
   const isRemote = task.executor.cluster !== undefined;
-  const from = options.resume === true ? await resumeFrom(file, key, task) : undefined;
+  const from = options.resume === true ? await resumeFrom(file, task) : undefined;
+  const { key } = file;
 
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
   const deadline = new AbortController();
@@ -243,12 +243,14 @@ async function search(
   ).finally(() => clearTimeout(timer));
 }
 
-async function resumeFrom(
-  file: CampaignFile,
-  key: CampaignKey,
-  task: Task,
-): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
+async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
+  const { planner } = file.key;
   const { tally, seconds, reads } = await file.earlier();
+  const { key } = file;
+  if (key.planner !== planner)
+    task.log(
+      `The saved campaign continues with planner ${key.planner}. To repeat one of its seeds, add --set ${PLANNER_SETTING}=${key.planner}.`,
+    );
   if (key.code !== undefined && reads === undefined)
     task.log(
       'splitbrain: warning: the saved campaign does not list the data files that it read, so they are not compared',

@@ -1,5 +1,6 @@
 import { UsageError } from '../../engine/errors.js';
 import type { MergeReport } from '../../report/json/campaign-reports.js';
+import { PLANNER_VERSION } from '../../scenarios/swarm/planner-version.js';
 import { mergedTally } from '../../search/fuzz/campaign-tally.js';
 import { campaignState } from '../../search/fuzz/campaign.js';
 import { checkArgument, checkOptions, rules } from '../check-options.js';
@@ -8,7 +9,7 @@ import { checkFolder } from '../files/files.js';
 import { ReadLog } from '../loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { CampaignFolder } from './campaign-folder.js';
-import { campaignName, differenceFrom, plannerFlagFor, shardText, type Shard } from './campaign-key.js';
+import { campaignName, differenceFrom, plannerFlagFor, shardText, withPlanner, type Shard } from './campaign-key.js';
 import { fuzzReport } from './fuzz-report.js';
 import { ReproFiles } from './repro-files.js';
 import { seedSeries } from './seeds.js';
@@ -57,7 +58,8 @@ export async function mergeCampaigns(files: readonly string[], options: MergeOpt
   const present = new Set(shards.map((shard) => shard.place.shard));
   return {
     ...fuzzReport(
-      key,
+      // The report's commands must repeat the same faults, although the default planner may have changed.
+      key.planner === undefined || key.planner === PLANNER_VERSION ? key : withPlanner(key, key.planner),
       state,
       tally.failures.map((failure) => repros.save(failure)),
     ),

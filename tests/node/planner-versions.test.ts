@@ -42,15 +42,19 @@ function seedOfPlanner1(scenario: Scenario, bug?: string): string {
 }
 
 describe('a campaign from before planner 2', () => {
-  it('is resumed only with planner 1', async () => {
+  it('is resumed with planner 1, and with no other', async () => {
     const file = await oldCampaign(SWARM, 'a/lcr-generic.campaign', { runs: 3, set: PLANNER_1 });
-    await expect(campaign(SWARM, 'a', { runs: 6, resume: true })).rejects.toMatchObject({
-      message: `cannot resume: ${file} ran with planner 1, not planner 3, so its seeds have different faults`,
+    await expect(campaign(SWARM, 'a', { runs: 6, resume: true, set: { 'swarm.planner': 3 } })).rejects.toMatchObject({
+      message: expect.stringContaining(
+        `${file} ran with planner 1, not planner 3, so its seeds have different faults`,
+      ) as string,
       hint: expect.stringContaining('use --set swarm.planner=1 to continue it') as string,
     });
-    const resumed = await campaign(SWARM, 'a', { runs: 6, resume: true, set: PLANNER_1 });
     const fresh = await campaign(SWARM, 'fresh', { runs: 6, set: PLANNER_1 });
-    expect(read(resumed.campaign)).toMatchObject({ key: { planner: 1 }, tally: read(fresh.campaign).tally });
+    for (const set of [PLANNER_1, {}]) {
+      const resumed = await campaign(SWARM, 'a', { runs: 6, resume: true, set });
+      expect(read(resumed.campaign)).toMatchObject({ key: { planner: 1 }, tally: read(fresh.campaign).tally });
+    }
   });
 
   it('is merged only with shards of planner 1', async () => {
@@ -70,6 +74,37 @@ describe('a campaign from before planner 2', () => {
     await oldCampaign(plain, 'c/plain.campaign', { runs: 2 });
     await expect(campaign(plain, 'c', { runs: 4, resume: true, set: PLANNER_1 })).rejects.toThrow('default settings');
     expect(await campaign(plain, 'c', { runs: 4, resume: true })).toMatchObject({ runs: 4 });
+  });
+});
+
+describe('a campaign that was written when planner 2 was the default', () => {
+  const scenario = 'abd/generic';
+  const sample = readFileSync(new URL('../golden/abd-generic-planner-2.campaign', import.meta.url), 'utf8');
+  const shard = (index: number) => ({ shard: { index, count: 2 } });
+  const PLANNER_2 = { 'swarm.planner': '2' };
+
+  it('is resumed with planner 2 each time, in its own file', async () => {
+    const file = place.path(place.write('e/abd-generic-1-of-2.campaign', sample));
+    for (const runs of [4, 5]) {
+      const log: string[] = [];
+      const resumed = await campaign(scenario, 'e', {
+        ...shard(1),
+        runs,
+        resume: true,
+        onLog: (text) => log.push(text),
+      });
+      const { events, faults } = await campaign(scenario, `e-${runs}`, { ...shard(1), runs, set: PLANNER_2 });
+      expect([resumed.campaign, log]).toEqual([file, [expect.stringContaining('continues with planner 2')]]);
+      expect(read(file)).toMatchObject({ key: { planner: 2 }, tally: { runs, events } });
+      expect(resumed.faults).toEqual(faults);
+    }
+  });
+
+  it('is merged with other shards of planner 2', async () => {
+    const second = await campaign(scenario, 'f', { ...shard(2), runs: 3, set: PLANNER_2 });
+    const files = [place.path(place.write('f/first.campaign', sample)), second.campaign];
+    const { events, faults } = await campaign(scenario, 'f', { runs: 6, set: PLANNER_2 });
+    expect(await mergeCampaigns(files, { out: place.path('f') })).toMatchObject({ runs: 6, events, faults });
   });
 });
 

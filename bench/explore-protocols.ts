@@ -55,7 +55,7 @@ function explore(scenario: Scenario, modelOptions: ModelOptions, secondsMax: num
   const slices = search(model, options);
   let slice = slices.next();
   while (slice.done !== true) slice = slices.next(elapsed() > secondsMax ? 'time' : undefined);
-  return { ...slice.value, bounds: model.limits, coverage: model.coverage(), seconds: elapsed() };
+  return { ...slice.value, bounds: model.limits, diagnostics: { coverage: model.coverage() }, seconds: elapsed() };
 }
 
 function row(...cells: readonly string[]): void {
@@ -77,8 +77,8 @@ function close([name, bounds]: Case): void {
     if (verdict !== 'undecided' && verdict !== result.verdict) throw new Error(`${reduction} changes the verdict`);
     return `${verdict === 'undecided' ? 'over ' : ''}${(states / result.states).toFixed(1)}`;
   };
-  const { states, seconds: spent, verdict, coverage } = result;
-  const { checked, goals, vacuous } = coverage;
+  const { states, seconds: spent, verdict, diagnostics } = result;
+  const { checked, goals, vacuous } = diagnostics.coverage;
   const properties = `${checked.length + goals.length} of ${checked.length + goals.length + vacuous.length}`;
   const factors = [factorOf('symmetry'), factorOf('partialOrder')];
   row(`\`${name}\``, shown(bounds), whole(states), spent.toFixed(1), verdict, properties, ...factors);
@@ -87,9 +87,12 @@ function close([name, bounds]: Case): void {
 /** Returns the bounds of the search that found the bug, and the time of the whole series. */
 async function byExploration(scenario: Scenario, bug: string): Promise<[string, string]> {
   const elapsed = stopwatch();
-  const { main } = await searchSeries({
-    defaults: buildModel(scenario, { bug }).limits,
-    search: (bounds, fraction) => Promise.resolve(explore(scenario, { bounds, bug }, fraction * (limit - elapsed()))),
+  const { limits, size } = buildModel(scenario, { bug });
+  const { main } = await searchSeries<ReturnType<typeof explore>>({
+    defaults: limits,
+    scenarioNodes: size.nodes,
+    search: (bounds, { timeFraction }) =>
+      Promise.resolve(explore(scenario, { bounds, bug }, timeFraction * (limit - elapsed()))),
     mayContinue: () => elapsed() < limit,
   });
   const spent = elapsed();

@@ -14,6 +14,7 @@ type FoundCounterexample = NonNullable<ExploreReport['counterexample']>;
 interface ModelFacts {
   readonly bounds: Bounds;
   readonly transport: SearchReport['transport'];
+  readonly size: { readonly nodes: number };
   readonly coverage: ModelCoverage;
   readonly growingFields: readonly GrowingField[];
 }
@@ -23,12 +24,14 @@ const GROWING_SHOWN_MAX = 5;
 /** Combines the result of one search with what its model checked and assumed. */
 export function searchReport(result: SearchResult, model: ModelFacts, seconds: number): SearchReport {
   const { stopped, states, transitions, depth, cutOff, collisionProbability, symmetry, partialOrder } = result;
-  const { vacuous, assumptions, caveats, obstacles, marks, unreached } = model.coverage;
+  const { vacuous, assumptions, marks, sampled, caveats, obstacles, unreached } = model.coverage;
   return {
     bounds: boundsReport(model.bounds),
+    scenarioNodes: model.size.nodes,
     transport: model.transport,
     ...{ stopped, states, transitions, depth, seconds, cutOff, collisionProbability, symmetry, partialOrder },
-    ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, caveats, obstacles, marks, unreached },
+    ...{ ...propertiesOf(result, model.coverage), vacuous, assumptions, marks, sampled, caveats, obstacles, unreached },
+    completedRequest: model.coverage.hasCompletedRequest,
     growing: model.growingFields.slice(0, GROWING_SHOWN_MAX).map(growthText),
   };
 }
@@ -36,18 +39,23 @@ export function searchReport(result: SearchResult, model: ModelFacts, seconds: n
 /** Liveness goals are checked last, and only a search that finishes says anything about them. */
 function propertiesOf(
   { verdict, counterexample }: SearchResult,
-  { checked, notChecked, goals }: ModelCoverage,
+  { checked, notChecked, goals, goalsNeverRegained }: ModelCoverage,
 ): Pick<SearchReport, 'checked' | 'notChecked'> {
-  if (verdict === 'ok' || counterexample?.kind === 'liveness') return { checked: [...checked, ...goals], notChecked };
-  const reason = 'the search ended before the liveness check did';
-  return { checked, notChecked: [...notChecked, ...goals.map((check) => ({ check, reason }))] };
+  const hasEnded = verdict === 'ok' || counterexample?.kind === 'liveness';
+  const skipped = hasEnded ? goalsNeverRegained : goals;
+  const reason = hasEnded ? 'no step within the bounds reaches it' : 'the search ended before the liveness check did';
+  return {
+    checked: [...checked, ...goals.filter((name) => !skipped.includes(name))],
+    notChecked: [...notChecked, ...skipped.map((check) => ({ check, reason }))],
+  };
 }
 
 function growthText({ path, grows, count, latest }: GrowingField): string {
   return `${path}: ${counted(count, grows)}, most recently ${latest}`;
 }
 
-function boundsReport(bounds: Bounds): SearchReport['bounds'] {
+/** Converts bounds to their JSON form. */
+export function boundsReport(bounds: Bounds): SearchReport['bounds'] {
   const limit = (value: number): number | null => (value === Infinity ? null : value);
   const { faults, timeouts, messages, ticks } = bounds;
   return {
@@ -97,7 +105,7 @@ const STOP_REASONS: Readonly<Record<string, string>> = {
 };
 
 function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
-  const { scenario, bug, from, counterexample, stopped, cutOff, vacuous } = facts;
+  const { scenario, bug, from, counterexample, stopped, cutOff, vacuous, obstacles } = facts;
   const start = from === undefined ? '' : ` from event ${from.event} of ${from.repro}`;
   const subject = `${scenario}${bug === undefined ? '' : ` (bug ${bug})`}${start} with ${boundsText(facts)}`;
   const states = `${grouped(facts.states)} distinct state${facts.states === 1 ? '' : 's'}`;
@@ -106,11 +114,11 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
   if (counterexample?.unconfirmed !== undefined)
     return `The model of ${subject} violates ${property}, but the engine did not reproduce this: ${counterexample.unconfirmed}.`;
   if (counterexample !== undefined)
-    return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.`;
+    return `${subject} violates ${property} in ${counted(counterexample.steps.length, 'step')}, found after ${states}.${resized(facts)}`;
+  const hindered = obstacles.join('; ');
   if (stopped !== 'exhausted')
-    return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation.`;
-  if (facts.obstacles.length > 0)
-    return `The search of ${subject} found no violation, but proves nothing: ${facts.obstacles.join('; ')}.`;
+    return `The search of ${subject} ${STOP_REASONS[stopped]} after ${states} without a violation${hindered && `; ${hindered}`}.`;
+  if (hindered !== '') return `The search of ${subject} found no violation, but proves nothing: ${hindered}.`;
   const idle = vacuous.length === 0 ? '' : `${vacuous.map((name) => `"${name}"`).join(', ')} had nothing to check`;
   if (!hasChecked(facts)) return `${subject} has ${states}, but ${idle || 'no property to check'} in them.`;
   const cuts = Object.entries(cutOff).filter(([, steps]) => steps > 0);
@@ -119,16 +127,36 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
       ? 'no bound cut off a step'
       : `the bounds cut off steps (${cuts.map(([bound, steps]) => `${bound}: ${grouped(steps)}`).join(', ')})`;
   const collision = `the probability of a hash collision is below ${roundedUp(facts.collisionProbability)}`;
-  const fixed = facts.caveats.length === 0 ? '' : ` In this search, ${facts.caveats.join('; ')}.`;
-  return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.${fixed}`;
+  return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.${qualifications(facts)}`;
+}
+
+/** A protocol may need the number of nodes that its scenario has, so a violation with fewer may not apply. */
+function resized({ scenarioNodes, bounds }: SearchReport): string {
+  return scenarioNodes > bounds.nodes ? ` The scenario itself has ${scenarioNodes} nodes.` : '';
+}
+
+/** Returns the sentences on everything, apart from the bounds, that limits the meaning of `ok`. */
+function qualifications(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
+  const { defaultsNotReached = {}, caveats, notChecked, vacuous } = facts;
+  const missed = Object.entries(defaultsNotReached).map(([name, value]) => `${name}=${value}`);
+  const skipped = notChecked.map(({ check }) => check).filter((name) => !vacuous.includes(name));
+  return [
+    caveats.length > 0 ? ` In this search, ${caveats.join('; ')}.` : '',
+    skipped.length > 0 ? ` Not checked: ${skipped.join(', ')}.` : '',
+    missed.length > 0 ? ` The default bounds (${missed.join(', ')}) were not completed.` : '',
+  ].join('');
 }
 
 /** Lists the bounds that apply to a search. */
-export function boundsText({ bounds, transport }: Pick<SearchReport, 'bounds' | 'transport'>): string {
+export function boundsText({
+  bounds,
+  transport,
+  sampled = [],
+}: Pick<SearchReport, 'bounds' | 'transport'> & { readonly sampled?: readonly string[] }): string {
   const upTo = (limit: number | null, one: string): string =>
     limit === null ? `any number of ${one}s` : counted(limit, one);
   const { nodes, clients, requests, attempts, faults, faultKinds, timeouts, messages, ticks } = bounds;
-  const repeated = attempts === 1 ? '' : ` (${attempts} attempts each)`;
+  const repeated = ` (${counted(attempts, 'attempt')} each)`;
   const hasFaults = faults !== 0 && faultKinds.length > 0;
   const limits = [
     requests === 0 || clients === 0
@@ -137,6 +165,7 @@ export function boundsText({ bounds, transport }: Pick<SearchReport, 'bounds' | 
     hasFaults ? `${upTo(faults, 'fault')} (${faultKinds.join(', ')})` : 'no faults',
     upTo(timeouts, 'timeout'),
     ...(ticks === 0 ? [] : [upTo(ticks, 'clock tick')]),
+    ...(sampled.length === 0 ? [] : [`random ranges of up to ${bounds.choices} values`]),
   ];
   const inFlight = transport === 'connection' ? 'in flight per link' : 'in flight';
   return `${counted(nodes, 'node')}, ${limits.join(', ')} and ${upTo(messages, 'message')} ${inFlight}`;

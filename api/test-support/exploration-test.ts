@@ -8,6 +8,8 @@ import { exploreScreen } from '../../report/text/explore-screen.js';
 import type { Scenario } from '../../scenarios/index.js';
 import { confirm, startingRepro } from '../../search/explore/confirm/confirm.js';
 import { buildModel } from '../../search/explore/model/build-model.js';
+import { setUp } from '../../search/explore/model/setup.js';
+import { sizeAttempts, type SizeAttempt } from '../../search/explore/own-size.js';
 import { searchToEnd } from '../../search/explore/search/search.js';
 import { failureText, printed } from './failure-text.js';
 import { ScenarioFailure } from './scenario-failure.js';
@@ -39,9 +41,10 @@ export function testBounds(scenario: Scenario, options: ExplorationOptions, call
   const { bounds = {}, bug, statesMax = STATES_MAX, page } = options;
   const withBug = bug === undefined ? {} : { bug };
   const startMs = performance.now();
-  const model = buildModel(scenario, { bounds, ...withBug });
   const ambient: string[] = [];
-  const result = watchingAmbientCalls(ambient, () => searchToEnd(model, { statesMax }));
+  const { model, result } = watchingAmbientCalls(ambient, () =>
+    searchAtAffordableSize(scenario, bounds, bug, statesMax),
+  );
   const { counterexample } = result;
   const found =
     counterexample &&
@@ -75,4 +78,21 @@ function watchingAmbientCalls<T>(warnings: string[], body: () => T): T {
   } finally {
     restore();
   }
+}
+
+function searchAtAffordableSize(
+  scenario: Scenario,
+  bounds: Partial<ExplorationBounds>,
+  bug: string | undefined,
+  statesMax: number,
+) {
+  const run = ({ bounds: size, trialStatesMax = Infinity }: SizeAttempt) => {
+    const model = buildModel(scenario, { bounds: { ...bounds, ...size }, bug });
+    return { model, result: searchToEnd(model, { statesMax: Math.min(statesMax, trialStatesMax) }) };
+  };
+  const { size } = setUp(scenario, bounds, bug, null);
+  const attempts = sizeAttempts<ReturnType<typeof run>>(size, ({ result }) => result.verdict !== 'undecided');
+  let next = attempts.next();
+  while (next.done !== true) next = attempts.next(run(next.value));
+  return next.value;
 }

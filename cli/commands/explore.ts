@@ -25,6 +25,7 @@ interface ExploreFlags {
   readonly bug?: string;
   readonly out: string;
   readonly resume?: boolean;
+  readonly keepGoing?: boolean;
   readonly json?: boolean;
 }
 
@@ -46,7 +47,7 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .command('explore')
     .summary('check every order of events within bounds')
     .description(
-      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it works up to three nodes, two requests and one fault, and then raises the bounds while time remains.",
+      "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it raises the bounds step by step while time remains, and reports the largest that it completed.",
     )
     .argument('[scenario]', 'a scenario name or file')
     .option('--bound <name=value>', `search exactly these bounds (repeatable): ${BOUNDS.join(', ')}`, boundOption)
@@ -62,7 +63,8 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
     .option('-o, --out <dir>', 'folder for repros and checkpoints', CAMPAIGN_FOLDER)
-    .option('--resume', 'continue an undecided search that has the same options')
+    .option('--keep-going', 'continue after a violation, and list each distinct one once')
+    .option('--resume', 'continue an unfinished search that has the same options')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',

@@ -1,26 +1,28 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { ExplorationBounds } from '../../engine/index.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../report/explore-summary.js';
-import type { ExploreReport } from '../../report/json/explore-report.js';
+import type { ExploreReport, SearchReport } from '../../report/json/explore-report.js';
 import { exploreProgress } from '../../report/text/explore-screen.js';
-import { searchSeries, type Series } from '../../search/explore/deepening.js';
 import { namePart, readReproFile, shrunkName, writeUnderFreeName } from '../campaign/repro-files.js';
 import { ignoreRunaway, shrinkOnWorkers } from '../campaign/shrink.js';
 import { checkArgument, rules } from '../check-options.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS, SHRINK_RUNS } from '../defaults.js';
-import { checkFolder, removeIfExists } from '../files/files.js';
+import { checkFolder } from '../files/files.js';
 import { withPlantedBug } from '../loading/planted-bug.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
+import { Deadline } from './deadline.js';
+import { findCheckpoint, type FoundCheckpoint } from './find-checkpoint.js';
 import type { ModelSource } from './load-model.js';
+import { runSearches, type PlanResult } from './run-searches.js';
 import { SearchWorkers, type WorkerSearchResult } from './search-on-workers.js';
 
 /** Options for {@link explore}. They match the flags of `splitbrain explore`. */
 export interface ExploreOptions extends TaskOptions {
-  /** The bounds to search within. If omitted, the bounds grow to the defaults and beyond while time remains. */
+  /** The bounds to search within. If omitted, they grow step by step, and the largest that finish give the verdict. */
   readonly bounds?: Partial<ExplorationBounds>;
-  /** A wall-clock limit on all searches together, in milliseconds. Default: 30,000. */
+  /** A wall-clock limit on all searches and their checkpoint, in milliseconds. Default: 30,000. */
   readonly timeMs?: number;
   /** The memory limit of a search, in bytes. Default: 1 GiB. */
   readonly memoryBytes?: number;
@@ -40,8 +42,10 @@ export interface ExploreOptions extends TaskOptions {
   readonly bug?: string;
   /** The folder for repros and checkpoints. Default: `.splitbrain`. */
   readonly out?: string;
-  /** Continues the undecided search saved in `out`, with a new time limit. */
+  /** Continues the unfinished search saved in `out`, with a new time limit. */
   readonly resume?: boolean;
+  /** Continues after a violation, and lists each distinct one in `violations`. */
+  readonly keepGoing?: boolean;
 }
 
 const RULES = {
@@ -57,6 +61,7 @@ const RULES = {
   bug: rules.string,
   out: rules.string,
   resume: rules.boolean,
+  keepGoing: rules.boolean,
 };
 
 /**
@@ -69,7 +74,7 @@ const RULES = {
  * ```ts
  * import { explore } from 'splitbrain/node';
  *
- * const { verdict } = await explore('two-phase-commit/happy-path', { bounds: { requests: 1 } });
+ * const { verdict } = await explore('two-phase-commit/happy-path', { bounds: { requests: 1, faults: 0 } });
  * verdict; // => 'ok'
  * ```
  */
@@ -81,20 +86,50 @@ export function explore(target: string, options: ExploreOptions = {}): Promise<E
     checkFolder(out);
     mkdirSync(out, { recursive: true });
     const name = join(out, `${namePart([target, source.bug ?? []].flat().join(' '))}-explored`);
-    const { main: result, smaller, unfinished } = await searchInTime(source, `${name}.checkpoint`, options, task);
-    const reportOf = (one: WorkerSearchResult) => searchReport(one, one.diagnostics, one.elapsedMs / 1_000);
+    const deadline = new Deadline(options.timeMs ?? EXPLORE_MS);
+    const checkpoint = findCheckpoint(name, options.resume === true);
+    const searched = await searchInTime(source, { ...checkpoint, deadline }, options, task);
     return exploreReport({
       scenario: source.from?.repro.scenario ?? target,
       ...(source.bug !== undefined && { bug: source.bug }),
       ...(at !== undefined && { from: { repro: target, event: at } }),
-      ...reportOf(result),
-      ...(result.counterexample && { counterexample: await confirmed(source, result, `${name}.json`, task) }),
-      ...(smaller.length > 0 && { smaller: smaller.map(reportOf) }),
-      ...(unfinished && { unfinished: reportOf(unfinished) }),
-      ...(result.checkpointFile !== undefined && { checkpoint: result.checkpointFile }),
+      ...(searched.violations.length > 0 || searched.main.counterexample !== undefined
+        ? await violationFacts(searched, (result) => confirmed(source, result, `${name}.json`, task))
+        : seriesFacts(searched)),
+      ...(checkpoint.old && { oldCheckpoint: checkpoint.old }),
       interrupted: task.signal.aborted,
     });
   });
+}
+
+function reportOf(result: WorkerSearchResult): SearchReport {
+  return searchReport(result, result.diagnostics, result.elapsedMs / 1_000);
+}
+
+function seriesFacts({ main, smaller, unfinished, defaultsNotReached, shortfall }: PlanResult) {
+  const report = reportOf(main);
+  const { checkpointFile } = unfinished ?? main;
+  return {
+    ...report,
+    ...(shortfall !== undefined && { obstacles: [...report.obstacles, shortfall] }),
+    ...(smaller.length > 0 && { smaller: smaller.map(reportOf) }),
+    ...(unfinished && { unfinished: reportOf(unfinished) }),
+    ...(defaultsNotReached && { defaultsNotReached }),
+    ...(checkpointFile !== undefined && { checkpoint: checkpointFile }),
+  };
+}
+
+/** Confirms each counterexample. The first one that the engine reproduces gives the verdict. */
+async function violationFacts(
+  { main, violations }: PlanResult,
+  confirm: (result: WorkerSearchResult) => Promise<NonNullable<ExploreReport['counterexample']>>,
+) {
+  if (violations.length === 0) return { ...reportOf(main), counterexample: await confirm(main) };
+  const all = [];
+  for (const result of violations) all.push({ ...reportOf(result), counterexample: await confirm(result) });
+  const first = all.find(({ counterexample }) => counterexample.unconfirmed === undefined) ?? all[0]!;
+  const listed = all.map(({ bounds, counterexample }) => ({ ...counterexample, bounds }));
+  return { ...first, violations: listed, continued: reportOf(main) };
 }
 
 async function sourceOf(target: string, { bounds = {}, bug, set = {}, at }: ExploreOptions): Promise<ModelSource> {
@@ -112,41 +147,26 @@ async function sourceOf(target: string, { bounds = {}, bug, set = {}, at }: Expl
   return { ...own, ...(repro.bug !== undefined && { bug: repro.bug }) };
 }
 
-/** Runs one search if bounds are given, and otherwise a series. Only the search that gives the verdict is saved. */
 async function searchInTime(
   source: ModelSource,
-  checkpoint: string,
+  { file: checkpointFile, resumed, deadline }: FoundCheckpoint & { readonly deadline: Deadline },
   options: ExploreOptions,
   task: Task,
-): Promise<Series<WorkerSearchResult>> {
-  const { timeMs = EXPLORE_MS, memoryBytes, depthFirst = false, symmetry = true, partialOrder = true } = options;
-  const { resume = false } = options;
-  if (resume && !existsSync(checkpoint))
-    throw new UsageError('no-checkpoint', `nothing to resume: ${checkpoint} does not exist`, 'leave out --resume');
-  const deadline = performance.now() + timeMs;
-  const msLeft = (): number => deadline - performance.now();
+): Promise<PlanResult> {
+  const { memoryBytes, depthFirst = false, symmetry = true, partialOrder = true, keepGoing = false } = options;
+  const { signal } = task;
   const workers = new SearchWorkers(source, {
-    ...{ symmetry, partialOrder, signal: task.signal },
+    ...{ symmetry, partialOrder, signal, deadline },
     ...(depthFirst ? { order: 'depth-first' } : { workers: task.workers }),
     ...(memoryBytes !== undefined && { memoryBytesMax: memoryBytes }),
-    ...(options.states !== undefined && { statesMax: options.states }),
     onProgress(progress) {
-      const text = exploreProgress(source.target, progress, msLeft() / 1_000);
+      const text = exploreProgress(source.target, progress, deadline.msLeft / 1_000);
       task.progress({ stage: 'explore', done: progress.states, total: null, text });
     },
   });
-  const searchAndSave = async (): Promise<WorkerSearchResult> => {
-    const files = { checkpointFile: checkpoint, ...(resume && { resumeFile: checkpoint }) };
-    const result = await workers.search(source.bounds, { timeMsMax: msLeft(), ...files });
-    if (resume && result.verdict !== 'undecided') removeIfExists(checkpoint);
-    return result;
-  };
+  const { bounds, states: statesMax } = options;
   try {
-    if (options.bounds !== undefined) return { main: await searchAndSave(), smaller: [] };
-    const defaults = await workers.build(source.bounds);
-    const search = (bounds: ExplorationBounds, timeFraction: number): Promise<WorkerSearchResult> =>
-      bounds === defaults ? searchAndSave() : workers.search(bounds, { timeMsMax: timeFraction * msLeft() });
-    return await searchSeries({ defaults, search, mayContinue: () => msLeft() > 0 && !task.signal.aborted }, resume);
+    return await runSearches(workers, { bounds, statesMax, keepGoing, checkpointFile, resumed, deadline, signal });
   } finally {
     workers.close();
   }

@@ -1,10 +1,13 @@
 import { UsageError, type Simulation } from '../../engine/index.js';
 import type { Scenario, Settings } from '../../scenarios/index.js';
 import { openRun } from '../../scenarios/run/live-run.js';
+import { withoutKnown, type KnownViolation } from '../../search/explore/known-violations.js';
 import type { Bounds } from '../../search/explore/model/bounds.js';
 import { buildModel, type ModelViolation, type ProtocolModel } from '../../search/explore/model/build-model.js';
 import type { ModelCoverage } from '../../search/explore/model/coverage.js';
 import type { GrowingField } from '../../search/explore/model/growing-fields.js';
+import { setUp, type ScenarioSize } from '../../search/explore/model/setup.js';
+import { clockOrigin } from '../../search/explore/model/paused-run.js';
 import type { Repro } from '../../search/repro/repro.js';
 import { optionsOf, scenarioOf } from '../../search/repro/run-repro.js';
 import { loadScenario } from '../loading/load.js';
@@ -17,25 +20,59 @@ export interface ModelSource {
   readonly settings: Settings;
   readonly bug?: string;
   readonly bounds: Partial<Bounds>;
+  /** The violations that are not to be reported again. */
+  readonly known?: readonly KnownViolation[];
   /** Starts from the state that a repro reaches after `at` events. */
   readonly from?: { readonly repro: Repro; readonly at: number };
 }
 
-/** The facts that a model collects during a search. */
-export interface ModelDiagnostics {
+/** The facts about a model that are known before it is built. */
+export interface ModelOutline {
   /** The bounds in force. */
   readonly bounds: Bounds;
   readonly transport: ProtocolModel['transport'];
+  readonly size: ScenarioSize;
+}
+
+/** The facts that a model collects during a search. */
+export interface ModelDiagnostics extends ModelOutline {
   readonly coverage: ModelCoverage;
   readonly growingFields: readonly GrowingField[];
   /** The problem with the last state of a `deadlock` counterexample. */
   readonly endViolation: ModelViolation | null;
 }
 
+const NO_COVERAGE: ModelCoverage = {
+  ...{ checked: [], vacuous: [], goals: [], notChecked: [], assumptions: [], marks: [], sampled: [] },
+  ...{ caveats: [], obstacles: [], goalsNeverRegained: [], hasCompletedRequest: false },
+  unreached: { handlers: [], messages: [], timers: [], goals: [] },
+};
+
 /** @throws UsageError if the scenario cannot be loaded or modelled */
-export async function loadModel({ target, settings, bug, bounds, from }: ModelSource): Promise<ProtocolModel> {
+export async function loadModel({
+  target,
+  settings,
+  bug,
+  bounds,
+  known = [],
+  from,
+}: ModelSource): Promise<ProtocolModel> {
   const scenario = await loadOnce(target, settings, loadScenario);
-  return buildModel(scenario, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
+  const model = buildModel(scenario, { bounds, bug, from: from && pausedRun(scenario, from.repro, from.at) });
+  return withoutKnown(model, known);
+}
+
+/** @throws UsageError if the scenario cannot be loaded or modelled */
+export async function loadOutline({ target, settings, bug, bounds, from }: ModelSource): Promise<ModelOutline> {
+  const scenario = await loadOnce(target, settings, loadScenario);
+  const run = from && pausedRun(scenario, from.repro, from.at).system;
+  const setup = setUp(scenario, bounds, bug, run ? { config: run.config, origin: clockOrigin(run) } : null);
+  return { bounds: setup.bounds, transport: setup.usesConnections ? 'connection' : 'datagram', size: setup.size };
+}
+
+/** Returns the diagnostics of a search whose workers could not be asked. */
+export function emptyDiagnostics(outline: ModelOutline, obstacles: readonly string[]): ModelDiagnostics {
+  return { ...outline, coverage: { ...NO_COVERAGE, obstacles }, growingFields: [], endViolation: null };
 }
 
 /**
@@ -47,6 +84,7 @@ export function diagnosticsOf(model: ProtocolModel, withGrowth: boolean, ambient
   return {
     bounds: model.limits,
     transport: model.transport,
+    size: model.size,
     coverage: { ...coverage, obstacles: [...ambient, ...coverage.obstacles] },
     growingFields: withGrowth ? model.growingFields() : [],
     endViolation: model.endViolation(),

@@ -12,15 +12,16 @@ import type {
   SearchResult,
 } from '../../search/explore/search/search-types.js';
 import { bytesAt, reservedBytes, VisitedSet } from '../../search/explore/search/visited-set.js';
-import type { Bounds } from '../../search/explore/model/bounds.js';
+import type { KnownViolation } from '../../search/explore/known-violations.js';
 import type { ModelViolation } from '../../search/explore/model/build-model.js';
-import { mergedCoverage } from '../../search/explore/model/coverage.js';
+import { mergedCoverage, type ModelCoverage } from '../../search/explore/model/coverage.js';
 import type { Step } from '../../search/explore/model/step.js';
 import { checkOutputs, shown } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';
 import { codeVersion } from '../loading/code-version.js';
-import { readCheckpoint, writeCheckpoint, type CheckpointKey } from './checkpoint.js';
-import type { ModelDiagnostics, ModelSource } from './load-model.js';
+import { BUILD_KEY, readCheckpoint, writeCheckpoint, type CheckpointKey } from './checkpoint.js';
+import { Deadline } from './deadline.js';
+import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
 
 const PROGRESS_INTERVAL_MS = 200;
@@ -28,8 +29,10 @@ const PROGRESS_INTERVAL_MS = 200;
 export interface WorkerSearchOptions extends SearchOptions {
   /** The number of threads. Default: 1. */
   readonly workers?: number;
-  /** The limit on elapsed time, including the start of the workers. */
+  /** The limit on elapsed time, including the start of the workers and the writing of a checkpoint. */
   readonly timeMsMax?: number;
+  /** Ends a search whose workers are still busy, for example with building the model or with a single large step. */
+  readonly deadline?: Deadline;
   /** Ends the search with the verdict `undecided`. If a handler hangs, the search rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called a few times per second. */
@@ -40,17 +43,35 @@ export interface WorkerSearchOptions extends SearchOptions {
   readonly resumeFile?: string;
 }
 
-type SingleSearchOptions = Pick<WorkerSearchOptions, 'timeMsMax' | 'checkpointFile' | 'resumeFile'>;
+interface SingleSearchOptions extends Pick<
+  WorkerSearchOptions,
+  'timeMsMax' | 'statesMax' | 'checkpointFile' | 'resumeFile'
+> {
+  readonly known?: readonly KnownViolation[];
+  /** The finished searches of the series, to be stored in the checkpoint. */
+  readonly series?: readonly unknown[];
+}
+
+/** A search that has stopped, and whose workers still hold its states. */
+interface Stopped {
+  readonly result: SearchResult<Step, ModelViolation>;
+  readonly diagnostics: ModelDiagnostics;
+  readonly key: CheckpointKey;
+}
 
 export interface WorkerSearchResult extends SearchResult<Step, ModelViolation> {
   /** The checkpoint, if one was written. */
   readonly checkpointFile?: string;
+  /** True if the workers were ended at the deadline, so that nothing is known about the search but its progress. */
+  readonly isAbandoned?: boolean;
   readonly elapsedMs: number;
   readonly diagnostics: ModelDiagnostics;
 }
 
 /** Threads that have used this fraction of the memory limit are replaced, so that the next search has all of it. */
 const REUSE_FRACTION_MAX = 0.1;
+/** Saving a search takes up to this fraction of the time that the search took, so it stops that much earlier. */
+const SAVING_FRACTION = 0.3;
 
 /**
  * Worker threads that search one scenario, with one set of bounds after another. Each worker builds its own model, and
@@ -59,21 +80,23 @@ const REUSE_FRACTION_MAX = 0.1;
 export class SearchWorkers {
   private running: { readonly threads: readonly SearchThread[]; readonly set: VisitedSet } | undefined;
   private readonly bytesMax: number;
+  private readonly deadline: Deadline;
 
   constructor(
     private readonly source: ModelSource,
     private readonly options: WorkerSearchOptions,
   ) {
     this.bytesMax = options.memoryBytesMax ?? MEMORY_BYTES_DEFAULT;
+    this.deadline = options.deadline ?? new Deadline(Infinity);
   }
 
   /**
-   * Builds the model, and returns the bounds in force.
-   * @throws UsageError if the model cannot be built
+   * Starts the workers, and describes a model without building it.
+   * @throws UsageError if the scenario cannot be loaded, or a bound is invalid
    */
-  async build(bounds: ModelSource['bounds']): Promise<Bounds> {
+  async outline(bounds: ModelSource['bounds']): Promise<ModelOutline> {
     const { threads } = (this.running ??= this.start());
-    return (await Promise.all(threads.map((thread) => thread.ask({ bounds }))))[0] as Bounds;
+    return (await Promise.all(threads.map((thread) => thread.ask({ outline: bounds }))))[0] as ModelOutline;
   }
 
   /**
@@ -83,31 +106,84 @@ export class SearchWorkers {
    */
   async search(bounds: ModelSource['bounds'], own: SingleSearchOptions = {}): Promise<WorkerSearchResult> {
     const options = { ...this.options, ...own };
-    const { checkpointFile, resumeFile } = options;
+    const { checkpointFile } = options;
     checkOutputs([checkpointFile]);
     const startedAt = performance.now();
-    await this.build(bounds);
-    const { threads, set } = this.running!;
+    const outline = await this.outline(bounds);
+    const { threads } = this.running!;
     const coordinator = new Coordinator(threads.length, options);
-    const key = checkpointKey(this.source, await drive(coordinator.identity(), threads), options);
-    const snapshot = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
-    const limits = limitsOf(options, threads, startedAt);
-    const result = (await drive(coordinator.run(snapshot), threads, limits)) as SearchResult<Step, ModelViolation>;
-    const diagnostics = await diagnosticsFrom(threads, result.verdict === 'undecided');
-    const saves = result.verdict === 'undecided' && checkpointFile !== undefined && coordinator.canResume;
-    if (saves) {
-      const saved = await drive(coordinator.snapshot(), threads);
-      set.setCapacity(saved.totals.capacity);
-      writeCheckpoint(checkpointFile, { key, snapshot: saved, visited: set.contents() });
+    let latest = NO_PROGRESS;
+    const work = this.runToStop(bounds, outline, coordinator, options, startedAt, (progress) => (latest = progress));
+    let steps: (() => string | undefined)[] = [];
+    const inTime = await this.deadline.race(work, () => (steps = threads.map((thread) => thread.watchStep())));
+    // A violation that has been found is worth more than the limit.
+    const stopped = inTime ?? (coordinator.canResume ? undefined : await work);
+    const elapsedMs = performance.now() - startedAt;
+    if (stopped === undefined) {
+      const stuck = new Set(steps.flatMap((running) => running() ?? []));
+      const obstacles = Array.from(stuck, (code) => `${code} had not returned when the time ran out`);
+      this.close();
+      const result = outOfTime(latest);
+      return { ...result, diagnostics: emptyDiagnostics(outline, obstacles), elapsedMs, isAbandoned: true };
     }
+    const { result, diagnostics } = stopped;
+    const isLast = result.verdict === 'undecided' && checkpointFile !== undefined;
+    const isSaved =
+      isLast && coordinator.canResume && (await this.save(checkpointFile, coordinator, stopped, own.series));
+    const growingFields = isLast ? await this.growingFields() : [];
     if (withHeaps(result.memoryBytes, threads) > REUSE_FRACTION_MAX * this.bytesMax) this.close();
-    return { ...result, diagnostics, elapsedMs: performance.now() - startedAt, ...(saves ? { checkpointFile } : {}) };
+    return { ...result, diagnostics: { ...diagnostics, growingFields }, elapsedMs, ...(isSaved && { checkpointFile }) };
   }
 
   /** Ends the threads. A later search starts new ones. */
   close(): void {
     for (const thread of this.running?.threads ?? []) thread.close();
     this.running = undefined;
+  }
+
+  private async runToStop(
+    bounds: ModelSource['bounds'],
+    outline: ModelOutline,
+    coordinator: Coordinator,
+    options: WorkerSearchOptions & SingleSearchOptions,
+    startedAt: number,
+    onRound: (progress: SearchProgress) => void,
+  ): Promise<Stopped> {
+    const { known = [], checkpointFile, resumeFile, timeMsMax = Infinity } = options;
+    const { threads, set } = this.running!;
+    await Promise.all(threads.map((thread) => thread.ask({ bounds, known })));
+    const key = checkpointKey(this.source, outline, await drive(coordinator.identity(), threads), options);
+    const saved = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
+    const searchMs = checkpointFile === undefined ? timeMsMax : timeMsMax / (1 + SAVING_FRACTION);
+    const limits = limitsOf({ ...options, timeMsMax: searchMs }, threads, startedAt);
+    const result = (await drive(coordinator.run(saved?.snapshot), threads, (progress) => {
+      onRound(progress);
+      return limits(progress);
+    })) as Stopped['result'];
+    return { result, diagnostics: await diagnosticsFrom(threads, saved?.coverage), key };
+  }
+
+  /** Returns false if the deadline came first. An earlier checkpoint then stays as it is. */
+  private async save(file: string, coordinator: Coordinator, stopped: Stopped, series: SingleSearchOptions['series']) {
+    const { threads, set } = this.running!;
+    const snapshot = await this.inTime(drive(coordinator.snapshot(), threads));
+    if (snapshot === undefined) return false;
+    set.setCapacity(snapshot.totals.capacity);
+    const { bounds, transport, coverage } = stopped.diagnostics;
+    const checkpoint = { key: stopped.key, bounds, transport, coverage, series, snapshot, visited: set.contents() };
+    return writeCheckpoint(file, checkpoint, () => this.deadline.isOverdue);
+  }
+
+  private async growingFields(): Promise<ModelDiagnostics['growingFields']> {
+    const asked = this.running?.threads[0]!.ask({ withGrowth: true }) as Promise<ModelDiagnostics> | undefined;
+    return (asked && (await this.inTime(asked))?.growingFields) ?? [];
+  }
+
+  /** Returns the result of the workers' work, or ends them and returns undefined if the deadline comes first. */
+  private async inTime<T>(work: Promise<T>): Promise<T | undefined> {
+    const result = await this.deadline.race(work);
+    if (result === undefined) this.close();
+    return result;
   }
 
   private start(): NonNullable<SearchWorkers['running']> {
@@ -119,6 +195,18 @@ export class SearchWorkers {
     const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, signal));
     return { threads, set: new VisitedSet(bytesMax, { buffer: visited }) };
   }
+}
+
+const NO_PROGRESS: SearchProgress = {
+  ...{ phase: 'safety', states: 0, transitions: 0, depth: 0 },
+  ...{ frontier: 0, visitedBytes: 0, memoryBytes: 0 },
+};
+
+/** Returns the result of a search whose workers were ended in the middle of a round. */
+function outOfTime({ phase: _, ...progress }: SearchProgress): Stopped['result'] {
+  const unknown = { used: false, reason: 'the workers were stopped at the time limit' };
+  const rest = { cutOff: {}, collisionProbability: 1, symmetry: unknown, partialOrder: unknown };
+  return { ...progress, ...rest, verdict: 'undecided', stopped: 'time' };
 }
 
 function withHeaps(bytes: number, threads: readonly SearchThread[]): number {
@@ -142,11 +230,16 @@ async function drive<Result>(
   return request.value;
 }
 
-/** The first worker rebuilds the counterexample, so its model speaks for all, except about what was checked. */
-async function diagnosticsFrom(threads: readonly SearchThread[], isUndecided: boolean): Promise<ModelDiagnostics> {
-  const asked = threads.map((thread, i) => thread.ask({ withGrowth: isUndecided && i === 0 }));
-  const all = (await Promise.all(asked)) as ModelDiagnostics[];
-  return { ...all[0]!, coverage: mergedCoverage(all.map(({ coverage }) => coverage)) };
+/**
+ * The first worker rebuilds the counterexample, so its model speaks for all, except about what was checked.
+ * @param earlier the coverage before the checkpoint
+ */
+async function diagnosticsFrom(threads: readonly SearchThread[], earlier?: ModelCoverage): Promise<ModelDiagnostics> {
+  const all = (await Promise.all(threads.map((thread) => thread.ask({ withGrowth: false })))) as ModelDiagnostics[];
+  return {
+    ...all[0]!,
+    coverage: mergedCoverage([...all.map(({ coverage }) => coverage), ...(earlier ? [earlier] : [])]),
+  };
 }
 
 /** Returns a function that reports progress and says whether the search has to stop. */
@@ -169,20 +262,31 @@ function limitsOf(
   };
 }
 
-function checkpointKey(source: ModelSource, identity: string, options: SearchOptions): CheckpointKey {
+function checkpointKey(
+  source: ModelSource,
+  { bounds }: ModelOutline,
+  identity: string,
+  options: SearchOptions,
+): CheckpointKey {
   const onOrOff = (isOn = true): string => (isOn ? 'on' : 'off');
   return {
+    ...Object.fromEntries(Object.entries(bounds).map(([name, value]) => [`bound ${name}`, String(value)])),
     model: identity,
     'search order': options.order ?? 'breadth-first',
     'symmetry reduction': onOrOff(options.symmetry),
     'partial-order reduction': onOrOff(options.partialOrder),
     'version of the source files': codeVersion(source.target) ?? 'built-in',
-    'build of splitbrain': buildId(),
+    [BUILD_KEY]: buildId(),
   };
 }
 
-function restore(file: string, key: CheckpointKey, set: VisitedSet, bytesMax: number): Snapshot {
-  return readCheckpoint(file, key, ({ snapshot, visited }) => {
+function restore(
+  file: string,
+  key: CheckpointKey,
+  set: VisitedSet,
+  bytesMax: number,
+): { snapshot: Snapshot; coverage: ModelCoverage } {
+  return readCheckpoint(file, key, ({ snapshot, coverage, visited }) => {
     const bytes = bytesAt(snapshot.totals.capacity);
     if (bytes > reservedBytes(bytesMax))
       throw new UsageError(
@@ -192,6 +296,6 @@ function restore(file: string, key: CheckpointKey, set: VisitedSet, bytesMax: nu
       );
     set.setCapacity(snapshot.totals.capacity);
     set.restore(visited);
-    return snapshot;
+    return { snapshot, coverage };
   });
 }

@@ -1,3 +1,4 @@
+import { deserialize, serialize } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, ms } from '../../engine/time.js';
@@ -27,7 +28,8 @@ export class SearchThread {
     // The bundler can put this module in any subfolder of dist.
     const entry = new URL('../workers/search-worker.js', import.meta.url);
     this.worker = startThread(entry, { ...data, progress: this.progress } satisfies SearchWorkerData);
-    this.worker.on('message', (reply: SearchReply) => {
+    this.worker.on('message', (bytes: Uint8Array) => {
+      const reply = deserialize(bytes) as SearchReply;
       if (reply.type === 'error') return this.fail(deserializeError(reply.error, 0));
       ({ heapBytes: this.heapBytes, isHeapFull: this.isHeapFull } = reply);
       this.pending?.resolve(reply.result);
@@ -40,9 +42,15 @@ export class SearchThread {
   ask(request: SearchRequest): Promise<unknown> {
     return new Promise((resolve, reject) => {
       this.pending = { resolve, reject };
-      if (this.failure === undefined) this.worker.postMessage(request);
+      if (this.failure === undefined) this.worker.postMessage(serialize(request));
       else this.pending.reject(this.failure.error);
     });
+  }
+
+  /** Returns a function that names the protocol code that is running now, if it has still not returned by then. */
+  watchStep(): () => string | undefined {
+    const step = Atomics.load(this.progress, SHARED.steps);
+    return () => (Atomics.load(this.progress, SHARED.steps) === step ? this.running() : undefined);
   }
 
   /** Does not wait, because a thread that is blocked in a native call cannot be stopped. */

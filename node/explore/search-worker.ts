@@ -1,19 +1,17 @@
 // The entry point of a search worker. It builds its own copy of the model and answers the coordinator's calls.
 
-import { getHeapStatistics } from 'node:v8';
+import { deserialize, getHeapStatistics, serialize } from 'node:v8';
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Bounds } from '../../search/explore/model/bounds.js';
 import type { ProtocolModel } from '../../search/explore/model/build-model.js';
 import { execute } from '../../search/explore/search/coordinator.js';
 import { Searcher } from '../../search/explore/search/searcher.js';
 import { VisitedSet } from '../../search/explore/search/visited-set.js';
-import type { TransitionSystem } from '../../search/explore/transition-system.js';
 import { watchAmbientCalls } from '../pool/ambient-calls.js';
 import { LOADING, SHARED } from '../pool/jobs.js';
 import { restrictProcess } from '../pool/protocol-process.js';
 import { serializeError } from '../pool/serialize-error.js';
 import { threadId } from '../pool/thread-time.js';
-import { diagnosticsOf, loadModel, type ModelSource } from './load-model.js';
+import { diagnosticsOf, loadModel, loadOutline, type ModelSource } from './load-model.js';
 import { WATCHED_CALLS, type SearchReply, type SearchRequest, type SearchWorkerData } from './worker-protocol.js';
 
 /** Stop while the heap still has room for a checkpoint. */
@@ -33,9 +31,9 @@ const ambient: string[] = [];
 watchAmbientCalls(progress, (warning) => ambient.push(warning));
 
 /** Makes the calls that run protocol code visible to the watchdog. */
-function watch(system: TransitionSystem): void {
+function watch(system: ProtocolModel): void {
   for (const [index, [method]] of WATCHED_CALLS.entries()) {
-    const call = system[method].bind(system) as (...args: unknown[]) => unknown;
+    const call = system[method]!.bind(system) as (...args: unknown[]) => unknown;
     const watched = (...args: unknown[]): unknown => {
       progress[SHARED.steps]!++;
       progress[SHARED.handler] = index + 1;
@@ -51,23 +49,29 @@ const set = new VisitedSet(bytesMax, { buffer: visited, ...(isAlone ? {} : { ato
 let current: { readonly model: ProtocolModel; readonly searcher: Searcher<unknown, unknown> } | undefined;
 let heapAtStart: number | undefined;
 
-async function build(bounds: ModelSource['bounds']): Promise<Bounds> {
+async function loading<T>(load: () => Promise<T>): Promise<T> {
   progress[SHARED.handler] = LOADING;
-  const model = await loadModel({ ...source, bounds });
+  const loaded = await load();
   progress[SHARED.handler] = 0;
+  return loaded;
+}
+
+async function build(request: Pick<ModelSource, 'bounds' | 'known'>): Promise<void> {
+  const model = await loading(() => loadModel({ ...source, ...request }));
   watch(model);
   const searcher = new Searcher<unknown, unknown>(model, set, {
     end: (round) => Atomics.store(endedRound, 0, round),
     hasEnded: (round) => Atomics.load(endedRound, 0) === round,
   });
   current = { model, searcher };
-  return model.limits;
 }
 
 async function answer(request: SearchRequest): Promise<SearchReply> {
   let result: unknown;
   if ('withGrowth' in request) result = diagnosticsOf(current!.model, request.withGrowth, ambient);
-  else result = 'bounds' in request ? await build(request.bounds) : execute(current!.searcher, request);
+  else if ('outline' in request) result = await loading(() => loadOutline({ ...source, bounds: request.outline }));
+  else if ('bounds' in request) await build(request);
+  else result = execute(current!.searcher, request);
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   heapAtStart ??= used;
   return {
@@ -78,8 +82,10 @@ async function answer(request: SearchRequest): Promise<SearchReply> {
   };
 }
 
-port.on('message', (request: SearchRequest) => {
-  answer(request)
-    .then((reply) => port.postMessage(reply))
-    .catch((error: unknown) => port.postMessage({ type: 'error', error: serializeError(error) } satisfies SearchReply));
+const send = (reply: SearchReply): void => port.postMessage(serialize(reply));
+
+port.on('message', (bytes: Uint8Array) => {
+  answer(deserialize(bytes) as SearchRequest)
+    .then(send)
+    .catch((error: unknown) => send({ type: 'error', error: serializeError(error) }));
 });

@@ -1,4 +1,5 @@
-// The data that the main thread and a search worker exchange.
+// The data that the main thread and a search worker exchange. Requests and replies are encoded with `v8.serialize`,
+// because `postMessage` alone would turn a `Buffer` in a node's state into a `Uint8Array`.
 
 import type { Call } from '../../search/explore/search/coordinator.js';
 import type { SerializedError } from '../pool/jobs.js';
@@ -17,10 +18,14 @@ export interface SearchWorkerData {
 }
 
 /**
- * A request to build a model with these bounds, which comes first and returns the bounds in force; a call of that
- * model's searcher; or a request for its diagnostics.
+ * A request for the outline of a model with these bounds; a request to build that model; a call of the built model's
+ * searcher; or a request for its diagnostics.
  */
-export type SearchRequest = Pick<ModelSource, 'bounds'> | Call | { readonly withGrowth: boolean };
+export type SearchRequest =
+  | { readonly outline: ModelSource['bounds'] }
+  | Pick<ModelSource, 'bounds' | 'known'>
+  | Call
+  | { readonly withGrowth: boolean };
 
 export type SearchReply =
   | {
@@ -41,4 +46,5 @@ export const WATCHED_CALLS = [
   ['violation', 'an invariant or a handler'],
   ['isValidEnd', 'the check of an end state'],
   ['unmetGoals', 'a liveness goal'],
+  ['verify', 'a handler, an invariant or a goal'],
 ] as const;

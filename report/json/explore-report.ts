@@ -18,6 +18,7 @@ const search = z.object({
     ticks: limit,
     choices: count,
   }),
+  scenarioNodes: count.describe('The number of nodes in the scenario, from which `bounds.nodes` may differ'),
   transport: z
     .enum(['datagram', 'connection'])
     .describe('With connections, the bound on messages applies to each direction of each'),
@@ -43,7 +44,21 @@ const search = z.object({
     .object({ handlers: names, messages: names, timers: names, goals: names })
     .describe('The parts of the protocol that no step within the bounds used'),
   marks: z.array(z.string()).readonly().describe('The marks that some step recorded'),
+  sampled: names.describe('The random choices of which only some values were tried'),
+  completedRequest: z.boolean().describe('True if a request completed successfully in some state'),
   growing: z.array(z.string()).readonly().describe('If the search did not finish, the fields that kept growing'),
+});
+
+const counterexample = z.object({
+  kind: z.enum(['safety', 'deadlock', 'liveness']),
+  property: z.string(),
+  message: z.string(),
+  steps: z.array(z.string()).readonly(),
+  cycle: z.array(z.string()).readonly().describe('For liveness, the steps that repeat forever after `steps`'),
+  repro: z.string().optional().describe('The repro file. Absent if the engine did not confirm the counterexample'),
+  small: z.string().optional().describe('The minimized repro, if it is shorter'),
+  earlyTimer: z.string().optional().describe('The timer that has to fire earlier than its duration allows'),
+  unconfirmed: z.string().optional().describe('The reason why the engine did not reproduce the counterexample'),
 });
 
 export const exploreShape = search.extend({
@@ -52,24 +67,31 @@ export const exploreShape = search.extend({
   from: z.object({ repro: z.string(), event: count }).optional().describe('The run that the search continued'),
   verdict,
   summary: z.string().describe('The result in one sentence'),
-  counterexample: z
-    .object({
-      kind: z.enum(['safety', 'deadlock', 'liveness']),
-      property: z.string(),
-      message: z.string(),
-      steps: z.array(z.string()).readonly(),
-      cycle: z.array(z.string()).readonly().describe('For liveness, the steps that repeat forever after `steps`'),
-      repro: z.string().optional().describe('The repro file. Absent if the engine did not confirm the counterexample'),
-      small: z.string().optional().describe('The minimized repro, if it is shorter'),
-      earlyTimer: z.string().optional().describe('The timer that has to fire earlier than its duration allows'),
-      unconfirmed: z.string().optional().describe('The reason why the engine did not reproduce the counterexample'),
-    })
-    .optional(),
+  counterexample: counterexample.optional(),
+  violations: z
+    .array(counterexample.extend({ bounds: search.shape.bounds }))
+    .optional()
+    .describe('With --keep-going, each distinct violation once, including `counterexample`'),
+  continued: search.optional().describe('With `violations`, the largest search that looked for others and found none'),
   smaller: z
     .array(search)
     .optional()
-    .describe('If the search is undecided, the largest ones below its bounds that finished'),
+    .describe('If the default bounds did not finish, the largest other searches that did'),
   unfinished: search.optional().describe('A search with larger bounds that was started afterwards and did not finish'),
+  defaultsNotReached: z.record(z.string(), count).optional().describe('The default bounds that exceed `bounds`'),
+  oldCheckpoint: search
+    .pick({ bounds: true, transport: true })
+    .partial()
+    .extend({
+      file: z.string(),
+      version: count,
+      nodes: count.optional(),
+      states: count,
+      transitions: count,
+      depth: count,
+    })
+    .optional()
+    .describe('A checkpoint of another build, which was kept but not continued. Version 1 does not store its bounds'),
   checkpoint: z.string().optional().describe('The file from which --resume continues'),
   interrupted: z.boolean(),
 });

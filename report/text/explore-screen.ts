@@ -3,11 +3,15 @@ import { boundsText } from '../explore-summary.js';
 import type { ExploreReport, SearchReport } from '../json/explore-report.js';
 import { fileLines } from '../reproduce.js';
 import { coverageLines } from './coverage-lines.js';
-import { copyLines, flowed, grouped, paragraph, spanText, wrapped } from './layout.js';
+import { copyLines, counted, flowed, grouped, paragraph, spanText, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
 
 const MEGABYTE = 1_048_576;
+const RESUME_ADVICE = {
+  ok: 'repeat the command with --resume to continue the unfinished search',
+  undecided: 'repeat the command with --resume, or start again with a lower --bound',
+};
 
 /** Formats the result of an exploration: its summary, then the counterexample or what was covered. */
 export function exploreScreen(explored: ExploreReport, terminal: Terminal): string {
@@ -17,10 +21,48 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
   const mark = { ok: paint('green', '✓'), violation: paint('red', '✗'), undecided: paint('magenta', '?') }[verdict];
   const outcome = verdict === 'violation' ? `violation: ${counterexample!.property}` : verdict;
   return [
-    `${mark} ${paint('bold', report.scenario)}   ${grouped(states)} states in ${seconds.toFixed(1)} s   ${outcome}`,
+    `${mark} ${paint('bold', report.scenario)}   ${counted(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),
-    ...(counterexample === undefined ? coverage(report, terminal) : counterexampleLines(counterexample, terminal)),
+    ...(report.oldCheckpoint === undefined ? [] : flowed('notice', restartNotice(report.oldCheckpoint), terminal)),
+    ...(counterexample === undefined ? coverage(report, terminal) : violationLines(report, terminal)),
   ].join('\n');
+}
+
+function restartNotice(old: NonNullable<ExploreReport['oldCheckpoint']>): string {
+  const { file, version, bounds, transport, nodes, states, depth } = old;
+  const size = nodes === undefined ? '' : ` with ${counted(nodes, 'node')}`;
+  const limits =
+    bounds && transport
+      ? ` with ${boundsText({ bounds, transport })}`
+      : `${size} (version ${version} does not store the ${size && 'other '}bounds)`;
+  return (
+    `${file} is from another build of splitbrain. Its search had reached ${grouped(states)} states and depth ` +
+    `${depth}${limits}. That build's states cannot be trusted, so the file was kept and the search started again.`
+  );
+}
+
+function violationLines({ counterexample, violations, continued }: ExploreReport, terminal: Terminal): string[] {
+  if (violations === undefined || continued === undefined) return counterexampleLines(counterexample!, terminal);
+  const extent = continued.stopped === 'exhausted' ? 'all' : 'the first';
+  const rest = `no other violation in ${extent} ${grouped(continued.states)} states with ${boundsText(continued)}`;
+  return [
+    ...violations.flatMap((one, i) => [
+      '',
+      ...flowed(`${i + 1} of ${violations.length}`, one.property, terminal),
+      ...(one.unconfirmed === undefined ? [] : flowed('unconfirmed', one.unconfirmed, terminal)),
+      ...counterexampleLines(one, terminal),
+    ]),
+    '',
+    ...flowed('kept going', [rest, ...continued.obstacles].join('; '), terminal),
+  ];
+}
+
+/** A search that did not finish says nothing about what cannot be reached. */
+function unreachedLines({ stopped, unreached: { handlers, messages, timers, goals } }: SearchReport): string[] {
+  if (stopped !== 'exhausted') return [];
+  return Object.entries({ handlers, 'message types': messages, timers, goals }).flatMap(([kind, names]) =>
+    names.length === 0 ? [] : `${kind}: ${names.join(', ')}`,
+  );
 }
 
 function counterexampleLines(
@@ -51,23 +93,14 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
   return [
     ...coverageLines(checked, notChecked, terminal),
     ...wrapped('reached', marks, terminal),
-    ...wrapped('unreached', unreachedNames(report), terminal),
+    ...list('unreached', unreachedLines(report)),
     ...list('assumed', assumptions),
     ...list('reductions', reductions),
     ...list('unfinished', unfinished === undefined ? [] : [clean(unfinished)]),
     ...list('finished', (report.smaller ?? []).map(clean)),
     ...list('growing', unfinished?.growing ?? growing),
-    ...list(
-      'resume',
-      checkpoint === undefined ? [] : ['repeat the command with --resume, or start again with a lower --bound'],
-    ),
+    ...list('resume', checkpoint === undefined ? [] : [RESUME_ADVICE[report.verdict === 'ok' ? 'ok' : 'undecided']]),
   ];
-}
-
-/** A search that did not finish says nothing about what cannot be reached. */
-function unreachedNames({ stopped, unreached: { handlers, messages, goals } }: ExploreReport): string[] {
-  if (stopped !== 'exhausted') return [];
-  return [...handlers, ...messages.map((type) => `message ${type}`), ...goals.map((name) => `goal "${name}"`)];
 }
 
 /** Formats the progress of a search on one line. */

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoCounterexample, ScenarioFailure } from '../../api/testing.js';
 import { exploreShape, type ExploreReport } from '../../report/json/explore-report.js';
@@ -14,6 +15,28 @@ async function explored(line: string, status: number): Promise<ExploreReport> {
   const report: unknown = JSON.parse(done.stdout);
   expect(exploreShape.parse(report)).toEqual(report);
   return report as ExploreReport;
+}
+
+/** Writes a scenario in which each node sends one message to the next when it starts. */
+function scenarioFile(
+  name: string,
+  nodes: number,
+  { onMessage, onTimer = '', invariants }: { onMessage: string; onTimer?: string; invariants?: string },
+): string {
+  return place.write(
+    `${name}.mjs`,
+    `import { defineProtocol } from 'splitbrain';
+     import { defineScenario } from 'splitbrain/scenarios';
+     const protocol = defineProtocol({
+       name: 'ring',
+       durable: () => ({ seen: 0 }),
+       onStart: (node) => node.send(node.members[(node.members.indexOf(node.id) + 1) % node.members.length], { type: 'Hi' }),
+       onMessage: { Hi(node) { ${onMessage} } },
+       onTimer: { again(node) { ${onTimer} } },
+       invariants: [${invariants ?? `{ name: 'holds', says: '', memory: () => null, afterStep: () => null }`}],
+     });
+     export default defineScenario({ name: 'ring/run', summary: 'A ring.', protocol, nodes: ${nodes}, until: '1s' });`,
+  );
 }
 
 describe('splitbrain explore', () => {
@@ -48,13 +71,70 @@ describe('splitbrain explore', () => {
     expect((await explored(`${line} --states 4000 --resume`, 3)).states).toBeGreaterThanOrEqual(4_000);
   });
 
-  it('reports the smaller searches that finished if the defaults do not', async () => {
-    const report = await explored('two-phase-commit/happy-path --states 300', 3);
-    expect(report).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
-    expect(report.notChecked.map(({ check }) => check)).toContain('every participant decides');
-    expect(report.smaller).toContainEqual(
-      expect.objectContaining({ stopped: 'exhausted', bounds: expect.objectContaining({ requests: 1, faults: 0 }) }),
+  it('gives the verdict of a smaller search if the defaults do not finish, and resumes with them', async () => {
+    const line = 'two-phase-commit/happy-path --out series --states';
+    const report = await explored(`${line} 400`, 0);
+    expect(report).toMatchObject({ completedRequest: true, bounds: { nodes: 3, requests: 1 }, stopped: 'exhausted' });
+    expect(report.summary).toMatch(/Not checked: .*AC4.* default bounds \(.*requests=2.*\) were not completed/);
+    expect(report.unreached.handlers).toContain('onMessage.Forget');
+    expect(report.unfinished).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
+    expect(report.unfinished!.notChecked.map(({ check }) => check)).toContain('every participant decides');
+    const resumed = await explored(`${line} 1 --resume`, 0);
+    expect(resumed.summary).toBe(report.summary);
+    const { states, marks, unreached, checked } = report.unfinished!;
+    expect(resumed.unfinished).toMatchObject({ states, marks, unreached });
+    expect(resumed.unfinished!.checked.toSorted()).toEqual(checked.toSorted());
+  });
+
+  it.each([1, 2])('keeps a checkpoint of version %i from another build, and starts again', async (version) => {
+    const old = gunzipSync(readFileSync(new URL(`../node/explore/version-${version}.checkpoint.gz`, import.meta.url)));
+    const file = place.write(`old-${version}/two-generals-intro-explored.checkpoint`, old);
+    const line = `two-generals/intro --bound faults=0 --out old-${version} --resume`;
+    const first = await explored(`${line} --states 3`, 3);
+    expect(first.oldCheckpoint).toMatchObject({ file, version });
+    expect((await explored(line, 0)).oldCheckpoint).toBeUndefined();
+    expect(readFileSync(place.path(file)).equals(old)).toBe(true);
+  });
+
+  it('lists each distinct violation once with --keep-going, each with a repro', async () => {
+    const invariant = (name: string, node: string): string =>
+      `{ name: '${name}', says: '', memory: () => null, afterStep: (_, n) => (n.id === '${node}' && n.durable.seen ? 'no' : null) }`;
+    const file = scenarioFile('three', 3, {
+      onMessage: `if (node.id === 'n3') throw new Error('oops'); node.durable.seen++;`,
+      invariants: `${invariant('first', 'n1')}, ${invariant('second', 'n2')}`,
+    });
+    const done = await place.run(`explore ${file} --bound faults=0 --keep-going -w 2 --json`.split(' '));
+    const { violations = [], continued } = exploreShape.parse(JSON.parse(done.stdout));
+    expect([done.status, violations.length, continued?.stopped]).toEqual([1, 3, 'exhausted']);
+    expect(violations.map(({ property }) => property)).toEqual(expect.arrayContaining(['first', 'second']));
+    for (const { repro, property } of violations)
+      expect(JSON.parse(readFileSync(place.path(repro!), 'utf8'))).toMatchObject({ property });
+  });
+
+  it('tries the size of the scenario first, and three nodes if that has too many states', async () => {
+    const onMessage = `if (node.id === 'n4') throw new Error('oops');`;
+    const broken = await explored(`${scenarioFile('four', 4, { onMessage })} --bound faults=0`, 1);
+    expect(broken.bounds.nodes).toBe(4);
+    const large = await explored(
+      `${scenarioFile('nine', 9, { onMessage: 'node.durable.seen++;' })} --bound faults=0 --states 100`,
+      0,
     );
+    expect(large.summary).toMatch(/with 3 nodes.*the scenario's 9 nodes are reduced/);
+  });
+
+  it('keeps a Buffer in a state that passes through a checkpoint and other threads', async () => {
+    const onMessage = `node.durable.seen ||= Buffer.from([255]); node.durable.seen.readUInt8();
+      node.setTimer('again', 1);`;
+    const file = scenarioFile('bytes', 3, { onMessage, onTimer: 'node.durable.seen.readUInt8();' });
+    const line = `${file} --bound faults=0 --bound timeouts=3`;
+    const { states } = await explored(line, 0);
+    await explored(`${line} --states 10`, 3);
+    expect((await explored(`${line} --resume`, 0)).states).toBe(states);
+  });
+
+  it('ends at the time limit even within a single step', async () => {
+    const report = await explored(`${scenarioFile('slow', 2, { onMessage: 'for (;;);' })} --bound faults=0 -t 1s`, 3);
+    expect(report).toMatchObject({ stopped: 'time' });
   });
 
   it('on Ctrl-C, reports the search as undecided and saves it', async () => {
@@ -70,6 +150,7 @@ describe('splitbrain explore', () => {
     ['raft/intro --at 3', /--from and --at need each other/],
     ['raft/intro --bound node=3', /one of nodes, clients.*got "node=3"/],
     ['raft/intro --bound faults=many', /whole number or "unlimited" for faults, got "many"/],
+    ['raft/intro --bound nodes=5000', /nodes: expected at most 100, got 5000/],
     ['raft/intro --resume', /nothing to resume/],
     ['raft/intro --bound faultKinds=flood', /faultKinds: expected one of .*got "flood"/],
   ])('refuses "%s"', async (line, message) => {
@@ -100,6 +181,13 @@ describe('expectNoCounterexample', () => {
     expect(() => expectNoCounterexample(gossip, { bounds: { requests: 1, faults: 0, timeouts: 0 } })).toThrow(
       /but\s+"Convergence"\s+had\s+nothing\s+to\s+check/,
     );
+  });
+
+  it('tries the size of the scenario first, and three nodes if that has too many states', () => {
+    const gossip = { ...(scenarioNamed('gossip/stormy') as Scenario), nodes: 4 };
+    const bounds = { requests: 2, faults: 0, timeouts: 0 };
+    expect(() => expectNoCounterexample(gossip, { bounds })).toThrow(/with\s+4\s+nodes/);
+    expect(() => expectNoCounterexample(gossip, { bounds, statesMax: 2 })).toThrow(/with\s+3\s+nodes/);
   });
 
   it('fails if the search is undecided', () => {

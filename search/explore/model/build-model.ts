@@ -22,7 +22,7 @@ import { Model } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './reached.js';
-import { setUp, type Setup } from './setup.js';
+import { setUp, type ScenarioSize, type Setup } from './setup.js';
 import { silentStep, type Step } from './step.js';
 
 export type { ModelViolation };
@@ -42,6 +42,7 @@ export interface ProtocolModel extends TransitionSystem<Step, ModelViolation> {
   /** The bounds in force. */
   readonly limits: Bounds;
   readonly transport: 'datagram' | 'connection';
+  readonly size: ScenarioSize;
   /** The scenario's configuration with the model's nodes, options and bug. */
   readonly config: SimulationConfig;
   /** The problem with the latest state that `isValidEnd` rejected: a deadlock, or an invariant's final check. */
@@ -77,6 +78,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     permutationCount: model.renamings.length,
     limits: limitsOf(model),
     transport: setup.usesConnections ? 'connection' : 'datagram',
+    size: setup.size,
     config: setup.config,
     use: (reductions) => void ({ model, parts, initial, goals, reached } = assemble(scenario, setup, from, reductions)),
     verify(isLast) {

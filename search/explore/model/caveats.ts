@@ -28,8 +28,8 @@ export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): s
   const { constraint, options = {} } = setup.declared;
   const standby = setup.config.standby ?? [];
   return [
-    setup.scenarioNodes > setup.nodes.count &&
-      `the scenario's ${setup.scenarioNodes} nodes are reduced to ${setup.nodes.count}`,
+    setup.size.nodes > setup.nodes.count &&
+      `the scenario's ${setup.size.nodes} nodes are reduced to ${setup.nodes.count}`,
     ...timeCaveats(model),
     ...Array.from(
       nodes.runner.choiceTree.sampled,
@@ -68,7 +68,8 @@ export function assumptionsOf({ setup: { declared, origin }, reductions }: Model
   ].flatMap((one) => one || []);
 }
 
-function goalsIn({ declared }: Model['setup'], mask: number): string[] {
+/** Returns the names of the goals in a mask. */
+export function goalsIn({ declared }: Model['setup'], mask: number): string[] {
   return (declared.eventually ?? []).filter((_, i) => (mask & (1 << i)) !== 0).map(({ name }) => name);
 }
 

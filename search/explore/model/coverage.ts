@@ -2,7 +2,7 @@ import { compareText } from '../../../checkers/values.js';
 import type { NotChecked } from '../../../engine/index.js';
 import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
 import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import { assumptionsOf, caveatsOf, obstaclesOf } from './caveats.js';
+import { assumptionsOf, caveatsOf, goalsIn, obstaclesOf } from './caveats.js';
 import type { Model } from './model.js';
 import type { Reached, Unreached } from './reached.js';
 
@@ -14,6 +14,8 @@ export interface ModelCoverage {
   readonly vacuous: readonly string[];
   /** The names of the liveness goals. */
   readonly goals: readonly string[];
+  /** The goals that are unmet in some state, and that no step reaches. */
+  readonly goalsNeverRegained: readonly string[];
   readonly notChecked: readonly NotChecked[];
   /** The protocol's own restrictions on the model, one phrase each. */
   readonly assumptions: readonly string[];
@@ -48,6 +50,7 @@ export function coverageOf(model: Model, scenario: Scenario, reached: Reached): 
     checked: [...invariants.checked, ...others.flatMap(([name, why]) => (why === null ? name : []))],
     vacuous: [...invariants.vacuous, ...(check?.skipped === null && !check.hasInput ? [check.name] : [])],
     goals: (model.setup.declared.eventually ?? []).map(({ name }) => name),
+    goalsNeverRegained: goalsIn(model.setup, reached.goals.neverRegained),
     notChecked: [
       ...invariants.notChecked,
       ...others.flatMap(([name, reason]) => (reason === null ? [] : { check: name, reason })),
@@ -76,6 +79,7 @@ export function mergedCoverage(all: readonly ModelCoverage[]): ModelCoverage {
     checked,
     vacuous: first.vacuous.filter((name) => !checked.includes(name)),
     goals: first.goals,
+    goalsNeverRegained: first.goalsNeverRegained,
     notChecked: first.notChecked.filter(isUnchecked),
     assumptions: union('assumptions'),
     marks: union('marks').sort(compareText),

@@ -21,8 +21,7 @@ export interface Setup {
   /** The run that the model stands for, with the model's nodes and options. */
   readonly config: SimulationConfig;
   readonly bounds: Bounds;
-  /** The number of nodes in the scenario, from which the model's may differ. */
-  readonly scenarioNodes: number;
+  readonly size: ScenarioSize;
   /** The names, options and members of the nodes. Their states are not kept here. */
   readonly nodes: NodeTable;
   readonly usesConnections: boolean;
@@ -38,6 +37,13 @@ export interface Setup {
   readonly origin: ClockOrigin | null;
 }
 
+/** The number of nodes in the scenario, from which the model's may differ. */
+export interface ScenarioSize {
+  readonly nodes: number;
+  /** False if the scenario, the protocol or the given bounds determine the model's nodes. */
+  readonly isAdjustable: boolean;
+}
+
 /** The true time and each node's clock readings in the initial state. */
 export interface ClockOrigin {
   readonly now: Micros;
@@ -45,7 +51,9 @@ export interface ClockOrigin {
 }
 
 const FAULT_KINDS: readonly FaultKind[] = ['crash', 'lose', 'duplicate', 'reset'];
-const DEFAULT_BOUNDS = { nodes: 3, clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
+/** The number of nodes that stands in for a larger scenario. */
+export const DEFAULT_NODES = 3;
+const DEFAULT_BOUNDS = { clients: 2, requests: 2, faults: 1, ticks: 4, choices: 16 };
 const LOWEST: Readonly<Record<string, number>> = { nodes: 1, attempts: 1, choices: 2 };
 /** The slots of a model grow with the square of its nodes, so a larger one takes too long even to build. */
 const HIGHEST = { nodes: 100, clients: 100, attempts: 1_000, choices: 100_000 };
@@ -78,7 +86,7 @@ export function setUp(
     timeouts: clock === undefined ? 2 : Infinity,
     faultKinds: toleratedFaults(scenario, usesConnections),
     ...declared.bounds,
-    nodes: Math.min(ownCount, declared.bounds?.nodes ?? DEFAULT_BOUNDS.nodes),
+    nodes: Math.min(ownCount, declared.bounds?.nodes ?? DEFAULT_NODES),
     ...Object.fromEntries(Object.entries<unknown>(given).filter(([, value]) => value !== undefined)),
   };
   checkBounds(wanted, usesConnections);
@@ -101,7 +109,7 @@ export function setUp(
     declared,
     config,
     bounds: { ...wanted, nodes: nodes.count, ticks: tickUs === null ? 0 : wanted.ticks },
-    scenarioNodes: ownCount,
+    size: { nodes: ownCount, isAdjustable: !keepsNodes && (given.nodes ?? declared.bounds?.nodes) === undefined },
     nodes,
     hasDisks,
     losesWrites: hasDisks && protocol.onDisk !== undefined && own.disk?.loseUnsynced !== false && paused === null,

@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { readCheckpoint, type CheckpointKey } from '../../../node/explore/checkpoint.js';
+import { readCheckpoint, readHeader, writeCheckpoint, type CheckpointKey } from '../../../node/explore/checkpoint.js';
 import { bytesAt } from '../../../search/explore/search/visited-set.js';
 import { Workplace } from '../../cli/workplace.js';
 
-/** A search that was stopped after about 20 states. If the format changes, raise its version and replace this file. */
-const SAMPLE = gunzipSync(readFileSync(new URL('version-1.checkpoint.gz', import.meta.url)));
+/** Each sample is a search that was stopped after a few states. If the format changes, raise its version and add one. */
+const sample = (version: number) =>
+  gunzipSync(readFileSync(new URL(`version-${version}.checkpoint.gz`, import.meta.url)));
+const SAMPLE = sample(2);
 
 const here = new Workplace();
 afterAll(() => here.remove());
@@ -24,9 +26,22 @@ it('reads a stored checkpoint', () => {
   expect(snapshot.waiting[0]!.rows.data).toBeInstanceOf(Int32Array);
 });
 
+it('describes a checkpoint of each version', () => {
+  const header = (version: number) => readHeader(here.path(here.write('described', sample(version))));
+  expect(header(1)).toMatchObject({ version: 1, totals: { states: expect.any(Number) } });
+  expect(header(1).bounds).toBeUndefined();
+  expect(header(2)).toMatchObject({ version: 2, nodes: 3, bounds: { requests: 1, faults: 0, timeouts: 1 } });
+});
+
+it('gives up writing at the deadline, and leaves the earlier file', () => {
+  const file = here.path(here.write('late', SAMPLE));
+  expect(readCheckpoint(file, {}, (checkpoint) => writeCheckpoint(file, checkpoint, () => true))).toBe(false);
+  expect(readFileSync(file).equals(SAMPLE)).toBe(true);
+});
+
 it.each([
   ['another kind of file', Buffer.from('{}'), 'is not a checkpoint'],
-  ['another version', Buffer.from('splitbrain checkpoint 2\n'), 'version 2, but this splitbrain reads only version 1'],
+  ['a later version', Buffer.from('splitbrain checkpoint 3\n'), 'version 3, but this splitbrain reads only versions'],
   ['only a first line', Buffer.from('splitbrain checkpoint 1\n'), 'is damaged or incomplete'],
   ['a truncated file', SAMPLE.subarray(0, -100), 'is damaged or incomplete'],
   ['a flipped bit', SAMPLE.map((byte, index) => (index === 5_000 ? byte ^ 1 : byte)), 'is damaged or incomplete'],

@@ -1,0 +1,120 @@
+import { searchSeries, type Finished, type SearchShare, type Series } from '../../search/explore/deepening.js';
+import { knownViolation, type KnownViolation } from '../../search/explore/known-violations.js';
+import type { Bounds } from '../../search/explore/model/bounds.js';
+import { sizeAttempts, type SizeAttempt } from '../../search/explore/own-size.js';
+import { removeIfExists } from '../files/files.js';
+import type { CheckpointHeader } from './checkpoint.js';
+import type { Deadline } from './deadline.js';
+import type { SearchWorkers, WorkerSearchResult } from './search-on-workers.js';
+
+/** The searches that one call of `explore` asks for. */
+export interface SearchPlan {
+  /** The bounds of a single search, or undefined for a series. */
+  readonly bounds: Partial<Bounds> | undefined;
+  readonly statesMax: number | undefined;
+  readonly keepGoing: boolean;
+  readonly checkpointFile: string;
+  /** The header of `checkpointFile`, if its search is to be continued. */
+  readonly resumed: CheckpointHeader | undefined;
+  readonly deadline: Deadline;
+  readonly signal: AbortSignal;
+}
+
+export interface PlanResult extends Series<WorkerSearchResult> {
+  /** With `keepGoing`, the searches that found a violation. The series then consists of the searches without one. */
+  readonly violations: readonly WorkerSearchResult[];
+}
+
+type Share = SearchShare<WorkerSearchResult>;
+
+/** The fraction of the remaining time for a single search at the scenario's own size, if three nodes may follow. */
+const TRIAL_TIME_FRACTION = 1 / 2;
+
+/** Runs a single search or a series, at the scenario's own size if that is affordable. */
+export function runSearches(workers: SearchWorkers, plan: SearchPlan): Promise<PlanResult> {
+  return new PlanRun(workers, plan).run();
+}
+
+class PlanRun {
+  private readonly violations: WorkerSearchResult[] = [];
+  private readonly known: KnownViolation[] = [];
+  /** The checkpoint that the next saved search continues. */
+  private resumed: CheckpointHeader | undefined;
+
+  constructor(
+    private readonly workers: SearchWorkers,
+    private readonly plan: SearchPlan,
+  ) {
+    this.resumed = plan.resumed;
+  }
+
+  async run(): Promise<PlanResult> {
+    const { violations, resumed } = this;
+    const { size } = await this.workers.outline(this.plan.bounds ?? {});
+    if (resumed !== undefined) {
+      const bounds = size.isAdjustable ? { nodes: resumed.bounds!.nodes } : {};
+      return { ...(await this.attempt({ bounds })), violations };
+    }
+    const attempts = sizeAttempts<Series<WorkerSearchResult>>(size, (series) => this.isDecided(series));
+    let next = attempts.next();
+    while (next.done !== true) next = attempts.next(await this.attempt(next.value));
+    return { ...next.value, violations };
+  }
+
+  private isDecided({ main, defaultsNotReached }: Series<WorkerSearchResult>): boolean {
+    if (this.violations.length > 0 || main.diagnostics.coverage.obstacles.length > 0) return true;
+    return main.verdict !== 'undecided' && defaultsNotReached === undefined;
+  }
+
+  private async attempt({ bounds: size, trialStatesMax }: SizeAttempt): Promise<Series<WorkerSearchResult>> {
+    const { bounds, deadline, signal } = this.plan;
+    if (bounds !== undefined) {
+      const trial = trialStatesMax && { timeFraction: TRIAL_TIME_FRACTION, statesMax: trialStatesMax };
+      return {
+        main: await this.search({ ...bounds, ...size }, trial || { timeFraction: 1, finished: [] }),
+        smaller: [],
+      };
+    }
+    // A search that stops at its first state gives the bounds in force.
+    const first = await this.workers.search(size, { statesMax: 1 });
+    if (first.isAbandoned) return { main: first, smaller: [] };
+    const saved = this.resumed;
+    return searchSeries<WorkerSearchResult>({
+      defaults: first.diagnostics.bounds,
+      scenarioNodes: first.diagnostics.size.nodes,
+      trialStatesMax,
+      resumed: saved?.series && { bounds: saved.bounds!, finished: saved.series as Finished<WorkerSearchResult>[] },
+      search: (one, share) => this.search(one, share),
+      mayContinue: () => deadline.msLeft > 0 && !signal.aborted,
+    });
+  }
+
+  /** With `keepGoing`, repeats the search without each violation that it finds, until it finds no other. */
+  private async search(bounds: Partial<Bounds>, share: Share): Promise<WorkerSearchResult> {
+    for (;;) {
+      const result = await this.searchOnce(bounds, share);
+      if (result.counterexample === undefined || !this.plan.keepGoing) return result;
+      this.violations.push(result);
+      this.known.push(knownViolation(result.counterexample, result.diagnostics.endViolation));
+    }
+  }
+
+  private async searchOnce(bounds: Partial<Bounds>, share: Share): Promise<WorkerSearchResult> {
+    const { checkpointFile, deadline, statesMax = Infinity } = this.plan;
+    const { known } = this;
+    // A checkpoint does not hold the violations, so a search that follows one is not saved.
+    const saves = share.finished !== undefined && known.length === 0;
+    const resumes = saves && this.resumed !== undefined;
+    const result = await this.workers.search(bounds, {
+      known,
+      timeMsMax: share.timeFraction * deadline.msLeft,
+      statesMax: Math.min(statesMax, share.statesMax ?? Infinity),
+      ...(saves && { checkpointFile }),
+      ...(saves && this.plan.bounds === undefined && { series: share.finished }),
+      ...(resumes && { resumeFile: checkpointFile }),
+    });
+    if (resumes) this.resumed = undefined;
+    if (resumes && result.verdict !== 'undecided') removeIfExists(checkpointFile);
+    return result;
+  }
+}

@@ -24,7 +24,8 @@ export class SharedObjects {
   /** The first problem found. */
   problem: string | undefined;
   private readonly origins = new WeakMap<object, Origin>();
-  private latest: { readonly state: Halves; readonly objects: Set<object> } | undefined;
+  /** The objects of the state that was checked last, and those of them that it refers to more than once. */
+  private latest: { readonly state: Halves; readonly objects: Set<object>; readonly repeated: Set<object> } | undefined;
 
   /** @param hasDisks true if the engine may simulate disks, and therefore give handlers a draft of the durable state */
   constructor(private readonly hasDisks: boolean) {}
@@ -40,10 +41,13 @@ export class SharedObjects {
    * @param input the message, payload or token that the handler received
    */
   check(before: NodeState, after: Halves, modified: readonly object[], input: unknown): void {
-    if (this.latest?.state !== before) this.latest = { state: before, objects: this.objectsOf(rootsOf(before)) };
+    if (this.latest?.state !== before) {
+      const repeated = new Set<object>();
+      this.latest = { state: before, objects: this.objectsOf(rootsOf(before), repeated), repeated };
+    }
     const [old, present, received] = [this.latest.objects, this.objectsOf(rootsOf(after)), this.objectsOf([input])];
-    for (const [i, object] of modified.entries()) {
-      if (present.has(object) || modified.indexOf(object) < i) {
+    for (const object of modified) {
+      if (present.has(object) || this.latest.repeated.has(object)) {
         const paths = pathsTo(object, before).slice(0, 2).join(' and ');
         this.problem ??= `${paths} of ${before.id} are the same object, which a handler modifies; ${COPY_ADVICE}`;
       }
@@ -79,11 +83,12 @@ export class SharedObjects {
         this.problem ??= `${pathsTo(object, after).at(-1)} keeps a part of the durable state; ${COPY_ADVICE}`;
   }
 
-  private objectsOf(roots: readonly unknown[]): Set<object> {
+  private objectsOf(roots: readonly unknown[], repeated?: Set<object>): Set<object> {
     const objects = new Set<object>();
     const visit = (value: unknown): void => {
       if (typeof value === 'function') this.problem ??= "a node's state holds a function, which is not plain data";
-      if (typeof value !== 'object' || value === null || objects.has(value)) return;
+      if (typeof value !== 'object' || value === null) return;
+      if (objects.has(value)) return void repeated?.add(value);
       objects.add(value);
       if (Array.isArray(value) || value instanceof Map) (value as unknown[]).forEach(visit);
       else if (isRecord(value)) for (const key in value) visit(value[key]);

@@ -16,20 +16,22 @@ const REDUCTIONS = [false, true].flatMap((symmetry) =>
   [false, true].map((partialOrder) => ({ symmetry, partialOrder })),
 );
 
-/** Leaves out the fields that declarations may merge, and the names that symmetry may permute. */
-function stateOf({ nodes }) {
-  const states = nodes.map(({ up, volatile }) => (up ? `${volatile.log}${volatile.bytes[0]}` : 'down'));
-  return joined(states);
-}
+/** Returns each node's state, without the fields that declarations may merge. */
+const statesOf = ({ nodes }): string[] =>
+  nodes.map(({ up, volatile }) => (up ? `${volatile.log}${volatile.bytes[0]}` : 'down'));
 
-const joined = (states: string[]) => states.sort((a, b) => a.localeCompare(b)).join(' | ');
+/** Leaves out the order of the nodes, which symmetry may permute. */
+const joined = (states: string[]) => states.toSorted((a, b) => a.localeCompare(b)).join(' | ');
 
-function protocolWith(description, afterStep: (state: string) => string | null) {
+type Observer = (states: string[]) => string | null;
+
+function protocolWith(description, afterStep: Observer, atEnd?: Observer) {
   const recorder = invariant({
     name: 'recorder',
     says: '',
     memory: () => null,
-    afterStep: (_, __, world) => afterStep(stateOf(world)),
+    afterStep: (_, __, world) => afterStep(statesOf(world)),
+    ...(atEnd && { atEnd: (_, world) => atEnd(statesOf(world)) }),
   });
   return protocolOf(description, [recorder]);
 }
@@ -43,9 +45,11 @@ const SCRIPTS = {
 };
 
 /** Returns the states of runs with random latencies, slow nodes and disks, pauses, retries and at most one crash. */
-function engineStates(description): Set<string> {
-  const states = new Set<string>();
-  const protocol = protocolWith(description, (state) => void states.add(state) ?? null);
+function engineStates(description) {
+  const all: string[][] = [];
+  /** The states after all nodes have started, and those in which nothing more can happen. */
+  const [started, final] = [[], []] as [string[][], string[][]];
+  const protocol = protocolWith(description, (states) => void all.push(states) ?? null);
   const choices = fc.record({
     at: fc.nat(ms(8)),
     node: fc.constantFrom('n1', 'n2'),
@@ -58,6 +62,7 @@ function engineStates(description): Set<string> {
       ...(fault === 'slow' ? [slow] : fault === 'pause' ? [{ do: 'pause', whom: node, at: 1, for: ms(6) }] : []),
       ...(description.crashes ? [{ do: 'crash', whom: { random: 1 }, at: at + 1, for: ms(3) }] : []),
     ];
+    const first = all.length;
     const simulation = new Simulation({
       ...{ protocol, nodes: description.nodes, seed: String(seed), until: ms(40), faults, choices: { rarely: 0.5 } },
       network: { latency: { uniform: [100, ms(6)] } },
@@ -78,14 +83,23 @@ function engineStates(description): Set<string> {
     if (description.clients === 'none') simulation.run();
     else while (simulation.step() && !hasThirdAttempt());
     expect(simulation.violations).toEqual([]);
+    if (fault === 'none' && !hasDisk) started.push(all[first + description.nodes - 1]);
+    if (description.clients === 'none' && !description.crashes && simulation.pendingEvents().length === 0)
+      final.push(all.at(-1));
   }
-  return states;
+  return { all, started, final };
 }
 
-function modelOf(description, afterStep: (state: string) => string | null) {
+function modelOf(description, afterStep: Observer, { atEnd = undefined, messages = Infinity } = {}) {
   const { nodes, clients, crashes } = description;
   const scenario = defineScenario({
-    ...{ protocol: protocolWith(description, afterStep), name: 'random', summary: 'A test.', nodes, until: '1s' },
+    ...{
+      protocol: protocolWith(description, afterStep, atEnd),
+      name: 'random',
+      summary: 'A test.',
+      nodes,
+      until: '1s',
+    },
     script: SCRIPTS[clients].map((one) => ({ ...one, at: '1ms' })),
     ...(clients !== 'none' && { clients: { count: 2, operations: [], retry: clients === 'retry' } }),
   } as never);
@@ -94,29 +108,35 @@ function modelOf(description, afterStep: (state: string) => string | null) {
     faults: Number(crashes),
     faultKinds: ['crash'],
     timeouts: Infinity,
-    messages: Infinity,
+    messages,
   } as const;
   return { scenario, model: buildModel(scenario, { bounds }) };
 }
 
-/** Returns the engine's states that a search misses, or null if the protocol has too many states. */
-function missed(description, reductions, reached: () => Set<string>): string[] | null {
+/** Returns the engine's states that a search misses, or null if the search gives no proof. */
+function missed(description, reductions, reached: () => string[][], messages = Infinity): string[] | null {
   const explored = new Set<string>();
-  const { model } = modelOf(description, (state) => void explored.add(state) ?? null);
+  const { model } = modelOf(description, (states) => void explored.add(joined(states)) ?? null, { messages });
   const { verdict } = searchToEnd(model, { ...reductions, statesMax: STATES_MAX });
   expect(verdict).not.toBe('violation');
+  if (verdict !== 'ok' || model.coverage().obstacles.some((text) => text.includes('the same object'))) return null;
   // A paused node can handle a message whose sender has crashed since. The model reaches the same state with the crash
   // as its last step, after which no invariant runs.
   if (description.transport === 'connection')
     for (const nodes of Array.from(explored, (state) => state.split(' | ')))
       nodes.forEach((_, i) => explored.add(joined(nodes.with(i, 'down'))));
-  return verdict === 'ok' ? [...reached()].filter((state) => !explored.has(state)) : null;
+  return [...new Set(reached().map(joined))].filter((state) => !explored.has(state));
 }
 
-/** Searches for one state as a violation, and has the engine confirm the path. */
-function finds(description, reductions, wanted: string): boolean {
-  const { scenario, model } = modelOf(description, (state) => (state === wanted ? 'found' : null));
-  const { counterexample } = searchToEnd(model, reductions);
+/**
+ * Searches for one state as a violation, and has the engine confirm the path. The order of the nodes counts here, so
+ * the invariant is not symmetric.
+ */
+function finds(description, wanted: string[], when: 'afterStep' | 'atEnd'): boolean {
+  const check: Observer = (states) => (states.join() === wanted.join() ? 'found' : null);
+  const { scenario, model } =
+    when === 'atEnd' ? modelOf(description, () => null, { atEnd: check }) : modelOf(description, check);
+  const { counterexample } = searchToEnd(model, REDUCTIONS.at(-1));
   if (counterexample === undefined) return false;
   const repro = startingRepro(scenario, {}, undefined);
   expect(confirm(scenario, { counterexample, bounds: model.limits, repro }), JSON.stringify(description)).toEqual(
@@ -125,18 +145,30 @@ function finds(description, reductions, wanted: string): boolean {
   return true;
 }
 
+/** Returns a state in which the nodes have taken many steps, and have different logs if possible. */
+function hardest(states: string[][]): string[] {
+  const weight = (nodes: string[]) => (nodes.includes('down') ? 0 : [...new Set(nodes)].join().length);
+  return states.reduce((a, b) => (weight(b) > weight(a) ? b : a));
+}
+
 it('exploration reaches every state that the engine does, with each reduction on and off', () => {
   let compared = 0;
   for (const description of fc.sample(descriptions, { seed: 1, numRuns: 20 * PROTOCOLS })) {
-    let states: Set<string> | undefined;
-    const reached = () => (states ??= engineStates(description));
+    let states: ReturnType<typeof engineStates> | undefined;
+    const reached = () => (states ??= engineStates(description)).all;
     const first = missed(description, REDUCTIONS[0], reached);
     if (first === null) continue;
+    const { all, started, final } = states;
     const name = JSON.stringify(description);
     expect(first, name).toEqual([]);
     for (const reductions of REDUCTIONS.slice(1)) expect(missed(description, reductions, reached), name).toEqual([]);
-    const longest = [...reached()].reduce((a, b) => (b.length > a.length && !b.includes('down') ? b : a));
-    expect(finds(description, REDUCTIONS.at(-1), longest), name).toBe(true);
+    // No bound on messages may keep the nodes from starting.
+    expect(
+      missed(description, REDUCTIONS[0], () => started, 1),
+      name,
+    ).toEqual([]);
+    expect(finds(description, hardest(all), 'afterStep'), name).toBe(true);
+    if (final.length > 0) expect(finds(description, hardest(final), 'atEnd'), name).toBe(true);
     if (++compared === PROTOCOLS) break;
   }
   expect(compared).toBe(PROTOCOLS);

@@ -6,6 +6,7 @@ import { defineProtocol, ms } from '../../../engine/index.js';
 const EFFECTS = [
   ...['send-self', 'send-peer', 'send-members', 'broadcast', 'timer', 'keyed-timer', 'cancel', 'sync', 'halt'],
   ...['store', 'bytes', 'sender', 'integer', 'chance', 'pick', 'rarely', 'mark', 'rank', 'rank-self', 'clock'],
+  ...['hide', 'alias'],
 ];
 const ANSWERS = ['reply', 'reply-rank', 'fail', 'redirect', 'unknown', 'forward', 'twice'];
 const EVENTS = ['start', 'restart', 'message', 'own', 'timer', 'request', 'synced', 'reset', 'open'];
@@ -53,6 +54,9 @@ const PERFORM = {
   pick: (node) => note(node, node.random.pick('side', ['left', 'right'])),
   rarely: (node) => node.rarely('shortcut') && note(node, 'rare'),
   mark: (node) => node.mark('seen', node.bug('planted') || node.isNode('n1')),
+  // These two effects show in the log only from the next step on.
+  hide: (node) => void (node.volatile.hidden = node.random.chance('hidden', 0.5)),
+  alias: (node) => void (node.volatile.written = node.volatile.read = { count: 0 }),
   rank: (node) => note(node, `rank${rankOf(node)}`),
   'rank-self': (node) => send(node, node.id, rankOf(node)),
   clock: (node) =>
@@ -72,7 +76,9 @@ const ANSWER = {
 /** Every handler logs its input, so a node's state shows the order of its steps. */
 export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }, invariants) {
   const handle = (node, event, word, from?) => {
-    note(node, word);
+    const { hidden, written, read } = node.volatile;
+    if (written !== null) written.count++;
+    note(node, `${word}${hidden ? '!' : ''}${read?.count ?? ''}`);
     if (from !== undefined) node.volatile.senders.push(from);
     if (node.volatile.count++ <= fuel) for (const effect of on[event]) PERFORM[effect](node, from);
   };
@@ -82,7 +88,15 @@ export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }
     options: { drivesDisk },
     bugs: { planted: { summary: 'Nothing.', property: 'recorder' } },
     durable: () => ({ stored: 0 }),
-    volatile: () => ({ log: '', count: 0, senders: [], bytes: Buffer.from([0]) }),
+    volatile: () => ({
+      log: '',
+      count: 0,
+      senders: [],
+      bytes: Buffer.from([0]),
+      hidden: false,
+      written: null,
+      read: null,
+    }),
     onStart: (node, { reason }) => handle(node, reason === 'first' ? 'start' : 'restart', reason),
     onMessage: {
       Note: (node, { value }, from) => void (value < 2 && handle(node, 'message', `note${value}`, from)),
@@ -107,7 +121,7 @@ export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }
       unchecked: { deadlock: 'a node may halt' },
       ...(declares.includes('symmetric') && { symmetric: true }),
       ...(declares.includes('sets') && { sets: ['volatile.senders'] }),
-      ...(declares.includes('ignored') && { ignored: ['durable.stored'] }),
+      ...(declares.includes('ignored') && { ignored: ['durable.stored', 'volatile.hidden'] }),
       ...(declares.includes('saturating') && { saturating: { 'volatile.count': 2 } }),
     },
     invariants,

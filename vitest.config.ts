@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { SLOW_TESTS } from './tests/slow-tests.js';
 
@@ -39,6 +40,9 @@ const SKIPPED_IN_MODE: Record<string, readonly string[]> = { quick: SLOW_TESTS, 
 const REPORT_FILE = process.env['SPLITBRAIN_TEST_REPORT'];
 // Some tests start vitest themselves, and must not write to that file.
 delete process.env['SPLITBRAIN_TEST_REPORT'];
+
+// The launcher enables Node's compile cache, but most tests start their worker threads without the launcher.
+process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/node', import.meta.url));
 
 export default defineConfig(({ mode }) => {
   const skipped = ['**/node_modules/**', ...(SKIPPED_IN_MODE[mode] ?? [])];

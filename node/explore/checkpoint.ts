@@ -73,7 +73,8 @@ export function writeCheckpoint(file: string, checkpoint: Checkpoint, isOverdue:
     yield hash.digest();
   }
   try {
-    writeAtomically(file, pieces());
+    // A checkpoint is read by offset, and may not fit in memory twice, so it is never compressed.
+    writeAtomically(file, pieces(), false);
     return true;
   } catch (error) {
     if (error instanceof Overdue) return false;

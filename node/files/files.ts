@@ -19,15 +19,18 @@ import {
 import { randomUUID } from 'node:crypto';
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
+import { gzipSync } from 'node:zlib';
 import { UsageError } from '../../engine/errors.js';
+import { gunzip, isGzip } from './compression.js';
 import { TextDecoding } from './text-decoding.js';
 
 /** The size limit for input files. */
 export const READ_MAX_BYTES = 1_000_000_000;
 const WRITE_BUFFER_CHARS = 1 << 16;
+const GZIP_NAME = /\.gz$/i;
 
 /**
- * Reads a whole text file.
+ * Reads a whole text file. One whose name ends in `.gz` may be compressed.
  *
  * @throws UsageError if the file is missing, unreadable, too large or not valid text
  */
@@ -35,7 +38,11 @@ export function readText(file: string): string {
   try {
     checkSize(file, statSync(file).size);
     const decoding = new TextDecoding(file);
-    return decoding.next(readFileSync(file)) + decoding.end();
+    const bytes = readFileSync(file);
+    return (
+      decoding.next(GZIP_NAME.test(file) && isGzip(file, bytes) ? gunzip(file, bytes, READ_MAX_BYTES) : bytes) +
+      decoding.end()
+    );
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw fileProblem('cannot read', file, error);
@@ -55,12 +62,17 @@ export function shown(file: string): string {
 }
 
 export function isYaml(file: string): boolean {
-  return ['.yaml', '.yml'].includes(extensionOf(file));
+  return ['.yaml', '.yml'].includes(formatExtensionOf(file));
 }
 
 /** Returns the file extension in lower case, such as `.yaml`. Names like `RUN.YAML` are common on Windows. */
 export function extensionOf(file: string): string {
   return extname(file).toLowerCase();
+}
+
+/** Returns the extension that gives a file's format, whether or not it is compressed: `.edn` for `run.edn.gz`. */
+export function formatExtensionOf(file: string): string {
+  return extensionOf(file.replace(GZIP_NAME, ''));
 }
 
 /**
@@ -123,16 +135,21 @@ function isRunning(pid: number): boolean {
 
 /**
  * Writes a file atomically, by writing a temporary file and renaming it. Pipes and devices such as `/dev/null` are
- * written directly.
+ * written directly. A file whose name ends in `.gz` is compressed.
  *
+ * @param isCompressed overrides what the name says
  * @throws UsageError if the file cannot be written
  */
-export function writeAtomically(file: string, pieces: Iterable<string | Uint8Array> | Uint8Array): void {
+export function writeAtomically(
+  file: string,
+  pieces: Iterable<string | Uint8Array> | Uint8Array,
+  isCompressed = GZIP_NAME.test(file),
+): void {
   const partial = isSpecial(file) ? undefined : partialName(file);
   try {
     mkdirSync(dirname(file), { recursive: true });
-    if (pieces instanceof Uint8Array) writeFileSync(partial ?? file, pieces);
-    else writePieces(partial ?? file, pieces);
+    const content = pieces instanceof Uint8Array ? [pieces] : pieces;
+    writePieces(partial ?? file, isCompressed ? [gzipped(content)] : content);
     if (partial !== undefined) renameSync(partial, resolvedName(file));
   } catch (error) {
     if (partial !== undefined) removeIfExists(partial);
@@ -180,6 +197,11 @@ function viaTemporaryFile<T>(file: string, text: string, place: (partial: string
   } finally {
     removeIfExists(partial);
   }
+}
+
+/** Compresses in memory. A series of gzip members would need less, but browsers read only the first member. */
+function gzipped(pieces: Iterable<string | Uint8Array>): Uint8Array {
+  return gzipSync(Buffer.concat(Array.from(pieces, (piece) => Buffer.from(piece))));
 }
 
 /** @param isDurable whether to call fsync before closing the file */

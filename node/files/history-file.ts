@@ -5,7 +5,7 @@ import { jsonlLine } from '../../checkers/formats/jsonl.js';
 import { spelledOut } from '../../checkers/formats/spelled-out.js';
 import type { HistoryEvent } from '../../engine/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { extensionOf, writeAtomically } from './files.js';
+import { formatExtensionOf, writeAtomically } from './files.js';
 
 type Write = (history: readonly HistoryEvent[], known: ModelOptions) => Iterable<string>;
 
@@ -28,7 +28,7 @@ const WRITERS: ReadonlyMap<string, Write> = new Map<string, Write>([
  * @throws UsageError if the format cannot represent the history; nothing is written in that case
  */
 export function writeHistoryFile(file: string, history: readonly HistoryEvent[], known: ModelOptions = {}): void {
-  const write = WRITERS.get(extensionOf(file)) ?? jsonLines;
+  const write = WRITERS.get(formatExtensionOf(file)) ?? jsonLines;
   try {
     writeAtomically(file, write(history, known));
   } catch (error) {

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../scenarios/index.js';
 import type { Executor } from '../pool/executor.js';
-import { extensionOf, readText } from './files.js';
+import { extensionOf, formatExtensionOf, readText } from './files.js';
 import { TextPieces } from './text-pieces.js';
 import { pageHtml } from './page-html.js';
 
@@ -49,14 +49,14 @@ function isRealTimeTrace(file: string): boolean {
 }
 
 async function pageOf(target: string, options: PageOptions, executor: Executor): Promise<string> {
-  if (TRACES.has(extensionOf(target)) && isRealTimeTrace(target))
+  if (TRACES.has(formatExtensionOf(target)) && isRealTimeTrace(target))
     return (await import('../maelstrom/real-time-page.js')).pageOfRealTimeTrace(target);
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-'));
   const htmlFile = join(folder, 'run.html');
   const shape = { htmlFile, colour: false, columns: 100 };
   try {
     const bug = options.bug === undefined ? {} : { bug: options.bug };
-    const report = TRACES.has(extensionOf(target))
+    const report = TRACES.has(formatExtensionOf(target))
       ? (await executor.submit({ kind: 'replay', file: target, ...shape })).run
       : await executor.submit({
           kind: 'run',

@@ -9,6 +9,7 @@ import {
   type RedisOptions,
 } from '../../runtime/index.js';
 import type { Problem } from '../../scenarios/schema/problems.js';
+import { withProgramFields } from '../../scenarios/schema/program-settings.js';
 import type { ProgramFields } from '../../scenarios/schema/programs-schema.js';
 import { ScenarioError } from '../../scenarios/schema/scenario.js';
 import { shown } from '../files/files.js';
@@ -47,7 +48,8 @@ export function yamlPrograms(fields: ProgramFields, base: string): AnyProtocol {
       );
   const client = fields.client === undefined ? undefined : fileAt(['client'], fields.client);
   if (problems.length > 0) throw new ScenarioError(shown(base), problems);
-  return definePrograms({ ...fields, programs, client } as ProgramsDefinition);
+  const protocol = definePrograms({ ...fields, programs, client } as ProgramsDefinition);
+  return withProgramFields(protocol, fields, (changed) => yamlPrograms(changed, base));
 }
 
 /** Tells `{ redis: { port: 1 } }` from the programs of a node named redis, such as `{ redis: { redis: {} } }`. */

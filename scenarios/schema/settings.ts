@@ -1,7 +1,9 @@
 import { isDraftable } from 'immer';
-import { UsageError } from '../../engine/index.js';
+import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { withTargetKey, withWhomKey } from './fault-target.js';
 import { produce } from './immutable.js';
+import type { PartProtocols } from './parts.js';
+import { isProgramField, withChangedFields } from './program-settings.js';
 import { makeScenario, type Scenario } from './scenario.js';
 import type { ScenarioInput } from './schema.js';
 
@@ -27,13 +29,42 @@ export type Settings = Readonly<Record<string, string>>;
  */
 export function withSettings(scenario: Scenario, settings: Settings): Scenario {
   if (Object.keys(settings).length === 0) return scenario;
+  // The fields of programs, such as `crashScope`, are not in the input but in the protocol that was made from them.
+  const remade = new Map<string | undefined, AnyProtocol>();
   const input = produce(scenario.input as Container, (draft) => {
-    for (const [path, text] of Object.entries(settings)) setPath(draft, path, scalar(text));
+    for (const [path, text] of Object.entries(settings)) {
+      const [, part, field = ''] = /^(?:parts\.([^.]+)\.)?(.*)$/s.exec(path)!;
+      const protocol = remade.get(part) ?? protocolOf(scenario, part);
+      const value = isStringVariable(protocol, field) && typeof scalar(text) !== 'string' ? text : scalar(text);
+      if (!isProgramField(protocol, field.split('.')[0]!)) setPath(draft, path, value);
+      else
+        remade.set(
+          part,
+          withChangedFields(protocol, `${path} to ${text}`, (fields) => setPath(fields, field, value)),
+        );
+    }
   });
-  return makeScenario(input as ScenarioInput, scenario);
+  const { protocol, partProtocols: original } = scenario;
+  const partProtocols: PartProtocols = (name, part) =>
+    remade.get(part)?.name === name ? remade.get(part)! : original!(name, part);
+  const changes = original === undefined ? { protocol: remade.get(undefined) ?? protocol } : { partProtocols };
+  return makeScenario(input as ScenarioInput, { ...scenario, ...changes });
 }
 
 type Container = Record<string, unknown>;
+
+function protocolOf({ protocol, partProtocols, input }: Scenario, part: string | undefined): AnyProtocol | undefined {
+  if (part === undefined) return protocol;
+  const name = input.parts?.[part]?.protocol;
+  return typeof name === 'string' ? partProtocols?.(name, part) : undefined;
+}
+
+/** True if the path names an environment variable of programs whose default is a string, or that has no default. */
+function isStringVariable(protocol: AnyProtocol | undefined, path: string): boolean {
+  const name = /^(?:env|options|nodeOptions\.[^.]+)\.([^.]+)$/.exec(path)?.[1];
+  if (name === undefined || protocol?.programs === undefined) return false;
+  return typeof ((protocol.options as Container)[name] ?? '') === 'string';
+}
 
 /** Assigns a value to a dotted path, creating any mappings that are missing on the way. */
 export function setPath(input: Container, path: string, value: unknown): void {

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, readFileSync, symlinkSync, mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type * as Testing from '../../api/testing.js';
 import type { RunReport } from '../../report/json/reports.js';
@@ -162,4 +163,30 @@ it('measures programs in a study', async () => {
   const { status, stderr } = await place.run(['study', 'study.yaml']);
   expect(status, stderr).toBe(0);
   expect(read('study/runs.csv')).toContain('counter.yaml');
+});
+
+describe('--set', () => {
+  const program = "if (process.env.SYNC === '1.10') process.exitCode = 3;";
+
+  it.each(['options.SYNC=1.10', 'env.SYNC=1.10'])('%s gives a program that very string', async (setting) => {
+    const file = scenarioWith('variables', program);
+    appendFileSync(place.path('variables.yaml'), "\nenv: { SYNC: 'false' }");
+    expect((await place.run(['run', file, '--set', setting])).stdout).toContain('exited with status 3');
+  });
+
+  it('changes the fields of programs in a part, and rejects an invalid value', async () => {
+    place.write('part.js', 'setTimeout(() => process.exit(1), 300);');
+    const parts = 'parts: { app: { programs: part.js, nodes: 1 } }';
+    const file = place.write('part.yaml', ['name: part', 'summary: A test.', parts, 'until: 1s'].join('\n'));
+    const run = (value: string) => place.run(['run', file, '--set', `parts.app.onFailure=${value}`]);
+    expect([(await run('violation')).status, (await run('restart')).status]).toEqual([1, 0]);
+    expect((await run('retry')).stderr).toContain('cannot set parts.app.onFailure to retry: ');
+  });
+});
+
+it('compresses an output whose name ends in .gz, in the format that the rest of its name gives', async () => {
+  await place.run(['run', 'abd/happy-path', '--trace', 'run.jsonl.gz', '--history', 'history.edn.gz']);
+  expect(String(gunzipSync(readFileSync(place.path('history.edn.gz'))))).toContain(':type :invoke');
+  expect(String(gunzipSync(readFileSync(place.path('run.jsonl.gz'))))).toContain('abd/happy-path');
+  expect((await place.run(['replay', 'run.jsonl.gz'])).status).toBe(0);
 });

@@ -18,8 +18,10 @@ import { NETWORK_DEVICES } from './net/devices.js';
 import { callClient } from './process/client-calls.js';
 import { createCodeTracker } from './process/code-tracker.js';
 import { exposedState, exposers } from './process/hooks.js';
+import { endIfIdle } from './process/natural-end.js';
 import { portsOf } from './process/ports.js';
 import { SimulatedProcess, type ProcessEnd } from './process/simulated-process.js';
+import { captureScope } from './process/timers.js';
 import type { ProgramTable } from './program-table.js';
 import type { StartableProgram } from './startable-program.js';
 import type { ProgramsShape } from './programs-definition.js';
@@ -172,6 +174,7 @@ export class ProgramSystem implements OperatingSystem {
     if (process.end !== null) return;
     process.local(portsOf).node = node;
     process.step(() => callback(process));
+    endIfIdle(process);
     if (process.local(exposers).length > 0) process.step(() => update(node.volatile, exposedState(process)));
     const end = process.end as ProcessEnd | null;
     if (end === null) return;
@@ -206,7 +209,8 @@ function clientExports(): Map<StartableProgram, Promise<unknown>> {
 
 /** Starts a program. An exception at its top level is an uncaught exception, whether or not it follows an `await`. */
 function load(process: SimulatedProcess, program: StartableProgram): Promise<unknown> {
-  const loading = new Promise((resolve) => resolve(program.start(process)));
+  // Without a scope of its own, the program could store things in the host's `executionAsyncResource()`.
+  const loading = new Promise((resolve) => resolve(captureScope().runInAsyncScope(() => program.start(process))));
   loading.catch((error: unknown) => process.uncaught(error));
   return loading;
 }

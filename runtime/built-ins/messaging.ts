@@ -1,4 +1,6 @@
+import { getEventListeners } from 'node:events';
 import { running } from '../process/simulated-process.js';
+import { Referenced } from '../process/timers.js';
 
 // Message ports between the parts of one process. Real ones would deliver from the real event loop.
 
@@ -12,10 +14,16 @@ class Receiver extends EventTarget {
   readonly #adapters = new Map<Listener, (event: Event) => void>();
   #onmessage: ((event: Event) => void) | null = null;
   #isStarted = false;
+  readonly #reference = new Referenced();
+  readonly #handle = { keepsAlive: () => this.#reference.hasRef() && getEventListeners(this, 'message').length > 0 };
 
   static deliver(receiver: Receiver, message: unknown): void {
     receiver.#queue.push(message);
     if (receiver.#isStarted) receiver.#dispatchLater();
+  }
+
+  static release(receiver: Receiver): void {
+    running.process?.handles.delete(receiver.#handle);
   }
 
   static take(this: void, receiver: Receiver): { message: unknown } | undefined {
@@ -64,14 +72,17 @@ class Receiver extends EventTarget {
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
+    running.process?.handles.add(this.#handle);
     this.#queue.forEach(() => this.#dispatchLater());
   }
 
   ref(): this {
+    this.#reference.ref();
     return this;
   }
 
   unref(): this {
+    this.#reference.unref();
     return this;
   }
 
@@ -100,6 +111,7 @@ class MessagePort extends Receiver {
     const peer = peers.get(this);
     for (const port of peer ? [this, peer] : []) {
       peers.delete(port);
+      Receiver.release(port);
       running.process?.setImmediate(() => port.dispatchEvent(new Event('close')));
     }
   }
@@ -132,6 +144,7 @@ export function messaging(): Readonly<Record<string, unknown>> {
 
     close(): void {
       open.delete(this);
+      Receiver.release(this);
     }
   }
   return { MessageChannel, MessagePort, BroadcastChannel, receiveMessageOnPort: Receiver.take };

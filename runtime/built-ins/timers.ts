@@ -6,7 +6,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { Timeout } from '../process/timers.js';
 import { moduleCopy } from './module-copy.js';
 
-type Options = { readonly signal?: AbortSignal | undefined } | undefined;
+type Options = { readonly signal?: AbortSignal | undefined; readonly ref?: boolean } | undefined;
 
 export function timersModule(process: SimulatedProcess): object {
   return moduleCopy('timers', { ...process.local(timerFunctions), promises: process.local(timerPromisesModule) });
@@ -34,13 +34,16 @@ export function timerFunctions(process: SimulatedProcess): object {
 
 export function timerPromisesModule(process: SimulatedProcess) {
   const setTimeout = (ms?: number, value?: unknown, options?: Options): Promise<unknown> =>
-    abortable(options, (resolve) => startTimer(process, 'setTimeout', resolve, ms, [value]));
+    abortable(options, (resolve) => withRef(startTimer(process, 'setTimeout', resolve, ms, [value]), options));
   const setImmediate = (value?: unknown, options?: Options): Promise<unknown> =>
     abortable(options, (resolve) => process.setImmediate(resolve, [value]));
   async function* setInterval(ms?: number, value?: unknown, options?: Options): AsyncGenerator<unknown> {
     let due = 0;
     let wake = (): void => {};
-    const interval = startTimer(process, 'setInterval', () => (due++, wake()), ms);
+    const interval = withRef(
+      startTimer(process, 'setInterval', () => (due++, wake()), ms),
+      options,
+    );
     try {
       for (; ; due--) {
         if (due === 0) await abortable(options, (resolve) => ((wake = resolve), interval));
@@ -55,6 +58,10 @@ export function timerPromisesModule(process: SimulatedProcess) {
     yield: () => setImmediate(),
   };
   return { setTimeout, setImmediate, setInterval, scheduler };
+}
+
+function withRef(timer: Timeout, options: Options): Timeout {
+  return options?.ref === false ? timer.unref() : timer;
 }
 
 /** Starts a timer that resolves the promise, unless the signal aborts first. */

@@ -105,7 +105,7 @@ function timeoutSignal(process: SimulatedProcess, ms: number): AbortSignal {
   const controller = new AbortController();
   const abort = (): void =>
     controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-  startTimer(process, 'setTimeout', abort, ms);
+  startTimer(process, 'setTimeout', abort, ms).unref();
   return controller.signal;
 }
 

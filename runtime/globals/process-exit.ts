@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
+import { inspect } from 'node:util';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { nodeError } from './node-error.js';
 
@@ -8,38 +9,59 @@ const IGNORED_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', '
 /** A shell reports a process that a signal has ended with this status plus the signal's number. */
 const SIGNAL_STATUS = 128;
 
-type ProcessEmitter = EventEmitter & { exitCode?: number | string | undefined; _exiting?: boolean; pid: number };
+type Status = number | string | null | undefined;
+type ProcessEmitter = EventEmitter & { exitCode?: Status; _exiting?: boolean; pid: number };
 
 /** Returns the members of `process` that end it, and routes its uncaught errors to the program's listeners. */
 export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): object {
   let capture: ((error: unknown) => void) | null = null;
-  const announce = (code: number | string | undefined): void => {
-    self.exitCode = code ?? self.exitCode;
-    if (self._exiting === true) return;
-    self._exiting = true;
-    self.emit('exit', Number(self.exitCode ?? 0));
-  };
+  let exitCode: unknown;
+  Object.defineProperty(self, 'exitCode', {
+    get: () => exitCode,
+    set: (code: unknown) => (exitCode = checkedStatus(code)),
+    enumerable: true,
+  });
   process.offerError = (error, origin) => {
     if (origin === 'unhandledRejection' && self.emit(origin, error, handledRejection(error))) return true;
     self.emit('uncaughtExceptionMonitor', error, origin);
     if (capture !== null) return (capture(error), true);
     if (self.emit('uncaughtException', error, origin)) return true;
-    announce(1);
+    announce(self, 1);
     return false;
   };
   return {
-    exitCode: undefined,
     _exiting: false,
-    exit(code?: number | string): never {
-      if (process.end === null) announce(code);
-      return terminate(process, Number(self.exitCode ?? 0));
-    },
+    exit: (...given: [Status?]) => endProcess(process, self, given.length === 0 ? self.exitCode : given[0]),
     reallyExit: (code = 0) => terminate(process, code),
     abort: () => terminate(process, SIGNAL_STATUS + constants.signals.SIGABRT),
     kill: (pid: number, signal: string | number = 'SIGTERM') => kill(process, self, pid, signal),
     setUncaughtExceptionCaptureCallback: (callback: typeof capture) => void (capture = callback),
     hasUncaughtExceptionCaptureCallback: () => capture !== null,
   };
+}
+
+/** Runs the `exit` listeners, which may change the status, and ends the process. */
+export function endProcess(process: SimulatedProcess, self: ProcessEmitter, code: Status): never {
+  if (process.end === null) announce(self, code);
+  return terminate(process, Number(self.exitCode ?? 0));
+}
+
+function announce(self: ProcessEmitter, code: Status): void {
+  self.exitCode = code;
+  if (self._exiting === true) return;
+  self._exiting = true;
+  self.emit('exit', Number(self.exitCode ?? 0));
+}
+
+/** Node accepts an integer, a string that holds one, or nothing. */
+function checkedStatus(code: unknown): unknown {
+  const number = typeof code === 'string' && code !== '' ? Number(code) : code;
+  if (code === undefined || code === null || Number.isInteger(number)) return code;
+  throw nodeError(
+    TypeError,
+    'ERR_INVALID_ARG_TYPE',
+    `The "code" argument must be an integer. Received ${inspect(code)}`,
+  );
 }
 
 /** The second argument of an `unhandledRejection` listener. */

@@ -2,6 +2,12 @@ import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { trackCode } from '../process/code-tracker.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { Referenced } from '../process/timers.js';
+
+/** A trace keeps this many characters of what a process prints to one stream at one instant. */
+const BURST_CHARS_MAX = 1_000_000;
+/** A process that has ended is interrupted after this many more writes, because it may be printing in a loop. */
+const LATE_WRITES_MAX = 1000;
 
 /** The descriptor of standard output or standard error. */
 export type OutputDescriptor = 1 | 2;
@@ -11,6 +17,8 @@ class Output {
   /** Receives the output instead of the trace. */
   receiver: ((text: string) => void) | null = null;
   private writable: Writable | null = null;
+  private burst = { time: -1, chars: 0 };
+  private lateWrites = 0;
   private decoder: StringDecoder | null = null;
 
   constructor(
@@ -33,15 +41,26 @@ class Output {
   }
 
   write(data: string | Uint8Array): void {
+    if (this.process.end !== null && ++this.lateWrites > LATE_WRITES_MAX) throw new Error('the process has ended');
     if (this.process.end !== null || !this.isObserved) return;
     const text = typeof data === 'string' ? data : (this.decoder ??= new StringDecoder()).write(data as Buffer);
     trackCode(this.process);
     if (this.receiver !== null) this.receiver(text);
-    else if (text !== '') this.process.host.machine.print(text);
+    else if (text !== '') this.print(text);
+  }
+
+  private print(text: string): void {
+    const { cluster, machine } = this.process.host;
+    if (this.burst.time !== cluster.now()) this.burst = { time: cluster.now(), chars: 0 };
+    const room = BURST_CHARS_MAX - this.burst.chars;
+    this.burst.chars += text.length;
+    if (text.length <= room) machine.print(text);
+    else if (room >= 0)
+      machine.print(`${text.slice(0, room)}\nnote: output after ${BURST_CHARS_MAX} characters is omitted\n`);
   }
 }
 
-class OutputStream extends Writable {
+export class OutputStream extends Writable {
   constructor(
     readonly fd: OutputDescriptor,
     write: (chunk: Buffer) => void,
@@ -84,7 +103,14 @@ export function redirectOutput(
 }
 
 /** Standard input, which stays open and empty unless a built-in program pushes to `process.local(standardInput)`. */
-export function standardInput(): Readable {
+export function standardInput(process: SimulatedProcess): Readable {
   const stream = new Readable({ read() {} });
-  return Object.assign(stream, { fd: 0, ref: () => stream, unref: () => stream });
+  const reference = new Referenced();
+  const isRead = (): boolean => stream.readableFlowing === true || stream.listenerCount('readable') > 0;
+  process.handles.add({ keepsAlive: () => reference.hasRef() && !stream.destroyed && isRead() });
+  return Object.assign(stream, {
+    fd: 0,
+    ref: () => (reference.ref(), stream),
+    unref: () => (reference.unref(), stream),
+  });
 }

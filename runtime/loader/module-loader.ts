@@ -34,7 +34,11 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     Object.assign(self, { getBuiltinModule });
     const compiled = this.attempt(file, () => compileFile(file));
     if (compiled.format !== 'module') return this.load(file, file, null);
-    return this.esModules.run(file, compiled).then((namespace) => this.assignedExports(file, compiled) ?? namespace);
+    const evaluation = this.esModules.run(file, compiled);
+    const settle = (): void => void (this.process.isLoading = false);
+    this.process.isLoading = true;
+    evaluation.then(settle, settle);
+    return evaluation.then((namespace) => this.assignedExports(file, compiled) ?? namespace);
   }
 
   require(specifier: string, parent: CommonJsModule): unknown {

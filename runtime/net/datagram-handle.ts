@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { isIP, type AddressInfo } from 'node:net';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { captureScope } from '../process/timers.js';
+import { captureScope, Referenced } from '../process/timers.js';
 import {
   addressInfo,
   canonical,
@@ -30,9 +30,10 @@ const REUSE = 4 | 256;
  * The handle of a real `dgram.Socket` in a simulated process. It takes the place of Node's native UDP handle, so the
  * names of its methods are Node's, and they return 0 or a negative error number.
  */
-export class DatagramHandle {
+export class DatagramHandle extends Referenced {
   /** Node sets this callback. A negative size is an error number. */
   onmessage!: (size: number, handle: this, bytes?: Buffer, source?: AddressInfo) => void;
+  readonly isListening = true;
   readonly #process: SimulatedProcess;
   readonly #stack: UdpStack;
   readonly #isIpv6: boolean;
@@ -51,6 +52,7 @@ export class DatagramHandle {
   };
 
   constructor(process: SimulatedProcess, isIpv6Socket: boolean) {
+    super();
     this.#process = process;
     this.#stack = process.host.device(UdpStack);
     this.#isIpv6 = isIpv6Socket;
@@ -90,10 +92,12 @@ export class DatagramHandle {
 
   recvStart(): void {
     this.#isReceiving = true;
+    this.#process.handles.add(this);
   }
 
   recvStop(): void {
     this.#isReceiving = false;
+    this.#process.handles.delete(this);
   }
 
   close(): void {
@@ -171,10 +175,9 @@ export class DatagramHandle {
     return 0;
   }
 
-  /** A simulated process stays alive whether or not it has open handles. */
-  ref(): void {}
-
-  unref(): void {}
+  keepsAlive(): boolean {
+    return this.hasRef();
+  }
 
   #checkOption(isValid: boolean): number {
     if (!isValid) return errnoOf('EINVAL');

@@ -1,23 +1,25 @@
 import type { AddressInfo } from 'node:net';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { captureScope } from '../process/timers.js';
+import { captureScope, Referenced } from '../process/timers.js';
 import { addressInfo, isIpv6, UNIX_PORT, type Binding } from './addresses.js';
 import { SocketHandle } from './socket-handle.js';
 import type { TcpConnection } from './tcp-connection.js';
 import { TcpStack, type Listener } from './tcp-stack.js';
 
 /** The `_handle` of a real `net.Server` in a simulated process. The names of its members are Node's. */
-export class ServerHandle {
+export class ServerHandle extends Referenced {
   /** Node sets this callback. */
   onconnection!: (status: number, client: SocketHandle) => void;
   /** Node recognises a Unix socket by the absence of this method. */
   getsockname?: (out: Partial<AddressInfo>) => number;
   readonly fd = -1;
+  readonly isListening = true;
   readonly #process: SimulatedProcess;
   readonly #scope = captureScope();
   #listener: Listener | null = null;
 
   constructor(process: SimulatedProcess) {
+    super();
     this.#process = process;
   }
 
@@ -28,6 +30,7 @@ export class ServerHandle {
     const listener = this.#process.host.device(TcpStack).listen({ ...binding, accept });
     if (typeof listener === 'string') return listener;
     this.#listener = listener;
+    this.#process.handles.add(this);
     if (listener.port !== UNIX_PORT)
       this.getsockname = (out) => (Object.assign(out, addressInfo(listener, isIpv6(listener.address))), 0);
     return null;
@@ -36,6 +39,7 @@ export class ServerHandle {
   close(): void {
     if (this.#listener !== null) this.#process.host.device(TcpStack).unlisten(this.#listener);
     this.#listener = null;
+    this.#process.handles.delete(this);
   }
 
   /** Connections are accepted at once, so the backlog does not matter. */
@@ -51,10 +55,9 @@ export class ServerHandle {
     return this.#scope.asyncId();
   }
 
-  /** A simulated process stays alive whether or not it has open handles. */
-  ref(): void {}
-
-  unref(): void {}
+  keepsAlive(): boolean {
+    return this.hasRef();
+  }
 
   #accept(connection: TcpConnection): void {
     if (this.#listener === null) return connection.reset();

@@ -2,7 +2,7 @@ import type { Buffer } from 'node:buffer';
 import type { AddressInfo, Socket } from 'node:net';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
-import { captureScope } from '../process/timers.js';
+import { captureScope, Referenced } from '../process/timers.js';
 import { addressInfo, canonical, destinationOf, isIpv6, UNIX_PORT } from './addresses.js';
 import { hiddenKey, hiddenValue } from './hidden-key.js';
 import { errnoOf, systemError } from './system-errors.js';
@@ -33,7 +33,7 @@ export type WriteCallback = (error?: Error) => void;
  * names of its methods are Node's, and they return 0 or a negative error number. Everything above the handle, from
  * streams to the order of events, is Node's own code.
  */
-export class SocketHandle {
+export class SocketHandle extends Referenced {
   /** Node keeps this field up to date, but `readStart` and `readStop` decide whether data is delivered. */
   reading = false;
   bytesRead = 0;
@@ -55,7 +55,15 @@ export class SocketHandle {
   #isPollQueued = false;
 
   constructor(process: SimulatedProcess) {
+    super();
     this.#process = process;
+    process.handles.add(this);
+  }
+
+  /** As in libuv, a pending connect or write counts even after `unref`, and a socket that is not read does not. */
+  keepsAlive(): boolean {
+    const isAwaitingData = this.hasRef() && this.#isReading && !this.#hasEnded;
+    return isAwaitingData || this.#connectRequest !== null || this.#blockedWrite !== null;
   }
 
   /** The socket that Node has created around this handle. */
@@ -135,6 +143,7 @@ export class SocketHandle {
   close(done?: () => void): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#process.handles.delete(this);
     this.#connection?.close();
     if (this.#blockedWrite !== null) this.#complete(() => this.#completeWrite('ECANCELED'));
     if (done !== undefined) this.#complete(done);

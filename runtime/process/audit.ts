@@ -116,6 +116,7 @@ function adoptTimeout(process: SimulatedProcess, real: RealTimeout): void {
   // Node 24 discards the arguments when the real timer is cleared.
   const args = real._timerArgs ?? [];
   const timer = new Timeout(process.timers, name, delay, () => callback.apply(real, args));
+  timer.adopted = real;
   // Node 24 reuses the cleared timer of a socket for its next timeout, but only if this field is null.
   Object.assign(real, { _repeat: real._repeat ?? 0 });
   let isUnlisting = false;

@@ -20,7 +20,9 @@ const OPTION_RULES: Readonly<Record<string, readonly [expected: string, test: (v
 
 /** Pass this function to `process.local`. */
 export function portsOf(process: SimulatedProcess): Ports {
-  return new Ports(process);
+  const ports = new Ports(process);
+  process.handles.add(ports);
+  return ports;
 }
 
 /** The calls that one process makes to other parts of a system, and the requests that it serves. */
@@ -34,6 +36,10 @@ class Ports {
   private callCount = 0;
 
   constructor(private readonly process: SimulatedProcess) {}
+
+  keepsAlive(): boolean {
+    return this.functions !== null || this.open.size > 0;
+  }
 
   backends(port: string): readonly Backend[] {
     return toPlain(this.nodeFor('backends').backends(port), 'the backends') as unknown as readonly Backend[];

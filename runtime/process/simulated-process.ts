@@ -22,6 +22,14 @@ export type ProcessEnd =
   | { readonly kind: 'exit'; readonly code: number }
   | { readonly kind: 'refusal'; readonly error: UsageError };
 
+/** A source of events other than a timer, such as a socket. */
+export interface Handle {
+  /** True if Node would not exit while the handle is in its present state. */
+  keepsAlive(): boolean;
+  /** True if other hosts can start a conversation with the handle. */
+  readonly isListening?: boolean;
+}
+
 /** The process whose code is running. Steps are atomic, so one variable is enough. */
 export const running: { process: SimulatedProcess | null } = { process: null };
 
@@ -42,7 +50,11 @@ export class SimulatedProcess {
   end: ProcessEnd | null = null;
   /** Offers an exception to the program's `uncaughtException` or `unhandledRejection` listeners, if it has any. */
   offerError: ((error: unknown, origin: 'uncaughtException' | 'unhandledRejection') => boolean) | null = null;
+  /** True while the main module is being evaluated, which a top-level `await` prolongs. */
+  isLoading = false;
   readonly timers: Timers;
+  /** The open handles. */
+  readonly handles = new Set<Handle>();
   /** A generator of numbers in [0, 1) with 32 random bits each. */
   private generator: (() => number) | null = null;
   private readonly locals = new Map<object, unknown>();
@@ -121,6 +133,18 @@ export class SimulatedProcess {
   onDispose(cleanup: () => void): () => void {
     this.cleanups.add(cleanup);
     return () => void this.cleanups.delete(cleanup);
+  }
+
+  /** True if the process is running, but nothing keeps its event loop alive. */
+  isIdle(): boolean {
+    for (const handle of this.handles) if (handle.keepsAlive()) return false;
+    if (this.completions.length > 0 || this.immediates.some((immediate) => immediate.hasRef())) return false;
+    return this.end === null && !this.timers.some((timer) => timer.hasRef());
+  }
+
+  /** True if one of the program's timers or servers could still call it, whether or not it is referenced. */
+  hasCallbacks(): boolean {
+    return this.timers.some(({ adopted }) => !adopted) || [...this.handles].some(({ isListening }) => isListening);
   }
 
   /** Handles an exception that no `catch` has caught. */

@@ -40,6 +40,13 @@ export class Timers {
     return [...this.changed, ...this.armed.values()].find((timer) => Number(timer) === id);
   }
 
+  /** True if a timer that has neither fired nor been cleared passes the test. */
+  some(test: (timer: Timeout) => boolean): boolean {
+    for (const timers of [this.changed, this.armed.values()])
+      for (const timer of timers) if (!timer._destroyed && test(timer)) return true;
+    return false;
+  }
+
   /** Removes and returns the timer that the engine has fired. */
   take(key: string): Timeout | undefined {
     const timer = this.armed.get(key);
@@ -67,8 +74,8 @@ export class Timers {
   }
 }
 
-/** A process never exits for lack of work, so `unref` has no effect. */
-class Referenced {
+/** Something that keeps its process alive, unless the program calls `unref`. */
+export class Referenced {
   #hasRef = true;
 
   ref(): this {
@@ -91,6 +98,8 @@ export class Timeout extends Referenced {
   /** True once the timer is cleared. The name is Node's, because some packages read it. */
   _destroyed = false;
   readonly key: string;
+  /** The real timer of one of Node's own modules, if this timer has taken its place. */
+  declare adopted?: { hasRef(): boolean };
   readonly #id: number;
   readonly #timers: Timers;
   readonly #scope = captureScope();
@@ -117,6 +126,10 @@ export class Timeout extends Referenced {
   fire(): void {
     if (this.name === 'setInterval') this.refresh();
     this.#scope.runInAsyncScope(this.#callback as (...args: unknown[]) => unknown, this, ...this.#args);
+  }
+
+  override hasRef(): boolean {
+    return this.adopted?.hasRef() ?? super.hasRef();
   }
 
   refresh(): this {

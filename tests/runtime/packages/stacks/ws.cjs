@@ -8,6 +8,9 @@ function serve() {
   });
 }
 
+// After the socket has closed, only the signal's timer is left, which does not keep a process alive.
+process.stdin.resume();
+
 let socket;
 start(serve, async (signal) => {
   if (socket?.readyState !== WebSocket.OPEN) {

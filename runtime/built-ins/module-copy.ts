@@ -1,3 +1,4 @@
+import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from '../modules/built-in-module.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 
@@ -16,7 +17,12 @@ const layouts = new Map<string, Layout>();
  */
 export function moduleCopy(name: string, replacements: object = {}): object {
   let layout = layouts.get(name);
-  if (layout === undefined) layouts.set(name, (layout = layoutOf(realModule(name))));
+  if (layout === undefined) {
+    layouts.set(name, (layout = layoutOf(realModule(name))));
+    // A replaced class may be the base of its replacement, but a replaced object, such as `workerData`, is the host's.
+    for (const [key, value] of Object.entries(layout.values))
+      if (typeof value === 'function' || !(key in replacements)) sharedObjects.watch(value);
+  }
   const copy = Object.defineProperties({ ...layout.values }, layout.others);
   for (const [key, value] of Object.entries(replacements)) if (key in copy) copy[key] = value;
   return copy;
@@ -35,7 +41,7 @@ function layoutOf(real: object): Layout {
       enumerable,
       configurable: true,
       // Many getters load another module.
-      get: () => outsideProcess(() => Reflect.get(real, key) as unknown),
+      get: () => outsideProcess(() => sharedObjects.watch(Reflect.get(real, key) as unknown)),
       set(value: unknown) {
         Object.defineProperty(this, key, { value, enumerable, writable: true, configurable: true });
       },

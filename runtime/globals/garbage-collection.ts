@@ -5,7 +5,7 @@ import { patchFunction, patchGetter, type Patch } from './patch.js';
 // The timing of garbage collection cannot be replayed. To a program, nothing is ever collected, which the language
 // allows. The memory is still freed when the process ends.
 
-class WeakRef {
+export class WeakRef {
   readonly #target: WeakKey;
 
   constructor(target: WeakKey) {
@@ -18,7 +18,7 @@ class WeakRef {
   }
 }
 
-class FinalizationRegistry {
+export class FinalizationRegistry {
   readonly #tokens = new WeakSet<WeakKey>();
 
   constructor(cleanup: unknown) {

@@ -40,12 +40,19 @@ export function localePatches(): Patch[] {
   ];
 }
 
-function intlObject(): object {
+let intlMembers: PropertyDescriptorMap | undefined;
+
+/** The value of `Intl` in one process. Its members are the same for all processes. */
+export function intlObject(): object {
+  return Object.defineProperties({}, (intlMembers ??= simulatedMembers()));
+}
+
+function simulatedMembers(): PropertyDescriptorMap {
   const members = Object.getOwnPropertyDescriptors<object>(RealIntl);
   for (const name of SERVICES.split(' ')) {
     if (members[name]) members[name].value = simulatedService(members[name].value as Service, name);
   }
-  return Object.defineProperties({}, members);
+  return members;
 }
 
 function simulatedService(real: Service, name: string): Service {

@@ -13,7 +13,7 @@ import { patchGetter, realGlobal, type Patch } from './patch.js';
 type Own = Record<PropertyKey, unknown>;
 
 /** The result of `Object.keys(globalThis)` is fixed, because some generators of ids hash it as a fingerprint. */
-const ENUMERABLE = [
+export const NODE_GLOBALS = [
   ...['global', 'clearImmediate', 'setImmediate', 'clearInterval', 'clearTimeout', 'setInterval', 'setTimeout'],
   ...['queueMicrotask', 'structuredClone', 'atob', 'btoa', 'performance', 'fetch', 'crypto'],
 ];
@@ -24,9 +24,12 @@ const ownGlobals = (): Own => Object.create(null) as Own;
 let shadowedNames = new Set<string>();
 const unshadows: (() => void)[] = [];
 
-/** The real object's symbols hold the state of the host's packages, such as the dispatcher of its `fetch`. */
+/**
+ * The real object's symbols hold the state of the host's packages, such as the dispatcher of its `fetch`. The copy of
+ * zod that validates scenarios keeps its settings under names, where a program's own copy would find and change them.
+ */
 function isVisible(key: PropertyKey): boolean {
-  return typeof key === 'string' || key === Symbol.toStringTag;
+  return typeof key === 'string' ? !key.startsWith('__zod_') : key === Symbol.toStringTag;
 }
 
 /** The value of `globalThis` in a program. */
@@ -34,7 +37,7 @@ export function globalObject(process: SimulatedProcess): typeof globalThis {
   const own = process.local(ownGlobals);
   const describeReal = (key: PropertyKey): PropertyDescriptor | undefined => {
     if (!isVisible(key) || !Object.hasOwn(realGlobal, key)) return undefined;
-    const enumerable = ENUMERABLE.includes(key as string);
+    const enumerable = NODE_GLOBALS.includes(key as string);
     return { value: Reflect.get(realGlobal, key), writable: true, enumerable, configurable: true };
   };
   const define = (key: PropertyKey, descriptor: PropertyDescriptor): boolean => {
@@ -56,7 +59,7 @@ export function globalObject(process: SimulatedProcess): typeof globalThis {
       describeReal(key) === undefined ? Reflect.deleteProperty(own, key) : define(key, { value: undefined }),
     getOwnPropertyDescriptor: (_, key) => Reflect.getOwnPropertyDescriptor(own, key) ?? describeReal(key),
     ownKeys: () => [
-      ...new Set([...ENUMERABLE, ...Reflect.ownKeys(realGlobal).filter(isVisible), ...Reflect.ownKeys(own)]),
+      ...new Set([...NODE_GLOBALS, ...Reflect.ownKeys(realGlobal).filter(isVisible), ...Reflect.ownKeys(own)]),
     ],
     getPrototypeOf: () => Object.prototype,
   }) as unknown as typeof globalThis;
@@ -86,7 +89,10 @@ function shadow(name: string): void {
 export function shadowGlobals(names: Set<string>): () => void {
   shadowedNames = names;
   for (const name of names) shadow(name);
-  return () => unshadows.splice(0).forEach((unshadow) => unshadow());
+  // A program may have replaced the methods of arrays.
+  return () => {
+    for (; unshadows.length > 0; unshadows.length--) unshadows[unshadows.length - 1]!();
+  };
 }
 
 /**

@@ -50,6 +50,7 @@ export function performanceModule(process: SimulatedProcess) {
     setResourceTimingBufferSize() {},
   });
   const PerformanceObserver = observerClass(process, observers);
+  const monitorEventLoopDelay = ({ resolution = 10 } = {}) => delayHistogram(resolution);
   return { performance, PerformanceObserver, eventLoopUtilization, timerify, monitorEventLoopDelay };
 }
 
@@ -95,7 +96,7 @@ function userTiming(now: () => number, publish: (entry: Entry) => Entry): object
 
 function observerClass(process: SimulatedProcess, observers: Set<(entry: Entry) => void>): unknown {
   return class PerformanceObserver {
-    static readonly supportedEntryTypes = ENTRY_TYPES;
+    static readonly supportedEntryTypes = [...ENTRY_TYPES];
     readonly #callback: (...args: unknown[]) => unknown;
     readonly #types = new Set<string | undefined>();
     readonly #pending: Entry[] = [];
@@ -131,13 +132,13 @@ function observerClass(process: SimulatedProcess, observers: Set<(entry: Entry) 
 }
 
 /** Node's samples include the sampling interval, so an idle event loop shows a delay of one interval. */
-function monitorEventLoopDelay({ resolution = 10 } = {}): RecordableHistogram {
+function delayHistogram(resolutionMs: number): RecordableHistogram {
   const histogram = createHistogram();
   const clear = histogram.reset.bind(histogram);
   let isEnabled = false;
   const reset = (): void => {
     clear();
-    if (isEnabled) histogram.record(resolution * NS_PER_MS);
+    if (isEnabled) histogram.record(resolutionMs * NS_PER_MS);
   };
   return Object.assign(histogram, {
     reset,

@@ -72,7 +72,7 @@ function deny(process: SimulatedProcess, call: string, advice: string): never {
   throw error;
 }
 
-class ProcessObject extends EventEmitter {
+export class ProcessObject extends EventEmitter {
   /** Packages recognize Node by `[object process]`. */
   get [Symbol.toStringTag](): string {
     return 'process';

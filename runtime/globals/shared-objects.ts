@@ -1,21 +1,11 @@
-import { AsyncResource } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
-import type * as Http from 'node:http';
-import type * as Net from 'node:net';
 import stream from 'node:stream';
-import { inspect } from 'node:util';
-import { realModule } from '../modules/built-in-module.js';
-import { simulatedDate } from './clocks.js';
 import { globalObject } from './own-globals.js';
 import { patchFunction, realGlobal, type Patch } from './patch.js';
+import { Snapshot } from './snapshot.js';
 
-// The processes of a run share the standard classes, and so see each other's polyfills. Such changes are undone when
-// the engine leaves the run, and made again when it returns.
-
-const GLOBAL_CLASSES =
-  'Object Function Array Number Boolean String Symbol BigInt RegExp Error Promise Map Set WeakMap Uint8Array ' +
-  'ArrayBuffer Buffer URL EventTarget AbortSignal';
-const GLOBAL_OBJECTS = 'JSON Math Reflect';
+// The processes of a run share the standard classes and those of Node's modules, and so see each other's polyfills. Such
+// changes are undone when the engine leaves the run, and made again when it returns.
 
 /** The default of Node 22 and later. Node 20 has 16 KiB, which would give other runs. */
 const HIGH_WATER_MARK_BYTES = 64 * 1024;
@@ -31,92 +21,60 @@ const SETTINGS: readonly (readonly [initial: number, get: () => number, set: (va
   ],
 ];
 
-/** The state of one property. Without a descriptor, the property is absent. */
-type Property = readonly [owner: object, key: PropertyKey, descriptor: PropertyDescriptor | undefined];
+/** The prototypes of tables, such as `http.STATUS_CODES`. */
+const TABLE_PROTOTYPES: readonly unknown[] = [null, Object.prototype, Array.prototype];
 
 /** The changes that the processes of one run have made. */
 export interface SharedChanges {
-  properties: readonly Property[];
+  objects: readonly Snapshot[];
   settings: readonly number[];
+  /** The objects that a program has asked to freeze or seal. */
+  readonly frozen: Set<unknown>;
 }
 
 export function noChanges(): SharedChanges {
-  return { properties: [], settings: SETTINGS.map(([initial]) => initial) };
+  return { objects: [], settings: SETTINGS.map(([initial]) => initial), frozen: new Set() };
 }
 
-/** A record of an object's properties. */
-class Snapshot {
-  /** False until a program defines a property. Until then, reading a value cannot call one of its getters. */
-  isRedefined = false;
-  private keys = new Set<PropertyKey>();
-  private properties: Property[] = [];
-
-  /** @param compared the keys whose values are compared. Default: all. */
-  constructor(
-    private readonly owner: object,
-    private readonly compared?: readonly string[],
-  ) {}
-
-  /** Returns the recorded state of the properties that have changed. */
-  differences(): Property[] {
-    const { owner, keys } = this;
-    const changed = this.properties.filter(this.isRedefined ? hasChanged : hasOtherValue);
-    const current = Reflect.ownKeys(owner);
-    if (changed.length === 0 && current.length === keys.size) return changed;
-    return [...changed, ...current.filter((key) => !keys.has(key)).map((key): Property => [owner, key, undefined])];
-  }
-
-  update(): void {
-    this.isRedefined = false;
-    if (this.differences().length === 0) return;
-    this.keys = new Set(Reflect.ownKeys(this.owner));
-    this.properties = [...(this.compared ?? this.keys)].map((key) => propertyOf(this.owner, key));
-  }
+interface Watched {
+  /** The state outside runs. */
+  original: Snapshot;
+  /** True if the run may have changed the object in a way that `isCurrent` misses. */
+  isRedefined: boolean;
 }
 
-function propertyOf(owner: object, key: PropertyKey): Property {
-  return [owner, key, Object.getOwnPropertyDescriptor(owner, key)];
-}
+/** The functions, prototypes and tables that programs can reach, and that outlive a run. */
+class SharedObjects {
+  private readonly watched: Watched[] = [];
+  private readonly byOwner = new Map<unknown, Watched>();
+  private frozen = new Set<unknown>();
 
-function hasChanged([owner, key, before]: Property): boolean {
-  const now = Object.getOwnPropertyDescriptor(owner, key);
-  return !Object.is(now?.value, before?.value) || now?.get !== before?.get;
-}
-
-/** This is several times faster than `hasChanged`. */
-function hasOtherValue(property: Property): boolean {
-  const [owner, key, before] = property;
-  return before?.writable === true
-    ? (owner as Record<PropertyKey, unknown>)[key] !== before.value
-    : hasChanged(property);
-}
-
-function assign([owner, key, descriptor]: Property): void {
-  if (descriptor === undefined) Reflect.deleteProperty(owner, key);
-  else Reflect.defineProperty(owner, key, descriptor);
-}
-
-/** The objects that packages are known to change. */
-export class SharedObjects {
-  private readonly snapshots = new Map<unknown, Snapshot>();
-
-  constructor() {
-    const globals = (names: string): object[] =>
-      names.split(' ').map((name) => Reflect.get(realGlobal, name) as object);
-    const { IncomingMessage, OutgoingMessage, ServerResponse, Server } = realModule<typeof Http>('http');
-    const net = realModule<typeof Net>('net');
-    const classes = [...globals(GLOBAL_CLASSES), simulatedDate(), EventEmitter, stream];
-    const others = [
-      ...[stream.Readable, stream.Writable, stream.Duplex, stream.Transform, AsyncResource],
-      ...[IncomingMessage, OutgoingMessage, ServerResponse, Server, net.Socket, net.Server],
-    ];
-    const prototypes = [...classes, ...others].map((one) => Reflect.get(one, 'prototype') as object);
-    for (const owner of [...classes, ...prototypes, ...globals(GLOBAL_OBJECTS), inspect.defaultOptions]) {
-      this.snapshots.set(owner, new Snapshot(owner));
+  /**
+   * Starts to watch a value, and whatever it leads to without a call of a getter. Of an instance of a class, only the
+   * prototypes are watched, because its fields are the host's state. Call it before a program can get hold of the value.
+   */
+  watch<T>(root: T): T {
+    const found = new Set<object>();
+    const visit = (value: unknown, isPrototype = false): void => {
+      if (Object(value) !== value || value === realGlobal || this.byOwner.has(value)) return;
+      const prototype: unknown = Object.getPrototypeOf(value);
+      if (isPrototype || typeof value === 'function' || TABLE_PROTOTYPES.includes(prototype))
+        found.add(value as object);
+      else visit(prototype, true);
+    };
+    visit(root);
+    for (const owner of found) {
+      this.add(new Snapshot(owner));
+      visit(Object.getPrototypeOf(owner), true);
+      for (const key of Reflect.ownKeys(owner))
+        visit(Object.getOwnPropertyDescriptor(owner, key)!.value, key === 'prototype');
     }
-    // Not all globals can be compared, because reading some of them loads large modules.
-    const names = `${GLOBAL_CLASSES} ${GLOBAL_OBJECTS}`.split(' ');
-    this.snapshots.set(realGlobal, new Snapshot(realGlobal, names));
+    return root;
+  }
+
+  /** Watches the variables of the real global object, which a program can assign by their bare names. */
+  watchGlobalVariables(): void {
+    this.add(new Snapshot(realGlobal, true));
   }
 
   /**
@@ -124,34 +82,39 @@ export class SharedObjects {
    * @returns a function that undoes all of the run's changes, and records them in `changes`
    */
   enter(changes: SharedChanges): () => void {
-    const snapshots = [...this.snapshots.values()];
     const realSettings = SETTINGS.map(([, get]) => get());
-    for (const snapshot of snapshots) snapshot.update();
-    for (const property of changes.properties) {
-      this.snapshots.get(property[0])!.isRedefined = true;
-      assign(property);
-    }
+    // The host's own changes between runs, such as its polyfills, must stay.
+    for (const one of this.watched) if (!one.original.isCurrent()) one.original = one.original.retake();
     SETTINGS.forEach(([, , set], i) => set(changes.settings[i]!));
+    this.frozen = changes.frozen;
+    for (const { owner } of changes.objects) this.byOwner.get(owner)!.isRedefined = true;
+    changes.objects.forEach((changed) => changed.restore());
     return () => {
-      const originals = snapshots.flatMap((snapshot) => snapshot.differences());
-      changes.properties = originals.map(([owner, key]) => propertyOf(owner, key));
+      changes.objects = this.undo();
       changes.settings = SETTINGS.map(([, get]) => get());
-      originals.forEach(assign);
       SETTINGS.forEach(([, , set], i) => set(realSettings[i]!));
     };
   }
 
   /** Keeps every change reversible: new properties of shared objects are configurable, and freezing has no effect. */
   patches(): Patch[] {
-    const isShared = (target: unknown): boolean => this.snapshots.has(target);
+    const isShared = (target: unknown): boolean => this.byOwner.has(target);
     const define = (owner: object): Patch =>
       patchFunction(owner, 'defineProperty', ({ process, original }, target: object, key: string, given: object) => {
         if (!isShared(target)) return original(target, key, given);
         if (target === realGlobal) return original(process.local(globalObject), key, given);
-        this.snapshots.get(target)!.isRedefined = true;
-        const configurable = Object.getOwnPropertyDescriptor(target, key)?.configurable ?? true;
-        return original(target, key, { ...given, configurable });
+        this.byOwner.get(target)!.isRedefined = true;
+        const { configurable = true, writable } = Object.getOwnPropertyDescriptor(target, key) ?? {};
+        // A property that is not configurable could never be made writable again.
+        return original(target, key, { ...given, configurable, ...(!configurable && writable && { writable }) });
       });
+    const freeze = (name: string): Patch =>
+      patchFunction(Object, name, ({ original }, target) =>
+        isShared(target) ? (this.frozen.add(target), target) : original(target),
+      );
+    // A recursive freeze relies on these answers to get out of cycles, such as `String.prototype.constructor`.
+    const isFrozen = (name: string): Patch =>
+      patchFunction(Object, name, ({ original }, target) => this.frozen.has(target) || original(target));
     return [
       define(Object),
       define(Reflect),
@@ -160,9 +123,36 @@ export class SharedObjects {
         for (const key of Reflect.ownKeys(given)) Object.defineProperty(target, key, given[key]!);
         return target;
       }),
-      ...['freeze', 'seal', 'preventExtensions'].map((name) =>
-        patchFunction(Object, name, ({ original }, target) => (isShared(target) ? target : original(target))),
+      ...['freeze', 'seal'].map(freeze),
+      ...['isFrozen', 'isSealed'].map(isFrozen),
+      patchFunction(Object, 'preventExtensions', ({ original }, target) =>
+        isShared(target) ? target : original(target),
       ),
+      patchFunction(Reflect, 'preventExtensions', ({ original }, target) => isShared(target) || original(target)),
     ];
   }
+
+  private add(original: Snapshot): void {
+    const one = { original, isRedefined: false };
+    this.watched.push(one);
+    this.byOwner.set(original.owner, one);
+  }
+
+  /** Returns the state in which the run left each changed object. The methods of arrays may be among the changes. */
+  private undo(): Snapshot[] {
+    const changed: Snapshot[] = [];
+    const originals: Snapshot[] = [];
+    for (let i = 0; i < this.watched.length; i++) {
+      const one = this.watched[i]!;
+      if (!one.isRedefined && one.original.isCurrent()) continue;
+      one.isRedefined = false;
+      changed[changed.length] = one.original.retake();
+      originals[originals.length] = one.original;
+    }
+    // A proxy and its target are watched separately, so nothing is restored until everything has been recorded.
+    for (let i = 0; i < originals.length; i++) originals[i]!.restore();
+    return changed;
+  }
 }
+
+export const sharedObjects = new SharedObjects();

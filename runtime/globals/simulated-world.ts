@@ -14,16 +14,16 @@ import { localePatches } from './locale.js';
 import { ownGlobalPatches, shadowGlobals } from './own-globals.js';
 import type { Patch } from './patch.js';
 import { schedulingPatches } from './scheduling.js';
-import { noChanges, SharedObjects } from './shared-objects.js';
+import { noChanges, sharedObjects } from './shared-objects.js';
+import { watchGlobals } from './shared-roots.js';
 import { stackTracePatches } from './stack-traces.js';
 import { webAssemblyPatches } from './web-assembly.js';
 
-let prepared: { readonly patches: readonly Patch[]; readonly shared: SharedObjects } | undefined;
+let prepared: readonly Patch[] | undefined;
 
-function prepare(): NonNullable<typeof prepared> {
+function prepare(): Patch[] {
   // `pipe` compares its destination with these streams, which open their real handles on first use.
   void [realProcess.stdout, realProcess.stderr];
-  const shared = new SharedObjects();
   const lists = [
     schedulingPatches,
     clockPatches,
@@ -40,7 +40,7 @@ function prepare(): NonNullable<typeof prepared> {
     httpPatches,
     ownGlobalPatches,
   ];
-  return { shared, patches: [...lists.flatMap((list) => list()), createAudit(), ...shared.patches()] };
+  return [...lists.flatMap((list) => list()), createAudit(), ...sharedObjects.patches()];
 }
 
 /** The globals and the standard classes, as the programs of one run see them. */
@@ -56,9 +56,15 @@ export class SimulatedWorld {
    */
   enter(): () => void {
     requireMacrotask();
-    const { patches, shared } = (prepared ??= prepare());
-    const restores = patches.map((patch) => patch.install());
-    restores.push(shared.enter(this.changes), shadowGlobals(this.replacedGlobals));
-    return () => restores.reverse().forEach((restore) => restore());
+    const isFirst = prepared === undefined;
+    const restores = (prepared ??= prepare()).map((patch) => patch.install());
+    if (isFirst) watchGlobals();
+    const undoChanges = sharedObjects.enter(this.changes);
+    const unshadow = shadowGlobals(this.replacedGlobals);
+    return () => {
+      unshadow();
+      undoChanges();
+      restores.reverse().forEach((restore) => restore());
+    };
   }
 }

@@ -4,6 +4,9 @@ import { bytesOf } from './randomness.js';
 
 const CACHED_MODULES_MAX = 16;
 
+// Captured here, because a program can replace it.
+const clone = structuredClone;
+
 type Source = ArrayBuffer | ArrayBufferView;
 
 /** The synchronous part of the global `WebAssembly`, which has no types without the DOM's. */
@@ -20,10 +23,11 @@ export function webAssemblyPatches(): Patch[] {
   const cache: { readonly bytes: Buffer; readonly module: object }[] = [];
   const compile = (source: Source): object => {
     const known = cache.find(({ bytes }) => bytes.equals(bytesOf(source)));
-    if (known !== undefined) return known.module;
-    const module = new Module(source);
-    if (cache.push({ bytes: Buffer.from(bytesOf(source)), module }) > CACHED_MODULES_MAX) cache.shift();
-    return module;
+    const module = known?.module ?? new Module(source);
+    if (known === undefined && cache.push({ bytes: Buffer.from(bytesOf(source)), module }) > CACHED_MODULES_MAX)
+      cache.shift();
+    // A clone shares the compiled code, but not the properties that a program adds.
+    return clone(module);
   };
   const instantiate = (source: object, imports: unknown): object => {
     if (source instanceof Module) return new Instance(source, imports);

@@ -32,4 +32,10 @@ function http2Module(process: SimulatedProcess): object {
   );
 }
 
-export const httpModules: BuiltInModules = { http: httpModule, https: httpsModule, http2: http2Module, tls: tlsModule };
+export const httpModules: BuiltInModules = {
+  http: httpModule,
+  https: httpsModule,
+  http2: http2Module,
+  tls: tlsModule,
+  _http_agent: () => copyWithAgent('_http_agent', {}),
+};

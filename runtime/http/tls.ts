@@ -87,13 +87,13 @@ export function secureServerExports(Base: new (options: object) => net.Server, e
     return typeof listener === 'function' ? server.on(event, listener as Listener) : server;
   }
   Object.setPrototypeOf(Server.prototype, Base.prototype as object);
-  Object.assign(Server.prototype as object, { addContext: nothing, setSecureContext: nothing, setTicketKeys: nothing });
+  Object.assign(Server.prototype as object, { addContext() {}, setSecureContext() {}, setTicketKeys() {} });
   return { Server, createServer: (...args: unknown[]) => Server(...args) };
 }
 
 export function tlsModule(process: SimulatedProcess): object {
   const real = realModule<typeof Tls>('tls');
-  const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION, getCiphers } = real;
+  const { DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION } = real;
 
   function TLSSocket(socket: net.Socket = new net.Socket(), options: Options = {}): net.Socket {
     // While it loads, the package http2-wrapper reads this field of a TLSSocket that wraps an ordinary stream.
@@ -109,13 +109,14 @@ export function tlsModule(process: SimulatedProcess): object {
   }
 
   return {
-    ...{ DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION, getCiphers },
+    ...{ DEFAULT_CIPHERS, DEFAULT_ECDH_CURVE, DEFAULT_MAX_VERSION, DEFAULT_MIN_VERSION },
+    getCiphers: () => [...real.getCiphers()],
     ...secureServerExports(net.Server, 'secureConnection', {}),
     TLSSocket,
     SecureContext,
     connect: (...args: unknown[]) => connectTls(process, ...args),
     createSecureContext: () => new SecureContext(),
-    checkServerIdentity: nothing,
+    checkServerIdentity() {},
     rootCertificates: [],
     getCACertificates: () => [],
   };

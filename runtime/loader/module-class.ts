@@ -1,5 +1,6 @@
 import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from '../modules/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { builtInNames, isBuiltIn, isPath } from './resolve-module.js';
@@ -80,13 +81,13 @@ export class ModuleApi {
     Object.assign(Module, {
       Module,
       builtinModules: builtInNames(),
-      isBuiltin: isBuiltIn,
+      isBuiltin: (specifier: string) => isBuiltIn(specifier),
       createRequire: (location: string | URL) => {
         const file = fileOf(location);
         return this.createRequire(this.createModule(file), file);
       },
       globalPaths: [],
-      SourceMap: realModule<{ readonly SourceMap: unknown }>('module').SourceMap,
+      SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),
       findSourceMap: () => undefined,
       syncBuiltinESMExports() {},
       enableCompileCache: () => ({ status: 3 }),

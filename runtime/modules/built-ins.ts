@@ -14,6 +14,8 @@ import { consoleObject } from '../globals/console.js';
 import { nodeError } from '../globals/node-error.js';
 import { performanceModule } from '../globals/performance.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
+import { sharedObjects } from '../globals/shared-objects.js';
+import { watchClassesOf } from '../globals/shared-roots.js';
 import { httpModules } from '../http/modules.js';
 import { netModules } from '../net/modules.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -29,14 +31,14 @@ const SHARED = [
 const COPIED = [
   ...['buffer', 'constants', 'path/win32', 'punycode', 'querystring', 'string_decoder', 'util/types', 'zlib'],
   ...['stream/consumers', 'stream/promises', 'stream/web'],
-  ...['_http_agent', '_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
+  ...['_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
 ];
 
 let table: ReadonlyMap<string, BuiltInModules[string]> | undefined;
 
 function createTable(): NonNullable<typeof table> {
   const modules: BuiltInModules = {
-    ...Object.fromEntries(SHARED.map((name) => [name, () => realModule(name)])),
+    ...Object.fromEntries(SHARED.map((name) => [name, () => sharedObjects.watch(realModule(name))])),
     ...Object.fromEntries(COPIED.map((name) => [name, () => moduleCopy(name)])),
     ...refusedModules,
     ...asyncContextModules,
@@ -63,6 +65,7 @@ function createTable(): NonNullable<typeof table> {
  */
 export function builtIn(process: SimulatedProcess, name: string): object {
   const create = (table ??= createTable()).get(name);
+  watchClassesOf(name);
   if (create !== undefined) return process.local(create);
   throw process.refuse(`the module node:${name}`, 'import it only outside simulations, where splitbrain is undefined');
 }

@@ -1,5 +1,5 @@
-import type * as Net from 'node:net';
-import { realModule, type BuiltInModules } from '../modules/built-in-module.js';
+import { moduleCopy } from '../built-ins/module-copy.js';
+import type { BuiltInModules } from '../modules/built-in-module.js';
 import { dgramModule } from './dgram.js';
 import { dnsModule } from './dns.js';
 
@@ -11,9 +11,7 @@ function netModule(): object {
   // A name has one address, so these defaults have no effect.
   let isAutoSelecting = true;
   let attemptTimeoutMs = 250;
-  // Descriptors keep Node's lazy exports lazy.
-  const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(realModule<typeof Net>('net')));
-  return Object.assign(copy, {
+  return moduleCopy('net', {
     getDefaultAutoSelectFamily: () => isAutoSelecting,
     setDefaultAutoSelectFamily: (value: boolean) => void (isAutoSelecting = value),
     getDefaultAutoSelectFamilyAttemptTimeout: () => attemptTimeoutMs,

@@ -84,10 +84,10 @@ it('verify finds state that survives a run of programs', async () => {
 });
 
 it.each(['text', 'Buffer.from(text)'])('verify shows a difference in the middle of a long value: %s', async (value) => {
-  // Changes to a rarely patched class are not undone after a run.
-  onTestFinished(() => void Reflect.deleteProperty(WeakSet, 'runs'));
-  const main = `WeakSet.runs = (WeakSet.runs ?? 0) + 1;
-    const text = 'x'.repeat(500) + ' run ' + WeakSet.runs;
+  // Changes inside an object that the host has stored in a global are not undone after a run.
+  Reflect.set(globalThis, 'hostState', { runs: 0 });
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, 'hostState'));
+  const main = `const text = 'x'.repeat(500) + ' run ' + ++hostState.runs;
     splitbrain.mark('sent', { data: ${value} });`;
   const target = `${folderWith({ 'main.js': main, 'test.yaml': YAML })}/test.yaml`;
   const runner = new InThreadRunner(new AbortController().signal, () => {});

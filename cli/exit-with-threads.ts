@@ -25,7 +25,10 @@ export async function exitWithThreads(status: number): Promise<never> {
   const { WASI } = await import('node:wasi');
   const wasi = new WASI({ version: 'preview1', returnOnExit: false });
   const imports = { ...(wasi.getImportObject() as object), command: { status } };
-  const { instance } = await WebAssembly.instantiate(Buffer.from(PROGRAM, 'base64'), imports);
+  // Under `ulimit -v` there is no room for a WebAssembly memory, so the process has to wait for its threads.
+  const { instance } = await WebAssembly.instantiate(Buffer.from(PROGRAM, 'base64'), imports).catch(() =>
+    process.exit(status),
+  );
   wasi.start(instance);
   throw new Error('proc_exit returned instead of ending the process');
 }

@@ -8,6 +8,12 @@ import { isDebugged } from '../node/pool/is-debugged.js';
 import { WorkerPool } from '../node/pool/pool.js';
 import { terminalOf } from './terminal.js';
 import type { Terminal } from '../report/text/terminal.js';
+import {
+  addressSpaceError,
+  addressSpaceLimit,
+  addressSpaceUsed,
+  asAddressSpaceError,
+} from '../runtime/globals/address-space.js';
 import { VERSION } from '../scenarios/version.js';
 import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';
@@ -20,6 +26,8 @@ export { terminalOf, WorkerPool };
 
 /** If the user presses Ctrl-C twice within this interval, the process exits immediately. */
 const SECOND_INTERRUPT_MS = 3_000;
+/** The virtual memory that any command needs. If `ulimit -v` leaves less, V8 aborts without naming the limit. */
+const COMMAND_BYTES = 128 * 2 ** 20;
 /** The signals sent by Ctrl-C, by `kill`, and by closing the terminal. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -64,11 +72,12 @@ export async function main(argv: readonly string[]): Promise<number> {
   for (const signal of canPause ? [] : SIGNALS) process.on(signal, onInterrupt);
   let status: ExitCode;
   try {
+    if (addressSpaceUsed() + COMMAND_BYTES > addressSpaceLimit()) throw addressSpaceError('splitbrain');
     status = await execute(argv, { terminal, pool, signal: interrupt.signal });
   } catch (error) {
     // Errors caused by terminating the workers during shutdown are not worth reporting.
     if (ended) status = argv[0] === 'open' ? EXIT.ok : EXIT.interrupted;
-    else status = report(error, terminal);
+    else status = report(asAddressSpaceError(error, 'splitbrain') ?? error, terminal);
   }
   terminal.settle();
   for (const signal of SIGNALS) process.off(signal, onInterrupt);

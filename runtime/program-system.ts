@@ -12,6 +12,7 @@ import type {
   Packet,
 } from '../engine/programs/operating-system.js';
 import { FileSystem } from './fs/file-system.js';
+import { asAddressSpaceError } from './globals/address-space.js';
 import { SimulatedWorld } from './globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './host.js';
 import { NETWORK_DEVICES } from './net/devices.js';
@@ -222,7 +223,7 @@ function isCleanExit(end: ProcessEnd): boolean {
 function failure({ program }: SimulatedProcess, end: ProcessEnd): Error {
   if (end.kind === 'refusal') return end.error;
   if (end.kind === 'exit') return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}`);
-  return asProtocolFault(end.error, program) as Error;
+  return asAddressSpaceError(end.error, program) ?? (asProtocolFault(end.error, program) as Error);
 }
 
 /** Changes only the fields that differ, so that a trace shows only those. */

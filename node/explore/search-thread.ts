@@ -6,7 +6,7 @@ import { RunawayHandler, WorkerFailure } from '../pool/executor.js';
 import { isDebugged } from '../pool/is-debugged.js';
 import { LOADING, SHARED } from '../pool/jobs.js';
 import { deserializeError, HANG_MS, LOADING_MS, outOfMemory, POLL_MS } from '../pool/pool.js';
-import { startThread } from '../pool/start-thread.js';
+import { smallHeapError, startThread } from '../pool/start-thread.js';
 import { serializeError } from '../pool/serialize-error.js';
 import { ShareOfProcess, StepWatch, threadUsage } from '../pool/thread-time.js';
 import { WATCHED_CALLS, type SearchReply, type SearchRequest, type SearchWorkerData } from './worker-protocol.js';
@@ -72,7 +72,10 @@ export class SearchThread {
   private explain(error: Error): Error {
     if (!outOfMemory(error)) return deserializeError(serializeError(error), 0);
     const message = `${this.running() ?? 'the search'} ran out of memory`;
-    return new UsageError('memory', message, 'look for a handler that allocates without limit, or lower the bounds');
+    return (
+      smallHeapError(this.worker) ??
+      new UsageError('memory', message, 'look for a handler that allocates without limit, or lower the bounds')
+    );
   }
 
   private startWatchdog(target: string, threadCount: number, signal: AbortSignal | undefined): NodeJS.Timeout {

@@ -2,6 +2,7 @@ import type { Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { asAddressSpaceError } from '../../runtime/globals/address-space.js';
 import { compressionOf, compressionError, type Compression } from './compression.js';
 import { fileProblem } from './files.js';
 import { TextDecoding } from './text-decoding.js';
@@ -61,6 +62,9 @@ async function* decompressAs(format: Compression, file: string, compressed: Read
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     // xz-decompress puts its error code in the message. Code 8 means that the input is truncated.
-    throw compressionError(file, format, code === 'Z_BUF_ERROR' || message.endsWith('code 8'));
+    throw (
+      asAddressSpaceError(error, `the ${format} decoder`) ??
+      compressionError(file, format, code === 'Z_BUF_ERROR' || message.endsWith('code 8'))
+    );
   }
 }

@@ -1,18 +1,18 @@
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { getHeapStatistics } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { isProgramStep } from '../../engine/programs/step-name.js';
 import { formatDuration, ms, type Micros } from '../../engine/time.js';
 import { partialName, removeAbandoned, removeIfExists } from '../files/files.js';
-import { OutOfMemory, RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
+import { RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import type { InThreadRunner } from './in-thread-runner.js';
 import { isDebugged } from './is-debugged.js';
 import type { RunningJob } from './job-runner.js';
 import { LOADING, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
-import { startThread } from './start-thread.js';
+import { MemoryWatch } from './memory-watch.js';
+import { smallHeapError, startThread } from './start-thread.js';
 import { ShareOfProcess, StepWatch, threadUsage, type Hang } from './thread-time.js';
 
 /** A handler that uses this much CPU time in one step is considered hung. */
@@ -108,6 +108,8 @@ class WatchedWorker {
         sampledAt = now;
         const [step, handler] = [this.at(SHARED.steps), this.at(SHARED.handler)];
         memory.look(step);
+        // The checkers have memory budgets of their own.
+        if (job.kind !== 'check' && memory.isOverLimit(this.pool.busy)) return abandon(ranOut());
         try {
           onProgress?.(done, step, time);
         } catch (error) {
@@ -133,13 +135,16 @@ class WatchedWorker {
         else if (message.type === 'result') finish(() => resolve(message.result as ResultOf<J>));
         else finish(() => reject(deserializeError(message.error, this.at(SHARED.seed))));
       };
-      const onError = (error: unknown): void => {
+      const ranOut = (): Error => {
         const running = this.at(SHARED.handler) > 0 ? this.running() : null;
-        const found = outOfMemory(error)
-          ? memory.ranOut(running, this.at(SHARED.steps), this.at(SHARED.seed))
-          : failure(String(error), (error as Error).stack, this.at(SHARED.seed));
-        abandon(found);
+        return memory.ranOut(running, this.at(SHARED.steps), this.at(SHARED.seed));
       };
+      const onError = (error: unknown): void =>
+        abandon(
+          outOfMemory(error)
+            ? (smallHeapError(worker) ?? ranOut())
+            : failure(String(error), (error as Error).stack, this.at(SHARED.seed)),
+        );
       const onExit = (code: number): void =>
         finish(() => reject(failure(`the worker thread exited with status ${code}`, undefined, this.at(SHARED.seed))));
       const onClose = (): void => abandon(this.pool.closed.reason);
@@ -192,39 +197,6 @@ class WatchedWorker {
       this.ended = Promise.race([ended, sleep(TERMINATE_MS, undefined, { ref: false })]);
     }
     await this.ended;
-  }
-}
-
-/**
- * After an out-of-memory error, distinguishes a handler that allocates endlessly from a run that is simply too large.
- */
-class MemoryWatch {
-  private readonly atFirst = process.memoryUsage.rss();
-  private latest = 0;
-  /**
-   * How much the process's memory use had grown, in bytes, at the last sample taken before the current step was first
-   * seen.
-   */
-  private grown = 0;
-  private step = 0;
-
-  look(step: number): void {
-    if (step !== this.step) this.grown = this.latest;
-    this.step = step;
-    this.latest = process.memoryUsage.rss() - this.atFirst;
-  }
-
-  ranOut(handler: string | null, step: number, seedIndex: number): Error {
-    const limit = getHeapStatistics().heap_size_limit;
-    const size = `${Math.round(limit / 1_000_000)} MB`;
-    // If memory use had grown by less than half of the heap limit before this step, the handler is to blame: no normal
-    // run uses half of the heap in a single step.
-    if (handler !== null && this.grown < limit / 2) {
-      const message = `${handler} ran out of memory (${size}) in step ${step}: it allocates without limit`;
-      return new RunawayHandler(message, 'handlers-return', seedIndex, true);
-    }
-    const where = handler === null ? '' : `, in step ${step}, in ${handler}`;
-    return new OutOfMemory(`out of memory (the limit is ${size})${where}`, seedIndex);
   }
 }
 

@@ -1,10 +1,12 @@
 import { CheckError } from '../../checkers/index.js';
 import { UsageError } from '../../engine/errors.js';
+import { asAddressSpaceError } from '../../runtime/globals/address-space.js';
 import { LateHandler } from './late-handlers.js';
 import type { SerializedError } from './jobs.js';
 
 /** Serializes an error for transfer to the main thread. */
-export function serializeError(error: unknown): SerializedError {
+export function serializeError(thrown: unknown): SerializedError {
+  const error = asAddressSpaceError(thrown, 'splitbrain') ?? thrown;
   if (error instanceof UsageError || error instanceof CheckError) {
     const { code, message, hint } = error;
     return { kind: 'usage', code, message, ...(hint === undefined ? {} : { hint }) };

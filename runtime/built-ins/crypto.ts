@@ -1,7 +1,9 @@
 import crypto, { type KeyObject } from 'node:crypto';
 import { types } from 'node:util';
+import { isMainThread } from 'node:worker_threads';
+import { addressSpaceLimit } from '../globals/address-space.js';
 import { nodeError, requireFunction } from '../globals/node-error.js';
-import { patchFunction, type Patch } from '../globals/patch.js';
+import { patchFunction, patchValue, type Patch } from '../globals/patch.js';
 import { bytesOf, fillRandomly, randomBytes, randomDouble, randomUuid } from '../globals/randomness.js';
 import { afterJob } from '../globals/thread-pool.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -68,9 +70,21 @@ export function cryptoPatches(): Patch[] {
   );
   // On Node 24 they keep the function that they find when they are loaded, which reading the global does.
   const restore = patch.install();
-  Reflect.get(globalThis, 'Response');
+  loadFetchClasses();
   restore();
   return [patch];
+}
+
+/**
+ * Loading them also instantiates the WebAssembly parser of the real `fetch`, which fails under `ulimit -v` with an
+ * unhandled rejection. A worker thread never needs that parser, so there its compilation is left pending.
+ */
+function loadFetchClasses(): void {
+  const api = Reflect.get(globalThis, 'WebAssembly') as object | undefined;
+  const skipsParser = api !== undefined && !isMainThread && addressSpaceLimit() < Infinity;
+  const restore = skipsParser ? patchValue(api, 'compile', () => () => new Promise(() => {})).install() : null;
+  Reflect.get(globalThis, 'Response');
+  restore?.();
 }
 
 function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => AnyFunction): object {

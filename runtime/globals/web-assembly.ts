@@ -1,4 +1,5 @@
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
+import { asAddressSpaceError } from './address-space.js';
 import { patchFunction, patchValue, type Patch } from './patch.js';
 import { bytesOf } from './randomness.js';
 
@@ -30,9 +31,9 @@ export function webAssemblyPatches(): Patch[] {
     return clone(module);
   };
   const instantiate = (source: object, imports: unknown): object => {
-    if (source instanceof Module) return new Instance(source, imports);
+    if (source instanceof Module) return withinLimit(() => new Instance(source, imports));
     const module = compile(source as Source);
-    return { module, instance: new Instance(module, imports) };
+    return { module, instance: withinLimit(() => new Instance(module, imports)) };
   };
   const cachedModule = new Proxy(Module, {
     construct: (_, args: [Source], subclass): object =>
@@ -49,6 +50,16 @@ export function webAssemblyPatches(): Patch[] {
       ),
     ]),
   ];
+}
+
+/** A package such as undici catches the failure, which would then look like a network error. */
+function withinLimit(allocate: () => object): object {
+  try {
+    return allocate();
+  } catch (error) {
+    const refusal = running.process && asAddressSpaceError(error, running.process.program);
+    throw refusal ? running.process!.abort(refusal) : error;
+  }
 }
 
 function soon<T>(process: SimulatedProcess, result: T): Promise<T> {

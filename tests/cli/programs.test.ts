@@ -190,3 +190,14 @@ it('compresses an output whose name ends in .gz, in the format that the rest of 
   expect(String(gunzipSync(readFileSync(place.path('run.jsonl.gz'))))).toContain('abd/happy-path');
   expect((await place.run(['replay', 'run.jsonl.gz'])).status).toBe(0);
 });
+
+it.runIf(process.platform === 'linux').each([
+  [4_000_000, "require('http').createServer().listen(80);", 0, ''],
+  [4_000_000, 'new WebAssembly.Memory({ initial: 1 });', 2, '--disable-wasm-trap-handler'],
+  [2_000_000, 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));', 2, '(ulimit -v 2000000) leaves no room'],
+])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
+  const command = [process.execPath, `${root}bin/splitbrain.js`, 'run', scenarioWith('limited', program)];
+  const args = ['-c', `ulimit -v ${limit}; exec "$@"`, 'sh', ...command];
+  const { status, stderr } = spawnSync('sh', args, { cwd: place.folder, encoding: 'utf8' });
+  expect([status, stderr]).toEqual([expected, expect.stringContaining(message)]);
+});

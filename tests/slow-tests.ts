@@ -154,6 +154,7 @@ const LONG_RUNNING = [
   'tests/search/explore/stuck-runs.test.ts',
   'tests/search/mistake.test.ts',
   'tests/search/online.test.ts',
+  'tests/search/planner-3.test.ts',
   'tests/search/shrink.test.ts',
   'tests/search/swarm.test.ts',
   'tests/soak/soak.test.ts',

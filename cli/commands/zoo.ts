@@ -17,6 +17,7 @@ interface ZooFlags {
   readonly shrink: boolean;
   readonly generic?: boolean;
   readonly baseline?: boolean;
+  readonly against?: '1' | '2';
   readonly behind?: FrontPart;
   readonly seconds: number;
   readonly controls: number;
@@ -28,7 +29,7 @@ const BUDGET = 40;
 const CAMPAIGNS = 5;
 const SECONDS = 60;
 const CONTROLS = 2_000;
-const GENERIC_ONLY = ['baseline', 'behind', 'seconds', 'controls'];
+const GENERIC_ONLY = ['baseline', 'against', 'behind', 'seconds', 'controls'];
 
 export function addZoo(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -58,10 +59,11 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
       ]),
     )
     .option('--baseline', 'with --generic: also measure planner 1, and compare')
+    .addOption(new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(['1', '2']))
     .addOption(
       new Option('--behind <part>', 'with --generic: put this part in front, and compare with the bare protocol')
         .choices(FRONT_PARTS)
-        .conflicts('baseline'),
+        .conflicts(['baseline', 'against']),
     )
     .option('--seconds <n>', 'with --generic: CPU seconds after which a bug counts as missed', countOption, SECONDS)
     .option(
@@ -102,7 +104,8 @@ async function genericZoo(names: readonly string[], flags: ZooFlags, context: Co
   const { zooSpecimens } = await import('../../node/catalogue/zoo.js');
   const { runGenericZoo } = await import('../../node/catalogue/generic-zoo.js');
   const { genericZooMarkdown, genericZooScreen } = await import('../../report/text/generic-zoo-screen.js');
-  const plan = { ...flags, baseline: flags.baseline === true };
+  const baseline = flags.against === '2' ? 2 : flags.against === '1' || flags.baseline === true ? 1 : null;
+  const plan = { ...flags, baseline } as const;
   const report = await runGenericZoo(await zooSpecimens(names), plan, taskOptions(context, flags.workers));
   if (flags.json === true) terminal.out(JSON.stringify(report, null, 2));
   else terminal.out(flags.markdown === true ? genericZooMarkdown(report) : genericZooScreen(report, terminal));

@@ -168,6 +168,7 @@ export interface TraceHeader {
    */
   readonly added?: {
     readonly nodes?: number;
+    readonly parts?: object;
     readonly options?: object;
     readonly faults?: readonly unknown[];
     readonly script?: readonly unknown[];

@@ -3,7 +3,7 @@ import { genericZooSummary } from '../../report/json/generic-zoo-summary.js';
 import { counted } from '../../report/text/layout.js';
 import type { FrontPart } from '../../scenarios/catalogue/front-parts.js';
 import { whyNotBehind } from '../../scenarios/catalogue/generic-scenarios.js';
-import { PLANNER_VERSION } from '../../scenarios/swarm/planner-version.js';
+import { PLANNER_VERSION, type PlannerVersion } from '../../scenarios/swarm/planner-version.js';
 import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
 import type { SubmitOptions } from '../pool/executor.js';
 import { hasThreadClock } from '../pool/thread-time.js';
@@ -18,8 +18,8 @@ interface GenericZooPlan {
   readonly campaigns: number;
   /** The number of seeds for each protocol without bugs. */
   readonly controls: number;
-  /** Whether to measure planner 1 too. */
-  readonly baseline: boolean;
+  /** An earlier planner to measure too. */
+  readonly baseline: PlannerVersion | null;
   /** The component to put in front of each protocol. The bare protocol is then the baseline. */
   readonly behind?: FrontPart;
 }
@@ -46,7 +46,7 @@ export function runGenericZoo(
       unreachable,
       summary: genericZooSummary(rows, {
         secondsMax: plan.seconds,
-        hasBaseline: plan.baseline || plan.behind !== undefined,
+        hasBaseline: plan.baseline !== null || plan.behind !== undefined,
       }),
       planner: PLANNER_VERSION,
       ...(plan.behind && { behind: plan.behind }),
@@ -96,7 +96,7 @@ async function measure(
     return control.runs === 0 ? undefined : { protocol, ...control };
   }
   // The baseline runs second, so that compiling the code of the bug itself cannot count against it.
-  const planners = (baseline ? [PLANNER_VERSION, 1] : [PLANNER_VERSION]) as (1 | 2)[];
+  const planners: PlannerVersion[] = baseline === null ? [PLANNER_VERSION] : [PLANNER_VERSION, baseline];
   const limits = { seconds, failures: campaigns };
   const results = await executor.submit({ kind: 'generic-bug', ...subject, bug, planners, limits }, options);
   if (results === null) return undefined;

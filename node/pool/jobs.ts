@@ -1,3 +1,4 @@
+import type { PlannerVersion } from '../../scenarios/swarm/planner-version.js';
 import type { StalenessBound } from '../../checkers/index.js';
 import type { Micros, Value } from '../../engine/index.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
@@ -145,7 +146,7 @@ export type Job =
       readonly bug: string;
       /** The first seed. */
       readonly seed: string;
-      readonly planners: readonly (1 | 2)[];
+      readonly planners: readonly PlannerVersion[];
       readonly limits: Limits;
     }
   /** Fuzzes the generic scenario with no bug enabled. */

@@ -1,4 +1,5 @@
 import { familyOf } from '../../engine/faults/fault.js';
+import { nodeNames } from '../../engine/nodes/node-names.js';
 import { isLateMessages } from '../../scenarios/swarm/late-messages.js';
 import { isEndless } from '../../scenarios/check/progress.js';
 import type { Added } from '../../scenarios/index.js';
@@ -10,6 +11,7 @@ import type { AddedReport } from './reports.js';
  */
 export function addedReport({
   nodes,
+  parts,
   options,
   faults = [],
   script = [],
@@ -22,6 +24,7 @@ export function addedReport({
   const others = faults.filter((fault) => !isLateMessages(fault));
   const report = {
     ...(nodes === undefined ? {} : { nodes }),
+    ...(parts === undefined ? {} : { parts: sizesOf(parts) }),
     ...(options === undefined ? {} : { options }),
     ...(others.length === 0 ? {} : { faults: counted(others.map(familyOf)) }),
     ...(late ? { lateMessages: true as const } : {}),
@@ -33,6 +36,17 @@ export function addedReport({
     ...(clients?.opening !== undefined && { openingUntilUs: clients.opening.until }),
   };
   return Object.keys(report).length === 0 ? undefined : report;
+}
+
+function sizesOf(parts: NonNullable<Added['parts']>): NonNullable<AddedReport['parts']> {
+  const sizes = Object.entries(parts).map(
+    ([name, { nodes, copies }]) =>
+      [
+        name,
+        { ...(nodes !== undefined && { nodes: nodeNames(nodes).length }), ...(copies !== undefined && { copies }) },
+      ] as const,
+  );
+  return Object.fromEntries(sizes);
 }
 
 function counted(names: readonly string[]): Record<string, number> {

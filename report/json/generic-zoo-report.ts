@@ -31,7 +31,7 @@ const row = z.object({
   current: bugMeasurementShape.describe('The result with the default planner'),
   baseline: bugMeasurementShape
     .nullable()
-    .describe('The result with planner 1, or of the bare protocol with --behind; otherwise null'),
+    .describe('The result with the earlier planner, or of the bare protocol with --behind; otherwise null'),
 });
 export type GenericZooRow = z.infer<typeof row>;
 
@@ -48,20 +48,20 @@ const summary = z.object({
   found: count.describe('The number of bugs that the default planner found'),
   baseline: z
     .object({
-      found: count.describe('The number of bugs that planner 1 found'),
+      found: count.describe('The number of bugs that the baseline found'),
       timeRatio: z
         .number()
         .min(0)
         .nullable()
         .describe(
-          "The geometric mean of the default planner's secondsPerFailure over planner 1's, for the bugs that planner 1 found; null if it found none",
+          "The geometric mean of the default planner's secondsPerFailure over the baseline's, for the bugs that the baseline found; null if it found none",
         ),
       countedAsLimit: count.describe(
         'The number of those bugs that the default planner missed. In timeRatio, each of them counts as secondsMax',
       ),
     })
     .nullable()
-    .describe('Null without --baseline or --behind. With --behind, the bare protocol takes the place of planner 1'),
+    .describe('Null without --baseline, --against or --behind. With --behind, the baseline is the bare protocol'),
 });
 export type GenericZooSummary = z.infer<typeof summary>;
 

@@ -76,6 +76,10 @@ const share = z.number().optional();
 export const added = z
   .object({
     nodes: count.optional().describe("The number of nodes, overriding the scenario's"),
+    parts: z
+      .record(z.string(), z.object({ nodes: count.optional(), copies: count.optional() }))
+      .optional()
+      .describe("The sizes of parts, overriding the scenario's"),
     options: z.record(z.string(), z.unknown()).optional().describe('Protocol options'),
     faults: times.optional().describe('The number of faults, by family'),
     lateMessages: z

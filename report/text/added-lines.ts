@@ -13,6 +13,9 @@ export function addedLines(added: AddedReport | undefined, terminal: Terminal): 
   const { permanentOutage, clocksReset, openingUntilUs } = added;
   const parts = [
     ...(nodes === undefined ? [] : [`${nodes} nodes`]),
+    ...Object.entries(added.parts ?? {}).flatMap(([name, size]) =>
+      Object.entries(size).map(([field, count]) => `${name}.${field} ${count}`),
+    ),
     ...Object.entries(options).map(([name, value]) => `${name} ${JSON.stringify(value)}`),
     ...times(faults),
     ...(permanentOutage === true ? ['a permanent outage'] : []),

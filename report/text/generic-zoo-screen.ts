@@ -110,7 +110,12 @@ function summaryLines(report: GenericZooReport): string[] {
   return lines;
 }
 
-function foundLines({ summary: { bugs, found, baseline }, planner, behind, secondsMax }: GenericZooReport): string[] {
+function baselinePlanner(rows: readonly GenericZooRow[]): number {
+  return rows[0]?.baseline?.planner ?? 1;
+}
+
+function foundLines({ summary, rows, planner, behind, secondsMax }: GenericZooReport): string[] {
+  const { bugs, found, baseline } = summary;
   if (bugs === 0) return [];
   const subject = behind === undefined ? `Planner ${planner}` : `Fuzzing behind the ${behind}`;
   // Round down, so that 89.96% is not reported as 90%.
@@ -119,7 +124,10 @@ function foundLines({ summary: { bugs, found, baseline }, planner, behind, secon
   const lines = [line(subject, found)];
   if (baseline === null) return lines;
   lines.push(
-    line(`${behind === undefined ? 'Planner 1' : 'Fuzzing the bare protocol'}, the baseline,`, baseline.found),
+    line(
+      `${behind === undefined ? `Planner ${baselinePlanner(rows)}` : 'Fuzzing the bare protocol'}, the baseline,`,
+      baseline.found,
+    ),
   );
   if (baseline.timeRatio !== null)
     lines.push(
@@ -132,10 +140,12 @@ function foundLines({ summary: { bugs, found, baseline }, planner, behind, secon
   return lines;
 }
 
-function legend({ failuresMax, summary, behind }: GenericZooReport): string {
+function legend({ rows, failuresMax, summary, behind }: GenericZooReport): string {
   return (
     `First is the CPU time to the first failure, and mean is the CPU time per failure, over up to ${counted(failuresMax, 'failure')}. ` +
     `To reproduce the first failure: splitbrain fuzz ${genericName('PROTOCOL', behind)} --bug BUG --seed SEED` +
-    (summary.baseline === null || behind !== undefined ? '' : ' (for the baseline, add --set swarm.planner=1)')
+    (summary.baseline === null || behind !== undefined
+      ? ''
+      : ` (for the baseline, add --set swarm.planner=${baselinePlanner(rows)})`)
   );
 }

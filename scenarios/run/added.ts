@@ -8,11 +8,14 @@ import type {
   Plain,
   ScriptedOperation,
 } from '../../engine/index.js';
+import type { RunPlan } from '../schema/schema.js';
 
 /** Faults, operations and settings that are added to a scenario for one run, for example by the fuzzer. */
 export interface Added {
   /** Replaces the scenario's node count. */
   readonly nodes?: number;
+  /** Replaces the numbers of nodes and copies of these parts of a composed system. */
+  readonly parts?: NonNullable<RunPlan['parts']>;
   /** Protocol options. Each one overrides the scenario's option of the same name. */
   readonly options?: Readonly<Record<string, Plain>>;
   /** Appended to the scenario's faults. */
@@ -41,6 +44,7 @@ export interface Added {
 /** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
 export function addedBy({
   nodes,
+  parts,
   options,
   faults,
   script,
@@ -54,6 +58,7 @@ export function addedBy({
 }: Added): Added {
   return {
     ...(nodes === undefined ? {} : { nodes }),
+    ...(parts === undefined || Object.keys(parts).length === 0 ? {} : { parts }),
     ...(options === undefined || Object.keys(options).length === 0 ? {} : { options }),
     ...(faults === undefined || faults.length === 0 ? {} : { faults }),
     ...(script === undefined || script.length === 0 ? {} : { script }),

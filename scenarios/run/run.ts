@@ -132,6 +132,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   if (bug !== undefined) checkBugName(scenario, bug);
   const { seed, bugUntil, speed, trace, compare, choices, fork, interventions, live, host } = options;
   const {
+    protocol,
     nodes,
     options: own,
     groupSize,
@@ -150,7 +151,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
   const disk = options.disk === undefined ? scenario.disk : { ...scenario.disk, ...options.disk };
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
   return {
-    protocol: options.explored === undefined ? scenario.protocol : withoutUnchecked(scenario.protocol),
+    protocol: options.explored === undefined ? protocol : withoutUnchecked(protocol),
     versions: scenario.versions,
     nodes,
     seed,

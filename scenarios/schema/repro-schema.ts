@@ -34,6 +34,7 @@ export const reproSchema = z.strictObject({
       "An explicit plan that replaces the scenario's nodes, clients, operations and faults; omitted fields take their defaults, not the scenario's values",
     ),
   nodes: nodeCount.optional().describe("Overrides the scenario's number of nodes"),
+  parts: planSchema.shape.parts.describe('Overrides the numbers of nodes and copies of these parts'),
   options: z.record(name, plain).optional().describe('Overrides individual protocol options'),
   faults: z.array(fault).optional().describe("Faults to inject in addition to the scenario's"),
   script: z.array(scripted).optional().describe("Timed operations to issue in addition to the scenario's"),

@@ -1,14 +1,18 @@
 import type { Distribution, Fault, Micros } from '../../engine/index.js';
-import type { PlanFrame } from './plan-frame.js';
+import { withTail } from './late-messages.js';
+import { FEW_NODES, ifAllowed, type PlanFrame } from './plan-frame.js';
 
 /** The largest numbers of link faults and of restarts in one plan. */
 const LINK_FAULTS_MAX = 100;
 const RESTARTS_MAX = 30;
+/** The largest number of periodic restarts of one node. */
+const PERIODS_MAX = 150;
 
-/** True if a protocol's messages may be late, and may overtake each other. */
-export function mayBeAsynchronous({ allowed, types, nodes, isDatagram, scenario }: PlanFrame): boolean {
+/** True if the seed is asynchronous, and the protocol's messages may be late and may overtake each other. */
+export function isAsynchronous(frame: PlanFrame): boolean {
+  const { allowed, types, nodes, isDatagram, scenario } = frame;
   const isAllowed = allowed.families.includes('link') && scenario.swarm?.late !== false;
-  return isAllowed && isDatagram && types.length > 0 && nodes.length > 1;
+  return frame.isAsynchronous && isAllowed && isDatagram && types.length > 0 && nodes.length > 1;
 }
 
 /**
@@ -19,25 +23,42 @@ export function mayBeAsynchronous({ allowed, types, nodes, isDatagram, scenario 
 export function asynchronousFaults(frame: PlanFrame): Fault[] {
   const { random, allowed, types, begin, end, roundTrip, longest } = frame;
   // A round takes either a few round trips, or one of the protocol's timeouts.
-  const delayMax = random.logUniform(2 * roundTrip, Math.max(8 * roundTrip, random.chance(0.3) ? longest / 3 : 0));
-  const percent = random.integer(25, 45);
+  const delayMax = random.logUniform(roundTrip, Math.max(6 * roundTrip, random.chance(0.2) ? longest / 3 : 0));
   // A round completes quickly if the other messages are prompt, so more rounds overtake a late message.
-  const latency: Distribution = {
-    mixture: [
-      { weight: 100 - percent, of: { uniform: [0, Math.ceil(roundTrip * random.pick([0.1, 0.3, 0.5]))] } },
-      { weight: percent, of: { uniform: [0, delayMax] } },
-    ],
-  };
+  const prompt: Distribution = { uniform: [0, Math.ceil(roundTrip * random.pick([0.03, 0.1, 0.2]))] };
+  const late = (percent: number): Distribution => withTail(prompt, percent, { uniform: [0, delayMax] });
+  const throughout = { do: 'link', at: begin, for: end - begin } as const;
+  // Many bugs need several late messages of one type while all others are prompt, which equal odds rarely produce.
+  const slowTypes = random.chance(0.8) ? random.sample(types, random.integer(1, Math.ceil(types.length / 3))) : [];
+  const hasSlowType = slowTypes.length > 0;
   const rule = {
-    latency,
+    latency: late(hasSlowType ? random.logUniform(1, 25) : random.integer(25, 45)),
     ...(random.chance(0.25) && { loss: random.integer(5, 25) / 100 }),
     ...(allowed.duplicates && random.chance(0.3) && { duplicate: random.integer(10, 50) / 100 }),
   };
+  const restarts = random.weighted<typeof quickRestarts>([
+    [3, () => []],
+    [ifAllowed(frame, 'crash', 2), quickRestarts],
+    [ifAllowed(frame, 'crash', 5), periodicRestarts],
+  ]);
   return [
-    { do: 'link', types, rule, at: begin, for: end - begin },
-    ...(random.chance(0.6) ? missedPhases(frame, delayMax) : []),
-    ...(allowed.families.includes('crash') && random.chance(0.55) ? quickRestarts(frame, delayMax) : []),
+    // This includes the clients' links, so that a new request can overtake the messages of the last one.
+    { ...throughout, from: 'all', bothWays: true, rule: { latency: prompt } },
+    { ...throughout, types, rule },
+    ...(hasSlowType ? [{ ...throughout, types: slowTypes, rule: { latency: late(random.integer(50, 99)) } }] : []),
+    ...(random.chance(hasSlowType ? 0.3 : 0.6) ? missedPhases(frame, delayMax) : []),
+    ...restarts(frame, delayMax),
   ];
+}
+
+/** Restarts some nodes so often that most late messages cross a restart. Their periods differ, so their order varies. */
+function periodicRestarts({ random, nodes, begin, end, roundTrip }: PlanFrame, delayMax: Micros): Fault[] {
+  const downtime = Math.ceil(roundTrip / 100);
+  return random.sample(nodes, random.integer(1, Math.min(nodes.length, FEW_NODES))).flatMap((whom): Fault[] => {
+    const every = random.logUniform(delayMax / 5, 2 * delayMax);
+    const times = Math.min(PERIODS_MAX, Math.floor((end - begin - downtime) / every));
+    return times < 1 ? [] : [{ do: 'crash', whom, at: begin + random.integer(1, every), for: downtime, every, times }];
+  });
 }
 
 /** Returns faults that each drop or hold one type of message on some links to one node, for a few rounds. */

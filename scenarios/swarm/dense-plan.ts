@@ -6,43 +6,55 @@ import { namesNodeAbove } from '../schema/missing-nodes.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { allowedEverywhere, needsMajority, type AllowedFaults } from './allowed-faults.js';
 import { clusterFaults } from './fault-episodes.js';
+import { drawFocus } from './focus.js';
 import { drawOpening } from './opening-phase.js';
 import { optionalAdditions } from './optional-additions.js';
-import { drawWindow, hasOwnTimeline, trafficOf, type PlanFrame } from './plan-frame.js';
+import {
+  drawWindow,
+  FEW_NODES,
+  hasOwnTimeline,
+  mayBeQuorumSize,
+  SMALLER,
+  trafficOf,
+  type PlanFrame,
+} from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
 import { plannerOf } from './planner-version.js';
 import { Dice } from './seeded-draws.js';
-import { drawEnvironment } from './swarm-environment.js';
+import { drawEnvironment, withEnvironment } from './swarm-environment.js';
 import type { Swarm } from './swarm-plan.js';
 import { callDepth, familiesOfParts, outageOfBackend, systemFaults } from './system-faults.js';
 import { workTimeAmong } from './time-scales.js';
 
-/** The smallest cluster in which a majority survives a failure. */
-const FEW_NODES = 3;
 /**
  * From planner 3 on, the fraction of the short and long runs that use `asynchronousFaults`. A protocol with a leader
  * needs most of its runs for faults that depose the leader.
  */
-const ASYNCHRONOUS = { leaderless: 0.4, withLeader: 0.1 } as const;
+const ASYNCHRONOUS = { leaderless: 0.5, withLeader: 0.1 } as const;
+const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
 
 /**
  * Versions 2 and 3 of the planner. It packs many faults into a window that is usually short, ties most of them to the
  * protocol's own events, and lets the run end as soon as the system has recovered. The probabilities and ranges were
  * chosen by measuring the generic scenarios (`zoo --generic`). Changing any of them changes the plan of every seed.
  *
- * Version 3 adds asynchronous seeds, and gives each part of a system its own time scale and its own limits.
+ * Version 3 adds asynchronous seeds, lets a seed focus on one part of a system, and gives each part its own time scale
+ * and its own limits.
  */
-export function densePlan(scenario: Scenario, seed: string): Swarm {
-  const { clients, swarm: { faultsMax = Infinity } = {} } = scenario;
+export function densePlan(written: Scenario, seed: string): Swarm {
+  const { clients, swarm: { faultsMax = Infinity } = {} } = written;
   const [random, dice] = [new PlanRandom(seed), new Dice(seed)];
+  const isVersion3 = plannerOf(written) >= 3;
+  const focus = isVersion3 ? drawFocus(dice, written) : null;
+  const scenario = withEnvironment(written, focus?.added ?? {});
   const allowed = allowedEverywhere(scenario);
-  const isVersion3 = plannerOf(scenario) >= 3;
   const window = drawWindow(random, scenario);
   const isPermanent = mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12);
   // A protocol may have a fixed quorum size, which a smaller cluster still reaches only while all its nodes are up.
-  const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(0.65);
-  const environment = { ...drawEnvironment(dice, scenario), ...(isSmaller && { nodes: FEW_NODES }) };
-  const hasLeader = scenario.protocol.roles?.includes('leader') === true;
+  const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(SMALLER);
+  const environment = { ...drawEnvironment(dice, written), ...(isSmaller && { nodes: FEW_NODES }) };
+  const hasLeader = (focus ?? scenario).protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
+  const isComposed = scenario.protocol.system !== undefined;
   const hasManyRounds = window.kind === 'short' || window.kind === 'long';
   const frame: PlanFrame = {
     ...window,
@@ -53,10 +65,13 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     ...trafficOf(scenario),
     workTime: isVersion3 ? shortestWorkTime(scenario) : window.roundTrip,
     isAsynchronous:
-      isVersion3 && hasManyRounds && dice.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
+      isVersion3 &&
+      hasManyRounds &&
+      (!isComposed || focus !== null) &&
+      dice.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
+    focus: focus?.part,
   };
   const isSerial = hasManyRounds && random.chance(0.35);
-  const isComposed = scenario.protocol.system !== undefined;
   const temporary = (isComposed ? systemFaults : clusterFaults)(frame, isSerial);
   const outage = isPermanent ? (isComposed ? outageOfBackend : permanentOutage)(frame) : [];
   const families = isComposed ? familiesOfParts(scenario) : allowed.families;
@@ -74,6 +89,7 @@ export function densePlan(scenario: Scenario, seed: string): Swarm {
     drawn,
     added: addedBy({
       ...environment,
+      ...focus?.added,
       faults,
       script: optional.script,
       disk: optional.disk ?? drawDisk(frame),
@@ -104,9 +120,7 @@ function mayUseFewerNodes(scenario: Scenario): boolean {
   // A program may list the host names of its peers in its own code.
   if (protocol.programs !== undefined) return false;
   if ((swarm.nodesMin ?? groupSize) !== undefined || hasOwnTimeline(scenario)) return false;
-  const mayBeQuorum = (value: unknown): boolean =>
-    Number.isInteger(value) && Number(value) > 1 && Number(value) <= nodes;
-  return !Object.values(options).some(mayBeQuorum) && !namesNodeAbove([input, protocol.options], FEW_NODES);
+  return !mayBeQuorumSize(options, nodes) && !namesNodeAbove([input, protocol.options], FEW_NODES);
 }
 
 /** True if the scenario checks progress, and its clients could still be served without a minority of the nodes. */
@@ -135,7 +149,8 @@ function permanentOutage({ random, nodes, end }: PlanFrame): Fault[] {
 function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolean): NonNullable<Added['clients']> {
   const { scenario, nodes, end } = frame;
   const isAsWritten = hasOwnTimeline(scenario) || clients.opening !== undefined;
-  const roundTrip = frame.roundTrip * callDepth(scenario);
+  // A seed with a focus has fast client links.
+  const roundTrip = frame.roundTrip * Math.max(1, callDepth(scenario) - (frame.focus === undefined ? 0 : 1));
   const opening = isAsWritten ? clients.opening : drawOpening({ ...frame, roundTrip }, clients);
   if (!hasOutage || !choosesFreely(clients)) return isAsWritten ? {} : { opening: opening! };
   // After the outage, clients ask only running nodes. Otherwise all of them could spend the whole progress limit

@@ -1,7 +1,7 @@
 import type { Fault, Micros, Trigger } from '../../engine/index.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { asynchronousFaults, mayBeAsynchronous } from './asynchronous-faults.js';
+import { asynchronousFaults, isAsynchronous } from './asynchronous-faults.js';
 import { drawDisturbance, type Disturbance } from './disturbances.js';
 import { networkFaults } from './network-faults.js';
 import type { PlanFrame, RunKind } from './plan-frame.js';
@@ -35,7 +35,7 @@ const CLUSTER: RuleSource = { trigger: drawTrigger, disturbance: drawDisturbance
 
 /** Returns the temporary faults for one cluster: asynchrony, one episode at a time, or many that overlap. */
 export function clusterFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
-  if (frame.isAsynchronous && mayBeAsynchronous(frame)) return asynchronousFaults(frame);
+  if (isAsynchronous(frame)) return asynchronousFaults(frame);
   return isSerial ? serialFaults(frame) : [...recurringFaults(frame), ...networkFaults(frame)];
 }
 

@@ -1,11 +1,11 @@
 import type { ClientsConfig, OpeningPhase } from '../../engine/index.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
-import { mayBeAsynchronous } from './asynchronous-faults.js';
+import { isAsynchronous } from './asynchronous-faults.js';
 import type { PlanFrame } from './plan-frame.js';
 import { plannerOf } from './planner-version.js';
 
 /** The weights of short think times and of long ones, by kind of run. The scenario's own has a weight of 2. */
-const THINK_WEIGHTS = { brief: [5, 1], short: [4, 1.5], long: [1, 2] } as const;
+const THINK_WEIGHTS = { brief: [5, 1], short: [4, 1.5], long: [1, 2], busy: [12, 1] } as const;
 /** Think times are chosen so that the phase has at most about this many operations, however long it is. */
 const OPERATIONS_MAX = { flood: 1_500, other: 600 };
 
@@ -20,7 +20,8 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
   // A client that waits for a failed node sends nothing, so a short timeout keeps the system busy. Without faults, no
   // request should be abandoned.
   const isImpatient = allowed.families.length > 0 && (isFlood || random.chance(0.85));
-  const timeoutMax = Math.min(isFlood ? 20 * roundTrip : longest / 2, timeout / 2);
+  const patience = isFlood ? 20 * roundTrip : isAsynchronous(frame) ? 8 * roundTrip : longest / 2;
+  const timeoutMax = Math.min(patience, timeout / 2);
   return {
     until: end,
     ...(!isFlood && random.chance(0.6) && { keys: 1 }),
@@ -28,7 +29,7 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
     ...(isImpatient && timeoutMax >= 4 * roundTrip && { timeout: random.logUniform(4 * roundTrip, timeoutMax) }),
     // Clients that ignore redirects keep asking a deposed leader while others already use the new one.
     ...(!isFlood && target === 'leader' && random.chance(0.2) && { target: 'random' as const }),
-    ...(frame.isAsynchronous && mayBeAsynchronous(frame) && { keys: 1 }),
+    ...(isAsynchronous(frame) && { keys: 1 }),
     ...(spreadsCalls(frame, clients) && { calls: 'random' as const }),
   };
 }
@@ -36,7 +37,7 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
 /** True if calls ignore redirects in this seed. They usually do if the clients would reach every node of a bare store. */
 function spreadsCalls({ scenario, random }: PlanFrame, { target = 'leader', calls }: ClientsConfig): boolean {
   if (plannerOf(scenario) < 3 || scenario.parts === undefined || calls !== undefined) return false;
-  return random.chance(target === 'leader' ? 0.35 : 0.7);
+  return random.chance(target === 'leader' ? 0.35 : 0.85);
 }
 
 /** True for closed-loop clients that never run out of operations. */
@@ -47,13 +48,15 @@ function isUnlimited({ rate, operationsMax, operations }: ClientsConfig): boolea
 function drawLoad(frame: PlanFrame, count: number): Pick<OpeningPhase, 'extraClients' | 'think'> {
   const { random, kind, begin, end, roundTrip, longest } = frame;
   const isFlood = kind === 'flood';
-  const extraClients = isFlood ? random.integer(10, 30) : random.chance(0.25) ? random.integer(1, 5) : 0;
+  const isBusy = isFlood || isAsynchronous(frame);
+  const extraClients = isFlood ? random.integer(10, 30) : random.chance(isBusy ? 0.7 : 0.25) ? random.integer(1, 5) : 0;
+  const [short, long] = THINK_WEIGHTS[isBusy ? 'busy' : kind];
   const mean = isFlood
     ? roundTrip / 4
     : random.weighted([
         [2, null],
-        [THINK_WEIGHTS[kind][0], random.logUniform(roundTrip / 5, 2 * roundTrip)],
-        [THINK_WEIGHTS[kind][1], random.logUniform(longest / 25, longest / 5)],
+        [short, random.logUniform(roundTrip / 5, 2 * roundTrip)],
+        [long, random.logUniform(longest / 25, longest / 5)],
       ]);
   const meanMin = ((count + extraClients) * (end - begin)) / OPERATIONS_MAX[isFlood ? 'flood' : 'other'] - roundTrip;
   return {

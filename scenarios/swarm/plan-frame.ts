@@ -39,6 +39,18 @@ export interface PlanFrame extends FaultWindow {
   readonly workTime: Micros;
   /** True if the seed uses `asynchronousFaults` wherever they are allowed. */
   readonly isAsynchronous: boolean;
+  /** The only part of a system that gets faults, if the seed has one. */
+  readonly focus: string | undefined;
+}
+
+/** The smallest cluster in which a majority survives a failure. */
+export const FEW_NODES = 3;
+/** The fraction of seeds in which a larger cluster has only `FEW_NODES`. */
+export const SMALLER = 0.65;
+
+/** True if one of these options could be a quorum size, which a smaller cluster may not reach. */
+export function mayBeQuorumSize(options: Readonly<Record<string, unknown>>, nodes: number): boolean {
+  return Object.values(options).some((value) => Number.isInteger(value) && Number(value) > 1 && Number(value) <= nodes);
 }
 
 /** Returns the fields of a frame that follow from a scenario's protocol and workload. */

@@ -1,11 +1,12 @@
 import type { OptionsToTry, Plain } from '../../engine/index.js';
 import type { Added } from '../run/added.js';
+import { resizedSystem } from '../run/resized-system.js';
 import type { Dice } from './seeded-draws.js';
 import { optionProblems } from '../schema/option-problems.js';
 import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
 type Options = Readonly<Record<string, Plain>>;
-type Environment = Pick<Added, 'nodes' | 'options' | 'clients' | 'clocks' | 'survivable'>;
+type Environment = Pick<Added, 'nodes' | 'parts' | 'options' | 'clients' | 'clocks' | 'survivable'>;
 
 /**
  * Picks a node count and protocol options for a seed, and returns the values that differ from the scenario's. Most bugs
@@ -46,17 +47,20 @@ function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): 
 }
 
 /**
- * Returns the scenario with a seed's node count, options, clients, clocks and `survivable` applied.
+ * Returns the scenario with a seed's node count, sizes of parts, options, clients, clocks and `survivable` applied.
  *
- * @throws ScenarioError if an option is unknown or invalid.
+ * @throws ScenarioError if an option or a size is unknown or invalid.
  */
 export function withEnvironment(scenario: Scenario, environment: Environment): Scenario {
-  const { nodes, options, clients, clocks, survivable } = environment;
-  if ((nodes ?? options ?? clients ?? clocks ?? survivable) === undefined) return scenario;
+  const { nodes, parts, options, clients, clocks, survivable } = environment;
+  if ((nodes ?? parts ?? options ?? clients ?? clocks ?? survivable) === undefined) return scenario;
   const problems = optionProblems(options ?? {}, ['options'], scenario.protocol, scenario.options);
   if (problems.length > 0) throw new ScenarioError(scenario.name, problems);
+  const resized = parts && resizedSystem(scenario, parts);
+  if (resized !== undefined && 'problems' in resized) throw new ScenarioError(scenario.name, resized.problems);
   return {
     ...scenario,
+    ...resized,
     ...(nodes === undefined ? {} : { nodes }),
     ...(options === undefined ? {} : { options: { ...scenario.options, ...options } }),
     ...(clients && scenario.clients && { clients: { ...scenario.clients, ...clients } }),

@@ -17,8 +17,6 @@ type SystemPart = Part<AnyProtocol>;
 const WEIGHTS = { cluster: 4.5, servers: 2, boundary: 3.5 } as const;
 /** The largest number of copies of one part that get faults in one run. */
 const COPIES_MAX = 4;
-/** From planner 3 on, the fraction of seeds that disturb only one cluster. Other faults would keep requests from it. */
-const FOCUSED = 0.5;
 
 /**
  * Returns the temporary faults for a composed system. A seed concentrates them on one to three sites, where a site is a
@@ -28,15 +26,14 @@ const FOCUSED = 0.5;
 export function systemFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
   const { random, scenario } = frame;
   const parts = partsOf(scenario).filter((part) => familiesOf(scenario, part).length > 0);
-  const clusters = parts.filter(hasPeers);
-  if (plannerOf(scenario) >= 3 && clusters.length > 0 && (frame.isAsynchronous || random.chance(FOCUSED)))
-    return partFaults(frame, random.pick(clusters), isSerial);
+  const focus = parts.find(({ name }) => name === frame.focus);
+  if (focus !== undefined) return partFaults(frame, focus, isSerial);
   const ofPart = (part: SystemPart) => () => partFaults(frame, part, isSerial);
   const ofBoundary = (boundary: Boundary) => () => boundaryFaults(frame, boundary, isSerial);
   const sharing = (weight: number, draws: readonly (() => Fault[])[]) =>
     draws.map((draw) => [weight / draws.length, draw] as const);
   let sites = [
-    ...sharing(WEIGHTS.cluster, clusters.map(ofPart)),
+    ...sharing(WEIGHTS.cluster, clustersOf(scenario).map(ofPart)),
     ...sharing(WEIGHTS.servers, parts.filter((part) => !hasPeers(part)).map(ofPart)),
     ...sharing(WEIGHTS.boundary, boundariesOf(frame).map(ofBoundary)),
   ];
@@ -47,6 +44,11 @@ export function systemFaults(frame: PlanFrame, isSerial: boolean): Fault[] {
     faults.push(...draw());
   }
   return faults;
+}
+
+/** Returns the parts whose nodes exchange messages and may get faults. */
+export function clustersOf(scenario: Scenario): SystemPart[] {
+  return partsOf(scenario).filter((part) => hasPeers(part) && familiesOf(scenario, part).length > 0);
 }
 
 /** Returns the fault families that at least one part allows. */

@@ -8,6 +8,7 @@ import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
+import { spreadCalls, violatesSafety } from './spread-calls.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 
 /**
@@ -64,13 +65,21 @@ export interface FuzzOptions {
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
   const options = { ...given, host: notes.host };
-  const swarm = drawSwarm(scenario, seed);
-  const first = runOnce(scenario, seed, swarm, options, 'direct', false);
+  const [swarm, first] = firstRun(scenario, seed, options);
   const plan = first.verdict === 'ok' ? swarm : atFullLength(swarm);
   const run = first.verdict === 'ok' ? first : runSwarm(scenario, seed, plan, options, 'direct');
   if (run.verdict !== 'violation' && options.both !== true) return outcome(run, swarm, options.settings, notes);
   const compared = comparedSpeeds(run, runSwarm(scenario, seed, plan, options, 'recorded'));
   return outcome(compared, swarm, options.settings, notes);
+}
+
+/** Runs the seed's plan. If that passes, and the seed is unsafe with spread calls, returns that plan and run instead. */
+function firstRun(scenario: Scenario, seed: string, options: FuzzOptions): readonly [Swarm, ScenarioRun] {
+  const swarm = drawSwarm(scenario, seed);
+  const run = runOnce(scenario, seed, swarm, options, 'direct', false);
+  const spread = run.verdict === 'ok' ? spreadCalls(scenario, swarm) : null;
+  const again = spread && runOnce(scenario, seed, spread, options, 'direct', false);
+  return spread && again && violatesSafety(again) ? [spread, again] : [swarm, run];
 }
 
 /**

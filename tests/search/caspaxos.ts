@@ -36,7 +36,7 @@ interface CasPaxos {
 
 const BUGS = {
   'forgets-promise': 'A restarted acceptor takes a late Accept below its promise.',
-  'reuses-ballot': 'A restarted proposer reuses a ballot, and counts the replies to its earlier incarnation.',
+  'reuses-ballot': 'A restarted proposer resumes with its last ballot, whose Accept may still be in flight.',
   'counts-earlier-incarnation': 'A proposer matches replies by a round number that a restart resets.',
   'counts-old-promise': 'A proposer counts a Promise from an earlier round.',
   'counts-old-accepted': 'A proposer counts an Accepted from an earlier round.',
@@ -50,9 +50,11 @@ const PROPOSERS_MAX = 10;
 function begin(node: Node<CasPaxos>, ref: RequestRef<CasPaxos>, written: Value): void {
   if (node.volatile.round !== null) return node.fail(ref, 'busy');
   const { durable } = node;
-  durable.counter = Math.max(durable.counter, Math.floor(durable.promised / PROPOSERS_MAX)) + 1;
+  const rounds = ++node.volatile.rounds;
+  if (rounds > 1 || durable.counter === 0 || !node.bug('reuses-ballot'))
+    durable.counter = Math.max(durable.counter, Math.floor(durable.promised / PROPOSERS_MAX)) + 1;
   const ballot = durable.counter * PROPOSERS_MAX + node.members.indexOf(node.id);
-  const id = node.bug('counts-earlier-incarnation') ? ++node.volatile.rounds : ballot;
+  const id = node.bug('counts-earlier-incarnation') ? rounds : ballot;
   node.volatile.round = { ref, ballot, id, written, phase: 1, voters: [], highest: -1, value: null };
   for (const member of node.members) node.send(member, { type: 'Prepare', ballot, id });
   node.setTimer('giveUp', ms(100));
@@ -71,7 +73,6 @@ const caspaxos = defineProtocol<CasPaxos>({
   volatile: () => ({ round: null, rounds: 0 }),
   onStart(node) {
     if (node.bug('forgets-promise')) node.durable.promised = node.durable.accepted;
-    if (node.bug('reuses-ballot')) node.durable.counter = 0;
   },
   onRequest: {
     read: (node, { ref }) => begin(node, ref, null),

@@ -24,7 +24,7 @@ const injected = (scenario: Scenario, count: number): Fault[] =>
 
 describe('the swarm of a composed system', () => {
   it('aims at a small store in most seeds, however many other nodes there are', () => {
-    const isInsideStore = ({ when }: Fault): boolean => when?.node === 'db1' || when?.node === 'db2';
+    const isInsideStore = ({ when }: Fault): boolean => ['db', 'db1', 'db2'].some((copy) => when?.node === copy);
     const hits = plansOf(beforeRaft(), 100).filter(({ faults = [] }) => faults.some(isInsideStore));
     expect(hits.length).toBeGreaterThan(50);
   });
@@ -69,7 +69,7 @@ describe('the swarm of a composed system', () => {
         .filter((fault) => fault.for === undefined);
     expect(lasting(false)).toEqual([]);
     expect(lasting(true).length).toBeGreaterThan(0);
-    for (const fault of lasting(true)) expect(fault).toMatchObject({ whom: [expect.stringMatching(/^db\d-\d$/)] });
+    for (const fault of lasting(true)) expect(fault).toMatchObject({ whom: [expect.stringMatching(/^db\d?-\d$/)] });
   });
 
   it('finds a bug of Raft behind application servers', () => {

@@ -1,0 +1,67 @@
+import type { AnyProtocol } from '../../engine/index.js';
+import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import type { Part } from '../../engine/protocol/system-layout.js';
+import { compileDistribution } from '../../engine/random/distribution.js';
+import type { Added } from '../run/added.js';
+import { resizedSystem } from '../run/resized-system.js';
+import type { Scenario } from '../schema/scenario.js';
+import { FEW_NODES, hasOwnTimeline, mayBeQuorumSize, SMALLER } from './plan-frame.js';
+import type { Dice } from './seeded-draws.js';
+import { callDepth, clustersOf } from './system-faults.js';
+
+/** The fraction of a system's seeds that disturb only one cluster. Other faults would keep requests from reaching it. */
+const FOCUSED = 0.7;
+
+/** The one part of a system that a seed disturbs, and the settings under which it runs much as it would alone. */
+export interface Focus {
+  readonly part: string;
+  readonly protocol: AnyProtocol;
+  readonly added: Pick<Added, 'parts' | 'network'>;
+}
+
+/** Picks the part on which a seed concentrates. Returns null if the seed spreads its faults, or there is no cluster. */
+export function drawFocus(dice: Dice, scenario: Scenario): Focus | null {
+  const clusters = scenario.parts === undefined ? [] : clustersOf(scenario);
+  if (clusters.length === 0 || !dice.chance('focused', FOCUSED)) return null;
+  const part = dice.pick('focus', clusters);
+  const added = hasOwnTimeline(scenario)
+    ? {}
+    : { ...fastClientLinks(scenario), ...smallerPart(scenario, part, dice.chance('smaller part', SMALLER)) };
+  return { part: part.name, protocol: part.protocol, added };
+}
+
+/**
+ * Gives the clients' links the lowest latency that the scenario allows. A part in front adds two hops between a reply
+ * and the next request, in which a stale replica would usually catch up. The scenario's own link rules still apply.
+ */
+export function fastClientLinks(scenario: Scenario): Pick<Added, 'network'> {
+  if (scenario.clients === undefined || callDepth(scenario) === 1) return {};
+  const { latency = DEFAULT_LATENCY, links = [] } = scenario.network ?? {};
+  const fast = { latency: { constant: Math.ceil(compileDistribution(latency).sample(0)) } };
+  return { network: { links: [{ from: 'clients', ...fast }, { to: 'clients', ...fast }, ...links] } };
+}
+
+/** Leaves one copy of the part, so that all requests reach the copy that has the faults, and may remove nodes too. */
+function smallerPart(scenario: Scenario, part: Part<AnyProtocol>, hasFewerNodes: boolean): Pick<Added, 'parts'> {
+  // A program may list the host names of its peers in its own code.
+  if (scenario.protocol.programs !== undefined) return {};
+  const { nodes, copies = 1, options = {} } = scenario.parts![part.name]!;
+  const mayLoseNodes =
+    typeof nodes === 'number' &&
+    nodes > FEW_NODES &&
+    !mayBeQuorumSize({ ...options, ...scenario.options }, nodes) &&
+    scenario.swarm?.permanent !== true;
+  const size = { ...(hasFewerNodes && mayLoseNodes && { nodes: FEW_NODES }), ...(copies > 1 && { copies: 1 }) };
+  if (Object.keys(size).length === 0) return {};
+  const parts = { [part.name]: size };
+  const smaller = resizedSystem(scenario, parts);
+  if ('problems' in smaller) return {};
+  const kept = namesOf(smaller.protocol);
+  const { nodes: _, ...written } = scenario.input;
+  const text = JSON.stringify([written, scenario.protocol.options]);
+  return namesOf(scenario.protocol).some((name) => !kept.includes(name) && text.includes(name)) ? {} : { parts };
+}
+
+function namesOf({ system }: AnyProtocol): string[] {
+  return system!.parts.flatMap(({ copies }) => copies.flatMap(({ name, nodes }) => [name, ...nodes]));
+}

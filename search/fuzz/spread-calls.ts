@@ -1,0 +1,24 @@
+import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import { fastClientLinks } from '../../scenarios/swarm/focus.js';
+import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
+
+/**
+ * Returns a second plan for a seed of a composed system that has no `swarm`, or null if none is needed. Clients that
+ * ignore the leader would reach every replica of a bare store, but a part in between sends all its calls to the leader.
+ * In this plan, the calls reach every replica too. The first plan stays as written, because stored seeds refer to it.
+ */
+export function spreadCalls(scenario: Scenario, plan: Swarm): Swarm | null {
+  const { swarm, parts, clients } = scenario;
+  if (swarm !== undefined || parts === undefined || clients === undefined) return null;
+  if ((clients.target ?? 'leader') === 'leader' || clients.calls !== undefined) return null;
+  const hasChoice = scenario.protocol.system!.parts.some(({ ports }) =>
+    Object.values(ports).some((backends) => backends.some(({ nodes }) => nodes.length > 1)),
+  );
+  return hasChoice ? { ...plan, added: { ...fastClientLinks(scenario), clients: { calls: 'random' } } } : null;
+}
+
+/** True if an invariant or a history check failed. The scenario's time limits were not chosen for spread calls. */
+export function violatesSafety({ result, judgement, boundaries = [] }: ScenarioRun): boolean {
+  const judgements = [judgement, ...boundaries.map((boundary) => boundary.judgement)];
+  return result.violations.length > 0 || judgements.some((one) => one?.verdict === 'violation');
+}

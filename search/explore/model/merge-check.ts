@@ -19,6 +19,8 @@ interface Call {
   readonly subject: () => string;
   /** Repeats the call, and returns true if the result is equivalent to the first. */
   readonly agrees: () => boolean;
+  /** The parts that the call has read. */
+  readonly inputs: readonly Merged[];
 }
 
 /** A part, with the calls that have read it and the other values that it stands for. */
@@ -115,10 +117,9 @@ export class MergeCheck {
       this.hasGaps ||= !isComparable;
       return !isComparable || signature(again) === signature(result);
     };
-    const remembered = { subject, agrees };
+    const remembered = { subject, agrees, inputs: Array.from(new Set(touched), (part) => this.of(part)) };
     if (this.calls <= CONTROLS_MAX) this.controls.push(remembered);
-    for (const part of new Set(touched)) {
-      const { calls, variants } = this.of(part);
+    for (const { calls, variants } of remembered.inputs) {
       calls.push(remembered);
       for (const variant of variants) if (!this.waiting[1].has(variant)) this.waiting[0].add(variant);
     }
@@ -144,8 +145,10 @@ export class MergeCheck {
     this.isRepeating = false;
   }
 
-  private repeat({ subject, agrees }: Call, { merged, value, encode }: Variant): void {
+  private repeat({ subject, agrees, inputs }: Call, { merged, value, encode }: Variant): void {
     this.repeats++;
+    // Only one input is replaced at a time, so code could still tell a combination of variants apart.
+    this.hasGaps ||= inputs.some((other) => other !== merged && other.variants.length > 0);
     [this.substituted, this.substitute] = [merged.part, value];
     const isEquivalent = agrees();
     this.substituted = NONE;

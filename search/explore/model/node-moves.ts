@@ -132,7 +132,7 @@ export class NodeMoves {
       const state = this.states.get(part);
       const isDue = state.syncs.length > 0 || state.timers.some(({ due }) => due <= state.elapsed);
       if (isStarting(state) || (setup.delayUsMax !== null && isDue)) return BLOCKED;
-      return this.states.intern({ ...state, elapsed: state.elapsed + setup.tickUs! });
+      return this.states.derive(part, (one) => ({ ...one, elapsed: one.elapsed + setup.tickUs! }));
     });
     return operations.nodeSlots.map((slot) => ({ slot, operation }));
   }
@@ -190,8 +190,8 @@ export class NodeMoves {
     const { nodeSlots } = operations;
     const isReady = (read: Read): boolean => nodeSlots.every((slot) => this.states.get(read(slot)).status !== 'new');
     const release = (part: Part, read: Read): Part => {
-      const state = this.states.get(part);
-      return state.status === 'started' && isReady(read) ? this.states.intern({ ...state, status: 'up' }) : part;
+      const isReleased = this.states.get(part).status === 'started' && isReady(read);
+      return isReleased ? this.states.derive(part, (state) => ({ ...state, status: 'up' })) : part;
     };
     return [
       ...nodeSlots.map((slot) => operations.update(slot, 'release', release)),

@@ -127,6 +127,11 @@ export class PartTable<T> {
     return id;
   }
 
+  /** Returns a changed part. Unlike `get` and `intern`, this applies the change to the values that were merged too. */
+  derive(id: Part, change: (value: T) => T): Part {
+    return this.parts.merges.observe(aHandler, noSlots, () => this.intern(change(this.get(id))), String);
+  }
+
   has(id: Part): boolean {
     return this.parts.entries[id]!.table === this;
   }

@@ -7,7 +7,7 @@ import { defineScenario } from '../../../scenarios/index.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
-import { descriptions, protocolOf } from './random-protocol.js';
+import { descriptions, focusedDescriptions, protocolOf } from './random-protocol.js';
 
 const PROTOCOLS = 40 * Number(process.env['SOAK'] ?? 1);
 const SEEDS = 40;
@@ -151,9 +151,12 @@ function hardest(states: string[][]): string[] {
   return states.reduce((a, b) => (weight(b) > weight(a) ? b : a));
 }
 
-it('exploration reaches every state that the engine does, with each reduction on and off', () => {
+it.each([
+  ['focused', focusedDescriptions],
+  ['general', descriptions],
+])('exploration reaches every state that the engine does, with each reduction on and off: %s', (_, arbitrary) => {
   let compared = 0;
-  for (const description of fc.sample(descriptions, { seed: 1, numRuns: 20 * PROTOCOLS })) {
+  for (const description of fc.sample(arbitrary, { seed: 1, numRuns: 20 * PROTOCOLS })) {
     let states: ReturnType<typeof engineStates> | undefined;
     const reached = () => (states ??= engineStates(description)).all;
     const first = missed(description, REDUCTIONS[0], reached);

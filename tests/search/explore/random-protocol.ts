@@ -11,21 +11,38 @@ const EFFECTS = [
 const ANSWERS = ['reply', 'reply-rank', 'fail', 'redirect', 'unknown', 'forward', 'twice'];
 const EVENTS = ['start', 'restart', 'message', 'own', 'timer', 'request', 'synced', 'reset', 'open'];
 
-const effects = fc.array(fc.constantFrom(...EFFECTS), { maxLength: 2 });
+const descriptionsWith = (effects, nodes, clients) =>
+  fc.record({
+    nodes: fc.constantFrom(...nodes),
+    on: fc.record(Object.fromEntries(EVENTS.map((event) => [event, effects]))),
+    /** The number of inputs to which one node reacts with effects, which keeps the protocol finite. */
+    fuel: fc.constantFrom(1, 2),
+    answer: fc.constantFrom(...ANSWERS),
+    clients: fc.constantFrom(...clients),
+    transport: fc.constantFrom('datagram', 'datagram', 'connection'),
+    drivesDisk: fc.boolean(),
+    crashes: fc.boolean(),
+    declares: fc.subarray(['symmetric', 'sets', 'ignored', 'saturating']),
+  });
 
 /** Descriptions of protocols, with their scenarios. The declarations may be wrong. */
-export const descriptions = fc.record({
-  nodes: fc.constantFrom(2, 2, 2, 3),
-  on: fc.record(Object.fromEntries(EVENTS.map((event) => [event, effects]))),
-  /** The number of inputs to which one node reacts with effects, which keeps the protocol finite. */
-  fuel: fc.constantFrom(1, 2),
-  answer: fc.constantFrom(...ANSWERS),
-  clients: fc.constantFrom('none', 'none', 'two', 'retry'),
-  transport: fc.constantFrom('datagram', 'datagram', 'connection'),
-  drivesDisk: fc.boolean(),
-  crashes: fc.boolean(),
-  declares: fc.subarray(['symmetric', 'sets', 'ignored', 'saturating']),
-});
+export const descriptions = descriptionsWith(
+  fc.array(fc.constantFrom(...EFFECTS), { maxLength: 2 }),
+  [2, 2, 2, 3],
+  ['none', 'none', 'two', 'retry'],
+);
+
+/** Protocols that do little else than use effects that interact, which a uniform choice rarely brings together. */
+export const focusedDescriptions = fc
+  .constantFrom(
+    ['send-self', 'send-peer'],
+    ['rank-self'],
+    ['send-self', 'hide'],
+    ['store', 'sync'],
+    ['timer', 'chance'],
+  )
+  .chain((effects) => descriptionsWith(fc.subarray(effects, { minLength: 1 }), [2], ['none']))
+  .map((description) => ({ ...description, fuel: description.fuel - 1 }));
 
 const rankOf = (node) => node.members.indexOf(node.id);
 const note = (node, word) => void (node.volatile.log += `${word} `);
@@ -97,7 +114,8 @@ export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }
       written: null,
       read: null,
     }),
-    onStart: (node, { reason }) => handle(node, reason === 'first' ? 'start' : 'restart', reason),
+    onStart: (node, { reason }) =>
+      handle(node, reason === 'first' ? 'start' : 'restart', `${reason}${drivesDisk ? node.durable.stored : ''}`),
     onMessage: {
       Note: (node, { value }, from) => void (value < 2 && handle(node, 'message', `note${value}`, from)),
       Own: (node, { value }) => handle(node, 'own', `own${value}`, node.id),

@@ -22,7 +22,8 @@ export function endIfIdle(process: SimulatedProcess): void {
     });
     if (!process.isIdle()) return;
   }
-  const status = self.exitCode ?? (process.isLoading ? UNSETTLED_STATUS : undefined);
+  // As on Node 24, an `exitCode` of 0 does not hide the unsettled `await`. On Node 20 it does.
+  const status = process.isLoading && Number(self.exitCode ?? 0) === 0 ? UNSETTLED_STATUS : self.exitCode;
   const hasListeners = self.listenerCount('beforeExit') + self.listenerCount('exit') > 0;
   if (Number(status ?? 0) !== 0 || hasListeners || process.hasCallbacks())
     process.step(() => endProcess(process, self, status));

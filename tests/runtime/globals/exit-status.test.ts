@@ -39,6 +39,11 @@ test('a server keeps its process alive, whatever its exitCode', async () => {
   expect(violations).toEqual([]);
 });
 
+test('an exitCode of 0 does not hide an unsettled await', async () => {
+  const { violations } = await runPrograms({ 'main.mjs': 'process.exitCode = 0; await new Promise(() => {});' });
+  expect(violations[0]!.message).toContain('exited with status 13');
+});
+
 test('a promise that a CommonJS file exports is no top-level await', async () => {
   expect((await runPrograms('module.exports = new Promise(() => {});')).violations).toEqual([]);
 });

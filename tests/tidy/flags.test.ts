@@ -6,7 +6,7 @@ import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm and TypeScript that the sources mention. */
 const FOREIGN =
-  /^--(?:max-old-space-size|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|save-dev)$/;
+  /^--(?:max-old-space-size|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|save-dev)$/;
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */

@@ -49,7 +49,12 @@ function engineStates(description) {
   const all: string[][] = [];
   /** The states after all nodes have started, and those in which nothing more can happen. */
   const [started, final] = [[], []] as [string[][], string[][]];
-  const protocol = protocolWith(description, (states) => void all.push(states) ?? null);
+  let last: string[];
+  const protocol = protocolWith(
+    description,
+    (states) => void all.push(states) ?? null,
+    (states) => void (last = states) ?? null,
+  );
   const choices = fc.record({
     at: fc.nat(ms(8)),
     node: fc.constantFrom('n1', 'n2'),
@@ -85,7 +90,7 @@ function engineStates(description) {
     expect(simulation.violations).toEqual([]);
     if (fault === 'none' && !hasDisk) started.push(all[first + description.nodes - 1]);
     if (description.clients === 'none' && !description.crashes && simulation.pendingEvents().length === 0)
-      final.push(all.at(-1));
+      final.push(last);
   }
   return { all, started, final };
 }

@@ -21,7 +21,7 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
   const mark = { ok: paint('green', '✓'), violation: paint('red', '✗'), undecided: paint('magenta', '?') }[verdict];
   const outcome = verdict === 'violation' ? `violation: ${counterexample!.property}` : verdict;
   return [
-    `${mark} ${paint('bold', report.scenario)}   ${counted(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
+    `${mark} ${paint('bold', report.scenario)}   ${grouped(states)} state${states === 1 ? '' : 's'} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),
     ...(report.oldCheckpoint === undefined ? [] : flowed('notice', restartNotice(report.oldCheckpoint), terminal)),
     ...(counterexample === undefined ? coverage(report, terminal) : violationLines(report, terminal)),

@@ -159,7 +159,9 @@ export class Clients {
     if (state.issued >= this.setup.bounds.requests) return [];
     const busy = state.clients.filter(({ open }) => open !== null);
     if (this.workload.isScript) return busy.filter((client) => this.following(client, 'info') >= 0);
-    return this.issuers(state).length > 0 ? busy.filter((client) => this.hasMemory(client)) : busy;
+    const isNeeded = (client: Client): boolean =>
+      this.hasMemory(client) || this.following(client, 'info') >= 0 || this.following(client, 'fail') >= 0;
+    return this.issuers(state).length > 0 ? busy.filter(isNeeded) : busy;
   }
 
   timeOut(state: ClientsState, client: Client): Next {
@@ -229,7 +231,8 @@ export class Clients {
     const { template } = open!;
     if (template < 0) return next;
     if (isScript) return templates.findIndex(({ client }, i) => i > template && client === name);
-    return outcome === 'ok' && templates[template]!.hasSequel ? template + 1 : -1;
+    const distance = templates[template]!.sequels[outcome];
+    return distance === undefined ? -1 : template + distance;
   }
 
   private record(

@@ -7,6 +7,7 @@ import type { Envelope } from './node-state.js';
 import type { Operations } from './operations.js';
 import type { Parts } from './parts.js';
 import type { Setup } from './setup.js';
+import type { SharedObjects } from './shared-objects.js';
 import type { Notice, Step, StepAction } from './step.js';
 
 export type Scheduling = Pick<Move<Step>, 'fairness' | 'optional'>;
@@ -36,6 +37,7 @@ export interface ModelContext {
   readonly operations: Operations;
   readonly budget: Budget;
   readonly nodes: {
+    readonly runner: { readonly sharing: SharedObjects };
     deliver(message: Envelope, receiver: Part, source: Part): NodeMove[];
     receive(message: Envelope, receiver: Part, cause: Cause): NodeMove[];
     notify(notice: Notice, peer: string, receiver: Part, source: Part): NodeMove[];

@@ -11,6 +11,8 @@ interface Origin {
   isShared: boolean;
   /** The path at which a handler has modified it. */
   modifiedAt: string | undefined;
+  /** The invariant whose memory refers to it. */
+  keptBy?: string;
 }
 
 const COPY_ADVICE = 'store a copy made with clone';
@@ -33,6 +35,22 @@ export class SharedObjects {
   /** Notes a value that the protocol's `durable()` or `volatile()` has returned. */
   noteFresh(node: string, half: object): void {
     for (const object of this.objectsOf([half])) this.introduce(node, object, false);
+  }
+
+  /** Checks an invariant's memory, which on the engine would follow the changes of the node states that it refers to. */
+  noteMemory(invariant: string, memory: unknown, views: readonly object[]): void {
+    const seen = new Set<object>();
+    const visit = (value: unknown): void => {
+      if (typeof value !== 'object' || value === null || isBytes(value) || seen.has(value)) return;
+      seen.add(value);
+      const origin = this.origins.get(value);
+      if (views.includes(value))
+        this.problem ??= `the invariant "${invariant}" keeps a view of a node in its memory; store the node's id instead`;
+      else if (origin !== undefined) this.checkOrigin(Object.assign(origin, { keptBy: invariant }));
+      else if (value instanceof Set || value instanceof Map) for (const item of value) visit(item);
+      else Object.values(value).forEach(visit);
+    };
+    visit(memory);
   }
 
   /**
@@ -71,7 +89,9 @@ export class SharedObjects {
     }
   }
 
-  private checkOrigin({ isShared, modifiedAt }: Origin): void {
+  private checkOrigin({ isShared, modifiedAt, keptBy }: Origin): void {
+    if (keptBy !== undefined && modifiedAt !== undefined)
+      this.problem ??= `a handler modifies ${modifiedAt}, which the invariant "${keptBy}" keeps in its memory; ${COPY_ADVICE}`;
     if (isShared && modifiedAt !== undefined)
       this.problem ??= `a handler modifies ${modifiedAt}, an object that other nodes or runs share; ${COPY_ADVICE}`;
   }

@@ -4,6 +4,7 @@ import { isRecord } from '../../../engine/clients/operation-value.js';
 import { keyName, usualArguments } from '../../../engine/clients/workload.js';
 import type { Plain } from '../../../engine/index.js';
 import { kindsOf } from '../../../engine/protocol/request-kinds.js';
+import type { ClientEvent } from './history-monitor.js';
 import type { Setup } from './setup.js';
 
 /** A request that a client may issue. */
@@ -18,8 +19,8 @@ export interface RequestTemplate {
   readonly client: string | undefined;
   /** False for a request that only follows another one. */
   readonly isFirst: boolean;
-  /** True if the next template in the list follows this one once it has succeeded. */
-  readonly hasSequel: boolean;
+  /** For each outcome, the distance in the list to the template that must follow. Absent if the operation ends. */
+  readonly sequels: Readonly<Partial<Record<ClientEvent['type'], number | undefined>>>;
 }
 
 /** The requests of a model: the scenario's operations on one key, or else the start of its script. */
@@ -39,8 +40,14 @@ export class Workload {
     const defaults = (name: string): Plain => usualArguments(name, kindsOf(protocol, name));
     const targets = nodesIn(typeof target === 'object' ? target.nodes : undefined);
     const generated = operations.flatMap((spec) =>
-      compileOperation(spec, defaults).requests.map(({ request: name, args, keep }, i, all) => {
-        return { name, args, keep, targets, client: undefined, isFirst: i === 0, hasSequel: i + 1 < all.length };
+      compileOperation(spec, defaults).requests.map(({ request: name, args, keep, ifFailed, ifUnknown }, i, all) => {
+        const distances = { continue: i + 1 < all.length ? 1 : undefined, repeat: 0, restart: undefined };
+        const sequels = {
+          ok: distances.continue,
+          fail: distances[ifFailed ?? 'restart'],
+          info: distances[ifUnknown ?? 'restart'],
+        };
+        return { name, args, keep, targets, client: undefined, isFirst: i === 0, sequels };
       }),
     );
     const scripted = (config.script ?? [])
@@ -49,7 +56,7 @@ export class Workload {
       .slice(0, bounds.requests)
       .map(({ request: name, args, keep, client, target: first }) => {
         const given = args ?? (kindsOf(protocol, name) === undefined ? {} : defaults(name));
-        return { name, args: given, keep, targets: nodesIn(first), client, isFirst: true, hasSequel: false };
+        return { name, args: given, keep, targets: nodesIn(first), client, isFirst: true, sequels: {} };
       });
     this.isScript = generated.length === 0;
     this.templates = this.isScript ? scripted : generated;

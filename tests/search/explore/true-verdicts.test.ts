@@ -110,6 +110,21 @@ describe('clients', () => {
   });
 });
 
+describe.each([
+  ['ifFailed', (node, { ref }) => node.fail(ref, 'no')],
+  ['ifUnknown', () => {}],
+])('an operation with %s', (key, answer) => {
+  const verdicts = (wrong: string) =>
+    ['restart', 'continue'].map((next) => {
+      const onRequest = { lock: answer, unlock: (node, { ref }) => (see('unlock')(node), node.reply(ref, null)) };
+      const operations = [{ request: 'lock', [key]: next, then: [{ request: 'unlock' }] }];
+      const definition = { onRequest, invariants: order(wrong), exploration: { unchecked: { deadlock: 'no reply' } } };
+      return explore(definition, { nodes: 1, clients: { count: 1, operations } }).verdict;
+    });
+
+  it('continues with its next request', () => expect(verdicts('unlock')).toEqual(['ok', 'violation']));
+});
+
 it('a crash loses the writes that a protocol has not synced', () => {
   const saver = (waits: boolean) => ({
     durable: () => ({ isSaved: false }),
@@ -248,6 +263,20 @@ describe('there is no proof', () => {
         ),
       ).obstacles,
     ).toBe('');
+  });
+
+  it.each([
+    ['a view', (node) => node, 'keeps a view of a node'],
+    ['a list that a handler modifies', (node) => node.volatile.seen, 'modifies volatile.seen, which the invariant'],
+    ['a copy', (node) => clone(node.volatile.seen), /^$/],
+  ])("if an invariant's memory keeps %s", (_, kept, obstacle) => {
+    const invariants = [
+      never(
+        (node, memory) => void (memory[node.id] ??= kept(node)),
+        () => ({}),
+      ),
+    ];
+    expect(explore({ ...wakes(see('wake')), invariants }).obstacles).toMatch(obstacle);
   });
 
   it('if a handler keeps state outside its node', () => {

@@ -191,13 +191,23 @@ it('compresses an output whose name ends in .gz, in the format that the rest of 
   expect((await place.run(['replay', 'run.jsonl.gz'])).status).toBe(0);
 });
 
-it.runIf(process.platform === 'linux').each([
-  [4_000_000, "require('http').createServer().listen(80);", 0, ''],
-  [4_000_000, 'new WebAssembly.Memory({ initial: 1 });', 2, '--disable-wasm-trap-handler'],
-  [2_000_000, 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));', 2, '(ulimit -v 2000000) leaves no room'],
-])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
-  const command = [process.execPath, `${root}bin/splitbrain.js`, 'run', scenarioWith('limited', program)];
-  const args = ['-c', `ulimit -v ${limit}; exec "$@"`, 'sh', ...command];
-  const { status, stderr } = spawnSync('sh', args, { cwd: place.folder, encoding: 'utf8' });
+const underLimit = (limit: number, ...args: string[]) =>
+  spawnSync('sh', ['-c', `ulimit -v ${limit}; exec "$@"`, 'sh', process.execPath, ...args], {
+    cwd: place.folder,
+    encoding: 'utf8',
+  });
+
+const WASM = 'new WebAssembly.Memory({ initial: 1 });';
+/** Recent versions of Node reserve less for a WebAssembly memory if the address space is limited. */
+const wasmFits = underLimit(4_000_000, '-e', WASM).status === 0;
+
+it
+  .runIf(process.platform === 'linux')
+  .each([
+    [4_000_000, "require('http').createServer().listen(80);", 0, ''],
+    wasmFits ? [4_000_000, WASM, 0, ''] : [4_000_000, WASM, 2, '--disable-wasm-trap-handler'],
+    [2_000_000, 'for (const all = []; ; ) all.push(new Array(1e5).fill(0));', 2, '(ulimit -v 2000000) leaves no room'],
+  ])('under ulimit -v %i, `%s` passes or names the limit', (limit, program, expected, message) => {
+  const { status, stderr } = underLimit(limit, `${root}bin/splitbrain.js`, 'run', scenarioWith('limited', program));
   expect([status, stderr]).toEqual([expected, expect.stringContaining(message)]);
 });

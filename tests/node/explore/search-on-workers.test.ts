@@ -60,7 +60,7 @@ describe('two workers', () => {
     const last = await searchOnWorkers(source, { workers: 2, ...saving });
     expect(last).toMatchObject({ verdict: 'ok', states, partialOrder: { used: true } });
     await expect(searchOnWorkers({ ...source, bounds: { timeouts: 1 } }, saving)).rejects.toThrow(
-      'is from another search: its model is',
+      'is from another search: its bound faults is 0, but now it is 1',
     );
   });
 });

@@ -113,8 +113,6 @@ const overrides = [
   },
   {
     files: sandbox.map((module) => `${module}/**/*.ts`),
-    // Failure logs are converted before any simulation starts, and reading them requires time zones.
-    excludeFiles: ['scenarios/import/**'],
     rules: {
       'no-restricted-globals': [
         'error',

@@ -16,7 +16,7 @@ const USER_TESTS = '*/*.test.ts';
 const ISOLATED_TESTS = [
   'tests/cli/bad-protocols.test.ts',
   'tests/node/worker.test.ts',
-  'tests/scenarios/properties-budget.test.ts',
+  'tests/harness/properties-budget.test.ts',
   USER_TESTS,
 ];
 
@@ -25,7 +25,7 @@ const ISOLATED_TESTS = [
  * threads do not belong here, because the threads would inherit the TypeScript hooks.
  */
 const NATIVE_TESTS = [
-  'tests/{bench,browser,checkers,engine,laws,protocols,report,runtime,scenarios,search,teaching,tidy,types}/**/*.test.ts',
+  'tests/{bench,browser,checkers,engine,failure-logs,harness,laws,protocols,report,runtime,scenarios,search,teaching,tidy,types}/**/*.test.ts',
   'tests/api/fast-check.test.ts',
 ];
 

@@ -11,11 +11,11 @@ import type { AnyProtocol, FaultFamily, Micros } from '../engine/index.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import { REQUEST_PREFIX } from '../engine/protocol/runtime.js';
 import { qualified } from '../engine/protocol/system-layout.js';
-import type { Scenario, ScenarioInput } from '../scenarios/index.js';
-import { entryProtocol } from '../scenarios/schema/parts.js';
-import { nodesOf } from '../scenarios/schema/scenario.js';
-import { planSchema } from '../scenarios/schema/schema.js';
-import { allowedFaults } from '../scenarios/swarm/allowed-faults.js';
+import type { Scenario, ScenarioInput } from '../harness/index.js';
+import { entryProtocol } from '../harness/schema/parts.js';
+import { nodesOf } from '../harness/schema/scenario.js';
+import { planSchema } from '../harness/schema/schema.js';
+import { allowedFaults } from '../harness/swarm/allowed-faults.js';
 import type { OneRun } from './test-support/one-run.js';
 
 type Operation = NonNullable<ScenarioInput['script']>[number];

@@ -5,7 +5,7 @@
  */
 
 import { inMacrotask } from '../runtime/process/macrotask.js';
-import type { RunOptions, Scenario } from '../scenarios/index.js';
+import type { RunOptions, Scenario } from '../harness/index.js';
 import { chainOf as chainInThisTask, type CausalChain, type Repro } from '../search/index.js';
 
 export * from '../search/index.js';

@@ -4,4 +4,4 @@
  * @module splitbrain/records
  */
 export { readRecordFile } from '../node/files/record-file.js';
-export * from '../scenarios/import/index.js';
+export * from '../failure-logs/index.js';

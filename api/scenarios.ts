@@ -4,5 +4,6 @@
  * @module splitbrain/scenarios
  */
 
+export * from '../harness/index.js';
 export * from '../scenarios/index.js';
 export { capPage } from '../report/html/cap-page.js';

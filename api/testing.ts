@@ -5,7 +5,7 @@
  */
 import { UsageError } from '../engine/errors.js';
 import { runRepro } from '../search/index.js';
-import type { Scenario } from '../scenarios/index.js';
+import type { Scenario } from '../harness/index.js';
 import { expectCoverage } from './test-support/expect-coverage.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
 import { failureText } from './test-support/failure-text.js';

@@ -4,7 +4,7 @@
  * @module splitbrain/vitest
  */
 import { test } from 'vitest';
-import type { Scenario } from '../scenarios/index.js';
+import type { Scenario } from '../harness/index.js';
 import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
 import { withCallerStack, callersOf } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { fuzzSeed } from '../search/index.js';
-import { scenarioNamed, type Scenario } from '../scenarios/index.js';
+import type { Scenario } from '../harness/index.js';
+import { scenarioNamed } from '../scenarios/index.js';
 import { cpuClock } from './cpu-clock.js';
 import { runWorkload } from './ours/run-workload.js';
 import { table } from './report.js';

@@ -1,7 +1,8 @@
 // Prints the tables of docs/reference/exploration.md: `bounds` explores the built-in protocols, and `bugs` compares the
 // CPU time that exploration and fuzzing need to find each of their planted bugs. A second argument sets the CPU seconds
 // allowed for each search or bug, and further arguments select protocols.
-import { scenarioNamed, type Scenario } from '../scenarios/index.js';
+import type { Scenario } from '../harness/index.js';
+import { scenarioNamed } from '../scenarios/index.js';
 import { confirm, startingRepro } from '../search/explore/confirm/confirm.js';
 import { searchSeries } from '../search/explore/deepening.js';
 import type { Bounds } from '../search/explore/model/bounds.js';

@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { SearchWorkers } from '../node/explore/search-on-workers.js';
 import { loadModel, type ModelSource } from '../node/explore/load-model.js';
-import { median } from '../scenarios/statistics.js';
+import { median } from '../harness/statistics.js';
 import type { SearchOptions, SearchResult } from '../search/explore/search/search-types.js';
 import { search } from '../search/explore/search/search.js';
 import { processCpuNs } from './cpu-clock.js';

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { runScenario, scenarioNamed, withSettings, type Scenario, type Settings } from '../scenarios/index.js';
+import { runScenario, withSettings, type Scenario, type Settings } from '../harness/index.js';
+import { scenarioNamed } from '../scenarios/index.js';
 import { processCpuNs } from './cpu-clock.js';
 import { table } from './report.js';
 

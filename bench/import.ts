@@ -1,7 +1,7 @@
 // Measures how the CPU time and the memory of importing a failure trace compare with merely splitting it into lines.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { readRecord, summariseRecord } from '../scenarios/import/index.js';
+import { readRecord, summariseRecord } from '../failure-logs/index.js';
 import { processCpuNs } from './cpu-clock.js';
 import { table } from './report.js';
 

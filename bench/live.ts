@@ -1,5 +1,6 @@
 import { Simulation, seconds, type SimulationConfig } from '../engine/index.js';
-import { scenarioNamed, simulationConfig, type Scenario } from '../scenarios/index.js';
+import { simulationConfig, type Scenario } from '../harness/index.js';
+import { scenarioNamed } from '../scenarios/index.js';
 import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 

@@ -1,4 +1,4 @@
-import { median } from '../scenarios/statistics.js';
+import { median } from '../harness/statistics.js';
 
 /** The median and range of repeated measurements. */
 export interface Spread {

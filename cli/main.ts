@@ -14,7 +14,7 @@ import {
   addressSpaceUsed,
   asAddressSpaceError,
 } from '../runtime/globals/address-space.js';
-import { VERSION } from '../scenarios/version.js';
+import { VERSION } from '../harness/version.js';
 import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';

@@ -5,7 +5,7 @@ import { parseDuration, US_PER_MS } from '../engine/time.js';
 import { rules, SEEDS_MAX, TIMER_MS_MAX, WORKERS_MAX } from '../node/check-options.js';
 import type { GivenValue } from '../node/pool/jobs.js';
 import { NO_BUG } from '../report/planted-bug.js';
-import type { Settings } from '../scenarios/index.js';
+import type { Settings } from '../harness/index.js';
 
 /** Help text for the formats that `writeHistoryFile` selects by file extension. */
 export const HISTORY_FORMATS_HELP =

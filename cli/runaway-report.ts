@@ -1,6 +1,6 @@
 import { RunawayHandler } from '../node/pool/executor.js';
 import type { RunawayReport } from '../report/json/reports.js';
-import type { Settings } from '../scenarios/index.js';
+import type { Settings } from '../harness/index.js';
 
 /**
  * Builds the report for a run in which a handler hung or ran out of memory (a `RunawayHandler` error). Any other error

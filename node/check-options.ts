@@ -1,7 +1,7 @@
 import { isRecord } from '../checkers/values.js';
 import { formatPlain } from '../engine/content/format-plain.js';
 import { UsageError } from '../engine/errors.js';
-import { nearest } from '../scenarios/nearest.js';
+import { nearest } from '../harness/nearest.js';
 import { withoutPasswords } from './passwords.js';
 
 /**

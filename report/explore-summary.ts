@@ -1,4 +1,4 @@
-import { DEADLOCK } from '../scenarios/check/explored-run.js';
+import { DEADLOCK } from '../harness/check/explored-run.js';
 import type { Bounds } from '../search/explore/model/bounds.js';
 import type { ModelCoverage } from '../search/explore/model/coverage.js';
 import type { GrowingField } from '../search/explore/model/growing-fields.js';

@@ -1,5 +1,5 @@
 import { legible } from '../checkers/report/legible.js';
-import type { Settings } from '../scenarios/index.js';
+import type { Settings } from '../harness/index.js';
 import { bugFlagValue } from './planted-bug.js';
 
 /**

@@ -4,88 +4,12 @@
  */
 
 export {
-  /** @deprecated Use `ScenarioRun.added`. */
-  addedBy,
-} from './run/added.js';
-export {
   /** @deprecated `splitbrain cap` prints this value. */
   percentAnswered,
-} from './experiments/cap/availability.js';
+} from './cap/availability.js';
 export {
   /** @deprecated An internal constant of `measureCap`. */
   BOUND,
   /** @deprecated An internal constant of `measureCap`. */
   SETTLING,
-} from './experiments/cap/probe.js';
-export {
-  /** @deprecated Use `defineScenario`, which validates the whole scenario. */
-  fault,
-} from './schema/fault-schema.js';
-export {
-  /** @deprecated Use `readYamlScenario`, whose errors include positions. */
-  LocatedDocument,
-  /** @deprecated Use `readYamlScenario`, whose errors include positions. */
-  type Place,
-} from './schema/located-document.js';
-export {
-  /** @deprecated Error hints already suggest the closest name. */
-  nearest,
-} from './nearest.js';
-export {
-  /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
-  notesOf,
-  /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
-  whyNeverStruck,
-} from './run/notes.js';
-export {
-  /** @deprecated Use `defineScenario`, which validates the whole scenario. */
-  parseWith,
-  /** @deprecated Use `JSON.stringify`. */
-  excerpt,
-} from './schema/problems.js';
-export {
-  /** @deprecated Use `readRepro` and `makeRepro` from `splitbrain/fuzz`. */
-  REPRO_FORMAT,
-  /** @deprecated Use `readRepro` and `makeRepro` from `splitbrain/fuzz`. */
-  REPRO_VERSION,
-  /** @deprecated Use `readRepro` from `splitbrain/fuzz`, or the JSON Schema `docs/schema/repro.schema.json`. */
-  reproSchema,
-} from './schema/repro-schema.js';
-export {
-  /** @deprecated Use `TraceHeader.clients`. */
-  clientsOf,
-} from './run/run.js';
-export {
-  /** @deprecated Use `defineScenario`. */
-  makeScenario,
-  /** @deprecated Use `modelNamed` from `splitbrain/checkers` with the scenario's `check.model`. */
-  modelOf,
-} from './schema/scenario.js';
-export {
-  /** @deprecated Use `defineScenario`, or the JSON Schema `docs/schema/scenario.schema.json`. */
-  scenarioSchema,
-} from './schema/schema.js';
-export {
-  /** @deprecated `withSettings` parses its values itself. */
-  scalar,
-} from './schema/settings.js';
-export {
-  /** @deprecated Use `summaryOf`. */
-  quantile,
-} from './statistics.js';
-export {
-  /** @deprecated Use `summaryOf`. */
-  summarize,
-} from './run/summary.js';
-export {
-  /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
-  drawSwarm,
-} from './swarm/swarm.js';
-export {
-  /** @deprecated Use `fuzzSeed` from `splitbrain/fuzz`. */
-  type Swarm,
-} from './swarm/swarm-plan.js';
-export {
-  /** @deprecated `ScenarioFileError.places` contains the positions. */
-  placeOfName,
-} from './schema/yaml.js';
+} from './cap/probe.js';

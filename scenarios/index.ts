@@ -1,53 +1,6 @@
-// Defining and running scenarios.
-export type { Stall } from './check/stalls.js';
-export type { BoundaryJudgement } from './check/boundaries.js';
-export {
-  defineScenario,
-  ScenarioError,
-  type PartDefinition,
-  type Scenario,
-  type ScenarioParts,
-  type SystemDefinition,
-} from './schema/scenario.js';
-export type { RunPlan, ScenarioData, ScenarioInput } from './schema/schema.js';
-export { readYamlScenario, ScenarioFileError } from './schema/yaml.js';
-export type { Problem } from './schema/problems.js';
-export { withSettings, type Settings } from './schema/settings.js';
-export { runScenario, type RunOptions, type RunVerdict, type ScenarioRun } from './run/run.js';
-export type { Added } from './run/added.js';
-export type { JudgedProperty } from './check/properties.js';
-export type { Progress } from './check/progress.js';
-
-// Built-in scenarios and protocols.
-export { catalogue, scenarioNamed } from './catalogue/index.js';
-export { protocolNamed, protocols } from './registry.js';
-export { VERSION } from './version.js';
-
-// Latency summaries, traces and interactive runs.
-export { summaryOf } from './run/run.js';
-export { traceFooter, traceHeader } from './run/trace-frame.js';
-export type { Latency, Phase, WorkloadSummary } from './run/summary.js';
-export { openRun, type LiveRun } from './run/live-run.js';
-export { StillRun, type MessageInFlight, type Selection } from './script/scripted-run.js';
-export { runScript, type ScriptDifference, type ScriptOptions, type ScriptOutcome } from './script/run-script.js';
-export { judge, simulationConfig } from './run/run.js';
-
-// Experiments, which aggregate many runs into measurements.
-export {
-  compare,
-  defineExperiment,
-  type Comparison,
-  type Experiment,
-  type ExperimentContext,
-  type ExperimentParameter,
-  type ExperimentReport,
-  type ExperimentSetting,
-  type ParameterValue,
-  type Table,
-} from './experiments/experiment.js';
-export type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from './experiments/chart.js';
-export { measureCap, type CapReport, type CutReport } from './experiments/cap/cap.js';
-export { capStores, type CapStore } from './experiments/cap/store.js';
-export type { Answered, Availability } from './experiments/cap/availability.js';
+export { catalogue, scenarioNamed } from './catalogue.js';
+export { measureCap, type CapReport, type CutReport } from './cap/cap.js';
+export { capStores, type CapStore } from './cap/store.js';
+export type { Answered, Availability } from './cap/availability.js';
 
 export * from './deprecated.js';

@@ -3,7 +3,7 @@
 
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { protocols } from '../scenarios/index.js';
+import { protocols } from '../harness/index.js';
 import { catalogueOverview } from '../teaching/catalogue/overview.js';
 import { readLesson } from '../teaching/reader/read-lesson.js';
 import { documentPages, readFile, ROOT } from './pages/documents.js';

@@ -17,6 +17,7 @@ function buildTargets() {
 function onlySimulationTests() {
   const filters = process.argv.slice(2).filter((word) => /^[^-].*\/|\.test/.test(word));
   return (
-    filters.length > 0 && filters.every((filter) => /tests\/(engine|protocols|checkers|scenarios|search)/.test(filter))
+    filters.length > 0 &&
+    filters.every((filter) => /tests\/(engine|protocols|checkers|harness|scenarios|failure-logs|search)/.test(filter))
   );
 }

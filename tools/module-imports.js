@@ -3,9 +3,10 @@
 import path from 'node:path';
 
 /** The modules that run inside a simulation and must be deterministic. */
-export const sandbox = ['engine', 'protocols', 'checkers', 'scenarios', 'search'];
+export const sandbox = ['engine', 'protocols', 'checkers', 'harness', 'scenarios', 'search'];
 const portable = [...sandbox, 'report', 'teaching'];
-const inNode = portable.toSpliced(portable.indexOf('scenarios'), 0, 'runtime');
+const withLogs = portable.toSpliced(portable.indexOf('search'), 0, 'failure-logs');
+const inNode = withLogs.toSpliced(withLogs.indexOf('harness'), 0, 'runtime');
 
 /**
  * The imports allowed in each module: other modules, modules whose types only may be imported, packages, and `node:*`.
@@ -20,9 +21,14 @@ export const mayImport = {
     packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase', 'acorn', 'cjs-module-lexer', 'jiti'],
     node: true,
   },
-  scenarios: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
-  search: { modules: ['engine', 'protocols', 'checkers', 'scenarios'], packages: ['immer'] },
-  report: { modules: sandbox, packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'] },
+  harness: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
+  scenarios: { modules: ['engine', 'protocols', 'checkers', 'harness'], packages: [] },
+  'failure-logs': { modules: ['engine', 'checkers', 'harness'], packages: [] },
+  search: { modules: ['engine', 'protocols', 'checkers', 'harness', 'scenarios'], packages: ['immer'] },
+  report: {
+    modules: withLogs.slice(0, withLogs.indexOf('report')),
+    packages: ['immer', 'preact', 'preact/jsx-runtime', 'preact-render-to-string', 'zod'],
+  },
   teaching: { modules: [...sandbox, 'report'], packages: ['marked', 'zod'] },
   visualizer: {
     modules: portable,

@@ -21,9 +21,9 @@ const withNarration = protocols.filter((name) => existsSync(`${root}protocols/${
 const withOverviews = protocols.filter((name) => existsSync(`${root}protocols/${name}/overviews.ts`));
 
 const sources = {
-  'scenarios/generated/protocols.ts': `
-    import type { AnyProtocol } from '../../engine/index.js';
-    ${each(protocols, (name, id) => `import * as ${id} from '../../protocols/${name}/protocol.js';`)}
+  'protocols/built-in.ts': `
+    import type { AnyProtocol } from '../engine/index.js';
+    ${each(protocols, (name, id) => `import * as ${id} from './${name}/protocol.js';`)}
 
     /** The built-in protocols. */
     export const protocols: readonly AnyProtocol[] = [${each(protocols, (_, id) => `${id}.${id},`)}];
@@ -33,9 +33,9 @@ const sources = {
       ${each(protocols, (name, id) => `'splitbrain/protocols/${name}': ${id},`)}
     };`,
   'scenarios/generated/catalogue.ts': `
-    import type { Experiment } from '../experiments/experiment.js';
-    import type { ScenarioDefinition, SystemDefinition } from '../schema/scenario.js';
-    ${each(folders, (name, id) => `import { scenarios as ${id} } from '../catalogue/${name}/index.js';`)}
+    import type { Experiment } from '../../harness/experiment/experiment.js';
+    import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
+    ${each(folders, (name, id) => `import { scenarios as ${id} } from '../${name}/index.js';`)}
 
     export const definitions: readonly (ScenarioDefinition | SystemDefinition | Experiment)[] = [${each(folders, (_, id) => `...${id},`)}];`,
   'protocols/figures.ts': `

@@ -1,5 +1,5 @@
 import { addedTotals, totalsOfRun, whyCampaignUndecided, type CheckTotal } from '../../search/fuzz/check-tally.js';
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { ScenarioFailure } from './scenario-failure.js';
 
 /**

@@ -5,7 +5,7 @@ import { watchAmbientCalls } from '../../node/pool/ambient-calls.js';
 import { SHARED } from '../../node/pool/jobs.js';
 import { counterexampleReport, exploreReport, searchReport } from '../../report/explore-summary.js';
 import { exploreScreen } from '../../report/text/explore-screen.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { confirm, startingRepro } from '../../search/explore/confirm/confirm.js';
 import { buildModel } from '../../search/explore/model/build-model.js';
 import { setUp } from '../../search/explore/model/setup.js';

@@ -4,7 +4,7 @@ import { locateFrame } from '../../node/loading/user-sources.js';
 import { widthOf } from '../../report/text/layout.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import { silentTerminal, type Terminal } from '../../report/text/terminal.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { runRepro, type Repro } from '../../search/index.js';
 

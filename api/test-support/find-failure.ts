@@ -11,7 +11,7 @@ import {
 import { addedTotals, type CheckTotal } from '../../search/fuzz/check-tally.js';
 import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
 import { rethrowWithSeed } from '../../node/jobs/rethrow-with-seed.js';
-import type { Scenario, Settings } from '../../scenarios/index.js';
+import type { Scenario, Settings } from '../../harness/index.js';
 import { simulate } from './simulate.js';
 
 export interface SeedRun {

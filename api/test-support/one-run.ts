@@ -1,9 +1,9 @@
 import { UsageError } from '../../engine/index.js';
 import type { Repro } from '../../search/index.js';
 import { outcomeOf } from '../../search/shrink/outcome.js';
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { parseWith } from '../../scenarios/schema/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../scenarios/schema/repro-schema.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { parseWith } from '../../harness/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../harness/schema/repro-schema.js';
 
 /** One run of a scenario, in the format of a repro: a seed and, optionally, an explicit plan and overridden choices. */
 export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;

@@ -1,5 +1,5 @@
 import { inMacrotask } from '../../runtime/process/macrotask.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 
 /**
  * Calls a function that runs a scenario. Only programs need a macrotask. Other scenarios run without yielding to the

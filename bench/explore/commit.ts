@@ -1,7 +1,7 @@
 // Two-phase commit of one transaction. commit.pml is the same model in Promela: change both together.
 
 import { defineProtocol, invariant, ms, seconds, type Node } from '../../engine/index.js';
-import { defineScenario } from '../../scenarios/index.js';
+import { defineScenario } from '../../harness/index.js';
 
 type Decision = 'committed' | 'aborted';
 

@@ -1,7 +1,7 @@
 // The election of Raft without its log. election.pml is the same model in Promela: change both together.
 
 import { defineProtocol, invariant, ms, seconds, type Node } from '../../engine/index.js';
-import { defineScenario } from '../../scenarios/index.js';
+import { defineScenario } from '../../harness/index.js';
 
 interface Election {
   /** `votesTwice` is a planted bug. */

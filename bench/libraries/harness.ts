@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Rolldown from 'rolldown';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import type * as Entry from './entry.js';
 import { cpuClock } from '../cpu-clock.js';
 import { table } from '../report.js';

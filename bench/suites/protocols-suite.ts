@@ -7,7 +7,8 @@ import {
 } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import { US_PER_SECOND } from '../../engine/time.js';
-import { catalogue, protocols, simulationConfig, type Scenario } from '../../scenarios/index.js';
+import { protocols, simulationConfig, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import type { BenchSuite, BenchTask } from '../suites.js';
 import { absorb, LATENCY_US_MAX, LATENCY_US_MIN } from '../workloads.js';
 

@@ -3,7 +3,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { ExplorationBounds } from '../../engine/index.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../../node/defaults.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';

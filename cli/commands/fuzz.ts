@@ -9,7 +9,7 @@ import { addedLines } from '../../report/text/added-lines.js';
 import { fuzzScreen, shrunkLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';

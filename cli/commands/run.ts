@@ -11,8 +11,8 @@ import { copyLines, counted, widthOf, wrapped } from '../../report/text/layout.j
 import { legibleReport } from '../../report/text/legible-report.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
-import type { Settings } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
+import type { Settings } from '../../harness/index.js';
+import { nearest } from '../../harness/nearest.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';

@@ -7,7 +7,7 @@ import { coverageLines } from '../../report/text/coverage-lines.js';
 import { counted } from '../../report/text/layout.js';
 import { legibleReport } from '../../report/text/legible-report.js';
 import type { Terminal } from '../../report/text/terminal.js';
-import { ACTIONS, MESSAGES } from '../../scenarios/script/actions.js';
+import { ACTIONS, MESSAGES } from '../../harness/script/actions.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 

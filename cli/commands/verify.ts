@@ -6,7 +6,7 @@ import { withPlantedBug } from '../../node/loading/planted-bug.js';
 import { RunawayHandler } from '../../node/pool/executor.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { legibleReport } from '../../report/text/legible-report.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { BUG_HELP, seedOption, seedsOption, settingOption } from '../options.js';

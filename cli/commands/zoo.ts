@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
-import { FRONT_PARTS, type FrontPart } from '../../scenarios/catalogue/front-parts.js';
+import { FRONT_PARTS, type FrontPart } from '../../scenarios/shared/front-parts.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { countOption, countOrZeroOption, POOL_HELP, seedOption, workersOption } from '../options.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
+import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
 import type { CampaignState } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import {

@@ -1,8 +1,8 @@
 import { extname } from 'node:path';
-import { PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
-import { VERSION } from '../../scenarios/version.js';
+import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { VERSION } from '../../harness/version.js';
 import { codeVersion } from '../loading/code-version.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 import { namePart } from './repro-files.js';
 
 /** All the inputs that determine the results of a campaign. A campaign can be resumed only if its key is unchanged. */

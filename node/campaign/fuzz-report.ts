@@ -1,8 +1,8 @@
 import { byCause } from '../../search/fuzz/causes.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../search/index.js';
-import { notCheckedIn } from '../../scenarios/check/coverage.js';
-import { isRequestCoverage } from '../../scenarios/check/request-coverage.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
+import { isRequestCoverage } from '../../harness/check/request-coverage.js';
 import { addedReport } from '../../report/json/added-report.js';
 import type { CampaignKey } from './campaign-key.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';

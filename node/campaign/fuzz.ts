@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { foundLine, fuzzProgress } from '../../report/text/fuzz-screen.js';
-import { earlierPlanners, PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
+import { earlierPlanners, PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
 import { runCampaign, type CampaignState } from '../../search/fuzz/campaign.js';
 import { withCurrentMessages } from '../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';

@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/errors.js';
 import type { MergeReport } from '../../report/json/campaign-reports.js';
-import { PLANNER_VERSION } from '../../scenarios/swarm/planner-version.js';
+import { PLANNER_VERSION } from '../../harness/swarm/planner-version.js';
 import { mergedTally } from '../../search/fuzz/campaign-tally.js';
 import { campaignState } from '../../search/fuzz/campaign.js';
 import { checkArgument, checkOptions, rules } from '../check-options.js';

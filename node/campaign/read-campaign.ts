@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
 import { stack, stalledRuns } from '../../report/json/fields.js';
-import { parseWith } from '../../scenarios/schema/problems.js';
+import { parseWith } from '../../harness/schema/problems.js';
 import { readText } from '../files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
 

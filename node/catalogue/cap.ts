@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import type { CapListing, CapRow } from '../../report/json/cap-report.js';
 import { BOUND, capStores, SETTLING, type CapReport, type CapStore } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 
 const CONTROL = 'control';

@@ -1,9 +1,9 @@
 import type { GenericZooControl, GenericZooReport, GenericZooRow } from '../../report/json/generic-zoo-report.js';
 import { genericZooSummary } from '../../report/json/generic-zoo-summary.js';
 import { counted } from '../../report/text/layout.js';
-import type { FrontPart } from '../../scenarios/catalogue/front-parts.js';
-import { whyNotBehind } from '../../scenarios/catalogue/generic-scenarios.js';
-import { PLANNER_VERSION, type PlannerVersion } from '../../scenarios/swarm/planner-version.js';
+import type { FrontPart } from '../../scenarios/shared/front-parts.js';
+import { whyNotBehind } from '../../scenarios/shared/generic-scenarios.js';
+import { PLANNER_VERSION, type PlannerVersion } from '../../harness/swarm/planner-version.js';
 import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
 import type { SubmitOptions } from '../pool/executor.js';
 import { hasThreadClock } from '../pool/thread-time.js';

@@ -4,10 +4,11 @@ import type { AnyProtocol } from '../../engine/index.js';
 import { describeRule, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import type { Listing } from '../../report/json/reports.js';
 import { showingLine } from '../../report/planted-bug.js';
-import { validText } from '../../scenarios/experiments/parameter-text.js';
-import { catalogue, type Experiment, protocols, type Scenario } from '../../scenarios/index.js';
-import { nearest } from '../../scenarios/nearest.js';
-import { traceLayout } from '../../scenarios/run/trace-layout.js';
+import { validText } from '../../harness/experiment/parameter-text.js';
+import { type Experiment, protocols, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
+import { nearest } from '../../harness/nearest.js';
+import { traceLayout } from '../../harness/run/trace-layout.js';
 import { Search } from '../../scenarios/text-search.js';
 import { CONSISTENCY, MODELS } from './checker-names.js';
 

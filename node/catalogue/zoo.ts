@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import type { ZooReport, ZooRow } from '../../report/json/zoo-report.js';
 import { counted } from '../../report/text/layout.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { SHRINK_RUNS } from '../defaults.js';
@@ -20,7 +20,7 @@ interface ZooPlan {
 
 /** Returns the protocol and bug combinations that match the given names, or all combinations if `names` is empty. */
 export async function zooSpecimens(names: readonly string[]): Promise<readonly Specimen[]> {
-  const { protocols } = await import('../../scenarios/registry.js');
+  const { protocols } = await import('../../harness/built-in-protocols.js');
   const all = protocols.flatMap(({ name: protocol, bugs }) => {
     const planted = Object.keys(bugs);
     return planted.length === 0 ? [] : [null, ...planted].map((bug) => ({ protocol, bug }));

@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { isAbsolute, relative, sep } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { VERSION } from '../../scenarios/version.js';
+import { VERSION } from '../../harness/version.js';
 import { buildId } from '../loading/build-id.js';
 import { isCode } from '../loading/load.js';
 import { programFiles } from '../loading/program-files.js';

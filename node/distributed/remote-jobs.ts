@@ -1,8 +1,8 @@
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
-import { FRONT_PARTS } from '../../scenarios/catalogue/front-parts.js';
+import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
 import { count } from '../../report/json/fields.js';
-import { eventPattern } from '../../scenarios/schema/property-schema.js';
+import { eventPattern } from '../../harness/schema/property-schema.js';
 import { isYaml, shown } from '../files/files.js';
 import { isCode } from '../loading/load.js';
 import type { Job } from '../pool/jobs.js';

@@ -1,6 +1,6 @@
 import { UsageError, type Simulation } from '../../engine/index.js';
-import type { Scenario, Settings } from '../../scenarios/index.js';
-import { openRun } from '../../scenarios/run/live-run.js';
+import type { Scenario, Settings } from '../../harness/index.js';
+import { openRun } from '../../harness/run/live-run.js';
 import { withoutKnown, type KnownViolation } from '../../search/explore/known-violations.js';
 import type { Bounds } from '../../search/explore/model/bounds.js';
 import { buildModel, type ModelViolation, type ProtocolModel } from '../../search/explore/model/build-model.js';

@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/errors.js';
-import type { Place } from '../../scenarios/schema/located-document.js';
-import { placeOfName } from '../../scenarios/schema/yaml.js';
+import type { Place } from '../../harness/schema/located-document.js';
+import { placeOfName } from '../../harness/schema/yaml.js';
 import { isCode } from '../loading/load.js';
 import { isYaml, readText } from './files.js';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 import type { Executor } from '../pool/executor.js';
 import { extensionOf, formatExtensionOf, readText } from './files.js';
 import { TextPieces } from './text-pieces.js';

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
-import type { ReadOptions } from '../../scenarios/import/read-options.js';
-import { RecordReader } from '../../scenarios/import/read-record.js';
-import type { FailureRecord } from '../../scenarios/import/record.js';
-import { secondPassOptions } from '../../scenarios/import/second-pass.js';
+import type { ReadOptions } from '../../failure-logs/read-options.js';
+import { RecordReader } from '../../failure-logs/read-record.js';
+import type { FailureRecord } from '../../failure-logs/record.js';
+import { secondPassOptions } from '../../failure-logs/second-pass.js';
 import { shown } from './files.js';
 import { textStream } from './text-stream.js';
 

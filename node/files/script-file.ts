@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import type { AnyProtocol } from '../../engine/index.js';
-import { readYamlScenario, type Scenario } from '../../scenarios/index.js';
-import { scenarioText } from '../../scenarios/script/read-script.js';
+import { readYamlScenario, type Scenario } from '../../harness/index.js';
+import { scenarioText } from '../../harness/script/read-script.js';
 import { extensionOf, readText, shown } from './files.js';
 import type { LoadScenario } from '../loading/load.js';
 import { yamlProtocols } from '../loading/yaml-protocols.js';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { exercises, type Exercise } from '../../teaching/exercises/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 import { shown } from '../files/files.js';
 import { loadExports } from '../loading/load-code.js';
 

@@ -2,8 +2,9 @@ import { stringify } from 'yaml';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, type Micros } from '../../engine/time.js';
 import { onOneLine } from '../../report/text/record-screen.js';
-import { catalogue, scenarioNamed, type Experiment, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
-import { withTargetKey } from '../../scenarios/schema/fault-target.js';
+import type { Experiment, Scenario, ScenarioInput } from '../../harness/index.js';
+import { catalogue, scenarioNamed } from '../../scenarios/index.js';
+import { withTargetKey } from '../../harness/schema/fault-target.js';
 
 /** @throws UsageError if there is no such scenario in the catalogue, or it is an experiment */
 export function baseScenario(name: string): Scenario {

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { readHistory } from '../../checkers/index.js';
 import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../engine/index.js';
 import { counted } from '../../report/text/layout.js';
-import { reliveHistory, type RelivedHistory } from '../../scenarios/import/jepsen/history-scenario.js';
+import { reliveHistory, type RelivedHistory } from '../../failure-logs/jepsen/history-scenario.js';
 import { shown } from '../files/files.js';
 import { baseScenario } from './base-scenario.js';
 import { DEFAULT_NODES, type Imported, type ImportOptions } from './imported.js';

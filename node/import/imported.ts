@@ -1,5 +1,5 @@
 import type { Terminal } from '../../report/text/terminal.js';
-import type { ScenarioInput } from '../../scenarios/index.js';
+import type { ScenarioInput } from '../../harness/index.js';
 import type { ImportReport } from './import-report.js';
 
 /** The number of nodes in the scenario, unless `--nodes` is given. */

@@ -1,6 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { FileStart } from '../../scenarios/import/table/table-reader.js';
+import { FileStart } from '../../failure-logs/table/table-reader.js';
 import { textStream } from '../files/text-stream.js';
 
 /** The files given to `import`. Their checksums are computed while they are read, because one may be a pipe. */

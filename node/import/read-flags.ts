@@ -1,10 +1,10 @@
 import { UsageError } from '../../engine/errors.js';
 import { US_PER_SECOND } from '../../engine/time.js';
-import type { Severities } from '../../scenarios/import/columns/shares.js';
-import type { ReadOptions } from '../../scenarios/import/read-options.js';
-import { numberIn, quoted } from '../../scenarios/import/table/cells.js';
-import type { NamedColumns } from '../../scenarios/import/table/table.js';
-import { unitNamed } from '../../scenarios/import/time/units.js';
+import type { Severities } from '../../failure-logs/columns/shares.js';
+import type { ReadOptions } from '../../failure-logs/read-options.js';
+import { numberIn, quoted } from '../../failure-logs/table/cells.js';
+import type { NamedColumns } from '../../failure-logs/table/table.js';
+import { unitNamed } from '../../failure-logs/time/units.js';
 import type { ImportOptions } from './imported.js';
 
 /** Other words that users may try for a role. */

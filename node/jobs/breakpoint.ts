@@ -1,7 +1,7 @@
 import inspector from 'node:inspector';
 import { UsageError, type HostServices } from '../../engine/index.js';
 import type { AnyHandler } from '../../engine/protocol/runtime.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 import { isDebugged } from '../pool/is-debugged.js';
 
 /** The value of `--break-at`: an event's number, or the first violation. */

@@ -2,9 +2,9 @@ import { valueToJson, type EvidenceBar, type HistoryFormat, type Judgement } fro
 import { historyFormats } from '../../checkers/formats/history-formats.js';
 import { formatOrders } from '../../checkers/report/orders.js';
 import { UsageError } from '../../engine/errors.js';
-import { certify, evidenceOf, checkHistory, knownModel } from '../../scenarios/check/check-history.js';
-import { readHistoryText } from '../../scenarios/check/history-text.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { certify, evidenceOf, checkHistory, knownModel } from '../../harness/check/check-history.js';
+import { readHistoryText } from '../../harness/check/history-text.js';
+import { nearest } from '../../harness/nearest.js';
 import { checkOutputs, writeAtomically } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import type { CheckedHistory, CheckFlags, Job } from '../pool/jobs.js';

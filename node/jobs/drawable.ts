@@ -1,6 +1,6 @@
 import { grouped } from '../../report/text/layout.js';
-import type { RunOptions, Scenario } from '../../scenarios/index.js';
-import { countEvents } from '../../scenarios/run/run.js';
+import type { RunOptions, Scenario } from '../../harness/index.js';
+import { countEvents } from '../../harness/run/run.js';
 
 /**
  * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a

@@ -1,5 +1,5 @@
 import type { Judgement } from '../../checkers/index.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 
 /**
  * Draws the evidence of a run's failed history checks for the terminal, or returns null if there is none. In a composed

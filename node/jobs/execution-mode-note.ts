@@ -1,4 +1,4 @@
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 import { isCode } from '../loading/load.js';
 
 /**

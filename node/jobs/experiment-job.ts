@@ -1,8 +1,8 @@
 import { UsageError } from '../../engine/index.js';
 import type { ExperimentRunReport } from '../../report/json/reports.js';
 import { commandLine } from '../../report/reproduce.js';
-import { readSettings } from '../../scenarios/experiments/read-settings.js';
-import type { Experiment } from '../../scenarios/index.js';
+import { readSettings } from '../../harness/experiment/read-settings.js';
+import type { Experiment } from '../../harness/index.js';
 import { writeAtomically } from '../files/files.js';
 import type { Job } from '../pool/jobs.js';
 

@@ -7,7 +7,7 @@ import { readTrace, readTraceEvents } from '../../engine/trace/file.js';
 import { EXPORTS, isEmptyFor, type RunExport } from '../../report/exports/exports.js';
 import type { MeasuredPart } from '../../report/model/parts.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 import { choicesByKey, reproOfTrace } from '../../search/repro/repro-of-trace.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { readRepro, type Repro } from '../../search/repro/repro.js';

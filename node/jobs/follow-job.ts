@@ -1,5 +1,5 @@
 import { UsageError, type AnyProtocol, type HostServices } from '../../engine/index.js';
-import { followModel } from '../../scenarios/model-trace/follow-model.js';
+import { followModel } from '../../harness/model-trace/follow-model.js';
 import { readText, shown } from '../files/files.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
 import type { Job } from '../pool/jobs.js';

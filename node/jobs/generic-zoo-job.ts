@@ -1,8 +1,8 @@
 import type { HostServices } from '../../engine/index.js';
-import type { FrontPart } from '../../scenarios/catalogue/front-parts.js';
-import { genericScenario } from '../../scenarios/catalogue/generic-scenarios.js';
-import type { Scenario } from '../../scenarios/index.js';
-import { plannerOf } from '../../scenarios/swarm/planner-version.js';
+import type { FrontPart } from '../../scenarios/shared/front-parts.js';
+import { genericScenario } from '../../scenarios/shared/generic-scenarios.js';
+import type { Scenario } from '../../harness/index.js';
+import { plannerOf } from '../../harness/swarm/planner-version.js';
 import { runControl, timeToFailure, type BenchmarkHost, type RunSeed } from '../../search/benchmark/time-to-failure.js';
 import { fuzzSeed } from '../../search/fuzz/fuzz-seed.js';
 import { seedSeries } from '../campaign/seeds.js';

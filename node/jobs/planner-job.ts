@@ -1,5 +1,5 @@
-import { PLANNER_SETTING } from '../../scenarios/swarm/earlier-planners.js';
-import { plannerOf } from '../../scenarios/swarm/planner-version.js';
+import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { plannerOf } from '../../harness/swarm/planner-version.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 import type { Job } from '../pool/jobs.js';

@@ -21,8 +21,8 @@ import {
   type RunPlan,
   type Scenario,
   type ScenarioRun,
-} from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/run/added.js';
+} from '../../harness/index.js';
+import { addedBy } from '../../harness/run/added.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';
 import { locatedInFile } from '../files/located-in-file.js';

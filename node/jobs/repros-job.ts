@@ -12,7 +12,7 @@ import {
   type WrittenOut,
 } from '../../search/index.js';
 import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 import { withSourceFiles } from './step-sources.js';

@@ -22,13 +22,13 @@ import {
   type Scenario,
   type ScenarioRun,
   type Settings,
-} from '../../scenarios/index.js';
-import { notesOf } from '../../scenarios/run/notes.js';
-import { planNotes } from '../../scenarios/run/plan-notes.js';
-import { clientsOf } from '../../scenarios/run/run.js';
-import { timeSpent } from '../../scenarios/run/time-spent.js';
-import { traceLayout } from '../../scenarios/run/trace-layout.js';
-import { modelOf } from '../../scenarios/schema/scenario.js';
+} from '../../harness/index.js';
+import { notesOf } from '../../harness/run/notes.js';
+import { planNotes } from '../../harness/run/plan-notes.js';
+import { clientsOf } from '../../harness/run/run.js';
+import { timeSpent } from '../../harness/run/time-spent.js';
+import { traceLayout } from '../../harness/run/trace-layout.js';
+import { modelOf } from '../../harness/schema/scenario.js';
 import { lastCauses } from '../../search/explain/last-causes.js';
 import type { PageParts } from '../../search/fuzz/page-parts.js';
 import type { Repro } from '../../search/index.js';

@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/process/macrotask.js';
-import { runScenario, type ScriptOutcome } from '../../scenarios/index.js';
-import { runScript } from '../../scenarios/script/run-script.js';
+import { runScenario, type ScriptOutcome } from '../../harness/index.js';
+import { runScript } from '../../harness/script/run-script.js';
 import { checkOutputs, readText, shown } from '../files/files.js';
 import type { Job } from '../pool/jobs.js';
 import type { LoadScenario } from '../loading/load.js';

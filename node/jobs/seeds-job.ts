@@ -3,7 +3,7 @@ import { inMacrotask } from '../../runtime/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import { makeRepro } from '../../search/repro/repro.js';
-import { runScenario, type Scenario } from '../../scenarios/index.js';
+import { runScenario, type Scenario } from '../../harness/index.js';
 import { SHARED, type Job } from '../pool/jobs.js';
 import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../loading/load.js';

@@ -13,7 +13,7 @@ import { formatFrame } from '../../engine/stack-frames.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import type { VerifyReport } from '../../report/json/reports.js';
 import { inMacrotask } from '../../runtime/process/macrotask.js';
-import { withSettings } from '../../scenarios/index.js';
+import { withSettings } from '../../harness/index.js';
 import { verifyScenario, type Difference } from '../../search/index.js';
 import type { LoadScenario } from '../loading/load.js';
 import { locateFrame } from '../loading/user-sources.js';

@@ -1,6 +1,6 @@
 import type { HostServices } from '../../engine/index.js';
 import { examine, type ZooFinding } from '../../search/fuzz/zoo.js';
-import { protocolNamed } from '../../scenarios/index.js';
+import { protocolNamed } from '../../harness/index.js';
 import { SHARED, type Job } from '../pool/jobs.js';
 
 type ZooJob = Extract<Job, { kind: 'zoo' }>;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createJiti } from 'jiti';
 import { UsageError } from '../../engine/errors.js';
-import type { Experiment, Scenario } from '../../scenarios/index.js';
+import type { Experiment, Scenario } from '../../harness/index.js';
 import { codeProblem } from './code-problem.js';
 import { isFolder, shown } from '../files/files.js';
 import { packageModules } from './package-modules.js';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../engine/errors.js';
-import type { Experiment, Scenario } from '../../scenarios/index.js';
+import type { Experiment, Scenario } from '../../harness/index.js';
 import { checkArgument, rules } from '../check-options.js';
 import { extensionOf, isYaml, readText, shown } from '../files/files.js';
 import { shippedScenario } from './shipped-scenario.js';
@@ -54,12 +54,12 @@ export async function loadScenario(target: string, source?: string): Promise<Sce
 /** Only a scenario with parts pays for loading all built-in protocols. */
 async function withReplaceableParts(found: Scenario | Experiment): Promise<Scenario | Experiment> {
   if (found.kind !== 'scenario' || found.parts === undefined) return found;
-  return (await import('../../scenarios/registry.js')).withBuiltInProtocols(found);
+  return (await import('../../harness/built-in-protocols.js')).withBuiltInProtocols(found);
 }
 
 /** @param file the name to use in messages. The paths of programs and protocols are relative to it. */
 async function loadYaml(text: string, file: string): Promise<Scenario> {
-  const { readYamlWith } = await import('../../scenarios/schema/yaml.js');
+  const { readYamlWith } = await import('../../harness/schema/yaml.js');
   const protocolNamed = await (await import('./yaml-protocols.js')).yamlProtocols(text, file);
   // Other scenarios do not pay for loading the runtime.
   if (!text.includes('programs')) return readYamlWith(text, file, { protocolNamed });

@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/errors.js';
-import { withSettings, type Scenario, type Settings } from '../../scenarios/index.js';
+import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import type { LoadScenario } from './load.js';
 
 /** A cache for each worker's loader, because a campaign sends many batches for the same scenario. */

@@ -1,5 +1,5 @@
 import { firstThatNames, isBugScenario, NO_BUG } from '../../report/planted-bug.js';
-import type { Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
 
 interface BugFlags {
   readonly bug?: string;
@@ -39,6 +39,6 @@ async function hasBugField(target: string): Promise<boolean> {
 }
 
 async function bugShownBy(target: string): Promise<string | undefined> {
-  const { protocols } = await import('../../scenarios/registry.js');
+  const { protocols } = await import('../../harness/built-in-protocols.js');
   return protocols.map(({ bugs }) => firstThatNames(target, bugs)).find((bug) => bug !== undefined);
 }

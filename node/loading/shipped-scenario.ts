@@ -1,6 +1,6 @@
-import type { Experiment, Scenario } from '../../scenarios/index.js';
+import type { Experiment, Scenario } from '../../harness/index.js';
 import { manifest } from '../../scenarios/manifest.js';
-import { defineScenario } from '../../scenarios/schema/scenario.js';
+import { defineScenario } from '../../harness/schema/scenario.js';
 
 /**
  * Loads a built-in scenario or experiment by name. The prefix of the name (`raft` in `raft/leader-crash`) selects the
@@ -14,6 +14,6 @@ export async function shippedScenario(name: string): Promise<Scenario | Experime
   const [, entry] =
     Object.entries(manifest).find(([folder, { protocols }]) => folder === prefix || protocols.includes(prefix)) ?? [];
   const found = (await entry?.load())?.scenarios.find((definition) => definition.name === name);
-  if (found === undefined) return (await import('../../scenarios/catalogue/index.js')).scenarioNamed(name);
+  if (found === undefined) return (await import('../../scenarios/catalogue.js')).scenarioNamed(name);
   return 'run' in found ? found : defineScenario(found);
 }

@@ -8,10 +8,10 @@ import {
   type ProgramsDefinition,
   type RedisOptions,
 } from '../../runtime/index.js';
-import type { Problem } from '../../scenarios/schema/problems.js';
-import { withProgramFields } from '../../scenarios/schema/program-settings.js';
-import type { ProgramFields } from '../../scenarios/schema/programs-schema.js';
-import { ScenarioError } from '../../scenarios/schema/scenario.js';
+import type { Problem } from '../../harness/schema/problems.js';
+import { withProgramFields } from '../../harness/schema/program-settings.js';
+import type { ProgramFields } from '../../harness/schema/programs-schema.js';
+import { ScenarioError } from '../../harness/schema/scenario.js';
 import { shown } from '../files/files.js';
 
 type WrittenProgram = string | { readonly redis: object };

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { protocolNamed } from '../../scenarios/registry.js';
-import { isProtocol } from '../../scenarios/schema/is-protocol.js';
-import { LocatedDocument } from '../../scenarios/schema/located-document.js';
+import { protocolNamed } from '../../harness/built-in-protocols.js';
+import { isProtocol } from '../../harness/schema/is-protocol.js';
+import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { shown } from '../files/files.js';
 
 const PROTOCOL_FILE = /\.m?[jt]s$/;

@@ -1,6 +1,6 @@
 import { UsageError } from '../../engine/index.js';
 import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { shown } from '../files/files.js';
 import { nodeProgram } from './node-program.js';
 import { settingsOf, type MaelstromOptions } from './options.js';

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { MaelstromWorkload } from '../../runtime/maelstrom/workload-name.js';
 import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
 import { topologyNames, type MaelstromTopology } from '../../runtime/maelstrom/topology.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 import { checkArgument, checkOptions, rule, rules, type Rules } from '../check-options.js';
 import { MAELSTROM_DEFAULTS } from '../defaults.js';
 import { WORKLOADS } from './workloads.js';

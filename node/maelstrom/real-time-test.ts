@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import { fileLines } from '../../report/reproduce.js';
-import { traceFooter, traceHeader } from '../../scenarios/index.js';
+import { traceFooter, traceHeader } from '../../harness/index.js';
 import { checkOutputs, writeAtomically } from '../files/files.js';
 import { reportOf } from '../jobs/run-job.js';
 import type { MaelstromTest } from './maelstrom-test.js';

@@ -1,7 +1,7 @@
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import type { RunReport } from '../../report/json/reports.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
-import { clientsOf } from '../../scenarios/run/run.js';
+import type { ScenarioRun } from '../../harness/index.js';
+import { clientsOf } from '../../harness/run/run.js';
 import type { MaelstromSettings } from './options.js';
 
 const STDERR_LINES_MAX = 12;

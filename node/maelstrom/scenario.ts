@@ -4,7 +4,7 @@ import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
 import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
 import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
-import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
+import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import type { MaelstromSettings } from './options.js';
 import { RECOVERY_TIME, WORKLOADS } from './workloads.js';
 

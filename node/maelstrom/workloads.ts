@@ -2,7 +2,7 @@ import type { IsolationLevel } from '../../checkers/index.js';
 import type { OperationSpec, RequestSpec } from '../../engine/config.js';
 import { US_PER_SECOND } from '../../engine/time.js';
 import type { MaelstromWorkload } from '../../runtime/maelstrom/workload-name.js';
-import type { ScenarioInput } from '../../scenarios/index.js';
+import type { ScenarioInput } from '../../harness/index.js';
 
 /** The time between the end of the requests and faults, and the final reads. */
 export const RECOVERY_TIME = 10 * US_PER_SECOND;

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { parseWith } from '../../scenarios/schema/problems.js';
+import { parseWith } from '../../harness/schema/problems.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { readText } from '../files/files.js';
 import type { Fate } from './test-mutants.js';

@@ -1,4 +1,4 @@
-import type { PlannerVersion } from '../../scenarios/swarm/planner-version.js';
+import type { PlannerVersion } from '../../harness/swarm/planner-version.js';
 import type { StalenessBound } from '../../checkers/index.js';
 import type { Micros, Value } from '../../engine/index.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
@@ -11,7 +11,8 @@ import type {
 } from '../../report/json/reports.js';
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import type { ScriptReport } from '../../report/json/script-report.js';
-import type { CapReport, Settings } from '../../scenarios/index.js';
+import type { Settings } from '../../harness/index.js';
+import type { CapReport } from '../../scenarios/index.js';
 import type { ControlResult, Limits, TimeToFailure } from '../../search/benchmark/time-to-failure.js';
 import type { Confirmation, FoundPath } from '../../search/explore/confirm/confirm.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';

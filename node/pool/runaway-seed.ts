@@ -1,5 +1,5 @@
-import { withSettings, type Settings } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { withSettings, type Settings } from '../../harness/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import type { SeedOutcome } from '../../search/index.js';
 import { reproOf } from '../../search/repro/repro.js';

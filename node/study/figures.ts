@@ -2,7 +2,7 @@ import { configurationText } from '../../report/html/configuration-text.js';
 import type { FigureRow, FigureTable } from '../../report/html/figure-table.js';
 import { csvLine } from '../../report/csv.js';
 import type { ExperimentRunReport } from '../../report/json/reports.js';
-import { mean } from '../../scenarios/statistics.js';
+import { mean } from '../../harness/statistics.js';
 import { groupsOf, type ExperimentFigures, type Measured } from './measured.js';
 import type { Study } from './plan.js';
 import { estimateOf, rounded } from './results.js';

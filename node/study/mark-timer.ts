@@ -1,6 +1,6 @@
 import type { Micros, ObservedEvent } from '../../engine/index.js';
-import { matches } from '../../scenarios/check/property-events.js';
-import type { EventPattern } from '../../scenarios/schema/property-schema.js';
+import { matches } from '../../harness/check/property-events.js';
+import type { EventPattern } from '../../harness/schema/property-schema.js';
 
 /** The definition of an entry in a study's `timeUntil`. */
 export interface TimerRule {

@@ -1,4 +1,4 @@
-import type { Comparison } from '../../scenarios/experiments/experiment.js';
+import type { Comparison } from '../../harness/experiment/experiment.js';
 import type { RunReport } from '../../report/json/reports.js';
 import type { Timing } from './mark-timer.js';
 import type { OfferedLoad } from './offered-load.js';

@@ -1,4 +1,4 @@
-import type { WorkloadSummary } from '../../scenarios/run/summary.js';
+import type { WorkloadSummary } from '../../harness/run/summary.js';
 
 /** The metrics that every study measures for scenarios. */
 export const METRICS = [

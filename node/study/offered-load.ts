@@ -1,7 +1,7 @@
 import { DEFAULT_THINK } from '../../engine/clients/client-phase.js';
 import { meanOf } from '../../engine/random/distribution-mean.js';
 import { US_PER_DAY, type Micros } from '../../engine/time.js';
-import type { Scenario } from '../../scenarios/schema/scenario.js';
+import type { Scenario } from '../../harness/schema/scenario.js';
 
 /**
  * The load that a scenario asks for. It comes from the scenario's settings and not from the run, because closed-loop

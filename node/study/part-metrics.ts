@@ -2,7 +2,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { PartFigures, PartLoad } from '../../engine/index.js';
 import { qualified, splitQualified } from '../../engine/protocol/system-layout.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { nearest } from '../../scenarios/nearest.js';
+import { nearest } from '../../harness/nearest.js';
 
 /** The figures that a study can report for a part, as in `db/goodput`. Their descriptions end with the part's name. */
 const FIGURES = {

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { LocatedDocument } from '../../scenarios/schema/located-document.js';
-import { parseWith, type Problem } from '../../scenarios/schema/problems.js';
-import { eventPattern, type EventPattern } from '../../scenarios/schema/property-schema.js';
+import { LocatedDocument } from '../../harness/schema/located-document.js';
+import { parseWith, type Problem } from '../../harness/schema/problems.js';
+import { eventPattern, type EventPattern } from '../../harness/schema/property-schema.js';
 import type { TimerRule } from './mark-timer.js';
 import { COLUMNS } from './metrics.js';
 import { partMetricProblem, type PartMetric } from './part-metrics.js';

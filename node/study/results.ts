@@ -2,7 +2,7 @@ import { US_PER_MS } from '../../engine/time.js';
 import type { Estimate } from '../../report/html/estimate.js';
 import { csvLine } from '../../report/csv.js';
 import type { TimingCounts } from '../../report/json/study-report.js';
-import { mean, meanInterval } from '../../scenarios/statistics.js';
+import { mean, meanInterval } from '../../harness/statistics.js';
 import type { FailedRun } from './failed-runs.js';
 import { groupsOf, type Measured } from './measured.js';
 import { METRIC_NAMES, METRICS, type Metric } from './metrics.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { FigureTable } from '../../report/html/figure-table.js';
 import type { StudyFailure, StudyWarning } from '../../report/json/study-report.js';
-import { VERSION } from '../../scenarios/version.js';
+import { VERSION } from '../../harness/version.js';
 import { checkArgument, rules } from '../check-options.js';
 import { checkFolder, readText, shown, writeAtomically } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';

@@ -2,7 +2,7 @@ import { nearestName } from '../../checkers/values.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { MarkWarning, TimingCounts } from '../../report/json/study-report.js';
-import type { EventPattern } from '../../scenarios/schema/property-schema.js';
+import type { EventPattern } from '../../harness/schema/property-schema.js';
 import { timerKey, type Timing } from './mark-timer.js';
 import { groupsOf, someOf, type Measured } from './measured.js';
 import type { Study, Timer } from './plan.js';

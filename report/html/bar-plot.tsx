@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { shorten } from '../../engine/content/format-plain.js';
-import type { BarChart, ChartValue } from '../../scenarios/index.js';
+import type { BarChart, ChartValue } from '../../harness/index.js';
 import { axisScale, DIGIT, LINE, Marker, type PlotAxis, ticksOf } from './plot.js';
 import type { Scale } from './scale.js';
 

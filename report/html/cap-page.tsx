@@ -1,8 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { percentAnswered, type Answered, type Availability } from '../../scenarios/experiments/cap/availability.js';
-import type { CapReport, CutReport } from '../../scenarios/experiments/cap/cap.js';
-import type { Pacelc } from '../../scenarios/experiments/cap/pacelc.js';
-import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../scenarios/experiments/cap/probe.js';
+import { percentAnswered, type Answered, type Availability } from '../../scenarios/cap/availability.js';
+import type { CapReport, CutReport } from '../../scenarios/cap/cap.js';
+import type { Pacelc } from '../../scenarios/cap/pacelc.js';
+import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../scenarios/cap/probe.js';
 import { durationText } from '../text/layout.js';
 import style from './cap-page.css?raw';
 import { pageText } from './page.js';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from '../../scenarios/index.js';
+import type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from '../../harness/index.js';
 import { BarPlot } from './bar-plot.js';
 import { Plot, type PlotAxis, PlotLegend, type PlotSeries } from './plot.js';
 import { roundNumbersAround, roundStep } from './scale.js';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import type { Comparison, Experiment } from '../../scenarios/index.js';
-import { VERSION } from '../../scenarios/version.js';
+import type { Comparison, Experiment } from '../../harness/index.js';
+import { VERSION } from '../../harness/version.js';
 import type { ExperimentRunReport } from '../json/reports.js';
 import { grouped, roundText } from '../text/layout.js';
 import { ChartFigure } from './chart-figure.js';

@@ -1,8 +1,8 @@
 import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
-import { isLateMessages } from '../../scenarios/swarm/late-messages.js';
-import { isEndless } from '../../scenarios/check/progress.js';
-import type { Added } from '../../scenarios/index.js';
+import { isLateMessages } from '../../harness/swarm/late-messages.js';
+import { isEndless } from '../../harness/check/progress.js';
+import type { Added } from '../../harness/index.js';
 import type { AddedReport } from './reports.js';
 
 /**

@@ -1,6 +1,6 @@
-import { levelCoverage, notCheckedIn } from '../../scenarios/check/coverage.js';
-import { isRequestCoverage } from '../../scenarios/check/request-coverage.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import { levelCoverage, notCheckedIn } from '../../harness/check/coverage.js';
+import { isRequestCoverage } from '../../harness/check/request-coverage.js';
+import type { ScenarioRun } from '../../harness/index.js';
 import type { RunReport } from './reports.js';
 
 /**

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { FRONT_PARTS } from '../../scenarios/catalogue/front-parts.js';
+import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
 import { count } from './fields.js';
 
 /* The output of `zoo --generic --json`. As in reports.ts, fields may be added but are never removed. */

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 
 /** The published account of the real outage that a run reproduces, for JSON and terminal output. */
 export const publishedShape = z

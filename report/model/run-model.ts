@@ -1,4 +1,4 @@
-import { median } from '../../scenarios/statistics.js';
+import { median } from '../../harness/statistics.js';
 import type { TraceEvent, Violation } from '../../engine/index.js';
 import type { PageRecord } from '../embed/embed-run.js';
 import { Background } from './background.js';

@@ -1,4 +1,4 @@
-import { percentAnswered } from '../../scenarios/experiments/cap/availability.js';
+import { percentAnswered } from '../../scenarios/cap/availability.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import type { Terminal } from './terminal.js';
 import { counted, durationText, label, paragraph, table } from './layout.js';

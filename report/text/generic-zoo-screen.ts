@@ -1,5 +1,5 @@
 import { legible } from '../../checkers/report/legible.js';
-import { genericName } from '../../scenarios/catalogue/front-parts.js';
+import { genericName } from '../../scenarios/shared/front-parts.js';
 import type { BugMeasurement, GenericZooControl, GenericZooReport, GenericZooRow } from '../json/generic-zoo-report.js';
 import { timeRatio } from '../json/generic-zoo-summary.js';
 import { commandLine } from '../reproduce.js';

@@ -1,7 +1,7 @@
-import type { Latencies, LatencySummary } from '../../scenarios/import/latency/latencies.js';
-import type { FailureRecord, ListedOutages } from '../../scenarios/import/record.js';
-import { pictureOf, type RecordSummary, type Spread } from '../../scenarios/import/summary.js';
-import type { Reading } from '../../scenarios/import/table/reading.js';
+import type { Latencies, LatencySummary } from '../../failure-logs/latency/latencies.js';
+import type { FailureRecord, ListedOutages } from '../../failure-logs/record.js';
+import { pictureOf, type RecordSummary, type Spread } from '../../failure-logs/summary.js';
+import type { Reading } from '../../failure-logs/table/reading.js';
 import { counted, flowed, grouped, roundText, spanText } from './layout.js';
 import type { Terminal } from './terminal.js';
 

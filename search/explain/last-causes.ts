@@ -1,5 +1,5 @@
 import type { TraceKind } from '../../engine/index.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 import { Narrator, type ChainLink } from './narrator.js';
 
 /**

@@ -1,6 +1,6 @@
 import { applyChanges, type Change, type Plain, type TraceLog } from '../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../engine/trace/changes.js';
-import type { RunOptions, Scenario } from '../../scenarios/index.js';
+import type { RunOptions, Scenario } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 import { outcomeOf } from '../shrink/outcome.js';

@@ -1,4 +1,4 @@
-import { median } from '../../scenarios/statistics.js';
+import { median } from '../../harness/statistics.js';
 import {
   applyChanges,
   formatDuration,

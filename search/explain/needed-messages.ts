@@ -1,7 +1,7 @@
 import { toJson, type AnyProtocol, type Node, type NodeId, type Plain, type Shape } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
-import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { clientsOf } from '../../scenarios/run/run.js';
+import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { clientsOf } from '../../harness/run/run.js';
 import type { Repro } from '../repro/repro.js';
 import { optionsOf } from '../repro/run-repro.js';
 import { ddmin } from '../shrink/ddmin.js';

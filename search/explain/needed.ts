@@ -1,6 +1,6 @@
 import { isFault } from '../../engine/control/intervention.js';
 import type { Fault, Intervention, ScriptedOperation } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from '../shrink/edit.js';
 import { isOnlyInterventions } from '../shrink/interventions.js';

@@ -14,7 +14,7 @@ import type {
 import { meanOf } from '../../engine/random/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
 import type { NetworkConfig } from '../../engine/config.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { formatDuration, formatLongDuration } from '../../engine/time.js';
 import { ordinal } from '../repro/choice-meaning.js';
 import { groupsInWords } from './partition-in-words.js';

@@ -1,4 +1,4 @@
-import { wilson, Z_95 } from '../../scenarios/statistics.js';
+import { wilson, Z_95 } from '../../harness/statistics.js';
 import type { Repro } from '../repro/repro.js';
 import type { Outcome } from '../shrink/outcome.js';
 import { recoveryStartOf, withRecoveryStart } from '../shrink/recovery-period.js';

@@ -1,4 +1,4 @@
-import type { CheckCoverage } from '../../scenarios/check/coverage.js';
+import type { CheckCoverage } from '../../harness/check/coverage.js';
 
 /** The coverage of one check over many runs. */
 export interface CheckTotal {

@@ -1,5 +1,5 @@
 import type { Violation } from '../../engine/index.js';
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 
 /**
  * The name of the property that is violated when a protocol behaves differently in the two execution modes, direct and

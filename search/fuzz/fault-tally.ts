@@ -1,9 +1,9 @@
 import type { FaultFamily, RunResult } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
-import type { Scenario } from '../../scenarios/index.js';
-import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
-import { whyNeverStruck } from '../../scenarios/run/notes.js';
-import { whyNoPacketMatched } from '../../scenarios/run/program-notes.js';
+import type { Scenario } from '../../harness/index.js';
+import type { Swarm } from '../../harness/swarm/swarm-plan.js';
+import { whyNeverStruck } from '../../harness/run/notes.js';
+import { whyNoPacketMatched } from '../../harness/run/program-notes.js';
 
 /** The number of faults that were injected for one seed. */
 export interface FaultOutcome {

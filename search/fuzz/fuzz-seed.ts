@@ -1,9 +1,9 @@
 import type { HostServices, StackFrame } from '../../engine/index.js';
-import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../scenarios/index.js';
-import { areCheckedOnline } from '../../scenarios/check/online-properties.js';
-import { mayStall } from '../../scenarios/check/stalls.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
-import { atFullLength, type Swarm } from '../../scenarios/swarm/swarm-plan.js';
+import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
+import { areCheckedOnline } from '../../harness/check/online-properties.js';
+import { mayStall } from '../../harness/check/stalls.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
+import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { faultOutcome, type FaultOutcome } from './fault-tally.js';

@@ -1,5 +1,5 @@
-import type { ScenarioRun, Settings } from '../../scenarios/index.js';
-import type { Published } from '../../scenarios/schema/published-schema.js';
+import type { ScenarioRun, Settings } from '../../harness/index.js';
+import type { Published } from '../../harness/schema/published-schema.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 import { reproText } from '../repro/repro-text.js';
 

@@ -1,6 +1,6 @@
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { fastClientLinks } from '../../scenarios/swarm/focus.js';
-import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { fastClientLinks } from '../../harness/swarm/focus.js';
+import type { Swarm } from '../../harness/swarm/swarm-plan.js';
 
 /**
  * Returns a second plan for a seed of a composed system that has no `swarm`, or null if none is needed. Clients that

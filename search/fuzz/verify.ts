@@ -9,7 +9,7 @@ import {
   type Violation,
 } from '../../engine/index.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
-import { simulationConfig, type Scenario } from '../../scenarios/index.js';
+import { simulationConfig, type Scenario } from '../../harness/index.js';
 
 /** A difference between two runs that should have been identical. */
 export interface Difference {

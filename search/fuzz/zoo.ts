@@ -1,5 +1,6 @@
 import type { AnyProtocol, HostServices } from '../../engine/index.js';
-import { catalogue, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { fuzzSeed, type SeedOutcome } from './fuzz-seed.js';
 import { runRepro } from '../repro/run-repro.js';
 import { shrink } from '../shrink/shrink.js';

@@ -1,8 +1,8 @@
 import type { HostServices } from '../../engine/index.js';
 import { runSwarm } from '../fuzz/fuzz-seed.js';
-import { runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
-import { atFullLength } from '../../scenarios/swarm/swarm-plan.js';
+import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
+import { atFullLength } from '../../harness/swarm/swarm-plan.js';
 
 /**
  * One run of a scenario with one seed. The limits are many times higher than the unmutated protocol needs, so a mutant

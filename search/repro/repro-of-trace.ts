@@ -1,7 +1,7 @@
 import type { ChoiceLog, TraceFrame } from '../../engine/index.js';
 import { keyIn } from '../../engine/random/choices.js';
-import { addedBy } from '../../scenarios/run/added.js';
-import type { Added, RunPlan } from '../../scenarios/index.js';
+import { addedBy } from '../../harness/run/added.js';
+import type { Added, RunPlan } from '../../harness/index.js';
 import { reproOf, type Repro } from './repro.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { ClockConfig, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { RECOVERY_SEED } from '../../scenarios/recovery-seed.js';
+import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
 import type { Repro } from './repro.js';
 
 /** Fields that hold times, except inside request arguments and protocol options. */

@@ -1,8 +1,8 @@
 import { UsageError } from '../../engine/index.js';
-import type { Added, ScenarioRun, Settings, RunPlan } from '../../scenarios/index.js';
-import { LocatedDocument } from '../../scenarios/schema/located-document.js';
-import { parseWith } from '../../scenarios/schema/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../scenarios/schema/repro-schema.js';
+import type { Added, ScenarioRun, Settings, RunPlan } from '../../harness/index.js';
+import { LocatedDocument } from '../../harness/schema/located-document.js';
+import { parseWith } from '../../harness/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION, reproSchema } from '../../harness/schema/repro-schema.js';
 
 /**
  * A small, editable description of a failing run. It contains the scenario and seed, anything that was added to the

@@ -1,7 +1,7 @@
 import type { ChoicesOptions } from '../../engine/index.js';
-import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/run/added.js';
-import { withPlan } from '../../scenarios/run/plan.js';
+import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { addedBy } from '../../harness/run/added.js';
+import { withPlan } from '../../harness/run/plan.js';
 import { comparedSpeeds, DETERMINISM } from '../fuzz/determinism.js';
 import type { Repro } from './repro.js';
 

@@ -1,4 +1,4 @@
-import type { ScenarioRun } from '../../scenarios/index.js';
+import type { ScenarioRun } from '../../harness/index.js';
 
 /**
  * Returns a key that identifies why a run failed, or null if there is no violation. Runs that fail for the same reason

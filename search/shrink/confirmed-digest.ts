@@ -1,5 +1,5 @@
 import { ReplayMismatch, type HostServices } from '../../engine/index.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { DETERMINISM } from '../fuzz/determinism.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';

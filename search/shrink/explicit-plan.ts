@@ -1,8 +1,8 @@
 import { toJson, type Fault, type ScriptedOperation } from '../../engine/index.js';
-import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
+import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
-import { nodesOf } from '../../scenarios/schema/scenario.js';
+import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
 import { runRepro } from '../repro/run-repro.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';

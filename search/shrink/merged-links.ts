@@ -1,5 +1,5 @@
 import type { Fault, LinkRule, Whom } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 
 type LinkFault = Extract<Fault, { do: 'link' }>;

@@ -1,5 +1,5 @@
 import type { Fault } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 
 /**
  * Returns plans in which two crashes or pauses of the same node are merged into one, from the start of the first to the

@@ -1,7 +1,7 @@
 import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { Dice } from '../../scenarios/swarm/seeded-draws.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import { Dice } from '../../harness/swarm/seeded-draws.js';
+import type { RunPlan } from '../../harness/index.js';
 import { planEntries, withEntries, withOption, type PlanEntry } from './plan-entries.js';
 import { idleTimes, planWithout } from './idle-times.js';
 import { fewerNodes, withNames } from './node-names.js';

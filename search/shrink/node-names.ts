@@ -1,6 +1,6 @@
 import type { Fault, ScriptedOperation, Whom } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { smallerParts } from './smaller-parts.js';
 
 /**

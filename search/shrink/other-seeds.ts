@@ -1,5 +1,5 @@
 import type { Micros } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
 
 const SEEDS_OF_STORM = 100;

@@ -1,8 +1,8 @@
 import type { Micros, Violation } from '../../engine/index.js';
-import type { Scenario, ScenarioRun } from '../../scenarios/index.js';
-import { exploredProperties } from '../../scenarios/check/explored-run.js';
-import { OnlineProperties } from '../../scenarios/check/online-properties.js';
-import { nodesOf } from '../../scenarios/schema/scenario.js';
+import type { Scenario, ScenarioRun } from '../../harness/index.js';
+import { exploredProperties } from '../../harness/check/explored-run.js';
+import { OnlineProperties } from '../../harness/check/online-properties.js';
+import { nodesOf } from '../../harness/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 

@@ -1,5 +1,5 @@
 import type { Micros, ScriptedOperation } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { nodeGroupsOf } from './smaller-parts.js';
 
 /** Scripts shorter than this are not worth replacing with a pause. */

@@ -1,6 +1,6 @@
 import { isFault } from '../../engine/control/intervention.js';
 import type { Fault, ScriptedOperation } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
 

@@ -1,5 +1,5 @@
 import type { Fault } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { ddmin } from './ddmin.js';
 import { hasRandomWorkload, planEntries, withEntries, type PlanEntry } from './plan-entries.js';
 import type { Search } from './search.js';

@@ -1,4 +1,4 @@
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
 import { entryCount, interventionCounts } from './plan-entries.js';

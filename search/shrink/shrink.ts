@@ -1,5 +1,5 @@
 import type { Micros } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { endSooner, restoreEndTime, withEarlierEnd } from './end-time.js';
 import { fewerChoices, roundChoices } from './fewer-choices.js';

@@ -1,5 +1,5 @@
 import type { Plain, ScriptedOperation } from '../../engine/index.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 
 /** One micro-operation of a transaction, in Jepsen's format: `["append", "x", 1]`. */

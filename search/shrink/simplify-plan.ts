@@ -1,6 +1,6 @@
 import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 import { fewerNodes } from './node-names.js';
 import { hasRandomWorkload } from './plan-entries.js';

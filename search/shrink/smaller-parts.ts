@@ -3,7 +3,7 @@ import { nodeNames } from '../../engine/nodes/node-names.js';
 import { layOut } from '../../engine/parts/lay-out.js';
 import type { Backend } from '../../engine/protocol/ports.js';
 import { qualified, splitQualified } from '../../engine/protocol/system-layout.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 
 type Sizes = NonNullable<RunPlan['parts']>[string];
 

@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/index.js';
-import type { RunOptions, RunPlan, Scenario } from '../../scenarios/index.js';
-import { optionProblems } from '../../scenarios/schema/option-problems.js';
-import { planSchema } from '../../scenarios/schema/schema.js';
+import type { RunOptions, RunPlan, Scenario } from '../../harness/index.js';
+import { optionProblems } from '../../harness/schema/option-problems.js';
+import { planSchema } from '../../harness/schema/schema.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
 import { outcomeOf, settleOf, type Outcome } from './outcome.js';

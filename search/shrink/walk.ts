@@ -1,7 +1,7 @@
 import type { Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { Dice } from '../../scenarios/swarm/seeded-draws.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import { Dice } from '../../harness/swarm/seeded-draws.js';
+import type { RunPlan } from '../../harness/index.js';
 import { entryCount } from './plan-entries.js';
 import { timesOf } from './idle-times.js';
 import { nearbyPlan, randomSubplan, type Constraints } from './nearby-plans.js';

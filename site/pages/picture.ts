@@ -1,6 +1,7 @@
 import { runPicture } from '../../report/html/run-picture.js';
 import { buildRunModel } from '../../report/model/run-model.js';
-import { runScenario, scenarioNamed, traceFooter, traceHeader } from '../../scenarios/index.js';
+import { runScenario, traceFooter, traceHeader } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /** The number of messages that fit in a legible picture, and how many of them precede the fault. */
 const MESSAGES = 70;

@@ -1,5 +1,5 @@
 import type { DefaultTheme } from 'vitepress';
-import { protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
 import { titleOf, type Pages } from './documents.js';
 
 /** Lists the pages by folder, in the order in which the README's table of documentation links to them. */

@@ -1,4 +1,5 @@
-import { catalogue, protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { exercises } from '../exercises/index.js';
 import type { Lesson } from '../reader/lesson.js';
 import { readText } from '../reader/read-lesson.js';

@@ -1,5 +1,5 @@
 import type { AnyProtocol } from '../../engine/index.js';
-import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
+import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 
 /** A programming exercise: a protocol for students to implement, and the goals it must reach. */
 export interface Exercise {

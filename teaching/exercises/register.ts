@@ -1,4 +1,4 @@
-import { succeedAfterFaults } from '../../scenarios/catalogue/liveness-properties.js';
+import { succeedAfterFaults } from '../../scenarios/shared/liveness-properties.js';
 import type { Exercise, Goal } from './exercise.js';
 import {
   interruptedWrites,

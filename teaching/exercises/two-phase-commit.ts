@@ -1,4 +1,4 @@
-import { follows, never } from '../../scenarios/catalogue/liveness-properties.js';
+import { follows, never } from '../../scenarios/shared/liveness-properties.js';
 import type { Exercise, Goal } from './exercise.js';
 import { repeated, stragglers } from './random-faults.js';
 

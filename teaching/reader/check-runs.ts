@@ -1,12 +1,6 @@
 import { UsageError } from '../../engine/index.js';
-import {
-  runScenario,
-  scenarioNamed,
-  traceFooter,
-  traceHeader,
-  withSettings,
-  type Settings,
-} from '../../scenarios/index.js';
+import { runScenario, traceFooter, traceHeader, withSettings, type Settings } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import type { Lesson } from './lesson.js';
 import { missingIn } from './missing.js';

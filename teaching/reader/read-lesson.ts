@@ -1,9 +1,9 @@
 import { lexer, type Token, type Tokens } from 'marked';
-import { withWhomKey } from '../../scenarios/schema/fault-target.js';
+import { withWhomKey } from '../../harness/schema/fault-target.js';
 import { UsageError } from '../../engine/index.js';
-import { LocatedDocument } from '../../scenarios/schema/located-document.js';
-import { parseWith } from '../../scenarios/schema/problems.js';
-import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/schema/repro-schema.js';
+import { LocatedDocument } from '../../harness/schema/located-document.js';
+import { parseWith } from '../../harness/schema/problems.js';
+import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import type { Lesson, Question, Solution, Step, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
 import { inlineRichText, richTextOf, type TextNode } from './rich-text.js';

@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { fuzzSeed, shrink, tryRepro, writtenOut } from '../../search/index.js';
 import { runs, workloads } from '../../api/fast-check.js';
 import { expectHolds, type OneRun } from '../../api/testing.js';
-import { catalogue, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { store } from './stores.js';
 
 /** Counts the faults and operations in a run. */

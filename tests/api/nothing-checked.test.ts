@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { defineProtocol } from '../../engine/index.js';
 import { runs } from '../../api/fast-check.js';
 import { expectHolds, expectNoFailure } from '../../api/testing.js';
-import { defineScenario, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, type Scenario } from '../../harness/index.js';
 
 interface Store {
   options: { answers: boolean };

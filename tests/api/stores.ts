@@ -1,6 +1,6 @@
 import { defineProtocol, invariant, ms, type Invariant, type NodeId } from '../../engine/index.js';
 import { abd } from '../../protocols/abd/protocol.js';
-import { defineScenario } from '../../scenarios/index.js';
+import { defineScenario } from '../../harness/index.js';
 
 /** A store with 100 operations in two seconds, and every kind of fault. */
 export const store = defineScenario({

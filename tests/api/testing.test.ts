@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { UsageError } from '../../engine/index.js';
 import { expectHolds, expectNoFailure, ScenarioFailure, type SeedOptions } from '../../api/testing.js';
-import { defineScenario } from '../../scenarios/index.js';
+import { defineScenario } from '../../harness/index.js';
 import { missing } from '../docs/shown-output.js';
 import { fencesOf } from '../tidy/repository.js';
 import { counter, store } from './stores.js';

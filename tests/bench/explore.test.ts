@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { commit } from '../../bench/explore/commit.js';
 import { election } from '../../bench/explore/election.js';
 import { hasSpin, runSpin } from '../../bench/explore/spin.js';
-import { withSettings, type Scenario, type Settings } from '../../scenarios/index.js';
+import { withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { buildModel } from '../../search/explore/model/build-model.js';
 import type { SearchOptions } from '../../search/explore/search/search-types.js';
 import { searchToEnd } from '../../search/explore/search/search.js';

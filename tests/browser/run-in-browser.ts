@@ -1,4 +1,5 @@
-import { openRun, runScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import { openRun, runScenario, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /**
  * The first `INTERVENTION_RUNS` runs are repeated with an intervention. The first `ALL_MODES_RUNS` runs are repeated in

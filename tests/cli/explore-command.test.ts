@@ -3,7 +3,8 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoCounterexample, ScenarioFailure } from '../../api/testing.js';
 import { exploreShape, type ExploreReport } from '../../report/json/explore-report.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { toyScenario, Workplace } from './workplace.js';
 
 const place = new Workplace();

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readRecordFile } from '../../node/files/record-file.js';
 import { adapted, baseScenario, scenarioText } from '../../node/import/base-scenario.js';
-import { readYamlScenario, runScenario } from '../../scenarios/index.js';
+import { readYamlScenario, runScenario } from '../../harness/index.js';
 import { Workplace } from './workplace.js';
 
 const place = new Workplace();

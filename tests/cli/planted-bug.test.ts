@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { catalogue, protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;

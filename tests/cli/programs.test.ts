@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type * as Testing from '../../api/testing.js';
 import type { RunReport } from '../../report/json/reports.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import { node } from '../node/built.js';
 import { ended, Workplace } from './workplace.js';
 

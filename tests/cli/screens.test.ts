@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readRepro } from '../../search/index.js';
-import { readYamlScenario, runScenario, runScript } from '../../scenarios/index.js';
-import { readMapping } from '../../scenarios/model-trace/mapping.js';
+import { readYamlScenario, runScenario, runScript } from '../../harness/index.js';
+import { readMapping } from '../../harness/model-trace/mapping.js';
 import { documentsOf, fencesOf, readTree } from '../tidy/repository.js';
 import { commandsShownIn, problemWith } from './commands.js';
 

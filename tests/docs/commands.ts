@@ -1,7 +1,8 @@
 import { makeProgram } from '../../cli/main.js';
 import { WorkerPool } from '../../node/pool/pool.js';
 import { terminalOf } from '../../cli/terminal.js';
-import { catalogue, scenarioNamed, withSettings } from '../../scenarios/index.js';
+import { withSettings } from '../../harness/index.js';
+import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { fencesOf, unfenced } from '../tidy/repository.js';
 
 /** A command that appears in a document, with its location. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
 
 /** Parses the table that starts with `| option | default |` into option names and documented defaults. */
 function optionsIn(readme: string): Map<string, string> {

@@ -1,8 +1,9 @@
 import type { AnyProtocol, Node } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
 import { runSwarm } from '../../search/fuzz/fuzz-seed.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 
 /** A function that returns a variant of a protocol with one of its guarantees broken. */
 export type Sabotage = (protocol: AnyProtocol) => AnyProtocol;

@@ -1,6 +1,7 @@
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { AnyProtocol, ClientsConfig, Fault, Micros, SimulationConfig } from '../../engine/index.js';
-import { catalogue, simulationConfig, type Scenario } from '../../scenarios/index.js';
+import { simulationConfig, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 
 /**
  * Protocol options for long runs. They compact logs early and at regular intervals, and disable the checks that assume

@@ -6,11 +6,11 @@ import {
   protocolNamed,
   protocols,
   runScenario,
-  scenarioNamed,
   simulationConfig,
   withSettings,
   type Scenario,
-} from '../../scenarios/index.js';
+} from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { shown } from './describe.js';
 import { overridesNode } from './fails-without-guarantee.js';
 import { assertSameAtBothSpeeds } from './same-at-both-speeds.js';

@@ -1,5 +1,5 @@
 import { ms, plainEquals, type AnyProtocol, type Plain } from '../../engine/index.js';
-import { defineScenario, runScenario, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, runScenario, type Scenario } from '../../harness/index.js';
 import { shown } from './describe.js';
 
 /**

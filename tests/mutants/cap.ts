@@ -1,6 +1,6 @@
 import { mutantsIn, type Mutant } from './harness/mutant.js';
 
-const mutant = mutantsIn('scenarios/experiments/cap', 'tests/scenarios/cap.test.ts');
+const mutant = mutantsIn('scenarios/cap', 'tests/scenarios/cap.test.ts');
 
 export const mutants: readonly Mutant[] = [
   mutant('class-reads', 'classify', 'observed.every(({ all }) => isTotal(all[bound]!.reads))', 'true'),

@@ -6,7 +6,7 @@ import { InThreadRunner } from '../../node/pool/in-thread-runner.js';
 import type { RunningJob } from '../../node/pool/job-runner.js';
 import type { Job } from '../../node/pool/jobs.js';
 import { definePrograms, inMacrotask, type BuiltInProgram } from '../../runtime/index.js';
-import { defineScenario, readYamlScenario, runScenario, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, readYamlScenario, runScenario, type Scenario } from '../../harness/index.js';
 import type { Repro } from '../../search/index.js';
 import { folderWith } from '../runtime/programs.js';
 

@@ -8,7 +8,8 @@ import { offeredLoadOf } from '../../node/study/offered-load.js';
 import { readStudy, type Study } from '../../node/study/plan.js';
 import { estimateOf, sumUp } from '../../node/study/results.js';
 import { markWarnings } from '../../node/study/time-until.js';
-import { runScenario, scenarioNamed, withSettings, type Scenario, type Settings } from '../../scenarios/index.js';
+import { runScenario, withSettings, type Scenario, type Settings } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 const studyOf = (fields: object): Study => readStudy(JSON.stringify({ name: 'x', seeds: 2, ...fields }), 'x.yaml');
 

@@ -3,7 +3,7 @@ import { executeMeasure } from '../../node/jobs/measure-job.js';
 import { checkPartsExist } from '../../node/study/part-metrics.js';
 import { readStudy, type Study } from '../../node/study/plan.js';
 import { runsCsv, sumUp, tableCsv } from '../../node/study/results.js';
-import { runScenario } from '../../scenarios/index.js';
+import { runScenario } from '../../harness/index.js';
 import { shop } from '../report/composed-run.js';
 
 const studyOf = (lines: string): Study => readStudy(`name: x\nscenarios: [shop]\nseeds: 2\n${lines}`, 'x.yaml');

@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/index.js';
-import { runScenario, withSettings } from '../../scenarios/index.js';
+import { runScenario, withSettings } from '../../harness/index.js';
 import { overridesNode, type Sabotage } from '../laws/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { protocolNamed, runScenario, type ScenarioInput, type ScenarioRun } from '../../scenarios/index.js';
-import { makeScenario } from '../../scenarios/schema/scenario.js';
+import { protocolNamed, runScenario, type ScenarioInput, type ScenarioRun } from '../../harness/index.js';
+import { makeScenario } from '../../harness/schema/scenario.js';
 
 type Fields = Omit<ScenarioInput, 'name' | 'summary'>;
 

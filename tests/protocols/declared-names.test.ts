@@ -3,7 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { invariant, type AnyProtocol, type Invariant } from '../../engine/index.js';
 import { mapProtocols } from '../../engine/parts/system-protocol.js';
-import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
+import { protocols, runScenario, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 
 const RUNS_MAX = 3;
 const VIRTUAL_US = 1_500_000;

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
-import { catalogue, protocols, runScenario, type Scenario } from '../../scenarios/index.js';
+import { protocols, runScenario, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { NodeStates } from '../../report/model/node-states.js';
 
 /** Two Generals needs no figure, because it has only two state fields. */

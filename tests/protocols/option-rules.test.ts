@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation, type Plain } from '../../engine/index.js';
-import { protocolNamed } from '../../scenarios/index.js';
+import { protocolNamed } from '../../harness/index.js';
 
 function start(protocol: string, options: Record<string, Plain>): () => unknown {
   return () => new Simulation({ protocol: protocolNamed(protocol), nodes: 3, seed: '1', until: 1, options }).run();

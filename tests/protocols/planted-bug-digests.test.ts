@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Simulation } from '../../engine/index.js';
-import { protocols, scenarioNamed, simulationConfig } from '../../scenarios/index.js';
+import { protocols, simulationConfig } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /*
  * Stored traces of failing runs can be replayed only as long as these digests stay the same. A digest covers which

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fuzzSeed } from '../../search/index.js';
-import { runScenario, withSettings } from '../../scenarios/index.js';
+import { runScenario, withSettings } from '../../harness/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
 type Change = { readonly bug: string } | { readonly settings: Readonly<Record<string, string>> };

@@ -1,4 +1,5 @@
-import { runScenario, scenarioNamed, withSettings, type Scenario } from '../../scenarios/index.js';
+import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 export type Settings = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { catalogue, runScenario, type Scenario } from '../../scenarios/index.js';
+import { runScenario, type Scenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { assertFailsWithoutGuarantee } from '../laws/fails-without-guarantee.js';
 import { membershipSabotages, neverCommits, sabotages } from './sabotages.js';
 

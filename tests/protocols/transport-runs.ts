@@ -1,4 +1,4 @@
-import { readYamlScenario, runScenario, type ScenarioRun } from '../../scenarios/index.js';
+import { readYamlScenario, runScenario, type ScenarioRun } from '../../harness/index.js';
 
 /** Runs a transport with the nodes `www` and `phone` in front of other parts, on a network with 10 ms latency. */
 export function runTransport(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../engine/index.js';
-import { protocolNamed, runScenario, scenarioNamed, withSettings, type Scenario } from '../../scenarios/index.js';
+import { protocolNamed, runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { sabotages } from './sabotages.js';
 
 function notChecked(name: string, changes: object = {}): Record<string, string> {

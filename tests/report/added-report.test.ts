@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { addedReport } from '../../report/json/added-report.js';
 import { addedLines } from '../../report/text/added-lines.js';
 import { terminalOf } from '../../cli/terminal.js';
-import type { Added } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import type { Added } from '../../harness/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
 const silent = { write: () => undefined, columns: 120 };

@@ -1,5 +1,5 @@
 import type { RunRecord } from '../../engine/index.js';
-import { readYamlScenario, withSettings, type Scenario, type Settings } from '../../scenarios/index.js';
+import { readYamlScenario, withSettings, type Scenario, type Settings } from '../../harness/index.js';
 import { recordedSimulation } from '../visualizer/recorded-run.js';
 
 /** The parts are listed out of order. The leader of `db2` crashes, so some calls of `route` time out. */

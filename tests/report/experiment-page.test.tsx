@@ -9,7 +9,8 @@ import { markupOf } from '../../report/html/markup.js';
 import { logScaleOf, logTicks } from '../../report/html/scale.js';
 import { experimentShape } from '../../report/json/reports.js';
 import { roundText } from '../../report/text/layout.js';
-import { compare, scenarioNamed, type Experiment, type LineChart, type Settings } from '../../scenarios/index.js';
+import { compare, type Experiment, type LineChart, type Settings } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'experiment-page-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { happenedBefore, vectorClocks } from '../../engine/trace/vector-clock.js';
-import { readYamlScenario } from '../../scenarios/index.js';
+import { readYamlScenario } from '../../harness/index.js';
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
 import { EXPORTS } from '../../report/exports/exports.js';
 import type { Stretch } from '../../report/exports/stretch.js';

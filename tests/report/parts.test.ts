@@ -12,8 +12,9 @@ import { listScreen } from '../../report/text/list-screen.js';
 import { partLines } from '../../report/text/part-lines.js';
 import { runScreen } from '../../report/text/run-screen.js';
 import type { Terminal } from '../../report/text/terminal.js';
-import { runScenario, scenarioNamed, withSettings, type Scenario } from '../../scenarios/index.js';
-import { traceLayout } from '../../scenarios/run/trace-layout.js';
+import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { traceLayout } from '../../harness/run/trace-layout.js';
 import { shop, shopRecord } from './composed-run.js';
 
 const terminal = { columns: 100, paint: (_: string, text: string) => text } as unknown as Terminal;

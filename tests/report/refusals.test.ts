@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { figures } from '../../protocols/figures.js';
 import type { Figure, PicturedNode } from '../../protocols/parts/figure.js';
-import { openRun, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import { openRun, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { NodeStates } from '../../report/model/node-states.js';
 import { refusalBehind } from '../../report/model/refusals.js';
 

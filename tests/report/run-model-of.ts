@@ -1,5 +1,6 @@
 import { buildRunModel, type RunModel } from '../../report/model/run-model.js';
-import { scenarioNamed, type RunOptions, type Scenario, type Settings } from '../../scenarios/index.js';
+import type { RunOptions, Scenario, Settings } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { recordedSimulation } from '../visualizer/recorded-run.js';
 
 /** Runs a scenario with seed 1, recording states, and indexes the run. */

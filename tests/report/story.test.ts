@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { storyOf } from '../../report/model/story.js';
-import { runScenario } from '../../scenarios/index.js';
+import { runScenario } from '../../harness/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
 function storyTexts(name: string): string[] {

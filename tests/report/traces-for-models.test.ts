@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { EXPORTS } from '../../report/exports/exports.js';
 import { itfValue } from '../../report/exports/itf.js';

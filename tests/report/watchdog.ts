@@ -1,5 +1,5 @@
 import { defineProtocol, invariant, ms, type Protocol } from '../../engine/index.js';
-import { defineScenario, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, type Scenario } from '../../harness/index.js';
 
 export interface Watchdog {
   volatile: { beats: number; isAlarmed: boolean };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { inMacrotask } from '../../runtime/index.js';
-import { openRun, runScenario } from '../../scenarios/index.js';
+import { openRun, runScenario } from '../../harness/index.js';
 import { printed, runPrograms, scenarioOf } from './programs.js';
 
 describe('the event loop of a program', () => {

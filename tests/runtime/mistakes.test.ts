@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checksReport } from '../../report/json/checks-report.js';
-import { notesOf } from '../../scenarios/run/notes.js';
-import { planNotes } from '../../scenarios/run/plan-notes.js';
+import { notesOf } from '../../harness/run/notes.js';
+import { planNotes } from '../../harness/run/plan-notes.js';
 import { runPrograms, type Setup } from './programs.js';
 
 const SERVER = `let likes = 0;

@@ -5,7 +5,7 @@ import { expectNoFailure } from '../../api/testing.js';
 import { loadScenario } from '../../node/loading/load.js';
 import { raft } from '../../protocols/raft/protocol.js';
 import { definePrograms, inMacrotask } from '../../runtime/index.js';
-import { defineScenario, runScenario, withSettings, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
+import { defineScenario, runScenario, withSettings, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { verifyScenario } from '../../search/index.js';
 import { folderWith, printed, runPrograms } from './programs.js';
 

@@ -9,7 +9,7 @@ import {
   type RunOptions,
   type ScenarioInput,
   type ScenarioRun,
-} from '../../scenarios/index.js';
+} from '../../harness/index.js';
 import { PACKAGES } from './test-packages.js';
 
 /**

@@ -1,16 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import {
-  availability,
-  askedAcross,
-  percentAnswered,
-  type Answered,
-} from '../../scenarios/experiments/cap/availability.js';
-import { classOf, type Observed } from '../../scenarios/experiments/cap/classify.js';
-import { cutOf, CUTS, nodesFor } from '../../scenarios/experiments/cap/cuts.js';
-import { convergenceIn, lossesIn } from '../../scenarios/experiments/cap/losses.js';
-import { HEAL_AT } from '../../scenarios/experiments/cap/probe.js';
-import { worst } from '../../scenarios/experiments/cap/cap.js';
-import { elseClassOf, type ElseClass } from '../../scenarios/experiments/cap/pacelc.js';
+import { availability, askedAcross, percentAnswered, type Answered } from '../../scenarios/cap/availability.js';
+import { classOf, type Observed } from '../../scenarios/cap/classify.js';
+import { cutOf, CUTS, nodesFor } from '../../scenarios/cap/cuts.js';
+import { convergenceIn, lossesIn } from '../../scenarios/cap/losses.js';
+import { HEAL_AT } from '../../scenarios/cap/probe.js';
+import { worst } from '../../scenarios/cap/cap.js';
+import { elseClassOf, type ElseClass } from '../../scenarios/cap/pacelc.js';
 import { capStores, measureCap, type CapReport } from '../../scenarios/index.js';
 import { capPage } from '../../report/html/cap-page.js';
 import type { HistoryEvent } from '../../engine/index.js';

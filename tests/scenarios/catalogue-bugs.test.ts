@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { protocols } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
 
 const bugs = protocols.flatMap((protocol) =>

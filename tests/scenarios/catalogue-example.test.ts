@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
-import { catalogue, protocols, readYamlScenario, runScenario } from '../../scenarios/index.js';
-import { fault } from '../../scenarios/schema/fault-schema.js';
-import { scenarioSchema } from '../../scenarios/schema/schema.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { protocols, readYamlScenario, runScenario } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
+import { fault } from '../../harness/schema/fault-schema.js';
+import { scenarioSchema } from '../../harness/schema/schema.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 
 const NAME = 'examples/raft-leader-in-the-minority.yaml';
 const root = new URL('../../', import.meta.url);

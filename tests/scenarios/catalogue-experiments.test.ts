@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { frequencyInterval, medianInterval } from '../../scenarios/experiments/binomial.js';
-import { wilson, Z_95 } from '../../scenarios/statistics.js';
-import { electionTrial, type ElectionTrial } from '../../scenarios/experiments/raft/election-trial.js';
-import { scenarioNamed, type ExperimentReport } from '../../scenarios/index.js';
+import { frequencyInterval, medianInterval } from '../../harness/experiment/binomial.js';
+import { wilson, Z_95 } from '../../harness/statistics.js';
+import { electionTrial, type ElectionTrial } from '../../scenarios/raft/experiments/election-trial.js';
+import type { ExperimentReport } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 function report(name: string, settings: Readonly<Record<string, number>>, seed = '1'): ExperimentReport {
   const experiment = scenarioNamed(name);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { catalogue, runScenario, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { SOAK } from '../checkers/soak.js';
 import { named } from './catalogue-runs.js';
 

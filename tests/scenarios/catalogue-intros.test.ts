@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../engine/index.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { bullyIntro } from '../../scenarios/catalogue/elections/bully-intro.js';
-import { catalogue, defineScenario, runScenario, withSettings, type Settings } from '../../scenarios/index.js';
+import { bullyIntro } from '../../scenarios/elections/bully-intro.js';
+import { defineScenario, runScenario, withSettings, type Settings } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { named } from './catalogue-runs.js';
 
 const FLIGHT = ms(20);

@@ -1,4 +1,5 @@
-import { runScenario, scenarioNamed, type Scenario, type ScenarioRun } from '../../scenarios/index.js';
+import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /** The same seeds are used with and without planted bugs. */
 export const SEEDS = ['1', '2', '3'] as const;

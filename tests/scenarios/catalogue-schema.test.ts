@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
-import { protocols } from '../../scenarios/index.js';
-import { programsSchema } from '../../scenarios/schema/programs-schema.js';
-import { scenarioSchema } from '../../scenarios/schema/schema.js';
+import { protocols } from '../../harness/index.js';
+import { programsSchema } from '../../harness/schema/programs-schema.js';
+import { scenarioSchema } from '../../harness/schema/schema.js';
 
 /** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name or a file, or programs. */
 function scenarioFileSchema(): string {

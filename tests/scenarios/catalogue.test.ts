@@ -1,14 +1,14 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { Simulation } from '../../engine/index.js';
 import {
-  catalogue,
   protocols,
   runScenario,
   simulationConfig,
   withSettings,
   type Scenario,
   type ScenarioRun,
-} from '../../scenarios/index.js';
+} from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 import { named, runs, SEEDS } from './catalogue-runs.js';
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation, type History } from '../../engine/index.js';
-import { crashRunOf } from '../../scenarios/experiments/compare/crash-run.js';
-import { isLinearizable, lossesOf, outageOf } from '../../scenarios/experiments/compare/figures.js';
-import { comparedStores, type ComparedStore } from '../../scenarios/experiments/compare/stores.js';
-import { scenarioNamed, type ExperimentReport, type Table } from '../../scenarios/index.js';
+import { crashRunOf } from '../../scenarios/compare/experiments/crash-run.js';
+import { isLinearizable, lossesOf, outageOf } from '../../scenarios/compare/experiments/figures.js';
+import { comparedStores, type ComparedStore } from '../../scenarios/compare/experiments/stores.js';
+import type { ExperimentReport, Table } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 function report(seeds: number): ExperimentReport {
   const experiment = scenarioNamed('compare/leader-crash');

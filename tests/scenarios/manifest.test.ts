@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { manifest } from '../../scenarios/manifest.js';
 import { folders, generatedFiles, protocols, root } from '../../tools/register.js';
@@ -16,11 +16,15 @@ describe('the manifest', () => {
   });
 
   it('lists every catalogue folder', () => {
-    expect([...folders].sort()).toEqual(foldersIn('scenarios/catalogue').sort());
+    expect([...folders].sort()).toEqual(
+      foldersIn('scenarios')
+        .filter((name) => existsSync(`${root}scenarios/${name}/index.ts`))
+        .sort(),
+    );
   });
 
   it.each(folders)('loads %s from the folder of that name', (folder) => {
-    expect(String(manifest[folder]!.load)).toContain(`/catalogue/${folder}/index.`);
+    expect(String(manifest[folder]!.load)).toContain(`/${folder}/index.`);
   });
 
   it('matches the generated files (update them with `npm run register`)', async () => {

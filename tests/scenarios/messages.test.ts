@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { protocols, scenarioNamed } from '../../scenarios/index.js';
+import { protocols } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 it("compare/messages matches every protocol's formula at three sizes", () => {
   const experiment = scenarioNamed('compare/messages');

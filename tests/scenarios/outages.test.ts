@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { defineScenario, runScenario, withSettings, type Scenario } from '../../scenarios/index.js';
-import { scenarios as outageScenarios } from '../../scenarios/catalogue/outages/index.js';
+import { defineScenario, runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { scenarios as outageScenarios } from '../../scenarios/outages/index.js';
 import { named } from './catalogue-runs.js';
 
 const REPAIRED = '-repaired';

@@ -1,5 +1,5 @@
 import { defineProtocol, ms, type Node, type NodeId, type RequestRef } from '../../engine/index.js';
-import { defineScenario, type Scenario, type ScenarioInput } from '../../scenarios/index.js';
+import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 
 type Value = number | null;
 

@@ -1,16 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, type AnyProtocol, type Fault, type RequestRef } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
-import {
-  defineScenario,
-  protocolNamed,
-  scenarioNamed,
-  withSettings,
-  type Scenario,
-  type ScenarioInput,
-} from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
-import { atFullLength, type Swarm } from '../../scenarios/swarm/swarm-plan.js';
+import { defineScenario, protocolNamed, withSettings, type Scenario, type ScenarioInput } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
+import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { fuzzSeed, runSwarm, type SeedOutcome } from '../../search/fuzz/fuzz-seed.js';
 import { readRepro, runRepro } from '../../search/index.js';
 import { reproOf } from '../../search/repro/repro.js';

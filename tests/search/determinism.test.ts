@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { defineProtocol, invariant } from '../../engine/index.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
 import { fuzzSeed, runRepro, shrink, tryRepro, writtenOut, type ShrinkHost } from '../../search/index.js';
-import { defineScenario } from '../../scenarios/index.js';
+import { defineScenario } from '../../harness/index.js';
 
 interface Counter {
   durable: { list: { n: number }; seen: number };

@@ -14,7 +14,8 @@ import {
   type ShrinkHost,
 } from '../../search/index.js';
 import { outcomeOf, type Outcome } from '../../search/shrink/outcome.js';
-import { defineScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /** Five nodes are partitioned. On the minority side, a duplicated vote elects a second leader. */
 const repro = readRepro(

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { runs } from '../../api/fast-check.js';
 import { expectHolds } from '../../api/testing.js';
-import { protocolNamed, runScenario, type Scenario, type SystemDefinition } from '../../scenarios/index.js';
+import { protocolNamed, runScenario, type Scenario, type SystemDefinition } from '../../harness/index.js';
 import { stormsOf } from '../../search/fuzz/zoo.js';
 import { chainOf, makeRepro, readRepro, runRepro, shrink, verifyScenario, type Repro } from '../../search/index.js';
 import { switched, Switches } from '../../search/mutate/switches.js';

@@ -4,7 +4,8 @@ import { defineProtocol, invariant, nodeId, type Node, type RequestRef } from '.
 import { withSourceFiles } from '../../node/jobs/step-sources.js';
 import { explanationLines } from '../../report/text/explain-screen.js';
 import type { Terminal } from '../../report/text/terminal.js';
-import { defineScenario, runScenario, scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import { defineScenario, runScenario, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { recordSteps } from '../../search/explain/data-flow/recorded-steps.js';
 import { chainOf, makeRepro, readRepro, runRepro, type ChainLink } from '../../search/index.js';
 import { scenarioOf } from '../../search/repro/run-repro.js';

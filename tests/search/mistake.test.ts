@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { mistakeOf, type Mistake } from '../../search/explain/mistake.js';
 import { readRepro, runRepro, type Repro } from '../../search/index.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 const folder = new URL('minima/', import.meta.url);
 

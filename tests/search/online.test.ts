@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { fuzzSeed } from '../../search/index.js';
 import { Simulation, type ObservedEvent } from '../../engine/index.js';
-import { OnlineProperties } from '../../scenarios/check/online-properties.js';
-import type { Property } from '../../scenarios/schema/property-schema.js';
-import { crashesAfterEffect } from '../../scenarios/catalogue/message-queue/workload.js';
+import { OnlineProperties } from '../../harness/check/online-properties.js';
+import type { Property } from '../../harness/schema/property-schema.js';
+import { crashesAfterEffect } from '../../scenarios/message-queue/workload.js';
 import {
   defineScenario,
   judge,
   runScenario,
-  scenarioNamed,
   simulationConfig,
   type Scenario,
   type ScenarioInput,
   type ScenarioRun,
-} from '../../scenarios/index.js';
-import { Watch } from '../../scenarios/check/watch.js';
+} from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { Watch } from '../../harness/check/watch.js';
 
 function named(name: string): Scenario {
   const found = scenarioNamed(name);

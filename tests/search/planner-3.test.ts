@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { ms, type AnyProtocol, type Fault, type LinkRule, type ScriptedOperation } from '../../engine/index.js';
-import { genericScenario } from '../../scenarios/catalogue/generic-scenarios.js';
+import { genericScenario } from '../../scenarios/shared/generic-scenarios.js';
 import {
   defineScenario,
   protocolNamed,
   runScenario,
   type Scenario,
   type SystemDefinition,
-} from '../../scenarios/index.js';
-import { makeSystemScenario } from '../../scenarios/schema/scenario.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+} from '../../harness/index.js';
+import { makeSystemScenario } from '../../harness/schema/scenario.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { fuzzSeed, readRepro, runRepro, type SeedOutcome } from '../../search/index.js';
 import { writtenOut } from '../../search/shrink/explicit-plan.js';
 import { caspaxosScenario } from './caspaxos.js';

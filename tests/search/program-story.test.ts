@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { invariant } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/index.js';
-import { runScenario, type Scenario } from '../../scenarios/index.js';
+import { runScenario, type Scenario } from '../../harness/index.js';
 import { packetInWords } from '../../search/explain/programs/packet-in-words.js';
 import { chainOf, makeRepro, writtenOut } from '../../search/index.js';
 import { scenarioOf } from '../runtime/programs.js';

@@ -5,7 +5,7 @@ import { beginningOf, causeIn } from '../../search/shrink/cause.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
 import { Search } from '../../search/shrink/search.js';
 import { Workers } from '../../search/shrink/workers.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 
 const crashes: Fault[] = ['n1', 'n2', 'n3'].map((whom) => ({ do: 'crash', whom, at: 0 }));
 const planOf = (nodes: number, faults: number): RunPlan => ({ nodes, faults: crashes.slice(0, faults), until: 1_000 });

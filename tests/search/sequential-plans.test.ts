@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 import { sequentialPlans } from '../../search/shrink/sequential-plans.js';
 
 const second = 1_000_000;

@@ -13,7 +13,8 @@ import {
   type ShrinkState,
 } from '../../search/index.js';
 import { reproText } from '../../search/repro/repro-text.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 
 function hostFor(scenario: Scenario): ShrinkHost {

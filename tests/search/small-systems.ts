@@ -1,5 +1,5 @@
 import { defineProtocol, ms, type AnyProtocol } from '../../engine/index.js';
-import { defineScenario, type Scenario, type SystemDefinition } from '../../scenarios/index.js';
+import { defineScenario, type Scenario, type SystemDefinition } from '../../harness/index.js';
 
 interface Store {
   volatile: { value: number | null };

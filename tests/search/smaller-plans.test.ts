@@ -5,7 +5,7 @@ import { asNetworkSetting } from '../../search/shrink/merged-links.js';
 import { nearbyPlan, randomSubplan, type Constraints } from '../../search/shrink/nearby-plans.js';
 import { fewerNodes } from '../../search/shrink/node-names.js';
 import { simplerClients } from '../../search/shrink/simplify-plan.js';
-import type { RunPlan } from '../../scenarios/index.js';
+import type { RunPlan } from '../../harness/index.js';
 
 const plan: RunPlan = {
   nodes: 4,

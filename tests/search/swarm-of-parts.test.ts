@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, type Fault } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
-import { runScenario, scenarioNamed, type Scenario, type SystemDefinition } from '../../scenarios/index.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
+import { runScenario, type Scenario, type SystemDefinition } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { fuzzSeed } from '../../search/index.js';
 import { proxy, smallSystem, store } from './small-systems.js';
 

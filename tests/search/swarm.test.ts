@@ -2,17 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { FaultFamily } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { makeRepro, readRepro, runRepro } from '../../search/index.js';
-import {
-  catalogue,
-  defineScenario,
-  protocolNamed,
-  runScenario,
-  type Scenario,
-  type ScenarioInput,
-} from '../../scenarios/index.js';
-import { addedBy } from '../../scenarios/run/added.js';
-import { drawSwarm } from '../../scenarios/swarm/swarm.js';
-import type { Swarm } from '../../scenarios/swarm/swarm-plan.js';
+import { defineScenario, protocolNamed, runScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
+import { catalogue } from '../../scenarios/index.js';
+import { addedBy } from '../../harness/run/added.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
+import type { Swarm } from '../../harness/swarm/swarm-plan.js';
 
 const base: ScenarioInput = {
   name: 'my/swarm',

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { protocolNamed, protocols, scenarioNamed } from '../../scenarios/index.js';
+import { protocolNamed, protocols } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { runControl, timeToFailure, type RunSeed } from '../../search/benchmark/time-to-failure.js';
 import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
 

@@ -7,7 +7,8 @@ import {
   overridesOf,
   type TimedChoices,
 } from '../../search/shrink/timed-choices.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 const like: TimedChoices = { timeout: { dull: 0.5, times: [10, 20, 20, 40], values: [0.1, 0.2, 0.3, 0.4] } };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyProtocol } from '../../engine/index.js';
-import { runScenario } from '../../scenarios/index.js';
+import { runScenario } from '../../harness/index.js';
 import { election } from '../../teaching/exercises/election.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { scenarioOfGoal, type Goal } from '../../teaching/exercises/index.js';

@@ -3,7 +3,8 @@ import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { describeEvent } from '../../report/model/sentences.js';
-import { scenarioNamed, type Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 
 /** The facts that a step's text states about the run at the step's position. */
 interface Claim {

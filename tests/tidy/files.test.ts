@@ -43,7 +43,7 @@ describe('the repository', () => {
   it('has no machine-specific paths or registry hosts', () => expect(machineSpecificText(tree)).toEqual([]));
   it('has the same version in package.json and the source', () => {
     const { version } = JSON.parse(tree.get('package.json')!) as { version: string };
-    expect(tree.get('scenarios/version.ts')).toContain(`'${version}'`);
+    expect(tree.get('harness/version.ts')).toContain(`'${version}'`);
   });
   it('has no download URLs in the lock file', () =>
     expect(lockedAddresses(tree.get('package-lock.json')!)).toEqual([]));

@@ -38,7 +38,14 @@ function lint(snippets: readonly Snippet[]): Map<string, string[]> {
 
 type Case = readonly [rule: string, path: string, breaks: string, keeps: string];
 
-const sandbox = ['engine/x.ts', 'protocols/raft/x.ts', 'checkers/x.ts', 'scenarios/x.ts', 'search/x.ts'];
+const sandbox = [
+  'engine/x.ts',
+  'protocols/raft/x.ts',
+  'checkers/x.ts',
+  'harness/x.ts',
+  'scenarios/x.ts',
+  'search/x.ts',
+];
 const everywhere = (rule: string, breaks: string, keeps: string): Case[] =>
   sandbox.map((path) => [rule, path, breaks, keeps] as const);
 

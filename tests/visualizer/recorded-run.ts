@@ -2,7 +2,7 @@ import { deflateRawSync } from 'node:zlib';
 import { embedLongRun } from '../../report/embed/embed-run.js';
 import { Simulation, type RunRecord } from '../../engine/index.js';
 import { raft } from '../../protocols/raft/protocol.js';
-import { fixedSchedule, standingAfter } from '../../scenarios/catalogue/scripted-workload.js';
+import { fixedSchedule, standingAfter } from '../../scenarios/shared/scripted-workload.js';
 import {
   defineScenario,
   judge,
@@ -14,7 +14,7 @@ import {
   type Scenario,
   type ScenarioRun,
   type Settings,
-} from '../../scenarios/index.js';
+} from '../../harness/index.js';
 
 const SCRIPT = [
   { at: '300ms', client: 'c1', target: 'n2', request: 'write', args: { key: 'x', value: 1 } },

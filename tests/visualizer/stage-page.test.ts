@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runScenario, scenarioNamed, withSettings, type Scenario } from '../../scenarios/index.js';
+import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
 import { accessibilityViolations } from './accessibility.js';
 import { browserMissing, digestIn, launchBrowser, openAddress, settle, type OpenedPage } from './page-browser.js';
 

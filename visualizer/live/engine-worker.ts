@@ -1,4 +1,4 @@
-import { readYamlScenario } from '../../scenarios/index.js';
+import { readYamlScenario } from '../../harness/index.js';
 import { LiveEngine } from './live-engine.js';
 import { protocolsIn, scenarioIn, type OwnModule, type ProtocolFile } from './own-scenario.js';
 import type { CodePosition } from '../playground/code-problem.js';

@@ -18,7 +18,6 @@ import {
   openRun,
   readYamlScenario,
   runScenario,
-  scenarioNamed,
   traceFooter,
   traceHeader,
   withSettings,
@@ -26,10 +25,11 @@ import {
   type Scenario,
   type ScenarioRun,
   type Settings,
-} from '../../scenarios/index.js';
-import { notesOf } from '../../scenarios/run/notes.js';
-import { planNotes } from '../../scenarios/run/plan-notes.js';
-import { REPRO_FORMAT, REPRO_VERSION } from '../../scenarios/schema/repro-schema.js';
+} from '../../harness/index.js';
+import { scenarioNamed } from '../../scenarios/index.js';
+import { notesOf } from '../../harness/run/notes.js';
+import { planNotes } from '../../harness/run/plan-notes.js';
+import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
 import type { PageRecord } from '../../report/embed/embed-run.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import { describeViolation } from '../../report/model/sentences.js';

@@ -2,16 +2,17 @@ import * as checkers from '../../checkers/index.js';
 import * as engine from '../../engine/index.js';
 import { UsageError } from '../../engine/index.js';
 import * as fuzz from '../../search/index.js';
-import { protocolModules } from '../../scenarios/generated/protocols.js';
+import { protocolModules } from '../../protocols/built-in.js';
+import * as harness from '../../harness/index.js';
 import * as scenarios from '../../scenarios/index.js';
-import { isProtocol } from '../../scenarios/schema/is-protocol.js';
+import { isProtocol } from '../../harness/schema/is-protocol.js';
 
 /** The splitbrain modules that user code can import in the browser. */
 const OURS: Readonly<Record<string, unknown>> = {
   splitbrain: engine,
   'splitbrain/engine': engine,
   'splitbrain/checkers': checkers,
-  'splitbrain/scenarios': scenarios,
+  'splitbrain/scenarios': { ...harness, ...scenarios },
   'splitbrain/fuzz': fuzz,
   ...protocolModules,
 };
@@ -54,12 +55,12 @@ export type ProtocolFile = readonly [path: string, modules: readonly OwnModule[]
 /** Returns a function that finds the protocols of a YAML scenario, by their path or their built-in name. */
 export function protocolsIn(files: readonly ProtocolFile[]): (name: string) => engine.AnyProtocol {
   const own = new Map(files.map(([path, modules]) => [path, Object.values(exportsOf(modules)).find(isProtocol)]));
-  return (name) => own.get(name) ?? scenarios.protocolNamed(name);
+  return (name) => own.get(name) ?? harness.protocolNamed(name);
 }
 
 /** Returns the scenario that the first module exports. */
-export function scenarioIn(modules: readonly OwnModule[]): scenarios.Scenario | undefined {
+export function scenarioIn(modules: readonly OwnModule[]): harness.Scenario | undefined {
   return Object.values(exportsOf(modules)).find(
-    (one): one is scenarios.Scenario => (one as { readonly kind?: unknown } | null)?.kind === 'scenario',
+    (one): one is harness.Scenario => (one as { readonly kind?: unknown } | null)?.kind === 'scenario',
   );
 }

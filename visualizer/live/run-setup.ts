@@ -4,7 +4,7 @@ import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import type { AnyProtocol } from '../../engine/protocol/protocol.js';
 import { kindsOf, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
 import { describeRule, isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 
 /** One value of a scenario that the user can change, written as for `--set PATH=VALUE`. */
 export interface SettingField {

@@ -1,6 +1,6 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { exercises, scenarioOfGoal, type Exercise } from '../../teaching/exercises/index.js';
-import type { Scenario } from '../../scenarios/index.js';
+import type { Scenario } from '../../harness/index.js';
 import type { CodePosition } from '../playground/code-problem.js';
 import { exportsOf, type OwnModule } from './own-scenario.js';
 

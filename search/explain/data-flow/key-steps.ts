@@ -1,6 +1,6 @@
 import type { Invariant } from '../../../engine/index.js';
-import type { RunOptions, Scenario, ScenarioRun } from '../../../scenarios/index.js';
-import { nodesOf } from '../../../scenarios/schema/scenario.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
 import { DETERMINISM } from '../../fuzz/determinism.js';
 import type { Repro } from '../../repro/repro.js';
 import type { ChainLink } from '../narrator.js';

@@ -1,7 +1,7 @@
 import type { Judgement } from '../../../checkers/index.js';
 import { plainEquals, type History, type Plain, type TraceEvent } from '../../../engine/index.js';
-import type { BoundaryJudgement } from '../../../scenarios/check/boundaries.js';
-import type { ScenarioRun } from '../../../scenarios/index.js';
+import type { BoundaryJudgement } from '../../../harness/check/boundaries.js';
+import type { ScenarioRun } from '../../../harness/index.js';
 import { replyFact } from './call-causes.js';
 import { behaviourFact, type Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';

@@ -2,7 +2,7 @@ import { behindDraft } from '../../../engine/drafts/part.js';
 import type { AnyProtocol, Invariant, Node, Plain, Random, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { mapProtocols } from '../../../engine/parts/system-protocol.js';
 import type { AnyHandler } from '../../../engine/protocol/runtime.js';
-import type { RunOptions, Scenario, ScenarioRun } from '../../../scenarios/index.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { TracedCalls } from '../calls.js';

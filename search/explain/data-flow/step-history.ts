@@ -1,6 +1,6 @@
 import { applyChanges, type Micros, type TraceEvent, type TraceLog } from '../../../engine/index.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
-import { median } from '../../../scenarios/statistics.js';
+import { median } from '../../../harness/statistics.js';
 import { TracedCalls } from '../calls.js';
 import { shiftInWords } from '../changes-in-words.js';
 import type { NodeState, RecordedStep } from './recorded-steps.js';

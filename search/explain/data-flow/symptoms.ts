@@ -1,5 +1,5 @@
-import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
-import type { ScenarioRun } from '../../../scenarios/index.js';
+import { DEADLOCK } from '../../../harness/check/explored-run.js';
+import type { ScenarioRun } from '../../../harness/index.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { failingStep } from '../last-causes.js';
 import { silentTimers } from '../silent-timers.js';

@@ -1,5 +1,5 @@
 import type { StackFrame } from '../../../engine/index.js';
-import type { RunOptions, Scenario } from '../../../scenarios/index.js';
+import type { RunOptions, Scenario } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { positionOf } from '../data-flow/call-site.js';

@@ -1,5 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
-import type { RunOptions, Scenario, ScenarioRun } from '../../../scenarios/index.js';
+import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
 import { collapseRepeats, mergeParallel } from '../fewer-links.js';

@@ -1,6 +1,6 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
-import type { ScenarioRun } from '../../../scenarios/index.js';
-import { nodesOf } from '../../../scenarios/schema/scenario.js';
+import type { ScenarioRun } from '../../../harness/index.js';
+import { nodesOf } from '../../../harness/schema/scenario.js';
 import { evidenceOf } from '../data-flow/operations.js';
 import { isTcpPacket } from './packet-in-words.js';
 

@@ -1,8 +1,8 @@
 import { ms, seconds, type Micros } from '../../../engine/index.js';
 import { TRUE_CLOCKS } from '../../../engine/nodes/clock.js';
 import { DEFAULT_CHOICE } from '../../../engine/random/choices.js';
-import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
-import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../scenarios/index.js';
+import { DEADLOCK } from '../../../harness/check/explored-run.js';
+import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings } from '../../../harness/index.js';
 import { reproOf, type Repro } from '../../repro/repro.js';
 import { optionsOf, runRepro, scenarioOf } from '../../repro/run-repro.js';
 import type { Bounds } from '../model/bounds.js';

@@ -11,7 +11,7 @@ import {
 } from '../../../engine/index.js';
 import { CALL, CALL_DESCRIPTIONS } from '../../../engine/kernel/events.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { awaitedEvents } from '../../../scenarios/check/run-state.js';
+import { awaitedEvents } from '../../../harness/check/run-state.js';
 import { refOf } from '../model/clients.js';
 import { SURVIVORS, type Step, type StepMessage, type StepRequest } from '../model/step.js';
 

@@ -1,6 +1,6 @@
 import type { LivenessGoal, Simulation, SimulationConfig } from '../../../engine/index.js';
-import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import { DEADLOCK } from '../../../harness/check/explored-run.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
 import {

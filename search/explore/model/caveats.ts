@@ -2,8 +2,8 @@
 
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { formatDuration } from '../../../engine/index.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import { allowedFaults } from '../../../scenarios/swarm/allowed-faults.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
+import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
 import { declarationsOf } from './field-rules.js';
 import type { Model } from './model.js';
 import type { Reached } from './reached.js';

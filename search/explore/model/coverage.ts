@@ -1,7 +1,7 @@
 import { compareText } from '../../../checkers/values.js';
 import type { NotChecked } from '../../../engine/index.js';
-import { DEADLOCK } from '../../../scenarios/check/explored-run.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import { DEADLOCK } from '../../../harness/check/explored-run.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
 import { assumptionsOf, caveatsOf, goalsIn, obstaclesOf } from './caveats.js';
 import type { Model } from './model.js';
 import type { Reached, Unreached } from './reached.js';

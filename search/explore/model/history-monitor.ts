@@ -3,8 +3,8 @@ import { modelNamed, type AnyModel } from '../../../checkers/index.js';
 import { assertKnownOperations, describe } from '../../../checkers/models/model.js';
 import { canonical } from '../../../checkers/values.js';
 import type { HistoryEvent } from '../../../engine/index.js';
-import { levelOf } from '../../../scenarios/check/history-check.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import { levelOf } from '../../../harness/check/history-check.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
 import type { ModelViolation } from './handler-runner.js';
 import { afterCompletion, afterInvocation, emptyHistory, type Linearizations } from './linearizations.js';
 

@@ -1,6 +1,6 @@
 import { numbered } from '../../../checkers/values.js';
 import type { FairStep } from '../../../engine/index.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
 import type { Move, Reductions } from '../transition-system.js';
 import { Budget } from './budget.js';
 import { ClientMoves } from './client-moves.js';

@@ -9,9 +9,9 @@ import {
 import { Interner } from '../../../engine/kernel/interner.js';
 import { setUpNodes } from '../../../engine/nodes/node-setup.js';
 import type { NodeTable } from '../../../engine/nodes/nodes.js';
-import { simulationConfig } from '../../../scenarios/run/run.js';
-import type { Scenario } from '../../../scenarios/schema/scenario.js';
-import { allowedFaults } from '../../../scenarios/swarm/allowed-faults.js';
+import { simulationConfig } from '../../../harness/run/run.js';
+import type { Scenario } from '../../../harness/schema/scenario.js';
+import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
 import type { Bounds, FaultKind } from './bounds.js';
 
 /** Everything about a model that is the same in all its states. */

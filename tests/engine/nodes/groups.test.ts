@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation, type SimulationConfig } from '../../../engine/index.js';
-import { runScenario, scenarioNamed, withSettings, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, withSettings, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { probe, quiet, runQuiet } from '../probe.js';
 
 const asking: SimulationConfig = quiet({

@@ -5,7 +5,7 @@ import { Queue } from 'bullmq';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { keysOf, OFFERS_KEY, PREFIX } from '../../../node/distributed/keys.js';
 import type { FuzzReport } from '../../../node/index.js';
-import { VERSION } from '../../../scenarios/version.js';
+import { VERSION } from '../../../harness/version.js';
 import { sharedPool } from '../../cli/shared-pool.js';
 import { ended, toyScenario, Workplace } from '../../cli/workplace.js';
 import { node } from '../built.js';

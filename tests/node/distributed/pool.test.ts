@@ -6,7 +6,7 @@ import { keysOf, OFFERS_KEY, PREFIX } from '../../../node/distributed/keys.js';
 import { replySchema } from '../../../node/distributed/messages.js';
 import { mutate } from '../../../node/mutate/mutate.js';
 import type { Executor, FuzzOptions, Job, RedisPool, RedisWorker } from '../../../node/index.js';
-import { VERSION } from '../../../scenarios/version.js';
+import { VERSION } from '../../../harness/version.js';
 import { toyScenario, Workplace } from '../../cli/workplace.js';
 import { node } from '../built.js';
 import { LACKS_REDIS, TestRedis, until } from './test-redis.js';

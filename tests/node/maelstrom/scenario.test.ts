@@ -4,8 +4,8 @@ import { maelstromScenario, type MaelstromOptions, type MaelstromWorkload } from
 import { inMacrotask } from '../../../runtime/index.js';
 import { parseExactly, stringifyExactly } from '../../../runtime/maelstrom/exact-json.js';
 import { topologyOf } from '../../../runtime/maelstrom/topology.js';
-import { runScenario, withSettings, type RunOptions, type Settings } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, withSettings, type RunOptions, type Settings } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { choicesByKey } from '../../../search/repro/repro-of-trace.js';
 import { folderWith, printed } from '../../runtime/programs.js';
 

@@ -9,8 +9,8 @@ import {
 } from '../../../protocols/abd/invariants.js';
 import { abd, type Abd } from '../../../protocols/abd/protocol.js';
 import type { AbdVolatile, Register } from '../../../protocols/abd/shape.js';
-import { roundTrips } from '../../../scenarios/experiments/abd/round-trips.js';
-import { simulationConfig } from '../../../scenarios/index.js';
+import { roundTrips } from '../../../scenarios/abd/experiments/round-trips.js';
+import { simulationConfig } from '../../../harness/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { appServer } from '../../../protocols/app-server/protocol.js';
-import { defineScenario, runScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
+import { defineScenario, runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
 import { inPart } from '../../laws/fails-without-guarantee.js';
 import {
   assertFailsWithoutGuarantee,

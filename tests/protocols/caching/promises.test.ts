@@ -7,7 +7,7 @@ import {
   type Scenario,
   simulationConfig,
   withSettings,
-} from '../../../scenarios/index.js';
+} from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   assertSameAtBothSpeeds,

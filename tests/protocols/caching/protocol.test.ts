@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
-import { queueing } from '../../../scenarios/experiments/caching/queueing.js';
-import { sideBySide } from '../../../scenarios/experiments/caching/side-by-side.js';
-import { staleReads } from '../../../scenarios/experiments/caching/stale-reads.js';
-import { runScenario, simulationConfig } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { queueing } from '../../../scenarios/caching/experiments/queueing.js';
+import { sideBySide } from '../../../scenarios/caching/experiments/side-by-side.js';
+import { staleReads } from '../../../scenarios/caching/experiments/stale-reads.js';
+import { runScenario, simulationConfig } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Caching } from '../../../protocols/caching/protocol.js';
-import { readYamlScenario, runScenario } from '../../../scenarios/index.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
+import { readYamlScenario, runScenario } from '../../../harness/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { Cdn, Edge } from '../../../protocols/cdn/shape.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { ttlTradeOff } from '../../../scenarios/experiments/cdn/ttl.js';
-import { readYamlScenario, runScenario } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { ttlTradeOff } from '../../../scenarios/cdn/experiments/ttl.js';
+import { readYamlScenario, runScenario } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,

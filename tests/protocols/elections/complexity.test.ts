@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyProtocol } from '../../../engine/index.js';
 import { changRoberts } from '../../../protocols/chang-roberts/protocol.js';
-import { bullyComplexity } from '../../../scenarios/experiments/elections/bully-complexity.js';
-import { floodMaxComplexity } from '../../../scenarios/experiments/elections/flood-max-complexity.js';
-import { Mean, type Bench } from '../../../scenarios/experiments/measure.js';
-import { harmonic, placement, ringMessages } from '../../../scenarios/experiments/elections/rings.js';
+import { bullyComplexity } from '../../../scenarios/elections/experiments/bully-complexity.js';
+import { floodMaxComplexity } from '../../../scenarios/elections/experiments/flood-max-complexity.js';
+import { Mean, type Bench } from '../../../harness/experiment/measure.js';
+import { harmonic, placement, ringMessages } from '../../../scenarios/elections/experiments/rings.js';
 import {
   changRobertsComplexity,
   changRobertsRing,
   lcrComplexity,
   ringReport,
   type Ring,
-} from '../../../scenarios/experiments/elections/ring-complexity.js';
-import type { Experiment, ExperimentReport } from '../../../scenarios/index.js';
+} from '../../../scenarios/elections/experiments/ring-complexity.js';
+import type { Experiment, ExperimentReport } from '../../../harness/index.js';
 
 function report(experiment: Experiment, settings: Record<string, number>, seed = '1'): ExperimentReport {
   return experiment.run({ seed, settings, progress: () => undefined });

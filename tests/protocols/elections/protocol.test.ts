@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import {
-  catalogue,
   runScenario,
   simulationConfig,
   withSettings,
   type Scenario,
   type ScenarioRun,
-} from '../../../scenarios/index.js';
+} from '../../../harness/index.js';
+import { catalogue } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 const scenarios = catalogue.filter(

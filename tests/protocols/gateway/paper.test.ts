@@ -4,8 +4,8 @@ import { appServer } from '../../../protocols/app-server/protocol.js';
 import { gateway } from '../../../protocols/gateway/protocol.js';
 import { positionOf, serviceAt } from '../../../protocols/gateway/routes.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { defineScenario, runScenario } from '../../../scenarios/index.js';
-import type { SystemDefinition } from '../../../scenarios/schema/scenario.js';
+import { defineScenario, runScenario } from '../../../harness/index.js';
+import type { SystemDefinition } from '../../../harness/schema/scenario.js';
 
 type Ask = readonly [request: string, args: Plain, target?: string];
 

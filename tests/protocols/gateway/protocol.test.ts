@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Gateway } from '../../../protocols/gateway/protocol.js';
-import { tailAtScale } from '../../../scenarios/experiments/gateway/tail-at-scale.js';
-import { runScenario } from '../../../scenarios/index.js';
+import { tailAtScale } from '../../../scenarios/gateway/experiments/tail-at-scale.js';
+import { runScenario } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ms, nodeId } from '../../../engine/index.js';
 import { gossip, type Gossip } from '../../../protocols/gossip/protocol.js';
-import { rounds } from '../../../scenarios/experiments/gossip/rounds.js';
+import { rounds } from '../../../scenarios/gossip/experiments/rounds.js';
 import { assertFailsWithoutGuarantee, dropsMessages, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { ScriptedCluster, ScriptedNode } from '../scripted-cluster.js';
 

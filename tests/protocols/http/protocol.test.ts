@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Http } from '../../../protocols/http/protocol.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { http1Time, http2Time, http3Time } from '../../../scenarios/experiments/http/loss-formulas.js';
-import { lossExperiment } from '../../../scenarios/experiments/http/loss.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { http1Time, http2Time, http3Time } from '../../../scenarios/http/experiments/loss-formulas.js';
+import { lossExperiment } from '../../../scenarios/http/experiments/loss.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

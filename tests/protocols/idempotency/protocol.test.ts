@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Idempotency } from '../../../protocols/idempotency/protocol.js';
-import { doubleClicks } from '../../../scenarios/experiments/idempotency/double-clicks.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { doubleClicks } from '../../../scenarios/idempotency/experiments/double-clicks.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

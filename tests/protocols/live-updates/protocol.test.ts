@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LiveUpdates } from '../../../protocols/live-updates/protocol.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { delayExperiment } from '../../../scenarios/experiments/live-updates/delay.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { delayExperiment } from '../../../scenarios/live-updates/experiments/delay.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyProtocol } from '../../../engine/index.js';
-import { slowBackend } from '../../../scenarios/experiments/load-balancer/slow-backend.js';
-import { supermarketTime, twoChoices } from '../../../scenarios/experiments/load-balancer/two-choices.js';
+import { slowBackend } from '../../../scenarios/load-balancer/experiments/slow-backend.js';
+import { supermarketTime, twoChoices } from '../../../scenarios/load-balancer/experiments/two-choices.js';
 import { assertFailsWithoutGuarantee, inPart } from '../../laws/fails-without-guarantee.js';
 import { optionsOf, runVariant, variant, type Settings } from '../run-variant.js';
 

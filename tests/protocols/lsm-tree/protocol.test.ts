@@ -4,9 +4,9 @@ import { bestHashCount, buildFilter, mayContain } from '../../../protocols/lsm-t
 import { lsmTree } from '../../../protocols/lsm-tree/protocol.js';
 import type { LsmTree, Store } from '../../../protocols/lsm-tree/shape.js';
 import { overlap, totalSize } from '../../../protocols/lsm-tree/tables.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { amplification } from '../../../scenarios/experiments/lsm-tree/amplification.js';
-import { readYamlScenario, runScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { amplification } from '../../../scenarios/lsm-tree/experiments/amplification.js';
+import { readYamlScenario, runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, overridesNode, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

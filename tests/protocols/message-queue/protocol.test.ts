@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { deliveryCounts, type DeliveryEvent } from '../../../checkers/index.js';
 import { ms, seconds, Simulation } from '../../../engine/index.js';
 import { messageQueue, type MessageQueue } from '../../../protocols/message-queue/protocol.js';
-import { runScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import {
   assertFailsWithoutGuarantee,
   assertReplaysIdentically,

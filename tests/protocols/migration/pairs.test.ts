@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { STORES } from '../../../protocols/migration/shape.js';
-import { runScenario } from '../../../scenarios/index.js';
+import { runScenario } from '../../../harness/index.js';
 import { SOAK } from '../../checkers/soak.js';
 import { get, link, put, scenarioWith, send } from './runs.js';
 

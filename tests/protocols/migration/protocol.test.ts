@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Migration } from '../../../protocols/migration/protocol.js';
-import { drift } from '../../../scenarios/experiments/migration/drift.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { drift } from '../../../scenarios/migration/experiments/drift.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,

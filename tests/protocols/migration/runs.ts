@@ -1,5 +1,5 @@
 import type { Migration } from '../../../protocols/migration/protocol.js';
-import { readYamlScenario, runScenario, type Scenario, type ScenarioRun } from '../../../scenarios/index.js';
+import { readYamlScenario, runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 
 export type Options = Partial<Migration['options']>;
 

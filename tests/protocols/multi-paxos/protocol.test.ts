@@ -17,7 +17,8 @@ import {
   type MultiPaxosVolatile,
 } from '../../../protocols/multi-paxos/shape.js';
 import type { Ballot } from '../../../protocols/parts/ballot.js';
-import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 function named(name: string): Scenario {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { MultiSite } from '../../../protocols/multi-site/shape.js';
-import { clockSkew } from '../../../scenarios/experiments/multi-site/clock-skew.js';
-import { readYamlScenario, runScenario, withSettings, type Scenario } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { clockSkew } from '../../../scenarios/multi-site/experiments/clock-skew.js';
+import { readYamlScenario, runScenario, withSettings, type Scenario } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

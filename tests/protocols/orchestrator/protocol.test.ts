@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { ms, nodeId, Simulation, type ObservedEvent } from '../../../engine/index.js';
 import { recommend } from '../../../protocols/orchestrator/autoscaler.js';
 import { orchestrator, type Orchestrator } from '../../../protocols/orchestrator/protocol.js';
-import { oscillation } from '../../../scenarios/experiments/orchestrator/oscillation.js';
-import { recovery } from '../../../scenarios/experiments/orchestrator/recovery.js';
-import { readYamlScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
+import { oscillation } from '../../../scenarios/orchestrator/experiments/oscillation.js';
+import { recovery } from '../../../scenarios/orchestrator/experiments/recovery.js';
+import { readYamlScenario, simulationConfig, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,

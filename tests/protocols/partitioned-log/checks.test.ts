@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type Message } from '../../../engine/index.js';
 import { onEpochEnds } from '../../../protocols/partitioned-log/follower.js';
 import type { PartitionedLog, PartitionedLogNode } from '../../../protocols/partitioned-log/shape.js';
-import { runScenario, simulationConfig, withSettings, type ScenarioRun } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig, withSettings, type ScenarioRun } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   assertSameAtBothSpeeds,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import { partitionedLog } from '../../../protocols/partitioned-log/protocol.js';
-import { acknowledgements } from '../../../scenarios/experiments/partitioned-log/acknowledgements.js';
-import { runScenario, simulationConfig } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
-import { makeScenario } from '../../../scenarios/schema/scenario.js';
+import { acknowledgements } from '../../../scenarios/partitioned-log/experiments/acknowledgements.js';
+import { runScenario, simulationConfig } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
+import { makeScenario } from '../../../harness/schema/scenario.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

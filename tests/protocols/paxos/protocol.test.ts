@@ -4,7 +4,8 @@ import { fuzzSeed } from '../../../search/index.js';
 import { compareBallots, laterBallot, type Ballot } from '../../../protocols/parts/ballot.js';
 import { agreement, ballotMonotonicity, integrity, validity } from '../../../protocols/paxos/invariants.js';
 import { paxos, type Paxos } from '../../../protocols/paxos/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 function named(name: string): Scenario {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import { phiAccrual, type PhiAccrual } from '../../../protocols/phi-accrual/protocol.js';
-import { thresholds } from '../../../scenarios/experiments/phi-accrual/thresholds.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { thresholds } from '../../../scenarios/phi-accrual/experiments/thresholds.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, dropsMessages, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { ScriptedNode } from '../scripted-cluster.js';

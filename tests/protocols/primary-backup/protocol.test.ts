@@ -13,10 +13,10 @@ import {
   type PrimaryBackupOptions,
 } from '../../../protocols/primary-backup/protocol.js';
 import type { PrimaryBackupDurable, PrimaryBackupVolatile } from '../../../protocols/primary-backup/shape.js';
-import { lostWrites } from '../../../scenarios/experiments/primary-backup/lost-writes.js';
-import { stalenessOfReplicas } from '../../../scenarios/experiments/primary-backup/staleness.js';
-import { switchOverGap } from '../../../scenarios/experiments/primary-backup/switch-over-gap.js';
-import { runScenario, simulationConfig } from '../../../scenarios/index.js';
+import { lostWrites } from '../../../scenarios/primary-backup/experiments/lost-writes.js';
+import { stalenessOfReplicas } from '../../../scenarios/primary-backup/experiments/staleness.js';
+import { switchOverGap } from '../../../scenarios/primary-backup/experiments/switch-over-gap.js';
+import { runScenario, simulationConfig } from '../../../harness/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

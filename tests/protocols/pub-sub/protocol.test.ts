@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type Outcome } from '../../../engine/index.js';
 import { pubSub, type PubSub } from '../../../protocols/pub-sub/protocol.js';
 import type { Broker, Confirmation, MessageRef } from '../../../protocols/pub-sub/shape.js';
-import { publish, series } from '../../../scenarios/catalogue/pub-sub/workload.js';
-import { priorities } from '../../../scenarios/experiments/pub-sub/priorities.js';
-import { readYamlScenario, simulationConfig, withSettings, type Scenario } from '../../../scenarios/index.js';
+import { publish, series } from '../../../scenarios/pub-sub/workload.js';
+import { priorities } from '../../../scenarios/pub-sub/experiments/priorities.js';
+import { readYamlScenario, simulationConfig, withSettings, type Scenario } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   inPart,

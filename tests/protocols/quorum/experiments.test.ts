@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { LNKD_SSD, sampleModel, visibleAfter } from '../../../scenarios/experiments/quorum/latency-legs.js';
-import { PBS_SETTINGS, type PbsSetting } from '../../../scenarios/experiments/quorum/pbs-published.js';
-import { pbs, pbsReport } from '../../../scenarios/experiments/quorum/pbs.js';
-import { ring } from '../../../scenarios/experiments/quorum/ring.js';
-import type { ExperimentReport } from '../../../scenarios/index.js';
+import { LNKD_SSD, sampleModel, visibleAfter } from '../../../scenarios/quorum/experiments/latency-legs.js';
+import { PBS_SETTINGS, type PbsSetting } from '../../../scenarios/quorum/experiments/pbs-published.js';
+import { pbs, pbsReport } from '../../../scenarios/quorum/experiments/pbs.js';
+import { ring } from '../../../scenarios/quorum/experiments/ring.js';
+import type { ExperimentReport } from '../../../harness/index.js';
 
 function context(settings: Record<string, number>, seed = '1') {
   return { seed, settings, progress: () => undefined };

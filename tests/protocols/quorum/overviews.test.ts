@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import type { GraphsOverview, PicturedSystem, RingOverview } from '../../../protocols/parts/overview.js';
 import { quorumOverviews } from '../../../protocols/quorum/overviews.js';
 import type { Quorum } from '../../../protocols/quorum/shape.js';
-import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { NodeStates } from '../../../report/model/node-states.js';
 
 /** Returns the system state after running a scenario until this time. */

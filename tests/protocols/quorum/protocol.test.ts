@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { ms, nodeId, seconds, Simulation, type NodeView, type RunResult } from '../../../engine/index.js';
 import { fuzzSeed } from '../../../search/index.js';
 import { quorum, type Quorum } from '../../../protocols/quorum/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, withSettings, type Scenario } from '../../../scenarios/index.js';
-import { mixedWorkload } from '../../../scenarios/catalogue/key-value-workload.js';
+import { runScenario, simulationConfig, withSettings, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
+import { mixedWorkload } from '../../../scenarios/shared/key-value-workload.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 function named(name: string): Scenario {

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Simulation } from '../../../engine/index.js';
-import { scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+import { simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 
 // tests/scenarios/catalogue-bugs.test.ts checks that each planted bug is found in its own scenario.
 

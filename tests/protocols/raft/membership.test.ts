@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../engine/index.js';
 import { fuzzSeed } from '../../../search/index.js';
 import type { RaftVolatile } from '../../../protocols/raft/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 
 const named = (name: string): Scenario => scenarioNamed(name) as Scenario;
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../engine/index.js';
-import { judge, scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+import { judge, simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 
 // Ng, Haridi and Carbone (Omni-Paxos, EuroSys 2023) describe three partial partitions. Which of them Raft survives
 // depends on its options.

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RaftBug } from '../../../protocols/raft/bugs.js';
 import { raft } from '../../../protocols/raft/protocol.js';
-import { defineScenario, runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
+import { defineScenario, runScenario, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 
 /**
  * Returns the first violated property, or the verdict if there is no violation. The run excludes the extra faults that

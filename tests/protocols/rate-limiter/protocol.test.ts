@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ms, Simulation } from '../../../engine/index.js';
 import { ALGORITHMS } from '../../../protocols/rate-limiter/algorithms.js';
 import type { RateLimiter } from '../../../protocols/rate-limiter/protocol.js';
-import { bursts } from '../../../scenarios/experiments/rate-limiter/bursts.js';
-import { runScenario, simulationConfig, withSettings, type Scenario } from '../../../scenarios/index.js';
+import { bursts } from '../../../scenarios/rate-limiter/experiments/bursts.js';
+import { runScenario, simulationConfig, withSettings, type Scenario } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

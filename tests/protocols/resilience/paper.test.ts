@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, ms, type AnyRequest, type Session } from '../../../engine/index.js';
 import { resilience, type ResilienceOptions } from '../../../protocols/resilience/protocol.js';
-import { defineScenario, runScenario } from '../../../scenarios/index.js';
+import { defineScenario, runScenario } from '../../../harness/index.js';
 
 /** The backend's response to one call: an outcome at once, a success after this many milliseconds, or silence. */
 type Response = 'ok' | 'failed' | 'silent' | number;

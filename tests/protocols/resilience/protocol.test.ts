@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { Resilience } from '../../../protocols/resilience/protocol.js';
-import { policies } from '../../../scenarios/experiments/resilience/policies.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { policies } from '../../../scenarios/resilience/experiments/policies.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

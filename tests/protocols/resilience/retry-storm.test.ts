@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { seconds } from '../../../engine/index.js';
-import { readYamlScenario, runScenario, type ScenarioRun } from '../../../scenarios/index.js';
+import { readYamlScenario, runScenario, type ScenarioRun } from '../../../harness/index.js';
 import { SOAK } from '../../checkers/soak.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

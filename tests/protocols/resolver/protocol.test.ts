@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { Resolver } from '../../../protocols/resolver/protocol.js';
-import { ttl } from '../../../scenarios/experiments/resolver/ttl.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { ttl } from '../../../scenarios/resolver/experiments/ttl.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Node, type NodeId, seconds } from '../../../engine/index.js';
 import { sagas, type Sagas } from '../../../protocols/sagas/protocol.js';
-import { runScenario, type Scenario, withSettings } from '../../../scenarios/index.js';
+import { runScenario, type Scenario, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

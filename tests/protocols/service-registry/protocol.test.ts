@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { ServiceRegistry } from '../../../protocols/service-registry/protocol.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { SessionRouter } from '../../../protocols/session-router/shape.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { readLatency } from '../../../scenarios/experiments/session-router/read-latency.js';
-import { readYamlScenario, runScenario, withSettings } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { readLatency } from '../../../scenarios/session-router/experiments/read-latency.js';
+import { readYamlScenario, runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { precedes } from '../../../protocols/shard-router/placement.js';
-import { placements } from '../../../scenarios/experiments/shard-router/placements.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { placements } from '../../../scenarios/shard-router/experiments/placements.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { callsByShard, outcomes, scripted } from './scripted.js';
 

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../../engine/history.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { shardRouter } from '../../../protocols/shard-router/protocol.js';
-import { defineScenario, runScenario, type ScenarioRun } from '../../../scenarios/index.js';
+import { defineScenario, runScenario, type ScenarioRun } from '../../../harness/index.js';
 
 /** Sends one request every 500 ms, starting at 500 ms, to two routers in turn. Each of two shards has one node. */
 export function scripted(options: object, requests: readonly object[], more: object = {}): ScenarioRun {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { KeyRecord, ShardRouter } from '../../../protocols/shard-router/shape.js';
-import { runScenario, simulationConfig } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig } from '../../../harness/index.js';
 import { fuzzSeed } from '../../../search/fuzz/fuzz-seed.js';
 import { inPart } from '../../laws/fails-without-guarantee.js';
 import {

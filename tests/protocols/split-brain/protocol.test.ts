@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult } from '../../../engine/index.js';
 import { splitBrain, type SplitBrain } from '../../../protocols/split-brain/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, withSettings } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -3,9 +3,9 @@ import { ms, nodeId, seconds, Simulation, type NodeView } from '../../../engine/
 import { addressesOf } from '../../../protocols/parts/membership.js';
 import { swim, type Swim } from '../../../protocols/swim/protocol.js';
 import type { Belief, Update } from '../../../protocols/swim/shape.js';
-import { detectionTime } from '../../../scenarios/experiments/swim/detection-time.js';
-import { slowNodes } from '../../../scenarios/experiments/swim/slow-nodes.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { detectionTime } from '../../../scenarios/swim/experiments/detection-time.js';
+import { slowNodes } from '../../../scenarios/swim/experiments/slow-nodes.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, dropsMessages, replacesHandlers } from '../../laws/fails-without-guarantee.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 import { ScriptedCluster, ScriptedNode } from '../scripted-cluster.js';

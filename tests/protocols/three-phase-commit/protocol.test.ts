@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type RunResult } from '../../../engine/index.js';
 import { threePhaseCommit, type ThreePhaseCommit } from '../../../protocols/three-phase-commit/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, simulationConfig } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation } from '../../../engine/index.js';
 import { transactions } from '../../../protocols/transactions/protocol.js';
-import { runScenario, simulationConfig, withSettings } from '../../../scenarios/index.js';
-import { drawSwarm } from '../../../scenarios/swarm/swarm.js';
+import { runScenario, simulationConfig, withSettings } from '../../../harness/index.js';
+import { drawSwarm } from '../../../harness/swarm/swarm.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 import { named } from '../../scenarios/catalogue-runs.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import type { UniqueIds } from '../../../protocols/unique-ids/protocol.js';
-import { designs } from '../../../scenarios/experiments/unique-ids/designs.js';
-import { readYamlScenario, runScenario, type ScenarioRun } from '../../../scenarios/index.js';
+import { designs } from '../../../scenarios/unique-ids/experiments/designs.js';
+import { readYamlScenario, runScenario, type ScenarioRun } from '../../../harness/index.js';
 import { assertFailsWithoutGuarantee, inPart, overridesNode } from '../../laws/fails-without-guarantee.js';
 import { optionsOf, runVariant, variant } from '../run-variant.js';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Upload } from '../../../protocols/upload/protocol.js';
-import { read, write } from '../../../scenarios/catalogue/caching/workload.js';
-import { resentBytesExperiment } from '../../../scenarios/experiments/upload/resent-bytes.js';
-import { runScenario, withSettings } from '../../../scenarios/index.js';
+import { read, write } from '../../../scenarios/caching/workload.js';
+import { resentBytesExperiment } from '../../../scenarios/upload/experiments/resent-bytes.js';
+import { runScenario, withSettings } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

@@ -5,7 +5,8 @@ import {
   viewstampedReplication,
   type ViewstampedReplication,
 } from '../../../protocols/viewstamped-replication/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 function named(name: string): Scenario {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runScenario } from '../../../scenarios/index.js';
+import { runScenario } from '../../../harness/index.js';
 import {
   assertFailsWithoutGuarantee,
   dropsMessages,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { ms, nodeId } from '../../../engine/index.js';
 import { zab } from '../../../protocols/zab/protocol.js';
-import { runScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { established, inFlight, settle, sync, write, zxidsOf, type ZabCluster } from './cluster.js';
 
 // Zab, DSN 2011: an epoch has one leader. If two leaders are established at the same time, only the newer one has a

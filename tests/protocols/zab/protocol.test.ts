@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ms, seconds, Simulation, type NodeView } from '../../../engine/index.js';
 import { fuzzSeed } from '../../../search/index.js';
 import type { Zab } from '../../../protocols/zab/protocol.js';
-import { runScenario, scenarioNamed, simulationConfig, withSettings, type Scenario } from '../../../scenarios/index.js';
+import { runScenario, simulationConfig, withSettings, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { assertReplaysIdentically, assertRunsPoisoned, assertSameAtBothSpeeds } from '../../laws/index.js';
 
 // tests/scenarios/catalogue-bugs.test.ts runs each planted bug's scenario with and without the bug.

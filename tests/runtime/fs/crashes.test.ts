@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../engine/index.js';
 import { inMacrotask } from '../../../runtime/index.js';
-import { runScenario, type ScenarioRun } from '../../../scenarios/index.js';
+import { runScenario, type ScenarioRun } from '../../../harness/index.js';
 import { printed, scenarioOf, type Setup } from '../programs.js';
 
 /** Runs a program with seeds 1, 2, 3 and so on. */

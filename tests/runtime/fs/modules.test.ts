@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { inMacrotask } from '../../../runtime/index.js';
-import { runScenario } from '../../../scenarios/index.js';
+import { runScenario } from '../../../harness/index.js';
 import { folderWith, printed, runPrograms, scenarioOf, type Setup } from '../programs.js';
 
 const PACKAGE = { 'node_modules/ws/package.json': '{ "name": "ws" }' };

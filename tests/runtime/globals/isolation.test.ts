@@ -2,7 +2,7 @@ import channels from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { inMacrotask } from '../../../runtime/index.js';
-import { openRun, runScenario } from '../../../scenarios/index.js';
+import { openRun, runScenario } from '../../../harness/index.js';
 import { runPrograms, scenarioOf } from '../programs.js';
 import { evaluate, output } from './results.js';
 

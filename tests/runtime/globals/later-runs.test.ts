@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { inMacrotask } from '../../../runtime/index.js';
-import { runScenario } from '../../../scenarios/index.js';
+import { runScenario } from '../../../harness/index.js';
 import { printed, runPrograms, scenarioOf } from '../programs.js';
 import { evaluate, output } from './results.js';
 

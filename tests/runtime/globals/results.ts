@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { RunOptions } from '../../../scenarios/index.js';
+import type { RunOptions } from '../../../harness/index.js';
 import { printed, runPrograms, type Setup } from '../programs.js';
 
 /** Returns the lines that a program prints, and checks that it does not fail. */

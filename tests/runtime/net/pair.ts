@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { ScenarioRun } from '../../../scenarios/index.js';
+import type { ScenarioRun } from '../../../harness/index.js';
 import { runPrograms, type Setup } from '../programs.js';
 
 /** In scope in both programs. `log` prints the whole seconds since the process started, and `watch` logs events. */

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { definePrograms, inMacrotask, redis } from '../../../runtime/index.js';
-import { defineScenario, runScenario, type RunOptions } from '../../../scenarios/index.js';
+import { defineScenario, runScenario, type RunOptions } from '../../../harness/index.js';
 
 export const STACKS = ['http', 'fetch', 'express', 'fastify', 'ws', 'ioredis', 'udp'];
 export const DIGESTS_FILE = new URL('digests.json', import.meta.url);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { runScript } from '../../../scenarios/index.js';
+import { runScript } from '../../../harness/index.js';
 
 const textOf = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8');
 const scripts = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { scenarioNamed, type Scenario } from '../../../scenarios/index.js';
+import type { Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
 

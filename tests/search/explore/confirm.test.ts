@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { defineProtocol, invariant, ms, type Node } from '../../../engine/index.js';
-import { defineScenario, scenarioNamed, type Scenario } from '../../../scenarios/index.js';
+import { defineScenario, type Scenario } from '../../../harness/index.js';
+import { scenarioNamed } from '../../../scenarios/index.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
 import type { Bounds } from '../../../search/explore/model/bounds.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
@@ -8,7 +9,7 @@ import { searchToEnd } from '../../../search/explore/search/search.js';
 import { readRepro, runRepro, shrink, tryRepro, writtenOut, type Repro } from '../../../search/index.js';
 import { reproText } from '../../../search/repro/repro-text.js';
 import { optionsOf, scenarioOf } from '../../../search/repro/run-repro.js';
-import { openRun } from '../../../scenarios/run/live-run.js';
+import { openRun } from '../../../harness/run/live-run.js';
 
 interface Race {
   volatile: { order: string[] };

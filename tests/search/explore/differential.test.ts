@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { invariant, ms, Simulation } from '../../../engine/index.js';
-import { defineScenario } from '../../../scenarios/index.js';
+import { defineScenario } from '../../../harness/index.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';

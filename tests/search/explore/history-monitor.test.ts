@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { linearizable, modelNamed } from '../../../checkers/index.js';
 import type { History, HistoryEvent } from '../../../engine/index.js';
-import type { Scenario } from '../../../scenarios/index.js';
+import type { Scenario } from '../../../harness/index.js';
 import { HistoryMonitor, type Histories } from '../../../search/explore/model/history-monitor.js';
 import { SOAK } from '../../checkers/soak.js';
 

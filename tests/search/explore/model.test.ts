@@ -20,7 +20,7 @@ import {
   simulationConfig,
   type Scenario,
   type ScenarioInput,
-} from '../../../scenarios/index.js';
+} from '../../../harness/index.js';
 import type { Bounds } from '../../../search/explore/model/bounds.js';
 import { buildModel, type ModelOptions } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defineProtocol } from '../../../engine/index.js';
-import { defineScenario, type Scenario } from '../../../scenarios/index.js';
+import { defineScenario, type Scenario } from '../../../harness/index.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';
 

@@ -10,7 +10,7 @@ import {
   type RequestRef,
 } from '../../../engine/index.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
-import { defineScenario, openRun, type Scenario } from '../../../scenarios/index.js';
+import { defineScenario, openRun, type Scenario } from '../../../harness/index.js';
 import { chainOf } from '../../../search/explain/chain.js';
 import { neededParts } from '../../../search/explain/needed.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';

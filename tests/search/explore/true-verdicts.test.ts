@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { clone, defineProtocol, invariant, ms } from '../../../engine/index.js';
-import { defineScenario } from '../../../scenarios/index.js';
+import { defineScenario } from '../../../harness/index.js';
 import { confirm, startingRepro } from '../../../search/explore/confirm/confirm.js';
 import { buildModel } from '../../../search/explore/model/build-model.js';
 import { searchToEnd } from '../../../search/explore/search/search.js';

@@ -1,0 +1,17 @@
+import type { ScenarioInput } from '../../harness/schema/schema.js';
+
+/** Clients that contact random nodes and never retry, because a retried write would be a second write. */
+export const readersAndWriters = {
+  count: 4,
+  keys: 2,
+  operations: [
+    { request: 'read', weight: 3 },
+    { request: 'write', weight: 2 },
+  ],
+  target: 'random',
+  // After a timeout, the client moves on to a new request.
+  timeout: '500ms',
+} as const satisfies ScenarioInput['clients'];
+
+/** A network with constant latency, so that the timing of a scripted scenario can be calculated exactly. */
+export const evenNetwork = { latency: '5ms' } as const satisfies ScenarioInput['network'];

@@ -1,7 +1,0 @@
-import type { ScenarioDefinition } from '../../schema/scenario.js';
-import { failovers } from './failovers.js';
-import { partialPartitions } from './partial-partitions.js';
-import { staleBeliefs } from './stale-beliefs.js';
-
-/** Published outages, each followed by a repaired variant with the same faults. */
-export const scenarios: readonly ScenarioDefinition[] = [...partialPartitions, ...failovers, ...staleBeliefs];

@@ -1,1 +1,0 @@
-export { genericDiscovery as generic } from '../discovery-system.js';

@@ -1,1 +1,0 @@
-export { genericMembership as generic } from '../membership-workload.js';

@@ -1,9 +1,0 @@
-import type { ScenarioInput } from '../../schema/schema.js';
-
-export const generic = {
-  parts: { files: { protocol: 'upload', nodes: 3, uses: { store: 'db' } }, db: { protocol: 'raft', nodes: 3 } },
-  clients: { count: 3, keys: 3, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: { consistency: 'linearizable', model: 'kv' },
-  progress: '3s',
-  until: '12s',
-} satisfies Partial<ScenarioInput>;

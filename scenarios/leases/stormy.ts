@@ -1,0 +1,50 @@
+import { leases } from '../../protocols/leases/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { marksOnce } from '../shared/liveness-properties.js';
+import { adding } from './workload.js';
+
+const holders = ['a', 'b', 'c'];
+
+export const stormy: ScenarioDefinition = {
+  protocol: leases,
+  name: 'leases/stormy',
+  summary:
+    'No write is lost although holders pause, crash and are partitioned, the lock service and the storage restart, ' +
+    'and clocks drift.',
+  teaches:
+    'With fencing tokens checked at the storage, safety does not depend on timing. Clocks here also stay within the ' +
+    'generous drift bound, so two nodes never hold the lease at the same time.',
+  nodes: ['lock', 'storage', ...holders],
+  // Swarm testing makes clocks drift by up to 20%. Lost packets are retransmitted after 200 ms, so the request timeout
+  // must be longer than 200 ms.
+  options: { driftPpmMax: 210_000, termMs: 1500, patienceMs: 500 },
+  disk: { syncLatency: { uniform: ['100us', '3ms'] }, loseUnsynced: true, torn: 0.2 },
+  until: '27s',
+  clients: { ...adding, target: { nodes: holders }, stop: '26s' },
+  faults: [
+    { do: 'pause', whom: 'leader', at: '700ms', for: '1500ms', times: 4, every: '3100ms' },
+    { do: 'pause', whom: 'subject', when: { mark: 'checked-lease', nth: 40 }, for: '2s', times: 3 },
+    { do: 'crash', whom: { random: 1 }, at: '1100ms', for: '80ms', times: 10, every: '1300ms' },
+    { do: 'partition', shape: { isolate: 'leader' }, at: '2s', for: '1800ms', times: 3, every: '4s' },
+  ],
+  progress: '8s',
+  properties: [marksOnce('a lease is granted', 'granted', '3s')],
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['granted'],
+  },
+};
+
+export const stormyClocks: ScenarioDefinition = {
+  ...stormy,
+  name: 'leases/stormy-clocks',
+  summary:
+    'The same faults as leases/stormy, with every clock running up to 20% fast or slow throughout, close to the ' +
+    'assumed drift bound.',
+  teaches:
+    'Underestimating drift causes a failure only if the service’s clock is fast, the holder’s clock is slow and the ' +
+    'holder is cut off from the service. This is rare, so lease tests need clocks that drift as much as allowed.',
+  clocks: { driftPpmMax: 200_000 },
+};

@@ -1,0 +1,1 @@
+export { genericMembership as generic } from '../shared/membership-workload.js';

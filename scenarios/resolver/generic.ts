@@ -1,0 +1,1 @@
+export { genericDiscovery as generic } from '../shared/discovery-system.js';

@@ -1,0 +1,71 @@
+import { sagas } from '../../protocols/sagas/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { CLUSTER, customers, shopIsOpen } from './workload.js';
+
+/** All services crash, pause and are partitioned, and disks lose unsynced writes. */
+const storm = {
+  protocol: sagas,
+  nodes: CLUSTER,
+  until: '6s',
+  disk: { syncLatency: { uniform: ['100us', '4ms'] }, loseUnsynced: true, torn: 0.3 },
+  clients: { ...customers, think: { exponential: { mean: '90ms' } }, retry: true, timeout: '1s' },
+  faults: [
+    { do: 'crash', whom: { random: 1 }, at: '500ms', for: '90ms', times: 5, every: '600ms' },
+    { do: 'pause', whom: { random: 1 }, at: '800ms', for: '400ms', times: 2, every: '1300ms' },
+    { do: 'partition', shape: { isolate: { random: 1 } }, at: '1200ms', for: '400ms', times: 2, every: '1100ms' },
+  ],
+  swarm: {
+    planner: 1,
+    families: ['crash', 'pause', 'partition', 'link', 'clock'],
+    late: true,
+    powerCutsAfter: ['charged', 'reserved', 'refunded', 'confirmed'],
+    options: true,
+  },
+  progress: '2s',
+  properties: shopIsOpen('2500ms'),
+} as const satisfies Partial<ScenarioInput> & { protocol: typeof sagas };
+
+/**
+ * Customers place orders until the run ends, so some sagas are always open. The invariant `No Saga Is Stuck` checks
+ * that each open saga can still finish.
+ */
+const options = { stock: 5, deliveryMs: 300, pollMs: 50, settles: false } as const;
+
+export const stormy: ScenarioDefinition = {
+  ...storm,
+  name: 'sagas/stormy',
+  summary:
+    'Orchestrated sagas run under repeated crashes, pauses and partitions. No money or stock is lost or taken twice.',
+  teaches: 'Each service needs only its own disk and a way to retry messages until they are acknowledged.',
+  options: { ...options, style: 'orchestrated' },
+};
+
+export const stormyChoreographed: ScenarioDefinition = {
+  ...storm,
+  name: 'sagas/stormy-choreographed',
+  summary:
+    'The same faults as sagas/stormy, with choreography: the payment and stock services notify each other of refusals.',
+  teaches: 'A refusal may arrive before its order, or after the order has been paid. Both cases are handled correctly.',
+  options: { ...options, style: 'choreographed' },
+};
+
+export const recovery: ScenarioDefinition = {
+  protocol: sagas,
+  name: 'sagas/recovery',
+  summary:
+    'The same faults as sagas/stormy, followed by a recovery period: every saga finishes, and the view catches up.',
+  teaches:
+    'No timeout is needed. When a connection comes back, each service sends its outbox again, and the sagas continue.',
+  nodes: CLUSTER,
+  // The random faults added by swarm testing end by 16 s, which leaves 4 s to recover.
+  until: '20s',
+  disk: storm.disk,
+  clients: { ...storm.clients, stop: '4s' },
+  faults: storm.faults,
+  options: { ...options, deliveryMs: 600, pollMs: 200, settles: true },
+  swarm: {
+    ...storm.swarm,
+    options: { style: ['orchestrated', 'choreographed'], reserved: ['refuse', 'wait'], logLength: [5, 100] },
+  },
+};

@@ -35,7 +35,7 @@ export function genericZooScreen(report: GenericZooReport, terminal: Terminal): 
   return lines.join('\n');
 }
 
-/** Formats the summary and the tables for docs/reference/planted-bugs.md. */
+/** Formats the output of `zoo --generic --markdown`. */
 export function genericZooMarkdown(report: GenericZooReport): string {
   const { rows, controls, unreachable } = report;
   const section = (titles: readonly string[], cells: readonly (readonly string[])[]): string[] =>

@@ -83,7 +83,7 @@ function sizeText({ sizeBefore, sizeAfter }: ZooRow): string {
   return sizeAfter === null ? String(sizeBefore) : `${sizeBefore} → ${sizeAfter}`;
 }
 
-/** Formats the table in docs/reference/planted-bugs.md. */
+/** Formats the output of `zoo --markdown`. */
 export function zooMarkdown({ rows, budget }: ZooReport): string {
   const titles = ['protocol', 'bug', 'found', 'seeds', 'found in', 'violation'];
   const cells = rows

@@ -55,10 +55,11 @@ it('docs/guides/experiments.md lists every experiment', () => {
   expect(experiments.filter((name) => !page('../guides/experiments.md').includes(name))).toEqual([]);
 });
 
-it('docs/reference/planted-bugs.md lists every bug, and every storm that it names exists', () => {
-  const rows = [...page('planted-bugs.md').matchAll(/^\| ([\w-]+) \| `([^`]+)` \|.*?\| `([^`]+)` \|/gm)];
+// tests/cli/list-command.test.ts checks that `list bug` lists every bug.
+it('docs/reference/planted-bugs.md names only bugs that exist', () => {
+  const rows = [...page('planted-bugs.md').matchAll(/^\| ([\w-]+) \| (`[^|]+)/gm)];
+  const named = rows.flatMap(([, protocol, cell]) => cell!.match(/[\w-]+/g)!.map((bug) => `${protocol} ${bug}`));
   const bugs = protocols.flatMap((protocol) => Object.keys(protocol.bugs).map((bug) => `${protocol.name} ${bug}`));
-  expect(rows.map(([, protocol, bug]) => `${protocol} ${bug}`).sort()).toEqual(bugs.sort());
-  const names = new Set(catalogue.map(({ name }) => name));
-  expect(rows.map(([, , , storm]) => storm).filter((storm) => !names.has(storm!))).toEqual([]);
+  expect(named.length).toBeGreaterThan(0);
+  expect(bugs).toEqual(expect.arrayContaining(named));
 });

@@ -38,7 +38,7 @@ describe('swarms', () => {
     },
   );
 
-  // docs/reference/planted-bugs.md lists how many seeds find each bug.
+  // `splitbrain zoo raft` measures how many seeds find each bug.
   it.each([
     ['counts-votes-not-voters', 60],
     ['clears-vote-on-leader', 60],

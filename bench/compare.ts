@@ -3,7 +3,7 @@ import type { Contestant, ContestantName, Readiness } from './contestants.js';
 import { GOALS, PEERS, type Mode, type Peer } from './goals.js';
 import type { Measurement } from './measure.js';
 import { spread, type Spread } from './statistics.js';
-import type { Workload, WorkloadName } from './workloads.js';
+import type { EventPattern, WorkloadName } from './workloads.js';
 
 export interface ComparisonOptions {
   /** In each round, every contestant runs every workload once, in a fresh process. */
@@ -12,7 +12,7 @@ export interface ComparisonOptions {
   readonly events: number;
   readonly warmMs: number;
   readonly measureMs: number;
-  readonly workloads: readonly Workload[];
+  readonly workloads: readonly EventPattern[];
   progress(line: string): void;
 }
 
@@ -64,7 +64,7 @@ export async function compare(runnables: readonly Runnable[], options: Compariso
   );
 }
 
-function rowOf(contestant: Contestant, workload: Workload, measurements: readonly Measurement[]): Row {
+function rowOf(contestant: Contestant, workload: EventPattern, measurements: readonly Measurement[]): Row {
   return {
     contestant: contestant.name,
     workload: workload.name,
@@ -74,7 +74,7 @@ function rowOf(contestant: Contestant, workload: Workload, measurements: readonl
   };
 }
 
-async function runOnce(runnable: Runnable, workload: Workload, options: ComparisonOptions): Promise<Measurement> {
+async function runOnce(runnable: Runnable, workload: EventPattern, options: ComparisonOptions): Promise<Measurement> {
   const events = Math.round(options.events * runnable.contestant.share);
   const [command = '', ...args] = runnable.readiness.command;
   const stdout = await output(command, [
@@ -90,7 +90,7 @@ async function runOnce(runnable: Runnable, workload: Workload, options: Comparis
 }
 
 /** Verifies the event count and checksum, so that a contestant cannot win by doing less work. */
-export function assertSameWork(name: string, measurement: Measurement, workload: Workload, rounds: number): void {
+export function assertSameWork(name: string, measurement: Measurement, workload: EventPattern, rounds: number): void {
   const expected = { events: workload.eventsOf(rounds), checksum: workload.checksumOf(rounds) };
   if (measurement.events === expected.events && measurement.checksum === expected.checksum) return;
   throw new Error(

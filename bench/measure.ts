@@ -1,5 +1,5 @@
 import { cpuClock, processCpuNs } from './cpu-clock.js';
-import { workloadNamed, type Workload } from './workloads.js';
+import { workloadNamed, type EventPattern } from './workloads.js';
 
 /** The result of one workload, which a contestant prints as one line of JSON on stdout. */
 export interface Measurement {
@@ -18,7 +18,10 @@ export interface Measurement {
 }
 
 /** Builds one simulation and runs it to the last event. */
-export type Simulate = (workload: Workload, rounds: number) => { readonly events: number; readonly checksum: number };
+export type Simulate = (
+  workload: EventPattern,
+  rounds: number,
+) => { readonly events: number; readonly checksum: number };
 
 /**
  * The entry point of a Node contestant, with the arguments `<workload> <events> <warmMs> <measureMs>`. It runs
@@ -35,7 +38,7 @@ export function contestantMain(contestant: string, simulate: Simulate, argv: rea
 function measure(
   contestant: string,
   simulate: Simulate,
-  workload: Workload,
+  workload: EventPattern,
   events: number,
   warmMs: number,
   measureMs: number,

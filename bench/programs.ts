@@ -10,7 +10,7 @@ import { HUNDRED_PER_SECOND } from './suites/raft-suite.js';
 import { table, verdict, whole } from './report.js';
 import { timeTask } from './time-task.js';
 
-type Workload = Omit<SimulationConfig, 'seed'>;
+type UnseededConfig = Omit<SimulationConfig, 'seed'>;
 type Row = [subject: string, measured: string, goal: string];
 
 /** This file runs from `dist/bench`. */
@@ -21,14 +21,18 @@ const HEAP_RUNS = 3_000;
 let runs = 0;
 
 /** Each run has a new seed, as in fuzzing. */
-async function run(workload: Workload): Promise<RunResult> {
+async function run(workload: UnseededConfig): Promise<RunResult> {
   const result = await inMacrotask(() => new Simulation({ ...workload, seed: `bench ${runs++}` }).run());
   if (result.ending !== 'finished')
     throw new Error(`${result.ending}: ${result.violations[0]?.message ?? result.endingMessage}`);
   return result;
 }
 
-async function perCpuSecond(name: string, workload: Workload, count: (result: RunResult) => number): Promise<number> {
+async function perCpuSecond(
+  name: string,
+  workload: UnseededConfig,
+  count: (result: RunResult) => number,
+): Promise<number> {
   const counts: number[] = [];
   const runAsync = async (): Promise<number> => {
     counts.push(count(await run(workload)));
@@ -57,7 +61,7 @@ async function steps(): Promise<Row[]> {
 }
 
 /** The express service, with a crash after a quarter of the time and a partition after half of it. */
-function expressService(nodes: number, durationMs: number, REPLICATE = false): Workload {
+function expressService(nodes: number, durationMs: number, REPLICATE = false): UnseededConfig {
   const operations = ['read', 'write'].map((request) => ({ request, weight: 1 }));
   return {
     protocol: definePrograms({
@@ -91,7 +95,7 @@ async function express(): Promise<Row[]> {
   ];
 }
 
-async function heapAfter(workload: Workload, count: number): Promise<{ totalBytes: number; codeBytes: number }> {
+async function heapAfter(workload: UnseededConfig, count: number): Promise<{ totalBytes: number; codeBytes: number }> {
   for (let i = 0; i < count; i++) await run(workload);
   // Weak references and native wrappers are released only between macrotasks.
   for (let i = 0; i < 3; i++) await nextMacrotask().then(() => globalThis.gc!());
@@ -102,7 +106,7 @@ async function heapAfter(workload: Workload, count: number): Promise<{ totalByte
 
 async function heap(): Promise<Row[]> {
   // The crash leaves open connections and unanswered requests behind.
-  const workload: Workload = { ...expressService(1, 400), faults: [{ do: 'crash', whom: 'n1', at: ms(300) }] };
+  const workload: UnseededConfig = { ...expressService(1, 400), faults: [{ do: 'crash', whom: 'n1', at: ms(300) }] };
   const before = await heapAfter(workload, WARM_UP_RUNS);
   const after = await heapAfter(workload, HEAP_RUNS);
   const growth = after.totalBytes - before.totalBytes;

@@ -1,7 +1,7 @@
 import type { Ratio, Row } from './compare.js';
 import type { Contestant } from './contestants.js';
 import type { Spread } from './statistics.js';
-import type { Workload } from './workloads.js';
+import type { EventPattern } from './workloads.js';
 
 function spreadText({ median, min, max }: Spread, digits: number): string {
   return `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
@@ -24,7 +24,7 @@ export function table(rows: readonly (readonly string[])[]): string {
 /** Formats the CPU time per event of each contestant, and the extra time used by helper threads. */
 export function timesTable(
   contestants: readonly Contestant[],
-  workloads: readonly Workload[],
+  workloads: readonly EventPattern[],
   rows: readonly Row[],
 ): string {
   const lines = [['', ...workloads.map((workload) => workload.name), 'with helper threads']];
@@ -42,7 +42,7 @@ export function timesTable(
 }
 
 /** Formats our speed as a multiple of each peer's, with the goal if there is one. */
-export function ratiosTable(workloads: readonly Workload[], ratios: readonly Ratio[]): string {
+export function ratiosTable(workloads: readonly EventPattern[], ratios: readonly Ratio[]): string {
   const lines = [['', ...workloads.map((workload) => workload.name)]];
   for (const key of new Set(ratios.map((ratio) => `${ratio.mode} ÷ ${ratio.peer}`))) {
     const own = workloads.flatMap((workload) =>

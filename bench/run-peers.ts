@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { compare, ratiosOf, type Runnable } from './compare.js';
 import { CONTESTANTS, type Contestant, type Readiness } from './contestants.js';
 import { ratiosTable, timesTable } from './report.js';
-import { WORKLOADS, workloadNamed, type Workload } from './workloads.js';
+import { WORKLOADS, workloadNamed, type EventPattern } from './workloads.js';
 
 const USAGE = `usage: npm run bench:peers -- [options]
   --rounds N        interleaved rounds (7)
@@ -18,7 +18,7 @@ interface Settings {
   readonly events: number;
   readonly warmMs: number;
   readonly measureMs: number;
-  readonly workloads: readonly Workload[];
+  readonly workloads: readonly EventPattern[];
   readonly contestants: readonly Contestant[];
   readonly json: boolean;
 }

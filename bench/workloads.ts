@@ -1,7 +1,7 @@
 /** The workloads that every contestant runs (see README.md). The peers in other languages repeat these constants. */
 export type WorkloadName = 'ping-pong' | 'heartbeat-5' | 'heartbeat-100';
 
-export interface Workload {
+export interface EventPattern {
   readonly name: WorkloadName;
   readonly nodes: number;
   /** Returns the number of rounds: deliveries for ping-pong, or beats per node for the heartbeats. */
@@ -28,7 +28,7 @@ export function foldChecksum(sums: Iterable<number>): number {
   return checksum;
 }
 
-const pingPong: Workload = {
+const pingPong: EventPattern = {
   name: 'ping-pong',
   nodes: 2,
   roundsFor: (events) => events,
@@ -44,7 +44,7 @@ const pingPong: Workload = {
   },
 };
 
-function heartbeat(name: WorkloadName, nodes: number): Workload {
+function heartbeat(name: WorkloadName, nodes: number): EventPattern {
   return {
     name,
     nodes,
@@ -64,9 +64,13 @@ function heartbeat(name: WorkloadName, nodes: number): Workload {
   };
 }
 
-export const WORKLOADS: readonly Workload[] = [pingPong, heartbeat('heartbeat-5', 5), heartbeat('heartbeat-100', 100)];
+export const WORKLOADS: readonly EventPattern[] = [
+  pingPong,
+  heartbeat('heartbeat-5', 5),
+  heartbeat('heartbeat-100', 100),
+];
 
-export function workloadNamed(name: string): Workload {
+export function workloadNamed(name: string): EventPattern {
   const found = WORKLOADS.find((workload) => workload.name === name);
   if (found === undefined) {
     throw new Error(`unknown workload '${name}': expected one of ${WORKLOADS.map((each) => each.name).join(', ')}`);

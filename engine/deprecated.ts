@@ -66,3 +66,11 @@ export {
   /** @deprecated Use `applyChanges`, which returns complete states. */
   valueAt,
 } from './trace/changes.js';
+export {
+  /** @deprecated Use `RequestOutcome`. */
+  type RequestOutcome as Outcome,
+} from './protocol/ports.js';
+export {
+  /** @deprecated Use `RunPosition`. */
+  type RunPosition as Place,
+} from './simulation.js';

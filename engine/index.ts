@@ -39,7 +39,7 @@ export {
 } from './protocol/shape.js';
 export type { Damage, Node, NodeView, Random, Start, StartReason, World } from './protocol/node.js';
 export type { Guarantee } from './protocol/guarantee.js';
-export type { AnyRequest, Backend, CallOptions, CallResult, Outcome, Port } from './protocol/ports.js';
+export type { AnyRequest, Backend, CallOptions, CallResult, RequestOutcome, Port } from './protocol/ports.js';
 export type {
   Exploration,
   ExplorationBounds,
@@ -58,7 +58,7 @@ export { plainEquals } from './content/plain.js';
 export { emptyLine, enterLine, leaveLine, type Line } from './protocol/line.js';
 
 // Simulations and their configuration.
-export { Simulation, type Place, type RunResult } from './simulation.js';
+export { Simulation, type RunPosition, type RunResult } from './simulation.js';
 export type { AnswerFigures, WindowFigures, Latencies } from './clients/latencies.js';
 export type { PartResult } from './parts/boundaries.js';
 export type { PartFigures } from './parts/part-meter.js';

@@ -95,7 +95,7 @@ export interface RunResult {
 }
 
 /** A position in a run: after a number of events, or after all events up to a time. */
-export type Place = { readonly event: number } | { readonly time: Micros };
+export type RunPosition = { readonly event: number } | { readonly time: Micros };
 
 /**
  * One deterministic run of a distributed system. The same configuration always produces the same events, states and
@@ -173,7 +173,7 @@ export class Simulation {
    * @throws UsageError if the branch is unknown, or if the run is not live and the move would require rewinding or
    *   switching branches
    */
-  goTo(place: Place, future?: number): boolean {
+  goTo(place: RunPosition, future?: number): boolean {
     const aim = 'event' in place ? afterEvents(place.event) : afterTime(place.time);
     if (this.travel !== null) return this.travel.goTo(aim, future);
     if (aim.events < this.events || aim.time < this.now || future !== undefined) throw notLive('it cannot be rewound');

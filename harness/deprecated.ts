@@ -14,8 +14,8 @@ export {
 export {
   /** @deprecated Use `readYamlScenario`, whose errors include positions. */
   LocatedDocument,
-  /** @deprecated Use `readYamlScenario`, whose errors include positions. */
-  type Place,
+  /** @deprecated Use `ScenarioFileError.places`. */
+  type FilePosition as Place,
 } from './schema/located-document.js';
 export {
   /** @deprecated Error hints already suggest the closest name. */

@@ -38,7 +38,7 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** A search query. It matches names literally, and descriptions word by word, ignoring case, order and word endings. */
-export class Search {
+export class TextQuery {
   /** The stemmed words of the query, followed by those of each synonym. */
   readonly wordings: readonly (readonly string[])[];
 

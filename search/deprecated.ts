@@ -15,3 +15,7 @@ export {
   /** @deprecated Use `makeRepro`. */
   reproOf,
 } from './repro/repro.js';
+export {
+  /** @deprecated Use `ShrinkOutcome`. */
+  type ShrinkOutcome as Outcome,
+} from './shrink/outcome.js';

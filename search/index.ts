@@ -15,7 +15,7 @@ export {
   shrink,
   tryRepro,
   writtenOut,
-  type Outcome,
+  type ShrinkOutcome,
   type ShrinkHost,
   type ShrinkOptions,
   type ShrinkState,

@@ -10,7 +10,7 @@ export interface RegisterHistoryOptions {
   readonly seed: string;
 }
 
-interface Step {
+interface TimedEvent {
   readonly time: number;
   readonly order: number;
   act(): void;
@@ -25,7 +25,7 @@ export function registerHistory(options: RegisterHistoryOptions): HistoryEvent[]
   const stream = choices.stream('bench.history', '', 0);
   const draw = (below: number): number => Math.floor(choices.draw(stream) * below);
   const history: HistoryEvent[] = [];
-  const steps: Step[] = [];
+  const steps: TimedEvent[] = [];
   const emit = (event: Omit<HistoryEvent, 'index'>): void => void history.push({ index: history.length, ...event });
   let register: number | null = null;
   let processes = options.clients;

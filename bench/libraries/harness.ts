@@ -18,10 +18,10 @@ export interface Comparison {
   /** The module to replace, relative to the repository root. */
   readonly module: string;
   readonly alternative: string;
-  readonly workloads: readonly Workload[];
+  readonly workloads: readonly LibraryCase[];
 }
 
-export interface Workload {
+export interface LibraryCase {
   readonly scenario: string;
   /** `campaign` runs seeds as `fuzz` does; `recorded` runs the scenario in recorded mode. */
   readonly mode: 'campaign' | 'recorded';
@@ -82,7 +82,7 @@ async function load(name: string, swaps: Readonly<Record<string, string>>): Prom
 /** Runs one seed and returns its digest. */
 type Runner = (seed: string) => string | null;
 
-function runner({ fuzzSeed, runScenario, scenarioNamed }: Library, { scenario: name, mode }: Workload): Runner {
+function runner({ fuzzSeed, runScenario, scenarioNamed }: Library, { scenario: name, mode }: LibraryCase): Runner {
   const scenario = scenarioNamed(name) as Scenario;
   if (mode === 'campaign') return (seed) => fuzzSeed(scenario, seed, { settings: {} }).digest;
   return (seed) => runScenario(scenario, { seed, speed: 'recorded' }).result.digest;

@@ -1,6 +1,6 @@
 import { Simulation, type AnyProtocol, type RunResult, type SimulationConfig } from '../../engine/index.js';
 import type { Mode } from '../goals.js';
-import { foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type Workload } from '../workloads.js';
+import { foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type EventPattern } from '../workloads.js';
 import { heartbeat } from './heartbeat.js';
 import { pingPong } from './ping-pong.js';
 
@@ -13,7 +13,7 @@ const MODES: Readonly<Record<Mode, Pick<SimulationConfig, 'trace' | 'digest'>>> 
 /** Disables the time and event limits, so that a run cannot end early and appear faster. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
-function protocolOf(workload: Workload): AnyProtocol {
+function protocolOf(workload: EventPattern): AnyProtocol {
   return workload.name === 'ping-pong' ? pingPong : heartbeat;
 }
 
@@ -22,7 +22,7 @@ function protocolOf(workload: Workload): AnyProtocol {
  * @throws Error if the run does not finish normally.
  */
 export function runWorkload(
-  workload: Workload,
+  workload: EventPattern,
   rounds: number,
   mode: Mode,
 ): { readonly events: number; readonly checksum: number; readonly result: RunResult } {

@@ -5,7 +5,7 @@ import { EventQueue } from '../../engine/kernel/queue.js';
 import { contestantMain } from '../measure.js';
 import { heartbeat } from '../ours/heartbeat.js';
 import { pingPong } from '../ours/ping-pong.js';
-import { foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type Workload } from '../workloads.js';
+import { foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type EventPattern } from '../workloads.js';
 
 interface Message {
   readonly type: string;
@@ -105,7 +105,7 @@ class LeastNode {
   }
 }
 
-function simulate(workload: Workload, rounds: number): { events: number; checksum: number } {
+function simulate(workload: EventPattern, rounds: number): { events: number; checksum: number } {
   const loop = new LeastLoop(workload.name === 'ping-pong' ? pingPong : heartbeat, workload.nodes, rounds);
   loop.run();
   return { events: loop.events, checksum: foldChecksum(loop.nodes.map((node) => node.volatile.sum)) };

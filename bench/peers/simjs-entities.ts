@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { contestantMain } from '../measure.js';
-import { absorb, BEAT_US, foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type Workload } from '../workloads.js';
+import { absorb, BEAT_US, foldChecksum, LATENCY_US_MAX, LATENCY_US_MIN, type EventPattern } from '../workloads.js';
 
 /** The part of the simjs API that is used here. The package ships no types. */
 interface SimjsEntity {
@@ -102,7 +102,7 @@ class PeerNode extends simjs.Entity {
   }
 }
 
-function simulate(workload: Workload, rounds: number): { events: number; checksum: number } {
+function simulate(workload: EventPattern, rounds: number): { events: number; checksum: number } {
   const sim = new simjs.Sim();
   const run: Run = { rounds, nodes: [], random: new Xorshift(), events: 0 };
   for (let id = 0; id < workload.nodes; id++) run.nodes.push(sim.addEntity(PeerNode, `n${id + 1}`, run, id));

@@ -2,7 +2,7 @@ import type { BudgetMeter, Exhausted } from '../budget.js';
 import { EdgeList, PROCESS, WR } from '../graph/edges.js';
 import type { Operation } from '../history/operation.js';
 import { canonical } from '../values.js';
-import { findCycle, type Finding, type Search } from './finding.js';
+import { findCycle, type Finding, type FindingResult } from './finding.js';
 import { lastBelow, type ClientHistory } from './client-history.js';
 import { INITIAL, THIN_AIR, type RegisterHistory } from './registers/register-history.js';
 
@@ -54,7 +54,10 @@ export function chargeForOrder({ size, sessions, weight }: ClientHistory, meter:
  * Computes the causal order. If session order and reads-from form a cycle, returns that cycle instead. Call
  * `chargeForOrder` first.
  */
-export function causalOrder(history: ClientHistory, meter: BudgetMeter): CausalOrder | Exclude<Search, undefined> {
+export function causalOrder(
+  history: ClientHistory,
+  meter: BudgetMeter,
+): CausalOrder | Exclude<FindingResult, undefined> {
   const { size, session, position, sessions, firstSource, sources } = history;
   const k = sessions.length;
   const clock = new Int32Array(size * k);
@@ -187,7 +190,7 @@ export function* writesInPast(
  * Finds the bad patterns WriteCOInitRead and WriteCORead (Bouajjani et al., Table 1): a read returns the initial value,
  * or an older write, although its causal past contains a write that overwrote that value.
  */
-export function overwrittenInPast(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
+export function overwrittenInPast(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): FindingResult {
   const missing = chargeForPast(history, meter);
   if (missing !== undefined) return missing;
   for (const { read, source, write } of writesInPast(history, order)) {

@@ -45,7 +45,7 @@ export interface Finding {
  * The result of looking for a violation: the violation that was found, the name of the resource that ran out, or
  * undefined if there is no violation.
  */
-export type Search = Finding | Exhausted | undefined;
+export type FindingResult = Finding | Exhausted | undefined;
 
 /** A mask that matches every kind of edge used by the consistency checks. */
 export const ANY_EDGE = WW | WR | RW | PROCESS;
@@ -65,7 +65,7 @@ export function findCycle(
   meter: BudgetMeter,
   via: (kind: number, from: number, to: number, because: number) => string,
   counts: (member: number) => boolean = () => true,
-): Search {
+): FindingResult {
   const missing = meter.take(edges.size + nodes, nodes * NODE_BYTES);
   if (missing !== undefined) return missing;
   const graph = edges.graph(nodes);

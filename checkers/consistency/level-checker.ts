@@ -14,7 +14,7 @@ import type { ConsistencyOptions } from './consistency-options.js';
 import { eventual, strongConvergence } from './registers/convergence.js';
 import { CounterHistory } from './counters/counter-history.js';
 import { checkCounters } from './counters/counter-levels.js';
-import type { Finding, Search } from './finding.js';
+import type { Finding, FindingResult } from './finding.js';
 import type { CurrentLevel, WeakLevel } from './levels.js';
 import { RegisterHistory } from './registers/register-history.js';
 import { RepeatedValues } from './registers/repeated-values.js';
@@ -206,7 +206,11 @@ export class LevelChecker {
     }
   }
 
-  private withOrder(part: RegisterHistory, meter: BudgetMeter, judge: (order: CausalOrder) => Search): Search {
+  private withOrder(
+    part: RegisterHistory,
+    meter: BudgetMeter,
+    judge: (order: CausalOrder) => FindingResult,
+  ): FindingResult {
     const missing = chargeForOrder(part, meter);
     if (missing !== undefined) return missing;
     const order = this.orders.get(part) ?? causalOrder(part, meter);

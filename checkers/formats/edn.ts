@@ -28,10 +28,10 @@ export interface EdnForm {
 /** An open top-level list or vector, whose items are yielded one at a time. */
 interface Opened {
   readonly closer: string;
-  readonly place: Place;
+  readonly place: EdnPosition;
 }
 
-interface Place {
+interface EdnPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -183,7 +183,7 @@ export class EdnReader {
     }
   }
 
-  private cutOff(start: number | Place, expected: string): FormatError {
+  private cutOff(start: number | EdnPosition, expected: string): FormatError {
     const { line, column } = typeof start === 'number' ? this.window.placeOf(start) : start;
     return this.fault(
       'truncated',
@@ -233,7 +233,7 @@ export class EdnReader {
   }
 
   /** If the next token closes the collection that was opened at `opened`, consumes the token and returns true. */
-  private closes(closer: string, opened: number | Place, depth: number): boolean {
+  private closes(closer: string, opened: number | EdnPosition, depth: number): boolean {
     const char = this.text[this.skip(depth)];
     if (char === undefined) throw this.cutOff(opened, closer);
     if (char === closer) {

@@ -5,7 +5,7 @@ import { canonical, showValue } from '../values.js';
 import { MemoryShare, type BudgetMeter } from '../budget.js';
 import { calledBefore, claimOf, fitsNowhere, minimiseClaim, Trial, type Claim } from './minimise.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION } from './problem.js';
-import { Search, type PartialOrder } from './search.js';
+import { LinearizationSearch, type PartialOrder } from './search.js';
 import type { Evidence, ShownOperation } from './verdict.js';
 import { describeViolation } from './describe-violation.js';
 
@@ -111,7 +111,7 @@ function longestOrders(
     const state = canonical(found.state);
     if ((byState.get(state)?.operations.length ?? -1) < found.operations.length) byState.set(state, found);
   };
-  const search = new Search(problemOf(model, operations, cut), memory, noteStuck, lookAhead);
+  const search = new LinearizationSearch(problemOf(model, operations, cut), memory, noteStuck, lookAhead);
   search.run(meter.left);
   meter.spend(search.steps);
   memory.release();

@@ -6,7 +6,7 @@ import { registerMonitor } from '../monitors/register.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted } from '../budget.js';
 import { checkByMonitor } from './by-monitor.js';
 import { explain } from './evidence.js';
-import { apart, partsOf, type Part } from './parts.js';
+import { apart, partsOf, type Subhistory } from './parts.js';
 import { Race, TURN_STEPS } from './race.js';
 import { RegistersByZones, ZONES_BYTES_PER_EVENT, type OrderedRegister } from './registers-by-zones.js';
 import type { Evidence, KeyVerdict, LinearizabilityResult } from './verdict.js';
@@ -110,7 +110,7 @@ interface WorkUnit {
 }
 
 interface Task {
-  readonly part: Part;
+  readonly part: Subhistory;
   readonly cells: readonly WorkUnit[];
 }
 

@@ -4,13 +4,13 @@ import { EVERYTHING, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 
 /** A group of operations that can be checked independently. */
-export interface Part {
+export interface Subhistory {
   readonly key: Value | undefined;
   readonly operations: Operation[];
 }
 
 /** Groups the operations that `wanted` accepts by key, in order of first appearance. */
-export function partsOf(operations: readonly Operation[], wanted: (operation: Operation) => boolean): Part[] {
+export function partsOf(operations: readonly Operation[], wanted: (operation: Operation) => boolean): Subhistory[] {
   return groupedBy(operations, (operation) => operation.key, wanted);
 }
 
@@ -18,7 +18,7 @@ export function partsOf(operations: readonly Operation[], wanted: (operation: Op
  * Splits the operations on one key into one group per value. This requires that the model declares values to be
  * independent and that every operation acts on exactly one value. Otherwise all operations stay in a single group.
  */
-export function apart(model: AnyModel, { key, operations }: Part): Part[] {
+export function apart(model: AnyModel, { key, operations }: Subhistory): Subhistory[] {
   if (model.apart !== true) return [{ key, operations }];
   const about = (operation: Operation): Value | typeof EVERYTHING | undefined =>
     model.rule(operation.f)?.about?.(operation);
@@ -35,9 +35,9 @@ function groupedBy(
   operations: readonly Operation[],
   value: (operation: Operation) => Value | undefined,
   wanted: (operation: Operation) => boolean = () => true,
-): Part[] {
-  const groups = new ValueMap<Part>();
-  const parts: Part[] = [];
+): Subhistory[] {
+  const groups = new ValueMap<Subhistory>();
+  const parts: Subhistory[] = [];
   for (const operation of operations) {
     if (!wanted(operation)) continue;
     const key = value(operation);

@@ -4,7 +4,7 @@ import { MemoryShare, type MemoryBudget } from '../budget.js';
 import { Frontier } from './frontier.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION, type Problem } from './problem.js';
 import { RegisterWalk, WALK_BYTES_PER_OPERATION } from './register-walk.js';
-import { Search, type PartialOrder } from './search.js';
+import { LinearizationSearch, type PartialOrder } from './search.js';
 import { summaryOfFrontier, type FrontierSummary } from './frontier-summary.js';
 
 /**
@@ -28,7 +28,7 @@ const PROGRESS_STEPS_PER_OPERATION = 5;
 const SEARCH_BYTES_PER_OPERATION = 76;
 
 /**
- * Runs several algorithms in alternation on one object's operations until one of them reaches a verdict. `Search` is
+ * Runs several algorithms in alternation on one object's operations until one of them reaches a verdict. `LinearizationSearch` is
  * good at finding valid orders and `Frontier` is good at finding violations, and each can take exponential time on
  * histories that the other decides quickly.
  *
@@ -40,12 +40,12 @@ export class Race {
   /** Undefined if there is not enough memory to prepare the problem, in which case nothing can run. */
   private readonly problem: Problem | undefined;
   private readonly tables: MemoryShare;
-  private readonly callOrderSearch: Runner<Search>;
-  private readonly deadlineSearch: Runner<Search>;
+  private readonly callOrderSearch: Runner<LinearizationSearch>;
+  private readonly deadlineSearch: Runner<LinearizationSearch>;
   private readonly frontierScan: Runner<Frontier>;
   private readonly registerWalk: Runner<RegisterWalk>;
   /** The algorithm that found a linearization. */
-  private finder: { readonly part: Part | undefined } | undefined;
+  private finder: { readonly part: Racer | undefined } | undefined;
   private kept: FrontierSummary | undefined;
   /** The algorithm that produced the verdict. */
   winner: 'search' | 'frontier' = 'search';
@@ -63,11 +63,11 @@ export class Race {
     this.problem = problem;
     if (problem !== undefined) this.tables.take(tableBytes);
     const firstBytes = Math.ceil(operations.length * (SEARCH_BYTES_PER_OPERATION + (problem?.slots ?? 0) / 8));
-    const search = (byDeadline: boolean): Runner<Search> =>
+    const search = (byDeadline: boolean): Runner<LinearizationSearch> =>
       new Runner(
         memory,
         firstBytes,
-        problem && ((share) => new Search(problem, share, undefined, undefined, byDeadline)),
+        problem && ((share) => new LinearizationSearch(problem, share, undefined, undefined, byDeadline)),
       );
     this.callOrderSearch = search(false);
     this.deadlineSearch = search(true);
@@ -122,7 +122,7 @@ export class Race {
   }
 
   /** Runs for about `stepsMax` more steps. Returns `memory` if every algorithm has run out of memory. */
-  run(stepsMax: number): Outcome {
+  run(stepsMax: number): RaceStatus {
     const until = this.steps + stepsMax;
     while (this.steps < until) {
       const runner = this.next();
@@ -148,7 +148,7 @@ export class Race {
     this.tables.release();
   }
 
-  private next(): Runner<Search> | Runner<Frontier> | Runner<RegisterWalk> | undefined {
+  private next(): Runner<LinearizationSearch> | Runner<Frontier> | Runner<RegisterWalk> | undefined {
     const n = this.problem?.operations.length ?? 0;
     const ahead = AHEAD_STEPS + AHEAD_STEPS_PER_OPERATION * n;
     if (!this.callOrderSearch.gaveUp && this.callOrderSearch.steps < ahead) return this.callOrderSearch;
@@ -164,17 +164,17 @@ export class Race {
   }
 }
 
-type Outcome = 'ok' | 'violation' | 'running' | 'memory';
+type RaceStatus = 'ok' | 'violation' | 'running' | 'memory';
 
-interface Part {
+interface Racer {
   readonly steps: number;
   readonly reached: number;
-  run(stepsMax: number): Outcome;
+  run(stepsMax: number): RaceStatus;
   order(): PartialOrder;
 }
 
 /** Manages one algorithm: instantiates it when it is first scheduled, and discards it if it runs out of memory. */
-class Runner<P extends Part> {
+class Runner<P extends Racer> {
   part: P | undefined;
   gaveUp = false;
   steps = 0;
@@ -192,7 +192,7 @@ class Runner<P extends Part> {
     this.share = new MemoryShare(memory);
   }
 
-  run(stepsMax: number): Outcome {
+  run(stepsMax: number): RaceStatus {
     if (this.part === undefined && this.share.fits(this.firstBytes)) this.part = this.make?.(this.share);
     if (this.part === undefined) {
       this.gaveUp = true;

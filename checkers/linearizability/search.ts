@@ -19,7 +19,7 @@ export interface PartialOrder {
  * real time allows to come next. It caches visited configurations and backtracks when stuck. A read-only operation is
  * linearized as soon as it is legal. The search can be paused after any number of steps and resumed.
  */
-export class Search {
+export class LinearizationSearch {
   steps = 0;
   /**
    * The furthest history position reached so far. Some legal order includes every operation that returned before this

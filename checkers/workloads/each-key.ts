@@ -9,7 +9,7 @@ import type { Workload, WorkloadResult } from './workload.js';
 const KEYS_SHOWN = 5;
 
 /** The events of one key, and their positions in the whole history. */
-interface Part {
+interface KeyEvents {
   readonly key: Value;
   readonly events: HistoryEvent[];
   readonly places: number[];
@@ -42,13 +42,13 @@ export function eachKey<Options extends object>(workload: Workload<Options>): Wo
  * Splits a history by key, or returns undefined if it has no keys. Events without a key, such as setup operations, are
  * dropped.
  */
-function partsOf(history: History): Part[] | undefined {
+function partsOf(history: History): KeyEvents[] | undefined {
   if (!history.some(({ key, type, process }) => key !== undefined && type === 'invoke' && process !== 'nemesis'))
     return undefined;
   // Validate the whole history first, since a defect may not be visible within one key.
   pairingOf(history);
-  const parts = new ValueMap<Part>();
-  const open = new Map<HistoryEvent['process'], Part | undefined>();
+  const parts = new ValueMap<KeyEvents>();
+  const open = new Map<HistoryEvent['process'], KeyEvents | undefined>();
   for (const [at, event] of history.entries()) {
     if (event.process === 'nemesis') continue;
     if (event.type === 'invoke') open.set(event.process, partOf(parts, event.key));
@@ -60,7 +60,7 @@ function partsOf(history: History): Part[] | undefined {
   return [...parts.values()];
 }
 
-function partOf(parts: ValueMap<Part>, key: Value | undefined): Part | undefined {
+function partOf(parts: ValueMap<KeyEvents>, key: Value | undefined): KeyEvents | undefined {
   if (key === undefined) return undefined;
   const part = parts.get(key) ?? { key, events: [], places: [] };
   parts.set(key, part);
@@ -68,7 +68,7 @@ function partOf(parts: ValueMap<Part>, key: Value | undefined): Part | undefined
 }
 
 /** Runs a check on one key, translating the positions in any `HistoryError` to the whole history. */
-function located<T>({ places }: Part, judge: () => T): T {
+function located<T>({ places }: KeyEvents, judge: () => T): T {
   try {
     return judge();
   } catch (error) {

@@ -127,8 +127,8 @@ function checkExchange({ operation, polled }: Exchange, findings: WorkloadFindin
 }
 
 /** A client's position in one log: its latest message and the operation that sent or polled it. */
-type Place = { readonly message: Message; readonly operation: Operation };
-type Position = Map<Log, Place>;
+type LogCursor = { readonly message: Message; readonly operation: Operation };
+type Position = Map<Log, LogCursor>;
 
 interface Client {
   readonly polled: Position;
@@ -179,7 +179,7 @@ function moved(
   from: Position,
   operation: Operation,
   messages: readonly Message[],
-  each: (before: Place, message: Message) => void,
+  each: (before: LogCursor, message: Message) => void,
 ): Position {
   const now: Position = new Map();
   for (const message of messages) {
@@ -194,12 +194,12 @@ function moved(
  * Returns the distance from the first message to the second in log entries (1 if they are adjacent), or undefined if an
  * offset is unknown.
  */
-function distance({ message: { log, value } }: Place, next: Place): number | undefined {
+function distance({ message: { log, value } }: LogCursor, next: LogCursor): number | undefined {
   const [from, to] = [log.places.get(value)?.first, log.places.get(next.message.value)?.first];
   return from === undefined || to === undefined ? undefined : to - from;
 }
 
-function checkPoll(before: Place, next: Place, findings: WorkloadFindings): void {
+function checkPoll(before: LogCursor, next: LogCursor, findings: WorkloadFindings): void {
   const by = distance(before, next) ?? 1;
   if (by === 1) return;
   const inner = before.operation === next.operation ? 'int-' : '';
@@ -221,7 +221,7 @@ function checkPoll(before: Place, next: Place, findings: WorkloadFindings): void
   }
 }
 
-function checkSend(before: Place, next: Place, findings: WorkloadFindings): void {
+function checkSend(before: LogCursor, next: LogCursor, findings: WorkloadFindings): void {
   if ((distance(before, next) ?? 1) > 0) return;
   const inner = before.operation === next.operation ? 'int-' : '';
   findings.add(
@@ -231,12 +231,12 @@ function checkSend(before: Place, next: Place, findings: WorkloadFindings): void
   );
 }
 
-function describeSuccession(before: Place, next: Place, where: 'from' | 'to'): string {
+function describeSuccession(before: LogCursor, next: LogCursor, where: 'from' | 'to'): string {
   const { log, value } = before.message;
   const when = before.operation === next.operation ? '' : ` (operation ${before.operation.id})`;
   return `${showValue(next.message.value)} ${where} log ${log.name} after ${showValue(value)}${when}`;
 }
 
-function idsOf(before: Place, next: Place): number[] {
+function idsOf(before: LogCursor, next: LogCursor): number[] {
   return before.operation === next.operation ? [next.operation.id] : [before.operation.id, next.operation.id];
 }

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { InvalidArgumentError, type Command } from 'commander';
 import { shown } from '../../node/files/files.js';
-import type { MutationPlan, Place } from '../../node/mutate/mutate.js';
+import type { MutationPlan, MutationSite } from '../../node/mutate/mutate.js';
 import type { MutateReport } from '../../report/json/mutate-report.js';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
@@ -62,7 +62,7 @@ async function runMutate(targets: readonly string[], flags: MutateFlags, context
   return report.surviving > 0 || report.stale.length > 0 ? EXIT.violation : EXIT.ok;
 }
 
-function locationOption(text: string, before: readonly Place[] = []): readonly Place[] {
+function locationOption(text: string, before: readonly MutationSite[] = []): readonly MutationSite[] {
   const [, file = '', line] = /^(.+?)(?::(\d+))?(?::\d+)?$/.exec(text) ?? [];
   if (file === '') throw new InvalidArgumentError(`expected file or file:line, got ${JSON.stringify(text)}`);
   return [...before, { file: shown(file), line: line === undefined ? null : Number(line) }];

@@ -3,7 +3,7 @@ import { assert } from '../errors.js';
 import type { Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
-import type { Outcome } from '../protocol/ports.js';
+import type { RequestOutcome } from '../protocol/ports.js';
 import type { Plain, Session } from '../protocol/shape.js';
 import { NONE } from '../trace/log.js';
 import type { ClientHistory } from './client-history.js';
@@ -11,7 +11,7 @@ import type { ClientPool } from './client-pool.js';
 import type { Client, OpenOperation } from './open-operation.js';
 import { completionOf, isRecord, keyOf, valueOf } from './operation-value.js';
 import type { Route } from './script-route.js';
-import type { Operation, Workload } from './workload.js';
+import type { Operation, RequestGenerator } from './workload.js';
 
 /** Opens and completes operations, and reports them to the history, the workload and the boundaries of parts. */
 export class ClientOperations {
@@ -19,7 +19,7 @@ export class ClientOperations {
     private readonly kernel: Kernel,
     private readonly config: ClientsConfig,
     private readonly pool: ClientPool,
-    private readonly workload: Workload,
+    private readonly workload: RequestGenerator,
     private readonly seen: ClientHistory,
     private readonly onCompleted: (client: ClientIndex, event: EventId) => void,
   ) {}
@@ -132,7 +132,7 @@ export class ClientOperations {
   }
 }
 
-function outcomeOf({ result }: OpenOperation, type: 'ok' | 'fail' | 'info', error = ''): Outcome {
+function outcomeOf({ result }: OpenOperation, type: 'ok' | 'fail' | 'info', error = ''): RequestOutcome {
   if (type === 'ok' || result === false) return { outcome: 'ok', value: result };
   return { outcome: type === 'fail' ? 'failed' : 'unknown', reason: error };
 }

@@ -10,7 +10,7 @@ import type { ClientPool } from './client-pool.js';
 import type { ClientRequests } from './client-requests.js';
 import type { Client } from './open-operation.js';
 import { BY_POLICY, routeOf, type Route } from './script-route.js';
-import type { Operation, Workload } from './workload.js';
+import type { Operation, RequestGenerator } from './workload.js';
 
 /** Decides when each client issues an operation: as the script says, in a closed loop or in an open loop. */
 export class ClientScheduler {
@@ -23,7 +23,7 @@ export class ClientScheduler {
     private readonly config: ClientsConfig,
     private readonly until: Micros,
     private readonly pool: ClientPool,
-    private readonly workload: Workload,
+    private readonly workload: RequestGenerator,
     private readonly requests: ClientRequests,
   ) {}
 

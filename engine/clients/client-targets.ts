@@ -6,7 +6,7 @@ import { toInteger } from '../random/choices.js';
 import { nodesByName, resolveWhom, type WhomContext } from '../faults/resolve-target.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
-interface Attempt {
+interface TargetingState {
   readonly client: ClientIndex;
   readonly group: number;
   readonly attempt: number;
@@ -40,7 +40,7 @@ export class ClientTargets {
   }
 
   /** @param draw returns a number in [0, 1); called only if a random choice is needed */
-  target({ client, group, attempt, asked, leader: hint }: Attempt, draw: () => number): number {
+  target({ client, group, attempt, asked, leader: hint }: TargetingState, draw: () => number): number {
     const { groups } = this.kernel.nodes;
     // In a composed system, a script can call any part. The policy describes only the part that clients normally call.
     const policy = group === groups.ofClient(client) ? this.policy : 'leader';

@@ -14,7 +14,7 @@ import { ClientRequests } from './client-requests.js';
 import { ClientScheduler } from './client-scheduler.js';
 import type { Client } from './open-operation.js';
 import { routeOf } from './script-route.js';
-import { Workload } from './workload.js';
+import { RequestGenerator } from './workload.js';
 
 /**
  * The client processes of a run and the history of their operations. A process has at most one open operation. If the
@@ -40,7 +40,7 @@ export class Clients {
     this.pool = new ClientPool(kernel, config, zones);
     this.clients = this.pool.clients;
     const isOpen = kernel.config.live === true || (kernel.config.interventions ?? []).length > 0;
-    const workload = new Workload(
+    const workload = new RequestGenerator(
       config,
       kernel.nodes,
       kernel.choices,

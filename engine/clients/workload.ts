@@ -62,7 +62,7 @@ export function usualArguments(request: string, kinds: ArgumentKinds | undefined
  * Generates client operations. Every written value is unique within the run, so the history shows which write each read
  * returned.
  */
-export class Workload {
+export class RequestGenerator {
   private readonly courses: readonly OperationTemplate[];
   private readonly rounds = new Rounds();
   private readonly kept: KeptResults;

@@ -1,6 +1,6 @@
 import { copyBytes, fromHex, isBytes, sameBytes, toHex } from './bytes.js';
 import { bigintSize, cloned, put } from './content-copier.js';
-import { behindDraft } from '../drafts/part.js';
+import { behindDraft } from '../drafts/container-draft.js';
 import type { Immutable } from '../control/memento.js';
 import type { Digest } from '../kernel/digest.js';
 import { isOutlived, OUTLIVED, ProtocolFault, RUNTIME_ADVICE } from '../errors.js';

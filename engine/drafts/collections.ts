@@ -1,4 +1,4 @@
-import { isObject, Part, PART, PRINTED, printed } from './part.js';
+import { isObject, ContainerDraft, PART, PRINTED, printed } from './container-draft.js';
 
 /**
  * An iterator over a Map or Set that the handler may modify during iteration. The first modification copies the
@@ -26,7 +26,10 @@ class DraftIterator implements IterableIterator<unknown> {
   }
 }
 
-abstract class CollectionPart<Container extends Map<unknown, unknown> | Set<unknown>> extends Part<Container, unknown> {
+abstract class CollectionDraft<Container extends Map<unknown, unknown> | Set<unknown>> extends ContainerDraft<
+  Container,
+  unknown
+> {
   private walks: DraftIterator[] | null = null;
 
   override changing(): Container {
@@ -51,7 +54,7 @@ abstract class CollectionPart<Container extends Map<unknown, unknown> | Set<unkn
   }
 }
 
-export class MapPart extends CollectionPart<Map<unknown, unknown>> {
+export class MapDraft extends CollectionDraft<Map<unknown, unknown>> {
   protected copyOf(original: Map<unknown, unknown>): Map<unknown, unknown> {
     return new Map(original);
   }
@@ -75,7 +78,7 @@ export class MapPart extends CollectionPart<Map<unknown, unknown>> {
 }
 
 /** The draft state of a Set. Its members are strings and numbers, so they never need drafts themselves. */
-export class SetPart extends CollectionPart<Set<unknown>> {
+export class SetDraft extends CollectionDraft<Set<unknown>> {
   protected copyOf(original: Set<unknown>): Set<unknown> {
     return new Set(original);
   }
@@ -89,9 +92,9 @@ export class SetPart extends CollectionPart<Set<unknown>> {
  * JavaScript version adds a Map method that is missing here, calling it throws instead of treating the map as empty.
  */
 export class DraftMap {
-  readonly [PART]: MapPart;
+  readonly [PART]: MapDraft;
 
-  constructor(part: MapPart) {
+  constructor(part: MapDraft) {
     this[PART] = part;
   }
 
@@ -143,9 +146,9 @@ export class DraftMap {
 
 /** The Set counterpart of `DraftMap`. */
 export class DraftSet {
-  readonly [PART]: SetPart;
+  readonly [PART]: SetDraft;
 
-  constructor(part: SetPart) {
+  constructor(part: SetDraft) {
     this[PART] = part;
   }
 

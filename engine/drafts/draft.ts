@@ -1,8 +1,8 @@
 import { copyBytes, isBytes, sameBytes } from '../content/bytes.js';
-import { DraftMap, DraftSet, MapPart, SetPart } from './collections.js';
-import { FieldsPart } from './fields.js';
-import { ListPart } from './list.js';
-import { partOf, PRINTED, printed, type AnyPart, type Step } from './part.js';
+import { DraftMap, DraftSet, MapDraft, SetDraft } from './collections.js';
+import { FieldsDraft } from './fields.js';
+import { ListDraft } from './list.js';
+import { partOf, PRINTED, printed, type AnyContainerDraft, type DraftScope } from './container-draft.js';
 
 /*
  * Copy-on-write drafts: a handler mutates its state in place, while the state from before the step stays intact. They
@@ -44,7 +44,7 @@ export function finishDraft<T extends object>(draft: T): T {
 }
 
 /** Makes the modified byte arrays part of the new state. Those left in `copies` revert to their originals. */
-function keepModified(copies: NonNullable<Step['byteCopies']>): void {
+function keepModified(copies: NonNullable<DraftScope['byteCopies']>): void {
   for (const [copy, { original, parent }] of copies) {
     if (sameBytes(original, copy)) continue;
     parent.changing();
@@ -53,14 +53,14 @@ function keepModified(copies: NonNullable<Step['byteCopies']>): void {
   }
 }
 
-function draftOf(value: object, parent: AnyPart | null, step: Step): object {
-  if (Array.isArray(value)) return new ListPart(value, parent, step).draft;
-  if (value instanceof Map) return new DraftMap(new MapPart(value, parent, step));
-  if (value instanceof Set) return new DraftSet(new SetPart(value, parent, step));
+function draftOf(value: object, parent: AnyContainerDraft | null, step: DraftScope): object {
+  if (Array.isArray(value)) return new ListDraft(value, parent, step).draft;
+  if (value instanceof Map) return new DraftMap(new MapDraft(value, parent, step));
+  if (value instanceof Set) return new DraftSet(new SetDraft(value, parent, step));
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype) return new Proxy(RECORD, new FieldsPart(value, parent, step));
+  if (prototype === Object.prototype) return new Proxy(RECORD, new FieldsDraft(value, parent, step));
   // `Object.prototype` also has a null prototype, and is reachable as `record.__proto__`, but must not be drafted.
-  if (prototype === null && value !== Object.prototype) return new Proxy(BARE, new FieldsPart(value, parent, step));
+  if (prototype === null && value !== Object.prototype) return new Proxy(BARE, new FieldsDraft(value, parent, step));
   if (isBytes(value) && parent !== null) {
     const copy = copyBytes(value);
     (step.byteCopies ??= new Map()).set(copy, { original: value, parent });

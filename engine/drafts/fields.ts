@@ -1,9 +1,9 @@
-import { isObject, Part, PART } from './part.js';
+import { isObject, ContainerDraft, PART } from './container-draft.js';
 
 type Fields = Record<PropertyKey, unknown>;
 
 /** The draft state of a plain object. It also serves as the handler for the object's proxy. */
-export class FieldsPart extends Part<object, PropertyKey> implements ProxyHandler<object> {
+export class FieldsDraft extends ContainerDraft<object, PropertyKey> implements ProxyHandler<object> {
   protected copyOf(original: object): object {
     const isBare = Object.getPrototypeOf(original) === null;
     return isBare ? Object.assign(Object.create(null) as object, original) : { ...original };

@@ -1,5 +1,5 @@
-import { FieldsPart } from './fields.js';
-import { isObject, PRINTED, printed, type AnyPart, type Step } from './part.js';
+import { FieldsDraft } from './fields.js';
+import { isObject, PRINTED, printed, type AnyContainerDraft, type DraftScope } from './container-draft.js';
 
 type List = unknown[];
 type Visit<Result> = (item: unknown, index: number, list: object) => Result;
@@ -15,12 +15,12 @@ const TARGET: object = Object.assign([], { [PRINTED]: printed });
  * The array methods here behave exactly like the built-in ones, but avoid going through the proxy for each element. A
  * test compares the two implementations on random programs.
  */
-export class ListPart extends FieldsPart {
+export class ListDraft extends FieldsDraft {
   readonly draft: object;
   /** The bound `at` method, cached because a step often calls it many times. */
-  private boundAt: ListPart['at'] | null = null;
+  private boundAt: ListDraft['at'] | null = null;
 
-  constructor(original: List, parent: AnyPart | null, step: Step) {
+  constructor(original: List, parent: AnyContainerDraft | null, step: DraftScope) {
     super(original, parent, step);
     this.draft = new Proxy(TARGET, this);
   }
@@ -29,7 +29,7 @@ export class ListPart extends FieldsPart {
     return (original as List).slice();
   }
 
-  // These overrides duplicate the methods of `FieldsPart` so that the JIT compiler sees only arrays here, which is
+  // These overrides duplicate the methods of `FieldsDraft` so that the JIT compiler sees only arrays here, which is
   // faster.
 
   protected override read(list: object, key: PropertyKey): unknown {
@@ -139,8 +139,8 @@ function asIndex(key: PropertyKey): PropertyKey {
   return String(index) === key ? index : key;
 }
 
-type Method = (this: ListPart, ...given: never[]) => unknown;
-const { push, slice, values, some, every, forEach, filter, map } = ListPart.prototype as unknown as Record<
+type Method = (this: ListDraft, ...given: never[]) => unknown;
+const { push, slice, values, some, every, forEach, filter, map } = ListDraft.prototype as unknown as Record<
   string,
   Method
 >;

@@ -4,7 +4,7 @@ import type { Immutable } from '../control/memento.js';
 import { formatPlain } from '../content/format-plain.js';
 import { ProtocolFault, RUNTIME_ADVICE } from '../errors.js';
 import type { Node, Random } from '../protocol/node.js';
-import type { AnyRequest, Backend, CallOptions, Outcome } from '../protocol/ports.js';
+import type { AnyRequest, Backend, CallOptions, RequestOutcome } from '../protocol/ports.js';
 import type { NodeId, Plain, RequestRef } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { Effects, type CallRoute, type OutgoingCall } from './effects.js';
@@ -119,7 +119,7 @@ export class StepNode implements Node<object> {
     this.effects.redirect(ref, to);
   }
 
-  relay(ref: string, outcome: Outcome): void {
+  relay(ref: string, outcome: RequestOutcome): void {
     this.check();
     if (typeof ref !== 'string' || !OUTCOMES.includes(outcome?.outcome)) {
       const given = `${formatPlain(ref)} and ${formatPlain(outcome)}`;

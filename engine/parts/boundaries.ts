@@ -5,7 +5,7 @@ import { asProtocolFault } from '../errors.js';
 import type { History } from '../history.js';
 import type { Endpoint } from '../kernel/numbers.js';
 import type { NodeTable } from '../nodes/nodes.js';
-import type { Outcome } from '../protocol/ports.js';
+import type { RequestOutcome } from '../protocol/ports.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import type { SystemLayout } from '../protocol/system-layout.js';
 import type { Micros } from '../time.js';
@@ -70,7 +70,7 @@ export class Boundaries {
   }
 
   /** @param node the node that answered */
-  ended(group: number, call: BoundaryCall, outcome: Outcome, node: string | undefined): void {
+  ended(group: number, call: BoundaryCall, outcome: RequestOutcome, node: string | undefined): void {
     const time = this.now();
     const type = HISTORY_TYPES[outcome.outcome];
     const completion = outcome.outcome === 'ok' ? { type } : { type, error: outcome.reason };

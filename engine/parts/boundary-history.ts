@@ -2,7 +2,7 @@ import { completionOf, keyOf, valueOf } from '../clients/operation-value.js';
 import { bytesText, mapBytes } from '../content/bytes.js';
 import { toJson } from '../content/plain.js';
 import type { History, HistoryEvent, Value } from '../history.js';
-import type { Outcome } from '../protocol/ports.js';
+import type { RequestOutcome } from '../protocol/ports.js';
 import type { Plain, Session } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
@@ -19,7 +19,7 @@ export interface BoundaryCall {
 export interface BoundaryEntry {
   readonly call: BoundaryCall;
   readonly time: Micros;
-  readonly outcome?: Outcome | undefined;
+  readonly outcome?: RequestOutcome | undefined;
   /** The node that answered. */
   readonly node?: string | undefined;
 }

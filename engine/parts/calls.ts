@@ -10,7 +10,7 @@ import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { CallContent, CallRoute, OutgoingCall } from '../nodes/effects.js';
 import { ANY_PORT } from '../programs/operating-system.js';
-import type { Backend, CallOptions, Outcome } from '../protocol/ports.js';
+import type { Backend, CallOptions, RequestOutcome } from '../protocol/ports.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import { kindsOf, missingArgument } from '../protocol/request-kinds.js';
 import { REQUEST_PREFIX, TIMEOUT_PREFIX, type AnyHandler } from '../protocol/runtime.js';
@@ -239,14 +239,14 @@ export class Calls implements CallHooks {
     if (leaders.get(call.group) === call.asked && call.isWaiting) leaders.set(call.group, NONE);
     const ref = formatRef(call.caller, sequence, call.attempt);
     const event = kernel.recorder.recordTimer(node, cause, kernel.types.prefixed(TIMEOUT_PREFIX, call.port), ref);
-    const outcome: Outcome = call.isWaiting
+    const outcome: RequestOutcome = call.isWaiting
       ? { outcome: 'unknown', reason: 'timed out' }
       : { outcome: 'failed', reason: 'no node took it' };
     this.complete(call, outcome, NONE, event);
   }
 
   /** @param from the node that answered, or `NONE` */
-  private complete(call: OpenCall, outcome: Outcome, from: Endpoint, event: EventId): void {
+  private complete(call: OpenCall, outcome: RequestOutcome, from: Endpoint, event: EventId): void {
     const { nodes, types } = this.kernel;
     const { node, port } = call;
     this.callers[node]!.open.delete(call.sequence);

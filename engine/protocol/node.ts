@@ -17,7 +17,7 @@ import type {
   TimersOf,
   VolatileOf,
 } from './shape.js';
-import type { AnyRequest, Backend, CallOptions, Outcome } from './ports.js';
+import type { AnyRequest, Backend, CallOptions, RequestOutcome } from './ports.js';
 import type { Micros } from '../time.js';
 
 /**
@@ -154,7 +154,7 @@ export interface Node<P = Shape> {
    * Completes a request with any outcome, such as the result of a call. It is the only way to report an `unknown`
    * outcome, which a proxy must do if its own call timed out.
    */
-  relay(ref: string, outcome: Outcome): void;
+  relay(ref: string, outcome: RequestOutcome): void;
 
   /** Returns the backends of a port, in the order of the scenario. The list is empty if the port is not connected. */
   backends(port: PortName<P>): readonly Backend[];

@@ -53,9 +53,9 @@ export interface CallOptions {
 }
 
 /** The outcome of a request: it took effect, it definitely had no effect, or it may take effect at any time. */
-export type Outcome =
+export type RequestOutcome =
   | { readonly outcome: 'ok'; readonly value: Plain }
   | { readonly outcome: 'failed' | 'unknown'; readonly reason: string };
 
 /** The outcome of a call, with the node that was asked last. */
-export type CallResult = Outcome & { readonly node: NodeId };
+export type CallResult = RequestOutcome & { readonly node: NodeId };

@@ -111,23 +111,23 @@ export interface Shape {
   bugs?: string;
 }
 
-type Part<P, K extends keyof Shape, Default> = P extends { [Key in K]: infer T } ? T : Default;
+type ShapeField<P, K extends keyof Shape, Default> = P extends { [Key in K]: infer T } ? T : Default;
 
 // The empty object type is intended: it represents a part that the protocol omits.
 type Empty = Record<never, never>;
 
 /** The options type of the protocol shape `P`. */
-export type OptionsOf<P> = Part<P, 'options', Empty>;
+export type OptionsOf<P> = ShapeField<P, 'options', Empty>;
 /** The durable state type of the protocol shape `P`. */
-export type DurableOf<P> = Part<P, 'durable', Empty>;
+export type DurableOf<P> = ShapeField<P, 'durable', Empty>;
 /** The volatile state type of the protocol shape `P`. */
-export type VolatileOf<P> = Part<P, 'volatile', Empty>;
+export type VolatileOf<P> = ShapeField<P, 'volatile', Empty>;
 /** The union of the planted bug names of `P`. */
-export type BugOf<P> = Part<P, 'bugs', never> & string;
-export type MessagesOf<P> = Part<P, 'messages', Empty>;
-export type TimersOf<P> = Part<P, 'timers', Empty>;
-export type RequestsOf<P> = Part<P, 'requests', Empty>;
-export type PortsOf<P> = Part<P, 'ports', Empty>;
+export type BugOf<P> = ShapeField<P, 'bugs', never> & string;
+export type MessagesOf<P> = ShapeField<P, 'messages', Empty>;
+export type TimersOf<P> = ShapeField<P, 'timers', Empty>;
+export type RequestsOf<P> = ShapeField<P, 'requests', Empty>;
+export type PortsOf<P> = ShapeField<P, 'ports', Empty>;
 
 /** The union of the port names of `P`. */
 export type PortName<P> = keyof PortsOf<P> & string;

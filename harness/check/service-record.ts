@@ -2,7 +2,7 @@ import { isServed } from '../../engine/clients/is-served.js';
 import { formatDuration, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
 
 /** One operation. `end` is undefined if it was still open when the run ended. */
-interface Attempt {
+interface RecordedOperation {
   readonly startedAt: Micros;
   end?: HistoryEvent;
 }
@@ -27,12 +27,12 @@ const SAMPLE_MIN = 30;
 
 /** The operations of one kind at one boundary, in the order in which they began. */
 export class ServiceRecord {
-  private readonly attempts: Attempt[] = [];
+  private readonly attempts: RecordedOperation[] = [];
 
   /** Splits a history by request. */
   static byRequest(history: History): Map<string, ServiceRecord> {
     const records = new Map<string, ServiceRecord>();
-    const open = new Map<HistoryEvent['process'], Attempt>();
+    const open = new Map<HistoryEvent['process'], RecordedOperation>();
     for (const event of history) {
       if (event.type === 'invoke') {
         if (!records.has(event.f)) records.set(event.f, new ServiceRecord());
@@ -94,10 +94,10 @@ export class ServiceRecord {
   }
 }
 
-function isRefused({ end }: Attempt): boolean {
+function isRefused({ end }: RecordedOperation): boolean {
   return end!.type === 'fail';
 }
 
-function servedFraction(ended: readonly Attempt[]): number {
+function servedFraction(ended: readonly RecordedOperation[]): number {
   return ended.filter(({ end }) => isServed(end!)).length / ended.length;
 }

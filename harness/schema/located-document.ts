@@ -15,7 +15,7 @@ import { nearestName } from '../../checkers/values.js';
 import { excerpt, type Problem } from './problems.js';
 
 /** A position in a file. Lines and columns start at 1. */
-export interface Place {
+export interface FilePosition {
   readonly line: number;
   readonly column: number;
 }
@@ -29,7 +29,7 @@ const NESTING_MAX = 200;
 const CHARACTERS_MAX = 10_000_000;
 const ERRORS_MAX = 5;
 
-export interface Located extends Place {
+export interface Located extends FilePosition {
   readonly message: string;
 }
 
@@ -92,7 +92,7 @@ export class LocatedDocument {
   }
 
   /** Returns the position of the value at a path, or of its closest existing ancestor. */
-  place(path: readonly (string | number)[]): Place {
+  place(path: readonly (string | number)[]): FilePosition {
     const { node, pair } = this.follow(path);
     // An empty value has no position, so use the position of its key.
     const empty = pair !== undefined && (!isNode(node) || node.range?.[0] === node.range?.[1]);
@@ -100,7 +100,7 @@ export class LocatedDocument {
   }
 
   /** Returns the position of the key at a path. */
-  placeOfKey(path: readonly (string | number)[]): Place {
+  placeOfKey(path: readonly (string | number)[]): FilePosition {
     const { node, pair } = this.follow(path);
     return this.placeAt(offsetOf(pair?.key ?? node));
   }
@@ -120,7 +120,7 @@ export class LocatedDocument {
   }
 
   /** Returns the position of the first occurrence of a scalar value, or null if there is none. */
-  placeOfValue(value: string): Place | null {
+  placeOfValue(value: string): FilePosition | null {
     let found: number | null = null;
     visit(this.document, {
       Scalar(key, node) {
@@ -132,7 +132,7 @@ export class LocatedDocument {
     return found === null ? null : this.placeAt(found);
   }
 
-  private placeAt(offset: number): Place {
+  private placeAt(offset: number): FilePosition {
     const { line, col } = this.lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
   }

@@ -1,5 +1,5 @@
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { LocatedDocument, type Place } from './located-document.js';
+import { LocatedDocument, type FilePosition } from './located-document.js';
 import type { PartProtocols } from './parts.js';
 import { excerpt, parseWith, type Problem } from './problems.js';
 import { programsSchema, type ProgramFields } from './programs-schema.js';
@@ -18,7 +18,7 @@ export class ScenarioFileError extends UsageError {
   override readonly name = 'ScenarioFileError';
   constructor(
     readonly file: string,
-    readonly places: readonly (Place & { readonly message: string })[],
+    readonly places: readonly (FilePosition & { readonly message: string })[],
     hint?: string,
   ) {
     super(
@@ -150,7 +150,7 @@ function withPrograms(content: object, file: string, { definePrograms }: Protoco
 }
 
 /** Returns a hint if there is a syntax error at the very end of the file, which suggests that the file is truncated. */
-function truncationHint(text: string, errors: readonly Place[]): string | undefined {
+function truncationHint(text: string, errors: readonly FilePosition[]): string | undefined {
   const lines = text.trimEnd().split('\n');
   const end = { line: lines.length, column: lines.at(-1)!.length + 1 };
   const atEnd = errors.some(({ line, column }) => line > end.line || (line === end.line && column >= end.column));
@@ -158,7 +158,7 @@ function truncationHint(text: string, errors: readonly Place[]): string | undefi
 }
 
 /** Locates the problems and sorts them by position. */
-function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Place & { message: string })[] {
+function inOrder(document: LocatedDocument, problems: readonly Problem[]): (FilePosition & { message: string })[] {
   const { warnings } = document;
   const seen = new Set<string>();
   const located = problems.flatMap((problem) => {
@@ -177,7 +177,7 @@ function inOrder(document: LocatedDocument, problems: readonly Problem[]): (Plac
  * Takes the first quoted name from an error message and returns its position in the scenario's source, or null if the
  * name does not occur there.
  */
-export function placeOfName(text: string, message: string): Place | null {
+export function placeOfName(text: string, message: string): FilePosition | null {
   const name = /"([^"]+)"/.exec(message)?.[1];
   if (name === undefined) return null;
   const document = new LocatedDocument(text);

@@ -12,12 +12,12 @@ export interface Script {
   readonly bug: string | undefined;
   /** The fields to omit from the output. */
   readonly leftOut: readonly string[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly ScriptStep[];
   /** All lines of the source. */
   readonly lines: readonly string[];
 }
 
-export interface Step {
+export interface ScriptStep {
   /** The line number, starting at 1. */
   readonly line: number;
   readonly text: string;
@@ -50,7 +50,7 @@ export function readScript(text: string, file: string, protocolNamed?: (name: st
   const first = firstAction(lines);
   const header = readHeader(text, lines.slice(0, first), file, protocolNamed);
   const cast: ScriptContext = { file, nodes: nodesOf(header.scenario), protocol: header.scenario.protocol };
-  const steps: Step[] = [];
+  const steps: ScriptStep[] = [];
   for (let at = first; at < lines.length; at++) {
     if (COMMENT.test(lines[at]!)) continue;
     const begin = at;
@@ -107,7 +107,7 @@ function readHeader(
   return { scenario, seed: own.get('seed') ?? '1', bug, leftOut: (own.get('leave-out') ?? '').split(/[\s,]+/) };
 }
 
-function readStep(written: string, number: number, recorded: readonly string[], cast: ScriptContext): Step {
+function readStep(written: string, number: number, recorded: readonly string[], cast: ScriptContext): ScriptStep {
   const text = written.replace(TRAILING_COMMENT, '').trimEnd();
   const line = new ActionLine(text, number, cast);
   const quietly = line.takes('quietly');

@@ -3,7 +3,7 @@ import { notCheckedIn } from '../check/coverage.js';
 import { ScenarioFileError } from '../schema/yaml.js';
 import type { Result } from './actions.js';
 import { Answers } from './answer.js';
-import { readScript, type Step } from './read-script.js';
+import { readScript, type ScriptStep } from './read-script.js';
 import { StillRun } from './scripted-run.js';
 
 /** Options for `runScript`. */
@@ -105,14 +105,14 @@ function whyChecksUndecided({ judged, hasFinalChecks, simulation }: StillRun): s
     : null;
 }
 
-function whyNothingCompared(steps: readonly Step[]): string {
+function whyNothingCompared(steps: readonly ScriptStep[]): string {
   if (steps.length === 0) return 'the script has no actions';
   if (steps.some(({ recorded }) => recorded.length > 0))
     return 'none of the actions with expected output matched anything';
   return 'the script has no expected output; add an action such as show or judge, and record its output with --update';
 }
 
-function outputOf(step: Step, run: StillRun, answers: Answers, file: string): Result {
+function outputOf(step: ScriptStep, run: StillRun, answers: Answers, file: string): Result {
   if (run.simulation.ending !== null) return { lines: ['the run is over'], unmatched: 'the run had already ended' };
   const result = execute(step, run, file);
   // If `tick … until` never reaches its goal, the full output would be pages long, so treat the action as `quietly`.
@@ -120,7 +120,7 @@ function outputOf(step: Step, run: StillRun, answers: Answers, file: string): Re
   return { ...result, lines: [...happened, ...result.lines] };
 }
 
-function execute({ command, line }: Step, run: StillRun, file: string): Result {
+function execute({ command, line }: ScriptStep, run: StillRun, file: string): Result {
   try {
     return command(run);
   } catch (error) {

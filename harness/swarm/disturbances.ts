@@ -3,7 +3,7 @@ import { US_PER_MS } from '../../engine/time.js';
 import { ifAllowed, type PlanFrame } from './plan-frame.js';
 
 /** One of the faults that make up a disturbance. Its times are relative to the start of the disturbance. */
-export interface Part {
+export interface DisturbanceFault {
   readonly action: Action;
   readonly offset: Micros;
   readonly lasts: Micros;
@@ -14,7 +14,7 @@ export interface Disturbance {
   /** The typical duration. Each injection lasts between half and one and a half times as long. */
   readonly duration: Micros;
   /** Returns the faults for an injection of the given duration. They all end within it. */
-  parts(lasts: Micros): readonly Part[];
+  parts(lasts: Micros): readonly DisturbanceFault[];
 }
 
 const ONE: Whom = { random: 1 };
@@ -120,7 +120,7 @@ function stragglers({ random, roundTrip, longest }: PlanFrame, node: string): Di
     duration: random.logUniform(longest / 6, longest),
     parts(lasts) {
       const moment = Math.min(momentMax, Math.ceil(lasts / 4));
-      const late: Part = {
+      const late: DisturbanceFault = {
         action: { do: 'link', ...links, rule: { latency: { constant: Math.floor(delay * lasts) } } },
         offset: 0,
         lasts: moment,

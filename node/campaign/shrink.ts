@@ -2,7 +2,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { ShrinkReport } from '../../report/json/reports.js';
 import { counted } from '../../report/text/layout.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
-import type { Outcome, Repro, ShrinkState } from '../../search/index.js';
+import type { ShrinkOutcome, Repro, ShrinkState } from '../../search/index.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
 import { shrink as minimize } from '../../search/shrink/shrink.js';
 import type { ShrinkHost } from '../../search/shrink/workers.js';
@@ -136,13 +136,13 @@ export function reproHost({ executor, workers, signal }: Task): ShrinkHost {
  * Runs a batch of candidate repros. If a handler hangs, the worker is killed and the candidates are retried one at a
  * time. A hang does not count as reproducing the original failure.
  */
-async function runBatch(repros: readonly Repro[], executor: Executor): Promise<readonly Outcome[]> {
+async function runBatch(repros: readonly Repro[], executor: Executor): Promise<readonly ShrinkOutcome[]> {
   try {
     return await executor.submit({ kind: 'repros', repros });
   } catch (error) {
     if (!(error instanceof RunawayHandler)) throw error;
     if (repros.length === 1) return [NO_FAILURE];
-    const outcomes: Outcome[] = [];
+    const outcomes: ShrinkOutcome[] = [];
     for (const repro of repros) outcomes.push(...(await runBatch([repro], executor)));
     return outcomes;
   }

@@ -9,7 +9,7 @@ import { type Experiment, protocols, type Scenario } from '../../harness/index.j
 import { catalogue } from '../../scenarios/index.js';
 import { nearest } from '../../harness/nearest.js';
 import { traceLayout } from '../../harness/run/trace-layout.js';
-import { Search } from '../../scenarios/text-search.js';
+import { TextQuery } from '../../scenarios/text-search.js';
 import { CONSISTENCY, MODELS } from './checker-names.js';
 
 /**
@@ -19,7 +19,7 @@ import { CONSISTENCY, MODELS } from './checker-names.js';
  * @throws UsageError if nothing matches at all
  */
 export function listCatalogue(text: string | undefined, checkFound: boolean): Listing {
-  const search = text === undefined ? undefined : new Search(text);
+  const search = text === undefined ? undefined : new TextQuery(text);
   const bugNames = protocols.flatMap(({ bugs }) => Object.keys(bugs));
   // If the query is the name of a protocol, scenario or bug, search only names. Otherwise, search descriptions too.
   const isName =
@@ -100,7 +100,7 @@ function optionsOf(protocol: AnyProtocol): Listing['protocols'][number]['options
  * always includes the full lists.
  */
 export function matchingChecks(text: string | undefined): Listing['models'] {
-  const search = text === undefined ? undefined : new Search(text);
+  const search = text === undefined ? undefined : new TextQuery(text);
   const all = [...MODELS, ...CONSISTENCY];
   return all.filter(({ name, summary }) => search === undefined || search.inName(name) || search.inTexts(summary));
 }

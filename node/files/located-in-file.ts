@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/errors.js';
-import type { Place } from '../../harness/schema/located-document.js';
+import type { FilePosition } from '../../harness/schema/located-document.js';
 import { placeOfName } from '../../harness/schema/yaml.js';
 import { isCode } from '../loading/load.js';
 import { isYaml, readText } from './files.js';
@@ -27,7 +27,7 @@ export function locatedInFile(error: unknown, file: string, text: string | null)
 }
 
 /** Finds the first name that the message quotes, provided that the code has exactly one such string literal. */
-function placeInCode(code: string, message: string): Place | null {
+function placeInCode(code: string, message: string): FilePosition | null {
   const name = /"([^"]+)"/.exec(message)?.[1];
   if (name === undefined) return null;
   const places = code.split('\n').flatMap((text, i) => {

@@ -6,7 +6,7 @@ import {
   tryRepro,
   writtenOut,
   type CausalChain,
-  type Outcome,
+  type ShrinkOutcome,
   type PlacedEvent,
   type Repro,
   type WrittenOut,
@@ -18,8 +18,12 @@ import { loadOnce } from '../loading/loaded-scenarios.js';
 import { withSourceFiles } from './step-sources.js';
 
 /** Runs a batch of candidate repros for the shrinker. */
-export async function runRepros(repros: readonly Repro[], load: LoadScenario, host: HostServices): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
+export async function runRepros(
+  repros: readonly Repro[],
+  load: LoadScenario,
+  host: HostServices,
+): Promise<ShrinkOutcome[]> {
+  const outcomes: ShrinkOutcome[] = [];
   for (const repro of repros)
     outcomes.push(await simulate(repro, load, (scenario) => tryRepro(scenario, repro, { host })));
   return outcomes;

@@ -7,14 +7,14 @@ import { testMutants } from './test-mutants.js';
 
 /** Options that select which mutants to test and how many seeds to use. */
 export interface MutationPlan {
-  readonly only?: readonly Place[];
+  readonly only?: readonly MutationSite[];
   readonly kinds?: readonly Kind[];
   /** The number of seeds per scenario that a mutant must survive. */
   readonly seeds: number;
 }
 
 /** A file, or one line in it. */
-export interface Place {
+export interface MutationSite {
   readonly file: string;
   readonly line: number | null;
 }

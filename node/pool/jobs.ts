@@ -16,7 +16,7 @@ import type { CapReport } from '../../scenarios/index.js';
 import type { ControlResult, Limits, TimeToFailure } from '../../search/benchmark/time-to-failure.js';
 import type { Confirmation, FoundPath } from '../../search/explore/confirm/confirm.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
-import type { CausalChain, Outcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
+import type { CausalChain, ShrinkOutcome, PlacedEvent, Repro, SeedOutcome, WrittenOut } from '../../search/index.js';
 import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { ModelSource } from '../explore/load-model.js';
@@ -210,7 +210,7 @@ export interface JobResults {
   planner: number | null;
   'part-names': readonly string[];
   'program-files': readonly string[];
-  repros: readonly Outcome[];
+  repros: readonly ShrinkOutcome[];
   'write-out': WrittenOut;
   chain: CausalChain;
   event: PlacedEvent | null;

@@ -8,7 +8,7 @@ import {
   type AnyRequest,
   type Line,
   type Node,
-  type Outcome,
+  type RequestOutcome,
 } from '../../engine/index.js';
 import {
   COUNT_FROM_0,
@@ -117,7 +117,7 @@ function onServed(node: Server, request: AnyRequest): void {
   else finish(node, request.ref, { outcome: 'ok', value: identity(node) });
 }
 
-function finish(node: Server, ref: string, outcome: Outcome): void {
+function finish(node: Server, ref: string, outcome: RequestOutcome): void {
   node.relay(ref, outcome);
   node.volatile.served += 1;
   const next = leaveLine(node.volatile.pool);

@@ -1,7 +1,7 @@
 import { listed, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
 import type { Bully } from './shape.js';
 
-type Step = NarratedStep<Bully>;
+type BullyStep = NarratedStep<Bully>;
 
 export const bullyNarration: Narration<Bully> = {
   caption: (step) => (step.marks.has('stepped-down') ? undefined : (electionCaption(step) ?? followerCaption(step))),
@@ -29,7 +29,7 @@ export const bullyNarration: Narration<Bully> = {
   timeouts: { onTimeout: { name: 'waiting for answers' } },
 };
 
-function electionCaption(step: Step): StepCaption {
+function electionCaption(step: BullyStep): StepCaption {
   const { id, marks, message, before, sent, nodes } = step;
   const phase = step.timer === 'onTimeout' ? before.volatile?.calls?.phase : undefined;
   if (marks.has('became-coordinator')) {
@@ -53,7 +53,7 @@ function electionCaption(step: Step): StepCaption {
   return undefined;
 }
 
-function followerCaption({ id, message, before, after: { volatile } }: Step): StepCaption {
+function followerCaption({ id, message, before, after: { volatile } }: BullyStep): StepCaption {
   if (message === undefined) return null;
   if (message.type === 'Answer' && before.volatile?.calls?.phase === 'Election') {
     return { routine: `${id} hears from the higher node ${message.sender}, and leaves the election to it` };

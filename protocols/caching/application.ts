@@ -1,4 +1,4 @@
-import type { AnyRequest, MessageOfType, NodeId, Outcome, Request } from '../../engine/index.js';
+import type { AnyRequest, MessageOfType, NodeId, RequestOutcome, Request } from '../../engine/index.js';
 import { requestKey } from '../parts/request-key.js';
 import { type Asked, type Caching, FETCHES_MAX, type Forwarded, OVERLOADED, type Site, type Value } from './shape.js';
 import { callStore } from './store.js';
@@ -9,7 +9,7 @@ import { hasPort, post } from './topology.js';
  * directly.
  */
 
-const WRITTEN: Outcome = { outcome: 'ok', value: null };
+const WRITTEN: RequestOutcome = { outcome: 'ok', value: null };
 
 export function onRead(node: Site, { ref, args }: Request<Caching, 'read'>): void {
   begin(node, { ref, key: args.key, session: null, with: node.options.reads === 'uncached' ? 'store' : 'cache' });
@@ -77,7 +77,7 @@ export function onMiss(node: Site, { number, lease }: MessageOfType<Caching, 'Mi
 }
 
 /** Handles the outcome of the call that this server made for a request. */
-export function onServerCallEnded(node: Site, number: number, outcome: Outcome): void {
+export function onServerCallEnded(node: Site, number: number, outcome: RequestOutcome): void {
   const asked = node.volatile.asked.get(number)!;
   if (isRead(asked)) {
     fetched(node, number, asked, outcome);
@@ -101,7 +101,7 @@ function invalidates(node: Site, { request }: Asked): boolean {
   return request === undefined ? writes !== 'around' && !node.bug('deletes-before-writing') : mayChangeData(request);
 }
 
-function fetched(node: Site, number: number, asked: Asked, outcome: Outcome): void {
+function fetched(node: Site, number: number, asked: Asked, outcome: RequestOutcome): void {
   const { key, lease, refetches = 0 } = asked;
   const cache = node.members[0]!;
   if (lease !== undefined && outcome.outcome === 'ok') {
@@ -142,7 +142,7 @@ export function onRefused(node: Site, { number, failure = OVERLOADED }: MessageO
   finish(node, number, failure);
 }
 
-function finish(node: Site, number: number, outcome: Outcome): void {
+function finish(node: Site, number: number, outcome: RequestOutcome): void {
   const asked = node.volatile.asked.get(number);
   if (asked === undefined) return;
   node.volatile.asked.delete(number);

@@ -1,4 +1,4 @@
-import { ms, type MessageOfType, type NodeId, type Outcome } from '../../engine/index.js';
+import { ms, type MessageOfType, type NodeId, type RequestOutcome } from '../../engine/index.js';
 import {
   answerWaiting,
   endFetch,
@@ -48,7 +48,7 @@ export function onFlush(node: Site, { key }: { readonly key: string }): void {
 }
 
 /** Handles the outcome of one of the cache's own calls: a fetch, a write-through or a flush. */
-export function onCacheCallEnded(node: Site, number: number, key: string, outcome: Outcome): void {
+export function onCacheCallEnded(node: Site, number: number, key: string, outcome: RequestOutcome): void {
   const { savings } = node.volatile.cache;
   const saving = savings.get(number);
   savings.delete(number);
@@ -60,7 +60,7 @@ export function onCacheCallEnded(node: Site, number: number, key: string, outcom
   if (!repliesInOrder(node)) overtakeWrites(node, key);
 }
 
-function fetched(node: Site, lease: number, key: string, outcome: Outcome): void {
+function fetched(node: Site, lease: number, key: string, outcome: RequestOutcome): void {
   if (outcome.outcome !== 'ok') {
     refuseWaiting(node, key, outcome);
     return;
@@ -69,7 +69,7 @@ function fetched(node: Site, lease: number, key: string, outcome: Outcome): void
   if (!fill(node, result) && node.volatile.cache.fetches.get(key)?.lease === lease) serveWithoutCaching(node, result);
 }
 
-function writtenThrough(node: Site, saving: PendingWrite, writer: Waiting, outcome: Outcome): void {
+function writtenThrough(node: Site, saving: PendingWrite, writer: Waiting, outcome: RequestOutcome): void {
   const { key } = saving;
   const { cache } = node.volatile;
   if (outcome.outcome === 'ok' && !saving.isOvertaken) {

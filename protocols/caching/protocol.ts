@@ -1,4 +1,10 @@
-import { defineProtocol, emptyLine, type MessageHandlers, type NodeId, type Outcome } from '../../engine/index.js';
+import {
+  defineProtocol,
+  emptyLine,
+  type MessageHandlers,
+  type NodeId,
+  type RequestOutcome,
+} from '../../engine/index.js';
 import { emptyKeyValueMachine, keyValueRequests } from '../parts/key-value.js';
 import { countReboot, monotonicAcrossReboots } from '../parts/reboot-clock.js';
 import {
@@ -140,7 +146,7 @@ export const caching = defineProtocol<Caching>({
   bugs,
 });
 
-function onStoreOutcome(node: Site, call: CallId, outcome: Outcome): void {
+function onStoreOutcome(node: Site, call: CallId, outcome: RequestOutcome): void {
   // A node abandons its calls when its connection to the built-in store breaks. The store may still reply over the new
   // connection, but such a call does not occupy a slot in the new connection pool.
   const { asked, lastAbandoned = 0 } = node.volatile;
@@ -149,7 +155,7 @@ function onStoreOutcome(node: Site, call: CallId, outcome: Outcome): void {
   endCall(node, call, outcome);
 }
 
-function endCall(node: Site, { number, key }: CallId, outcome: Outcome): void {
+function endCall(node: Site, { number, key }: CallId, outcome: RequestOutcome): void {
   if (node.volatile.asked.has(number)) onServerCallEnded(node, number, outcome);
   else onCacheCallEnded(node, number, key, outcome);
 }

@@ -5,7 +5,7 @@ import type {
   Micros,
   Node,
   NodeId,
-  Outcome,
+  RequestOutcome,
   RequestRef,
   Session,
 } from '../../engine/index.js';
@@ -18,7 +18,7 @@ export type Value = KeyValueDatum;
 
 export type Site = Node<Caching>;
 
-export type Failure = Exclude<Outcome, { outcome: 'ok' }>;
+export type Failure = Exclude<RequestOutcome, { outcome: 'ok' }>;
 
 export const OVERLOADED: Failure = { outcome: 'failed', reason: 'the store has too much to do' };
 
@@ -103,7 +103,7 @@ export interface Asked {
   /** Present if the request is neither a read nor a write. `key` is then empty if the request has no key. */
   readonly request?: Forwarded;
   /** The store's outcome, while the cache entry is being invalidated. Absent for a successful write. */
-  readonly outcome?: Outcome;
+  readonly outcome?: RequestOutcome;
   readonly session: Session | null;
   /**
    * The node that this request is waiting for. A write waits for the cache in two cases: to invalidate the entry after

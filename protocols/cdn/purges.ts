@@ -1,4 +1,4 @@
-import { ms, type MessageOfType, type NodeId, type Outcome } from '../../engine/index.js';
+import { ms, type MessageOfType, type NodeId, type RequestOutcome } from '../../engine/index.js';
 import { removeEntry } from '../parts/cache-entries.js';
 import type { Cdn, Edge } from './shape.js';
 
@@ -8,7 +8,7 @@ import type { Cdn, Edge } from './shape.js';
  */
 
 /** Purges a key at every edge, and then completes the request `ref` with `outcome`. */
-export function purgeEverywhere(node: Edge, key: string, ref: string, outcome: Outcome): void {
+export function purgeEverywhere(node: Edge, key: string, ref: string, outcome: RequestOutcome): void {
   purgeLocally(node, key);
   if (node.options.purges === 'best-effort' || node.peers.length === 0) {
     node.broadcast({ type: 'Purge', key, ref: null });
@@ -45,7 +45,7 @@ export function onPurged(node: Edge, { ref }: MessageOfType<Cdn, 'Purged'>, from
   if (purge.missing.length === 0) complete(node, ref, purge.outcome);
 }
 
-function complete(node: Edge, ref: string, outcome: Outcome): void {
+function complete(node: Edge, ref: string, outcome: RequestOutcome): void {
   node.volatile.purges.delete(ref);
   node.cancelTimer('resend', ref);
   node.relay(ref, outcome);

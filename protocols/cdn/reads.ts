@@ -1,4 +1,4 @@
-import { ms, type Outcome, type Request } from '../../engine/index.js';
+import { ms, type RequestOutcome, type Request } from '../../engine/index.js';
 import { entryOf, keepEntry, useEntry } from '../parts/cache-entries.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 import { type Cdn, type Edge, type Fetch, graceMs, isUsable } from './shape.js';
@@ -43,7 +43,7 @@ function startFetch(node: Edge, key: string, waiting: string[]): void {
  * Ends a fetch and answers its readers. They get the value even if the key has been purged, because all of them arrived
  * before the purge.
  */
-export function onFetched(node: Edge, key: string, number: number, outcome: Outcome): void {
+export function onFetched(node: Edge, key: string, number: number, outcome: RequestOutcome): void {
   const { fetches } = node.volatile;
   const all = fetches.get(key)!;
   const fetch = all.find((one) => one.number === number)!;
@@ -73,7 +73,7 @@ function store(node: Edge, key: string, value: KeyValueDatum, { startedAt, isPur
 }
 
 /** RFC 5861, section 4: a stale value may replace an error. A timeout is an error too. */
-function staleOrError(node: Edge, key: string, error: Outcome): Outcome {
+function staleOrError(node: Edge, key: string, error: RequestOutcome): RequestOutcome {
   const { options, volatile } = node;
   const now = node.monotonic();
   const entry = entryOf(volatile.entries, key, now);

@@ -1,4 +1,4 @@
-import { ms, type DeepReadonly, type Micros, type Node, type NodeId, type Outcome } from '../../engine/index.js';
+import { ms, type DeepReadonly, type Micros, type Node, type NodeId, type RequestOutcome } from '../../engine/index.js';
 import type { Entries, Entry } from '../parts/cache-entries.js';
 import type { KeyValueRequests } from '../parts/key-value.js';
 
@@ -18,7 +18,7 @@ export interface Fetch {
 export interface OpenPurge {
   readonly key: string;
   /** The reply to send once every edge has acknowledged the purge. */
-  readonly outcome: Outcome;
+  readonly outcome: RequestOutcome;
   readonly deadline: Micros;
   missing: NodeId[];
 }

@@ -1,4 +1,4 @@
-import { ms, type Outcome } from '../../engine/index.js';
+import { ms, type RequestOutcome } from '../../engine/index.js';
 import { judge, updateBaseline } from './analysis.js';
 import type { Controller, Instance } from './shape.js';
 import { countIn, instancesOf, readyMin, replacesInPlace, stagesOf } from './strategies.js';
@@ -127,7 +127,7 @@ export function onStarted(node: Controller, index: number): void {
   else onProbed(node, index, { outcome: 'ok', value: null });
 }
 
-export function onProbed(node: Controller, index: number, { outcome }: Outcome): void {
+export function onProbed(node: Controller, index: number, { outcome }: RequestOutcome): void {
   const instance = node.durable.instances[index]!;
   if (instance.state !== 'starting') return;
   if (outcome !== 'ok') return node.setTimer('started', PROBE_TIME, index, instance.id);

@@ -1,4 +1,4 @@
-import { ms, type AnyRequest, type Outcome } from '../../engine/index.js';
+import { ms, type AnyRequest, type RequestOutcome } from '../../engine/index.js';
 import { acquire, clientOf, newBalancer, release, routingKey, type Balancer } from '../parts/balancing.js';
 import { positionOf, RING_SIZE } from '../parts/hash-ring.js';
 import { reconcile, stop } from './rollout.js';
@@ -47,7 +47,11 @@ function send(
   else onAnswered(node, { outcome: 'failed', reason: `the ${version} version does not handle ${request.name}` }, call);
 }
 
-export function onAnswered(node: Controller, result: Outcome, { ref, name, instance: index, sentAt }: Call): void {
+export function onAnswered(
+  node: Controller,
+  result: RequestOutcome,
+  { ref, name, instance: index, sentAt }: Call,
+): void {
   const { healthRequest, latencyMaxMs } = node.options;
   const instance = node.durable.instances[index]!;
   release(node, node.volatile.upstreams[index]!, sentAt);

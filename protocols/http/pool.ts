@@ -1,4 +1,4 @@
-import { ms, type AnyRequest, type MessageOfType, type NodeId, type Outcome } from '../../engine/index.js';
+import { ms, type AnyRequest, type MessageOfType, type NodeId, type RequestOutcome } from '../../engine/index.js';
 import { serverOf } from '../parts/devices.js';
 import { openConnection, sendMessage } from './packets.js';
 import type { Connection, Endpoint, Http } from './shape.js';
@@ -74,7 +74,7 @@ export function onWelcome(node: Endpoint, { to, from, round }: MessageOfType<Htt
   dispatch(node);
 }
 
-export function onResponse(node: Endpoint, connection: Connection, stream: number, outcome: Outcome): void {
+export function onResponse(node: Endpoint, connection: Connection, stream: number, outcome: RequestOutcome): void {
   const request = connection.requests.get(stream);
   connection.requests.delete(stream);
   connection.abandoned.delete(stream);
@@ -124,7 +124,7 @@ export function close(node: Endpoint, { id, requests }: Connection, reason: stri
   dispatch(node);
 }
 
-function complete(node: Endpoint, ref: string, outcome: Outcome): void {
+function complete(node: Endpoint, ref: string, outcome: RequestOutcome): void {
   node.cancelTimer('timeout', ref);
   node.relay(ref, outcome);
 }

@@ -1,9 +1,9 @@
-import type { AnyRequest, Micros, Node, NodeId, Outcome } from '../../engine/index.js';
+import type { AnyRequest, Micros, Node, NodeId, RequestOutcome } from '../../engine/index.js';
 
 export type Endpoint = Node<Http>;
 
 /** An HTTP message: a request or a response. */
-export type Content = Omit<AnyRequest, 'ref'> | Outcome;
+export type Content = Omit<AnyRequest, 'ref'> | RequestOutcome;
 
 /** The part of an HTTP message that fits in one packet. */
 export interface Frame {

@@ -1,4 +1,11 @@
-import { ms, type AnyRequest, type CallResult, type Node, type Outcome, type Plain } from '../../engine/index.js';
+import {
+  ms,
+  type AnyRequest,
+  type CallResult,
+  type Node,
+  type RequestOutcome,
+  type Plain,
+} from '../../engine/index.js';
 import { forgetOldest } from '../parts/forget-oldest.js';
 import { copyValue, sameValue, showValue } from '../parts/values.js';
 import type { Claim, Execution, Idempotency, Keyed, KeyRecord, StoreCall } from './shape.js';
@@ -89,7 +96,7 @@ export function onBackendResult(node: Server, result: CallResult, held: Claim | 
   if (typeof held === 'string') return node.relay(held, result);
   const { request, record } = held;
   const isUncertain = result.outcome === 'unknown' || record.creator !== request.ref;
-  const outcome: Outcome =
+  const outcome: RequestOutcome =
     result.outcome === 'ok'
       ? { outcome: 'ok', value: result.value }
       : { outcome: isUncertain ? 'unknown' : 'failed', reason: result.reason };
@@ -98,7 +105,7 @@ export function onBackendResult(node: Server, result: CallResult, held: Claim | 
   else finish(node, held, outcome);
 }
 
-function finish(node: Server, { key, request, record }: Claim, outcome: Outcome): void {
+function finish(node: Server, { key, request, record }: Claim, outcome: RequestOutcome): void {
   const next: KeyRecord =
     outcome.outcome === 'ok'
       ? { ...record, status: 'completed', response: outcome.value }
@@ -107,7 +114,7 @@ function finish(node: Server, { key, request, record }: Claim, outcome: Outcome)
   replace(node, key, expected, next, { step: 'finish', ref: request.ref, outcome });
 }
 
-export function onStoreResult(node: Server, result: Outcome, call: StoreCall): void {
+export function onStoreResult(node: Server, result: RequestOutcome, call: StoreCall): void {
   // The outcome of the request is known, whether or not its record could be updated.
   if (call.step === 'finish') return node.relay(call.ref, call.outcome);
   const { key, sequence, request } = call.step === 'claim' ? call.claim : call.keyed;
@@ -148,6 +155,6 @@ function report({ volatile }: Server, { key, sequence, record }: Claim, stage: E
   volatile.latest = { key, sequence, creator: record.creator, createdAt: record.createdAt, stage };
 }
 
-function failed(reason: string): Outcome {
+function failed(reason: string): RequestOutcome {
   return { outcome: 'failed', reason };
 }

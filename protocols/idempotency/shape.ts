@@ -1,4 +1,4 @@
-import type { AnyRequest, Micros, Outcome, Plain } from '../../engine/index.js';
+import type { AnyRequest, Micros, RequestOutcome, Plain } from '../../engine/index.js';
 
 /** The record of one idempotency key. Records are immutable, and change only by compare-and-set. */
 export type KeyRecord = {
@@ -26,7 +26,7 @@ export type Claim = Keyed & { readonly record: KeyRecord };
 export type StoreCall =
   | { step: 'look-up'; keyed: Keyed }
   | { step: 'claim'; claim: Claim }
-  | { step: 'finish'; ref: string; outcome: Outcome };
+  | { step: 'finish'; ref: string; outcome: RequestOutcome };
 
 /** The start or the end of a call to the backend. */
 export type Execution = {
@@ -34,7 +34,7 @@ export type Execution = {
   sequence: number;
   creator: string;
   createdAt: Micros;
-  stage: 'started' | Outcome['outcome'];
+  stage: 'started' | RequestOutcome['outcome'];
 };
 
 /** The shape of a server that enforces idempotency keys. */

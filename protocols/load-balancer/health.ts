@@ -1,4 +1,4 @@
-import { ms, type Outcome } from '../../engine/index.js';
+import { ms, type RequestOutcome } from '../../engine/index.js';
 import type { Proxy, Server } from './shape.js';
 
 /** True if neither kind of health check excludes the server. */
@@ -24,7 +24,7 @@ export function probe(node: Proxy): void {
 }
 
 /** Active checks: the verdict changes only after several consecutive probes agree, so one lost probe does no harm. */
-export function onProbed(node: Proxy, server: Server, { outcome }: Outcome): void {
+export function onProbed(node: Proxy, server: Server, { outcome }: RequestOutcome): void {
   const { unhealthyAfter, healthyAfter } = node.options;
   const needed = server.isHealthy ? unhealthyAfter : healthyAfter;
   server.contraryProbes = (outcome === 'ok') === server.isHealthy ? 0 : server.contraryProbes + 1;
@@ -39,7 +39,7 @@ export function onProbed(node: Proxy, server: Server, { outcome }: Outcome): voi
  * Passive checks: consecutive failed calls eject a server for a fixed time. Only a success resets the count, so a
  * server that is still broken is ejected again after one call.
  */
-export function observe(node: Proxy, index: number, { outcome }: Outcome): void {
+export function observe(node: Proxy, index: number, { outcome }: RequestOutcome): void {
   const { ejectAfter, ejectOn, ejectMs } = node.options;
   const server = node.volatile.servers[index]!;
   // A rejection may be a correct answer, such as "the lock is held", so it counts only on request.

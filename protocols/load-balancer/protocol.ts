@@ -18,7 +18,7 @@ import {
 } from '../parts/option-rules.js';
 import { isInRotation, observe, onProbed, probe, readmit, scheduleProbes } from './health.js';
 import { healthyRouting } from './invariants.js';
-import type { Attempt, LoadBalancer, Proxy, Server } from './shape.js';
+import type { ForwardAttempt, LoadBalancer, Proxy, Server } from './shape.js';
 
 export type { LoadBalancer } from './shape.js';
 
@@ -79,7 +79,7 @@ export const loadBalancer = defineProtocol<LoadBalancer>({
   onResult: {
     backends(node, result, context) {
       if (typeof context === 'number') onProbed(node, node.volatile.servers[context]!, result);
-      else onAnswered(node, result, context as Attempt);
+      else onAnswered(node, result, context as ForwardAttempt);
     },
   },
   onTimer: { probe, readmit },
@@ -141,7 +141,7 @@ function send(
   node: Proxy,
   request: AnyRequest,
   choices: readonly Server[],
-  { tried, isUncertain }: Pick<Attempt, 'tried' | 'isUncertain'>,
+  { tried, isUncertain }: Pick<ForwardAttempt, 'tried' | 'isUncertain'>,
 ): void {
   const { servers, balancer } = node.volatile;
   const server = acquire(node, balancer, choices, request);
@@ -150,7 +150,7 @@ function send(
   node.forward('backends', request, attempt, { to: server.id, timeout: ms(node.options.timeoutMs) });
 }
 
-function onAnswered(node: Proxy, result: CallResult, { request, tried, sentAt, isUncertain }: Attempt): void {
+function onAnswered(node: Proxy, result: CallResult, { request, tried, sentAt, isUncertain }: ForwardAttempt): void {
   const { servers } = node.volatile;
   const index = tried.at(-1)!;
   release(node, servers[index]!, sentAt);

@@ -15,7 +15,7 @@ export interface Server extends Upstream {
 }
 
 /** One attempt to forward a request. */
-export interface Attempt {
+export interface ForwardAttempt {
   readonly request: AnyRequest;
   /** The indexes of the servers that were tried, ending with this attempt's. */
   readonly tried: readonly number[];
@@ -44,7 +44,7 @@ export interface LoadBalancer {
   volatile: { servers: Server[]; balancer: Balancer };
   timers: { probe: void; readmit: number };
   /** The context of a probe is the index of its server. */
-  ports: { backends: Attempt | number };
+  ports: { backends: ForwardAttempt | number };
   bugs: 'retries-non-idempotent' | 'sticky-ignores-health';
 }
 

@@ -1,4 +1,4 @@
-import type { Outcome } from '../../engine/index.js';
+import type { RequestOutcome } from '../../engine/index.js';
 import { hash32 } from '../parts/hash.js';
 import { applyOnce, type KeyValueDatum } from '../parts/key-value.js';
 import { copyValue } from '../parts/values.js';
@@ -38,7 +38,7 @@ function lookUp(node: MigrationNode, key: string, operation: Operation | null): 
   callStore(node, primaryIn(node.durable.phase), { op: 'read', key }, { step: 'lookup', id });
 }
 
-export function onLookedUp(node: MigrationNode, id: number, result: Outcome): void {
+export function onLookedUp(node: MigrationNode, id: number, result: RequestOutcome): void {
   const { key, operation, newer } = node.volatile.lookups.get(id)!;
   node.volatile.lookups.delete(id);
   if (operation === null) onSnapshot(node, key, newer !== null, result);
@@ -52,7 +52,7 @@ export function onLookedUp(node: MigrationNode, id: number, result: Outcome): vo
  * the backfill reads x=1, and a client writes x=2 before that reply arrives. The feed delivers x=2 to the new store, so
  * the copy is not needed, and it would undo the write.
  */
-function onSnapshot(node: MigrationNode, key: string, hasChanged: boolean, result: Outcome): void {
+function onSnapshot(node: MigrationNode, key: string, hasChanged: boolean, result: RequestOutcome): void {
   node.volatile.copying--;
   if (result.outcome !== 'ok') return;
   if (hasChanged && !node.bug('backfill-overwrites-change')) return skipCopy(node, key);

@@ -1,4 +1,4 @@
-import { type DeepReadonly, type Outcome } from '../../engine/index.js';
+import { type DeepReadonly, type RequestOutcome } from '../../engine/index.js';
 import type { KeyValueCommand, KeyValueDatum } from '../parts/key-value.js';
 import { callStore, otherStore, primaryIn, storesIn, type MigrationNode, type Operation, type Store } from './shape.js';
 
@@ -16,7 +16,7 @@ export function onFirstResult(
   node: MigrationNode,
   store: Store,
   operation: DeepReadonly<Operation>,
-  result: Outcome,
+  result: RequestOutcome,
 ): void {
   const { ref, command, session } = operation;
   const { key } = command;
@@ -37,13 +37,13 @@ export function onFirstResult(
 export function onSecondResult(
   node: MigrationNode,
   { ref, key, result }: DeepReadonly<{ ref: string; key: string; result: KeyValueDatum }>,
-  { outcome }: Outcome,
+  { outcome }: RequestOutcome,
 ): void {
   if (outcome !== 'ok') node.mark('second-write-failed', key);
   finish(node, ref, { outcome: 'ok', value: result });
 }
 
-function finish(node: MigrationNode, ref: string, outcome: Outcome): void {
+function finish(node: MigrationNode, ref: string, outcome: RequestOutcome): void {
   node.volatile.dualWrites--;
   node.relay(ref, outcome);
 }
@@ -54,12 +54,12 @@ export function copyDirectly(node: MigrationNode, key: string): void {
   callStore(node, 'old', { op: 'read', key }, { step: 'copy-read', key });
 }
 
-export function onCopyRead(node: MigrationNode, key: string, result: Outcome): void {
+export function onCopyRead(node: MigrationNode, key: string, result: RequestOutcome): void {
   if (result.outcome !== 'ok') node.volatile.copying--;
   else callStore(node, 'new', { op: 'write', key, value: result.value as KeyValueDatum }, { step: 'copy-write', key });
 }
 
-export function onCopyWritten(node: MigrationNode, key: string, { outcome }: Outcome): void {
+export function onCopyWritten(node: MigrationNode, key: string, { outcome }: RequestOutcome): void {
   node.volatile.copying--;
   if (outcome !== 'ok') return;
   node.durable.uncopied.delete(key);

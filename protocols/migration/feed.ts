@@ -1,4 +1,4 @@
-import { clone, ms, type DeepReadonly, type Outcome } from '../../engine/index.js';
+import { clone, ms, type DeepReadonly, type RequestOutcome } from '../../engine/index.js';
 import { sameValue } from '../parts/values.js';
 import {
   callStore,
@@ -44,7 +44,7 @@ function apply(node: MigrationNode, store: Store, { latest, lane }: Change): voi
   callStore(node, store, write, { step: 'apply', version, lane }, session);
 }
 
-export function onApplied(node: MigrationNode, store: Store, call: LaneCall, result: Outcome): void {
+export function onApplied(node: MigrationNode, store: Store, call: LaneCall, result: RequestOutcome): void {
   const { key } = call.version;
   if (result.outcome === 'unknown') watch(node, store, key);
   if (result.outcome !== 'ok') retryLater(node, store, call);
@@ -53,7 +53,7 @@ export function onApplied(node: MigrationNode, store: Store, call: LaneCall, res
   else callStore(node, store, { op: 'read', key }, { ...call, step: 'confirm' });
 }
 
-export function onConfirmed(node: MigrationNode, store: Store, call: LaneCall, result: Outcome): void {
+export function onConfirmed(node: MigrationNode, store: Store, call: LaneCall, result: RequestOutcome): void {
   if (result.outcome === 'ok' && sameValue(result.value, call.version.value)) advanceLane(node, store, call);
   else retryLater(node, store, call);
 }
@@ -93,7 +93,12 @@ export function checkWatchedKeys(node: MigrationNode): void {
   }
 }
 
-export function onChecked(node: MigrationNode, store: Store, version: DeepReadonly<Version>, result: Outcome): void {
+export function onChecked(
+  node: MigrationNode,
+  store: Store,
+  version: DeepReadonly<Version>,
+  result: RequestOutcome,
+): void {
   const change = node.durable.log.get(version.key);
   if (result.outcome !== 'ok' || change?.latest.position !== version.position) return;
   const cleanChecks = change.watched[store];

@@ -1,9 +1,9 @@
-import { ms, type Outcome } from '../../engine/index.js';
+import { ms, type RequestOutcome } from '../../engine/index.js';
 import { copyThroughLog } from './change-log.js';
 import { copyDirectly } from './dual-writes.js';
 import { lagOf, primaryIn, type MigrationNode, type Phase, type Store } from './shape.js';
 
-const OK: Outcome = { outcome: 'ok', value: null };
+const OK: RequestOutcome = { outcome: 'ok', value: null };
 
 function enter(node: MigrationNode, phase: Phase): void {
   node.durable.phase = phase;
@@ -75,7 +75,7 @@ export function abandonSwitch(node: MigrationNode): void {
   endSwitch(node, { outcome: 'failed', reason: `the ${to} store did not catch up in ${node.options.pauseMsMax} ms` });
 }
 
-function endSwitch(node: MigrationNode, outcome: Outcome): void {
+function endSwitch(node: MigrationNode, outcome: RequestOutcome): void {
   for (const ref of node.volatile.switching!.refs) node.relay(ref, outcome);
   node.volatile.switching = null;
 }

@@ -1,4 +1,4 @@
-import { clone, defineProtocol, type AnyRequest, type DeepReadonly, type Outcome } from '../../engine/index.js';
+import { clone, defineProtocol, type AnyRequest, type DeepReadonly, type RequestOutcome } from '../../engine/index.js';
 import { keyValueRequests, type KeyValueCommand } from '../parts/key-value.js';
 import { COUNT_FROM_1, distinctList, POSITIVE, wholeNumberOrNull } from '../parts/option-rules.js';
 import { acknowledge, begin, onLookedUp } from './change-log.js';
@@ -175,7 +175,7 @@ function start(node: MigrationNode, operation: Operation): void {
   else beginDualWrite(node, operation);
 }
 
-function onResult(node: MigrationNode, store: Store, call: DeepReadonly<StoreCall>, result: Outcome): void {
+function onResult(node: MigrationNode, store: Store, call: DeepReadonly<StoreCall>, result: RequestOutcome): void {
   switch (call.step) {
     case 'lookup':
       return onLookedUp(node, call.id, result);

@@ -60,7 +60,7 @@ export function executeChosen(node: MultiPaxosNode): void {
   advanceLeadership(node);
 }
 
-type Outcome = KeyValueResult | typeof REFUSED | undefined;
+type CommandResult = KeyValueResult | typeof REFUSED | undefined;
 
 const REFUSED = Symbol('refused');
 
@@ -68,7 +68,7 @@ const REFUSED = Symbol('refused');
  * Executes an entry and returns its result. Returns undefined for a no-op or a superseded request, because no client is
  * waiting for those.
  */
-function execute(node: MultiPaxosNode, slot: number, { command, session, ref }: Entry): Outcome {
+function execute(node: MultiPaxosNode, slot: number, { command, session, ref }: Entry): CommandResult {
   if (command.op === 'noop') return undefined;
   if (node.options.marksDeliveries) node.mark('delivered', { slot, command: commandName(session, ref) });
   if (command.op === 'reconfigure') return reconfigure(node, slot, command, session);
@@ -82,7 +82,7 @@ function reconfigure(
   slot: number,
   { configuration }: Reconfiguration,
   session: Session | null,
-): Outcome {
+): CommandResult {
   const { sessions } = node.volatile.machine;
   const state = session === null ? 'new' : sessionState(sessions, session);
   if (state === 'stale') return undefined;
@@ -92,7 +92,7 @@ function reconfigure(
   return null;
 }
 
-function answer(node: MultiPaxosNode, slot: number, entry: Entry, result: Outcome): void {
+function answer(node: MultiPaxosNode, slot: number, entry: Entry, result: CommandResult): void {
   const { volatile } = node;
   const waiting = volatile.waiting.get(slot);
   if (waiting === undefined) return;

@@ -3,7 +3,7 @@ import { listed, majorityTally, type NarratedStep, type Narration, type StepCapt
 import { showValue } from '../parts/values.js';
 import type { Paxos } from './shape.js';
 
-type Step = NarratedStep<Paxos>;
+type PaxosStep = NarratedStep<Paxos>;
 
 export const paxosNarration: Narration<Paxos> = {
   caption: (step) => proposerCaption(step) ?? acceptorCaption(step) ?? learnerCaption(step),
@@ -41,7 +41,7 @@ export const paxosNarration: Narration<Paxos> = {
   },
 };
 
-function proposerCaption({ id, after: { volatile }, marks, message, timer, sent }: Step): StepCaption {
+function proposerCaption({ id, after: { volatile }, marks, message, timer, sent }: PaxosStep): StepCaption {
   const ballot = showBallot(volatile.ballot);
   const own = showValue(volatile.proposal);
   if (marks.has('began-ballot')) {
@@ -60,7 +60,7 @@ function proposerCaption({ id, after: { volatile }, marks, message, timer, sent 
     : `A majority (${listed(volatile.promises.map(({ from }) => from))}) has promised, so ${id} asks the acceptors to accept ${value}`;
 }
 
-function acceptorCaption({ id, marks, message, after, nodes }: Step): StepCaption {
+function acceptorCaption({ id, marks, message, after, nodes }: PaxosStep): StepCaption {
   if (message?.type !== 'Phase1a' && message?.type !== 'Phase2a') return undefined;
   const ballot = showBallot(message.bal);
   const refusal = marks.get('refused-phase-1') ?? marks.get('refused-phase-2');
@@ -78,7 +78,7 @@ function acceptorCaption({ id, marks, message, after, nodes }: Step): StepCaptio
     : { routine: text };
 }
 
-function learnerCaption({ id, marks, after, nodes }: Step): StepCaption {
+function learnerCaption({ id, marks, after, nodes }: PaxosStep): StepCaption {
   if (!marks.has('learned')) return null;
   const text = `${id} learns that ${showValue(after.durable.outcome)} was chosen`;
   return nodes.some((other) => other.id !== id && other.durable.outcome !== null) ? { routine: text } : text;

@@ -1,4 +1,4 @@
-import { ms, type Outcome, type Session } from '../../engine/index.js';
+import { ms, type RequestOutcome, type Session } from '../../engine/index.js';
 import { backoff } from '../parts/backoff.js';
 import { copyValue } from '../parts/values.js';
 import { giveUp, messagesOf, remove } from './queue.js';
@@ -45,7 +45,7 @@ function newDeliveryId(node: Broker, queue: string): Session {
  * A successful reply is the subscriber's basic.ack. A failure or a timeout is a basic.reject with requeue: the message
  * keeps its position, and is delivered again after a backoff until it has used up its attempts.
  */
-export function onOutcome(node: Broker, result: Outcome, { queue, id }: MessageRef): void {
+export function onOutcome(node: Broker, result: RequestOutcome, { queue, id }: MessageRef): void {
   const open = node.volatile.queues.get(queue)!;
   const { config } = open;
   open.inFlight.delete(id);

@@ -3,7 +3,7 @@ import { listed, receiversOf, type NarratedStep, type Narration, type StepCaptio
 import { showValue } from '../parts/values.js';
 import type { Operation, Quorum, Versions } from './shape.js';
 
-type Step = NarratedStep<Quorum>;
+type QuorumStep = NarratedStep<Quorum>;
 
 export const quorumNarration: Narration<Quorum> = {
   caption: (step) => coordinatorCaption(step) ?? replicaCaption(step),
@@ -47,7 +47,7 @@ function storedText(key: string, versions: DeepReadonly<Versions>): string {
   return versions.length === 0 ? `no ${key}` : `${key}=${versions.map(({ value }) => showValue(value)).join('|')}`;
 }
 
-function coordinatorCaption(step: Step): StepCaption {
+function coordinatorCaption(step: QuorumStep): StepCaption {
   const { id, before, after, marks, message } = step;
   const { begun, answered } = after.volatile;
   if (answered !== null && answered.ref !== before.volatile?.answered?.ref) {
@@ -78,7 +78,7 @@ function coordinatorCaption(step: Step): StepCaption {
   );
 }
 
-function replicaCaption({ id, marks, message, after, sent: [reply] }: Step): StepCaption {
+function replicaCaption({ id, marks, message, after, sent: [reply] }: QuorumStep): StepCaption {
   const detail = (mark: string, field: string): string => showValue(marks.get(mark)?.detail[field]);
   if (marks.has('siblings')) {
     const key = detail('siblings', 'key');

@@ -9,7 +9,7 @@ import {
 } from '../parts/narration.js';
 import type { Entry, Raft } from './shape.js';
 
-type Step = NarratedStep<Raft>;
+type RaftStep = NarratedStep<Raft>;
 
 export const raftNarration: Narration<Raft> = {
   caption: (step) => electionCaption(step) ?? replicationCaption(step) ?? (hasOtherMark(step) ? undefined : null),
@@ -45,7 +45,7 @@ export const raftNarration: Narration<Raft> = {
   },
 };
 
-function electionCaption({ id, before, after, nodes, marks, message, timer }: Step): StepCaption {
+function electionCaption({ id, before, after, nodes, marks, message, timer }: RaftStep): StepCaption {
   const term = after.durable.currentTerm;
   const was = before.volatile?.role;
   if (marks.has('became-leader')) {
@@ -81,7 +81,7 @@ function electionCaption({ id, before, after, nodes, marks, message, timer }: St
   return undefined;
 }
 
-function replicationCaption({ id, before, after, message, request, sent, marks }: Step): StepCaption {
+function replicationCaption({ id, before, after, message, request, sent, marks }: RaftStep): StepCaption {
   if (marks.has('commit-blocked-by-old-term')) {
     return `A majority has stored an entry from an older term, but ${id} may commit it only with one from its own term`;
   }
@@ -117,7 +117,7 @@ function replicationCaption({ id, before, after, message, request, sent, marks }
 }
 
 /** True for the marks of snapshots, damaged logs, membership changes and transfers, which get generic captions. */
-function hasOtherMark({ marks }: Step): boolean {
+function hasOtherMark({ marks }: RaftStep): boolean {
   return [...marks.keys()].some((name) =>
     /snapshot|compacted|dropped|configuration|catch-up|caught-up|change|removed|transfer/.test(name),
   );

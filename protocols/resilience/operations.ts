@@ -1,4 +1,11 @@
-import { ms, type AnyRequest, type CallResult, type Micros, type Outcome, type Session } from '../../engine/index.js';
+import {
+  ms,
+  type AnyRequest,
+  type CallResult,
+  type Micros,
+  type RequestOutcome,
+  type Session,
+} from '../../engine/index.js';
 import { backoff } from '../parts/backoff.js';
 import { enterBulkhead, leaveBulkhead, leaveQueue } from './bulkhead.js';
 import { passBreaker, recordInBreaker } from './circuit-breaker.js';
@@ -132,16 +139,16 @@ export function onRetryTimer(node: ResilienceNode, id: number): void {
  * `failed` promises that the request had no effect. If the first attempt of a write timed out and the second was
  * rejected, the first may still be executed, so the outcome is `unknown`.
  */
-function failure({ isUncertain }: Operation, reason: string): Outcome {
+function failure({ isUncertain }: Operation, reason: string): RequestOutcome {
   return { outcome: isUncertain ? 'unknown' : 'failed', reason };
 }
 
-function finish(node: ResilienceNode, operation: Operation, outcome: Outcome): void {
+function finish(node: ResilienceNode, operation: Operation, outcome: RequestOutcome): void {
   answer(node, operation, outcome);
   begin(node, leaveBulkhead(node, operation));
 }
 
-function answer(node: ResilienceNode, { id, request }: Operation, outcome: Outcome): void {
+function answer(node: ResilienceNode, { id, request }: Operation, outcome: RequestOutcome): void {
   node.relay(request.ref, outcome);
   node.volatile.operations.delete(id);
 }

@@ -2,7 +2,7 @@ import type { MessageOfType, NodeId, Request } from '../../engine/index.js';
 import { rememberResult, sessionState } from '../parts/sessions.js';
 import { record } from './event-log.js';
 import { publish, type Site } from './outbox.js';
-import type { Order, Outcome, Sagas } from './shape.js';
+import type { Order, PurchaseOutcome, Sagas } from './shape.js';
 
 /** The maximum number of customers whose last order is remembered for deduplication. */
 const CUSTOMERS_MAX = 10_000;
@@ -65,7 +65,7 @@ function orchestrate(node: Site, saga: number, { item, amount, payment, stock }:
 }
 
 /** Records the outcome and replies to the customer. A refusal is reported before the compensations have finished. */
-function conclude(node: Site, saga: number, order: Order, outcome: Outcome): void {
+function conclude(node: Site, saga: number, order: Order, outcome: PurchaseOutcome): void {
   if (order.outcome !== null) return;
   const { item, amount, session } = order;
   order.outcome = outcome;

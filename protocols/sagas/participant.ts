@@ -1,6 +1,6 @@
 import { type MessageOfType, ms } from '../../engine/index.js';
 import { publish, type Site } from './outbox.js';
-import type { Account, Part, Purchase, Sagas } from './shape.js';
+import type { Account, LocalTransaction, Purchase, Sagas } from './shape.js';
 
 /* The payment and stock services. Each takes a resource (money or goods) and returns it if the saga fails. */
 
@@ -10,7 +10,7 @@ function isStock({ id, members }: Site): boolean {
   return id === members[2];
 }
 
-function partOf(node: Site, { item, amount }: Purchase): Pick<Part, 'account' | 'amount'> {
+function partOf(node: Site, { item, amount }: Purchase): Pick<LocalTransaction, 'account' | 'amount'> {
   return isStock(node) ? { account: item, amount } : { account: MONEY, amount: amount * node.options.price };
 }
 
@@ -76,7 +76,7 @@ export function onUndo(node: Site, { saga }: MessageOfType<Sagas, 'Undo' | 'Refu
   decideOthers(node);
 }
 
-function giveBack(node: Site, saga: number, { account, amount }: Part): void {
+function giveBack(node: Site, saga: number, { account, amount }: LocalTransaction): void {
   accountOf(node, account).taken -= amount;
   node.mark(isStock(node) ? 'released' : 'refunded', { saga });
 }

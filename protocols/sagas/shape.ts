@@ -1,7 +1,7 @@
 import type { NodeId, RequestRef, Session } from '../../engine/index.js';
 import type { SessionTable } from '../parts/sessions.js';
 
-export type Outcome = 'confirmed' | 'refused';
+export type PurchaseOutcome = 'confirmed' | 'refused';
 
 export interface Purchase {
   readonly item: string;
@@ -20,11 +20,11 @@ export interface Order extends Purchase {
   readonly session: Session | null;
   readonly payment: Report;
   readonly stock: Report;
-  outcome: Outcome | null;
+  outcome: PurchaseOutcome | null;
 }
 
 /** A participant's step in a saga: a charge or a stock reservation. */
-export interface Part {
+export interface LocalTransaction {
   readonly account: string;
   readonly amount: number;
   state: 'waits' | 'done' | 'refused' | 'undone';
@@ -48,7 +48,7 @@ export interface Sales {
 }
 
 export interface SaleEvent extends Purchase {
-  readonly kind: 'ordered' | Outcome;
+  readonly kind: 'ordered' | PurchaseOutcome;
 }
 
 /** The event log. The oldest `folded` events have been replaced by the snapshot `sales`. */
@@ -144,10 +144,10 @@ export interface Sagas {
       /** The state of the orders service. */
       lastSaga: number;
       orders: Map<number, Order>;
-      customers: SessionTable<Outcome | null>;
+      customers: SessionTable<PurchaseOutcome | null>;
       log: EventLog;
       /** The state of the payment and stock services. */
-      parts: Map<number, Part>;
+      parts: Map<number, LocalTransaction>;
       accounts: Map<string, Account>;
     };
   };
@@ -175,7 +175,7 @@ export interface Sagas {
   };
   timers: { delivery: void; poll: void };
   requests: {
-    order: { args: { item: string; amount?: number }; result: Outcome };
+    order: { args: { item: string; amount?: number }; result: PurchaseOutcome };
     /** Reads an item's totals from the view. */
     read: { args: { item: string }; result: Sales };
   };

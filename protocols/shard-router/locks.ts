@@ -1,11 +1,11 @@
 import { ms, type Micros } from '../../engine/index.js';
 import { forgetOldest } from '../parts/forget-oldest.js';
 import { locate, update, type Located } from './records.js';
-import type { Attempt, Lock, Router, Task } from './shape.js';
+import type { CommitAttempt, Lock, Router, Task } from './shape.js';
 import { pause } from './storage.js';
 
 /** True if both locks belong to the same attempt of the same transaction. */
-export function isSameAttempt(lock: Attempt | null, other: Attempt): boolean {
+export function isSameAttempt(lock: CommitAttempt | null, other: CommitAttempt): boolean {
   return lock !== null && lock.owner === other.owner && lock.primaryVersion === other.primaryVersion;
 }
 

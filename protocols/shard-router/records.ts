@@ -1,4 +1,4 @@
-import type { Outcome } from '../../engine/index.js';
+import type { RequestOutcome } from '../../engine/index.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 import type { KeyRecord, Router, Task } from './shape.js';
 import { addressesOf, adoptMap } from './shard-map.js';
@@ -78,7 +78,7 @@ export function propose(
 }
 
 /** Returns the outcome of the request according to a record's sessions, or null if it has yet to be executed. */
-export function recordedOutcome(node: Router, { session, proposedAt }: Task, record: KeyRecord): Outcome | null {
+export function recordedOutcome(node: Router, { session, proposedAt }: Task, record: KeyRecord): RequestOutcome | null {
   const latest = record.sessions.find(({ client }) => client === session.client);
   if (latest?.sequence === session.sequence) return { outcome: 'ok', value: latest.result };
   if (latest !== undefined && latest.sequence > session.sequence)

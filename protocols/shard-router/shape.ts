@@ -1,7 +1,7 @@
 import type { AnyRequest, Micros, Node, Session } from '../../engine/index.js';
 import type { HashRing } from '../parts/hash-ring.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
-import type { Asked, Step } from '../parts/transaction-steps.js';
+import type { Asked, TransactionStep } from '../parts/transaction-steps.js';
 import type { PlacementOptions } from './placement.js';
 
 /** The arguments of `split`: move the keys of `shard` from the key `at` upwards, or else half of them, to `to`. */
@@ -23,7 +23,7 @@ export type Lock = {
   readonly committed: readonly { readonly key: string; readonly version: number }[] | null;
 };
 
-export type Attempt = Pick<Lock, 'owner' | 'primaryVersion'>;
+export type CommitAttempt = Pick<Lock, 'owner' | 'primaryVersion'>;
 
 /** The value that a shard stores for one key if `versioned` is on. Every change is a compare-and-set. */
 export type KeyRecord = {
@@ -74,12 +74,12 @@ export interface ShardRouter {
     map: readonly Split[];
     tasks: Map<string, Task>;
     /** By primary key: the last transaction that blocked a task, and the time at which it first did. */
-    locksMet: Map<string, Attempt & { readonly since: Micros }>;
+    locksMet: Map<string, CommitAttempt & { readonly since: Micros }>;
   };
   timers: { refresh: void; resume: string };
   requests: {
     split: { args: SplitArguments; result: null };
-    txn: { args: readonly Asked[]; result: readonly Step[] };
+    txn: { args: readonly Asked[]; result: readonly TransactionStep[] };
   };
   ports: { shards: Call };
   bugs: 'copies-without-fence' | 'rolls-back-committed';

@@ -1,4 +1,4 @@
-import { ms, type CallResult, type Outcome } from '../../engine/index.js';
+import { ms, type CallResult, type RequestOutcome } from '../../engine/index.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 import type { Call, Router, Task } from './shape.js';
 
@@ -56,13 +56,13 @@ export function pause(node: Router, { request: { ref } }: Task): undefined {
 }
 
 /** Replies to the task's request, unless that has been done. */
-export function answer(node: Router, task: Task, outcome: Outcome): void {
+export function answer(node: Router, task: Task, outcome: RequestOutcome): void {
   if (!task.isAnswered) node.relay(task.request.ref, outcome);
   task.isAnswered = true;
 }
 
 /** Replies, and ends the task. */
-export function finish(node: Router, task: Task, outcome: Outcome): undefined {
+export function finish(node: Router, task: Task, outcome: RequestOutcome): undefined {
   answer(node, task, outcome);
   end(node, task);
 }

@@ -1,5 +1,5 @@
 import type { KeyValueDatum } from '../parts/key-value.js';
-import { applied, type Asked, type Step, type Value } from '../parts/transaction-steps.js';
+import { applied, type Asked, type TransactionStep, type Value } from '../parts/transaction-steps.js';
 import { isSameAttempt, releaseCommitted, resolveLock } from './locks.js';
 import { locate, propose, recordedOutcome, update, type Located } from './records.js';
 import type { Lock, Router, Task } from './shape.js';
@@ -52,13 +52,17 @@ function prepare(node: Router, task: Task, located: Located, attempt: Omit<Lock,
 }
 
 /** Runs steps on the values of these records. Returns the completed steps and the final values. */
-function execute(steps: readonly Asked[], records: readonly Located[]): { done: Step[]; values: Map<string, Value> } {
+function execute(
+  steps: readonly Asked[],
+  records: readonly Located[],
+): { done: TransactionStep[]; values: Map<string, Value> } {
   const values = new Map(records.map(({ key, record }) => [key, record.value as Value]));
-  const done = steps.map((asked): Step => {
+  const done = steps.map((asked): TransactionStep => {
     const key = asked[1];
     const before = values.get(String(key)) as Value;
     if (asked[0] === 'r') return ['r', key, before];
-    const step: Step = asked[0] === 'add' ? ['w', key, (typeof before === 'number' ? before : 0) + asked[2]] : asked;
+    const step: TransactionStep =
+      asked[0] === 'add' ? ['w', key, (typeof before === 'number' ? before : 0) + asked[2]] : asked;
     values.set(String(key), applied(before, step));
     return step;
   });

@@ -1,7 +1,7 @@
 import { ms, type Request } from '../../engine/index.js';
 import { deadlockVictim, releaseAll, stepLocked, undoLocked } from './locking.js';
 import { startOfStatement, stepOptimistic, stepSnapshot, whyNotCommit } from './private-writes.js';
-import { keysOf, writesOf, type Asked, type Running, type Step, type Transactions } from './shape.js';
+import { keysOf, writesOf, type Asked, type Running, type TransactionStep, type Transactions } from './shape.js';
 import { commitInPlace, install, vacuum, type Store } from './versions.js';
 
 export function begin(node: Store, { ref, args }: Request<Transactions, 'txn'>): void {
@@ -37,14 +37,14 @@ export function onStep(node: Store, { id }: { readonly id: number }): void {
  * write loses concurrent updates unless the isolation level prevents it. Returns null if the account would be
  * overdrawn.
  */
-function computed({ done }: Running, [f, key, value]: Asked): Step | null {
+function computed({ done }: Running, [f, key, value]: Asked): TransactionStep | null {
   if (f !== 'add') return [f, key, value];
   const known = done.findLast((step) => step[1] === key)?.[2];
   const sum = (typeof known === 'number' ? known : 0) + value;
   return sum < 0 ? null : ['w', key, sum];
 }
 
-function perform(node: Store, running: Running, step: Step): Step | null {
+function perform(node: Store, running: Running, step: TransactionStep): TransactionStep | null {
   switch (node.options.concurrency) {
     case 'locking':
       return stepLocked(node, running, step);

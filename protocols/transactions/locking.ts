@@ -1,4 +1,4 @@
-import { keysOf, type Running, type Step } from './shape.js';
+import { keysOf, type Running, type TransactionStep } from './shape.js';
 import { blockersOf, claim, deadlockThrough, release } from './lock-table.js';
 import { newest, undo, writeInPlace, type Store } from './versions.js';
 
@@ -21,7 +21,7 @@ function readLock(node: Store, key: string): 'none' | 'short' | 'long' {
 }
 
 /** Executes one step under its lock. Returns the completed step, or null if it must wait for the lock. */
-export function stepLocked(node: Store, running: Running, step: Step): Step | null {
+export function stepLocked(node: Store, running: Running, step: TransactionStep): TransactionStep | null {
   const [f, key] = step;
   const { locks } = node.volatile;
   const duration = f === 'r' ? readLock(node, key) : 'long';

@@ -1,4 +1,4 @@
-import { keysOf, writesOf, type Running, type Step } from './shape.js';
+import { keysOf, writesOf, type Running, type TransactionStep } from './shape.js';
 import { asOf, newest, withOwnWrites, type Store } from './versions.js';
 
 /*
@@ -18,13 +18,13 @@ export function startOfStatement(node: Store, running: Running): void {
 /**
  * Berenson et al. 1995, section 4.2: reads never wait, and see the state that was committed when the transaction began.
  */
-export function stepSnapshot(node: Store, running: Running, step: Step): Step {
+export function stepSnapshot(node: Store, running: Running, step: TransactionStep): TransactionStep {
   const [f, key] = step;
   return f === 'r' ? [f, key, withOwnWrites(running, key, asOf(node, key, running.start).value)] : step;
 }
 
 /** The read phase of Kung and Robinson 1981: reads see the latest committed state and are validated at commit time. */
-export function stepOptimistic(node: Store, running: Running, step: Step): Step {
+export function stepOptimistic(node: Store, running: Running, step: TransactionStep): TransactionStep {
   const [f, key] = step;
   return f === 'r' ? [f, key, withOwnWrites(running, key, newest(node, key).value)] : step;
 }

@@ -1,7 +1,7 @@
 import type { RequestRef } from '../../engine/index.js';
-import type { Asked, Step, Value } from '../parts/transaction-steps.js';
+import type { Asked, TransactionStep, Value } from '../parts/transaction-steps.js';
 
-export { applied, type Asked, type Step, type Value } from '../parts/transaction-steps.js';
+export { applied, type Asked, type TransactionStep, type Value } from '../parts/transaction-steps.js';
 
 /** The concurrency control method. */
 export type Concurrency = 'locking' | 'snapshot' | 'optimistic';
@@ -21,7 +21,7 @@ export interface Running {
   readonly ref: RequestRef<Transactions, 'txn'>;
   readonly steps: readonly Asked[];
   /** The completed steps, including the values read. */
-  done: Step[];
+  done: TransactionStep[];
   /**
    * The number of commits that had completed when this transaction began. It identifies the transaction's snapshot or,
    * with optimistic concurrency control, the point after which other commits can conflict with it.
@@ -47,7 +47,7 @@ export interface Lock {
 /** A log record with a commit's number and writes. */
 export interface Commit {
   readonly number: number;
-  readonly writes: readonly Step[];
+  readonly writes: readonly TransactionStep[];
 }
 
 /**
@@ -96,7 +96,7 @@ export interface Transactions {
   };
   timers: { step: { id: number }; log: void };
   requests: {
-    txn: { args: readonly Asked[]; result: readonly Step[] };
+    txn: { args: readonly Asked[]; result: readonly TransactionStep[] };
   };
   bugs:
     | 'releases-read-locks-early'
@@ -112,11 +112,11 @@ export interface Transactions {
     | 'replies-before-logging';
 }
 
-export function writesOf({ done }: Running): Step[] {
+export function writesOf({ done }: Running): TransactionStep[] {
   return done.filter(([f]) => f !== 'r');
 }
 
 /** Returns the distinct keys of these steps. */
-export function keysOf(steps: readonly Step[]): string[] {
+export function keysOf(steps: readonly TransactionStep[]): string[] {
   return [...new Set(steps.map(([, key]) => key))];
 }

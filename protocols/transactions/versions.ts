@@ -5,7 +5,7 @@ import {
   keysOf,
   writesOf,
   type Running,
-  type Step,
+  type TransactionStep,
   type Transactions,
   type Value,
   type Version,
@@ -68,7 +68,7 @@ export function withOwnWrites(running: Running, key: string, found: Value): Valu
 }
 
 /** Writes in place. Other transactions can see the write as soon as their locks allow it. */
-export function writeInPlace(node: Store, { id }: Running, step: Step): void {
+export function writeInPlace(node: Store, { id }: Running, step: TransactionStep): void {
   const versions = versionsOf(node, step[1]);
   const value = applied(versions.at(-1)!.value, step);
   if (versions.at(-1)!.at === null && versions.at(-1)!.by === id) versions.pop();
@@ -129,7 +129,10 @@ export function vacuum(node: Store, horizon: number): void {
 
 /** Appends a commit to the log. The engine holds the reply until the record is synced. */
 function log(node: Store, number: number, running: Running): void {
-  const record = { number, writes: writesOf(running).map(([f, key, value]): Step => [f, key, copyValue(value)]) };
+  const record = {
+    number,
+    writes: writesOf(running).map(([f, key, value]): TransactionStep => [f, key, copyValue(value)]),
+  };
   if (node.bug('replies-before-logging')) {
     node.volatile.unlogged.push(record);
     node.setTimer('log', ms(LOG_DELAY_MS));
@@ -156,7 +159,10 @@ function checkpoint(node: Store): void {
 
 export function logLate(node: Store): void {
   for (const { number, writes } of node.volatile.unlogged) {
-    node.durable.log.push({ number, writes: writes.map(([f, key, value]): Step => [f, key, copyValue(value)]) });
+    node.durable.log.push({
+      number,
+      writes: writes.map(([f, key, value]): TransactionStep => [f, key, copyValue(value)]),
+    });
   }
   node.volatile.unlogged = [];
 }

@@ -9,7 +9,7 @@ import {
 } from '../parts/narration.js';
 import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
-type Step = NarratedStep<TwoPhaseCommit>;
+type CommitStep = NarratedStep<TwoPhaseCommit>;
 type Site = PicturedNode<TwoPhaseCommit>;
 
 const STATE_WORDS = { start: 'collecting', yes: 'voted Yes', commit: 'committed', abort: 'aborted' };
@@ -62,7 +62,7 @@ function isBlocked({ volatile }: Site): boolean {
   return [...(volatile?.asked.values() ?? [])].some((times) => times >= 2);
 }
 
-function decisionCaption({ id, marks, message, timer, after }: Step): StepCaption {
+function decisionCaption({ id, marks, message, timer, after }: CommitStep): StepCaption {
   const decision = marks.has('commit') ? 'commit' : 'abort';
   const mark = marks.get(decision);
   if (mark === undefined) return undefined;
@@ -80,7 +80,7 @@ function decisionCaption({ id, marks, message, timer, after }: Step): StepCaptio
     : `The coordinator ${id} finds no decision to commit in its log, so it announces an abort`;
 }
 
-function votingCaption(step: Step): StepCaption {
+function votingCaption(step: CommitStep): StepCaption {
   const { id, marks, sent, nodes, before, after } = step;
   if (marks.has('blocked')) {
     const blocked = nodes.filter(isBlocked).map((node) => node.id);

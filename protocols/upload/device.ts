@@ -1,4 +1,4 @@
-import { clone, ms, seconds, type MessageOfType, type Outcome, type Request } from '../../engine/index.js';
+import { clone, ms, seconds, type MessageOfType, type RequestOutcome, type Request } from '../../engine/index.js';
 import { serverOf } from '../parts/devices.js';
 import { sameValue } from '../parts/values.js';
 import type { Endpoint, File, Transfer, Upload } from './shape.js';
@@ -92,7 +92,7 @@ export function giveUp(node: Endpoint, id: string, reason: string): void {
   finish(node, id, { outcome: mayBeWritten === true ? 'unknown' : 'failed', reason });
 }
 
-export function finish(node: Endpoint, id: string, outcome: Outcome): void {
+export function finish(node: Endpoint, id: string, outcome: RequestOutcome): void {
   const transfer = node.volatile.transfers.get(id);
   if (transfer === undefined) return;
   const { ref, file, bytesSent } = transfer;

@@ -1,4 +1,4 @@
-import { clone, ms, type MessageOfType, type NodeId, type Outcome } from '../../engine/index.js';
+import { clone, ms, type MessageOfType, type NodeId, type RequestOutcome } from '../../engine/index.js';
 import { copyValue } from '../parts/values.js';
 import type { Endpoint, File, StoredUpload, Upload } from './shape.js';
 
@@ -53,7 +53,7 @@ export function onComplete(node: Endpoint, { id }: MessageOfType<Upload, 'Comple
   node.call('store', 'write', { key, value }, { upload: id }, { session, timeout: ms(node.options.timeoutMs) });
 }
 
-export function onWritten(node: Endpoint, id: string, outcome: Outcome): void {
+export function onWritten(node: Endpoint, id: string, outcome: RequestOutcome): void {
   const upload = node.durable.uploads.get(id);
   if (upload === undefined) return;
   upload.state = copyValue(outcome);

@@ -1,4 +1,4 @@
-import type { Node, NodeId, Outcome, Session } from '../../engine/index.js';
+import type { Node, NodeId, RequestOutcome, Session } from '../../engine/index.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
 
 export type Endpoint = Node<Upload>;
@@ -43,7 +43,7 @@ export interface StoredUpload {
   /** The complete parts, by number. */
   readonly parts: Map<number, ByteRange>;
   /** `open` until `Complete` arrives, then `writing` until the backend's outcome is known. */
-  state: 'open' | 'writing' | Outcome;
+  state: 'open' | 'writing' | RequestOutcome;
 }
 
 /** The shape of an upload server and its devices. */
@@ -79,7 +79,7 @@ export interface Upload {
     Parts: { id: string; numbers: number[] };
     Chunk: { id: string; part: number; range: ByteRange; isLast: boolean };
     Complete: { id: string };
-    Completed: { id: string; outcome: Outcome };
+    Completed: { id: string; outcome: RequestOutcome };
     NoSuchUpload: { id: string };
   };
   timers: { uplink: void; abandon: string; expire: string };

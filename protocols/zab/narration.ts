@@ -4,7 +4,7 @@ import type { Txn } from './history.js';
 import type { Zab } from './shape.js';
 import { showZxid } from './zxid.js';
 
-type Step = NarratedStep<Zab>;
+type ZabStep = NarratedStep<Zab>;
 
 export const zabNarration: Narration<Zab> = {
   caption: (step) => electionCaption(step) ?? recoveryCaption(step) ?? broadcastCaption(step),
@@ -51,7 +51,7 @@ function txnText({ zxid, command }: Pick<Txn, 'zxid' | 'command'>): string {
   return `${showZxid(zxid)} ${commandText(command)}`;
 }
 
-function electionCaption({ id, marks, before, after: { volatile }, nodes }: Step): StepCaption {
+function electionCaption({ id, marks, before, after: { volatile }, nodes }: ZabStep): StepCaption {
   if (marks.has('elected')) return `A majority has voted for ${id}, so it becomes the prospective leader`;
   if (marks.has('looking')) {
     const was = before.volatile;
@@ -69,7 +69,7 @@ function electionCaption({ id, marks, before, after: { volatile }, nodes }: Step
   };
 }
 
-function recoveryCaption(step: Step): StepCaption {
+function recoveryCaption(step: ZabStep): StepCaption {
   const { id, marks, sent, before, after } = step;
   const { epoch, leader } = after.volatile;
   if (marks.has('became-leader'))
@@ -89,7 +89,7 @@ function recoveryCaption(step: Step): StepCaption {
     : caption(`Synchronization: ${id} brings the history of ${followers} in line with its own`);
 }
 
-function broadcastCaption({ id, sent, message }: Step): StepCaption {
+function broadcastCaption({ id, sent, message }: ZabStep): StepCaption {
   const [first] = sent;
   if (first?.type === 'PROPOSE')
     return `${id} proposes ${commandText(first.txn.command)} as transaction ${showZxid(first.txn.zxid)}`;

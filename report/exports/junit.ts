@@ -5,7 +5,7 @@ import { fileLines } from '../reproduce.js';
 import { counted } from '../text/layout.js';
 
 /** The element that says why a test case did not pass. */
-interface Outcome {
+interface JunitProblem {
   readonly element: 'failure' | 'error' | 'skipped';
   readonly type?: string;
   readonly message: string;
@@ -21,7 +21,7 @@ interface Outcome {
 export function junitReport(report: FuzzReport, name: string): string {
   const outcome = outcomeOf(report);
   const time = report.seconds.toFixed(3);
-  const countOf = (element: Outcome['element']): number => (outcome?.element === element ? 1 : 0);
+  const countOf = (element: JunitProblem['element']): number => (outcome?.element === element ? 1 : 0);
   const totals = { tests: 1, failures: countOf('failure'), errors: countOf('error') };
   const summary = [
     `${counted(report.runs, 'run')}, ${report.failed} failed, ${report.undecided} undecided`,
@@ -45,7 +45,7 @@ export function junitReport(report: FuzzReport, name: string): string {
   ].join('\n');
 }
 
-function outcomeOf(report: FuzzReport): Outcome | null {
+function outcomeOf(report: FuzzReport): JunitProblem | null {
   const [first] = report.failures;
   if (first !== undefined) {
     const lines = report.causes.flatMap((cause) => ['', ...causeLines(cause, report)]).slice(1);
@@ -77,7 +77,7 @@ function notCheckedLines({ notChecked }: FuzzReport): string[] {
   return notChecked.map(({ check, reason }) => `not checked: ${check}: ${reason}`);
 }
 
-function outcomeElement({ element, lines, ...given }: Outcome): string {
+function outcomeElement({ element, lines, ...given }: JunitProblem): string {
   return `<${element}${attributes(given)}>${text(lines)}</${element}>`;
 }
 

@@ -143,7 +143,7 @@ function bandOf(band: EvidenceBand, x: Scale, until: number, top: number, bottom
   );
 }
 
-interface Place {
+interface BarExtent {
   readonly a: number;
   readonly b: number;
   readonly top: number;
@@ -151,7 +151,7 @@ interface Place {
 
 const FILL = { usual: '#e3eef6', marked: '#fbe4d5' } as const;
 
-function boxOf({ to }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JSX.Element {
+function boxOf({ to }: EvidenceBar, { a, b, top }: BarExtent, isMarked: boolean): JSX.Element {
   return (
     <rect
       x={a}
@@ -171,7 +171,7 @@ function boxOf({ to }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JS
  * Draws a bar's label, centred if it fits inside the bar. A longer label starts at the bar's left edge, or is placed to
  * the left of the bar if it would otherwise run off the image.
  */
-function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: Place, isMarked: boolean): JSX.Element {
+function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: BarExtent, isMarked: boolean): JSX.Element {
   const content = `${text}${outcome === 'unknown' ? ' ?' : outcome === 'failed' ? ' (failed)' : ''}`;
   const width = content.length * LETTER;
   const [x, anchor] =
@@ -192,10 +192,10 @@ function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: Place, isMarked:
   );
 }
 
-function arrowOf(arrow: EvidenceArrow, places: ReadonlyMap<number, Place>): JSX.Element | null {
+function arrowOf(arrow: EvidenceArrow, places: ReadonlyMap<number, BarExtent>): JSX.Element | null {
   const [from, to] = [places.get(arrow.from), places.get(arrow.to)];
   if (from === undefined || to === undefined) return null;
-  const placeOf = ({ a, b, top }: Place): BarPlace => ({ left: a, right: b, top, bottom: top + BAR });
+  const placeOf = ({ a, b, top }: BarExtent): BarPlace => ({ left: a, right: b, top, bottom: top + BAR });
   const { start, bend, end, name } = arrowBetween(placeOf(from), placeOf(to));
   const [a, m, b] = [start, bend, end].map((point) => point.map(tenths).join(','));
   return (

@@ -3,7 +3,7 @@ import { isObject } from './json-object.js';
 import { firstAbove } from './interval-index.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 
-export type Outcome = 'ok' | 'fail' | 'unknown';
+export type OperationOutcome = 'ok' | 'fail' | 'unknown';
 
 /** A client operation, from invocation to response. */
 export interface Operation {
@@ -15,7 +15,7 @@ export interface Operation {
   readonly key: unknown;
   readonly asked: unknown;
   readonly answered: unknown;
-  readonly outcome: Outcome;
+  readonly outcome: OperationOutcome;
   readonly error: string | null;
   readonly node: string | null;
   readonly beginsAt: number;
@@ -48,7 +48,7 @@ export function findOperations(history: readonly HistoryEvent[], events: readonl
         key: entry.key,
         asked: entry.value,
         answered: undefined,
-        outcome: 'unknown' as Outcome,
+        outcome: 'unknown' as OperationOutcome,
         error: null,
         node: entry.node ?? null,
         beginsAt: place.at,

@@ -8,19 +8,19 @@ import { describeEvent } from './sentences.js';
  * A field can belong to the event (`node`, `peer`, `kind`, `type`) or to its content, at any depth. Words also match
  * the console output of programs.
  */
-export type Search = (event: TraceEvent, content: Plain) => boolean;
+export type EventPredicate = (event: TraceEvent, content: Plain) => boolean;
 
 const COMPARISON = /^([\w.-]+)(:|=|>=|<=|>|<)(.+)$/;
 
 /** Parses a search query. Returns null if the query is blank. */
-export function parseSearch(text: string): Search | null {
+export function parseSearch(text: string): EventPredicate | null {
   const tests = text.split(/\s+/).filter((word) => word !== '');
   if (tests.length === 0) return null;
   const all = tests.map(parseWord);
   return (event, content) => all.every((test) => test(event, content));
 }
 
-function parseWord(word: string): Search {
+function parseWord(word: string): EventPredicate {
   const comparison = COMPARISON.exec(word);
   if (comparison === null) {
     const sought = word.toLowerCase();

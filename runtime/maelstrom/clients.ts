@@ -9,7 +9,7 @@ import type { MaelstromWorkload } from './workload-name.js';
 
 /** Returns a function for each request of a workload. */
 type Client = (requester: Requester) => object;
-type Step = readonly [f: string, key: Plain, value: Plain];
+type MicroOperation = readonly [f: string, key: Plain, value: Plain];
 
 function anyValue(name: string): ResultField {
   return [name, 'a value', () => true];
@@ -46,14 +46,14 @@ function counter(requester: Requester): object {
 }
 
 function transactions(reads: string, isValidRead: (value: Plain) => boolean): Client {
-  const completes = (step: Plain, [f, key, value]: Step): boolean => {
+  const completes = (step: Plain, [f, key, value]: MicroOperation): boolean => {
     if (!Array.isArray(step) || step.length !== 3) return false;
     return f === 'r'
       ? plainEquals(step.slice(0, 2), [f, key]) && isValidRead(step[2] as Plain)
       : plainEquals(step, [f, key, value]);
   };
   return (requester) => ({
-    txn: (txn: readonly Step[], { host }: ClientContext) =>
+    txn: (txn: readonly MicroOperation[], { host }: ClientContext) =>
       requester.ask(host, { type: 'txn', txn }, [
         'txn',
         `the same steps, with ${reads} for each read,`,

@@ -1,6 +1,6 @@
 import { formatValue } from '../../engine/content/format-plain.js';
 import { ProtocolFault, UsageError } from '../../engine/errors.js';
-import type { AnyRequest, Backend, CallOptions, CallResult, Node, Outcome, Plain } from '../../engine/index.js';
+import type { AnyRequest, Backend, CallOptions, CallResult, Node, RequestOutcome, Plain } from '../../engine/index.js';
 import type { CallOutcome } from '../../engine/programs/operating-system.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { CallError, ProgramCallOptions } from '../program-hooks.js';
@@ -84,7 +84,7 @@ class Ports {
   /** Handles a request from a client or another part. A program that is still starting refuses it. */
   receive({ ref, name: request, args, session }: AnyRequest): void {
     const { process, functions } = this;
-    const relay = (outcome: Outcome): void => this.node!.relay(ref, outcome);
+    const relay = (outcome: RequestOutcome): void => this.node!.relay(ref, outcome);
     if (functions === null)
       return relay({ outcome: 'failed', reason: `${process.host.name} has not called splitbrain.serve` });
     const complete = (outcome: CallOutcome): void => relay(outcomeOf(outcome));
@@ -146,7 +146,7 @@ function isSession({ client, sequence }: { readonly client?: unknown; readonly s
   return typeof client === 'string' && Number.isSafeInteger(sequence);
 }
 
-function outcomeOf(outcome: CallOutcome): Outcome {
+function outcomeOf(outcome: CallOutcome): RequestOutcome {
   if (outcome.type === 'ok') return { outcome: 'ok', value: outcome.result };
   return { outcome: outcome.type === 'fail' ? 'failed' : 'unknown', reason: outcome.error };
 }

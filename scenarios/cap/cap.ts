@@ -16,7 +16,7 @@ import {
   READS_AND_WRITES,
   readsAndAdds,
   runCut,
-  type Workload,
+  type ProbeWorkload,
 } from './probe.js';
 import type { CapStore } from './store.js';
 
@@ -118,7 +118,7 @@ interface CutRun {
   readonly oneWay: boolean;
 }
 
-function oneRun(store: CapStore, name: CutName, seed: string, workload: Workload): CutRun {
+function oneRun(store: CapStore, name: CutName, seed: string, workload: ProbeWorkload): CutRun {
   const config = probeConfig(store, nodesFor(name), `${seed} ${name}`, workload);
   const cut = cutOf(name, leaderBefore(store, config));
   return { result: runCut(config, cut), nodes: cut.nodes, sides: cut.sides, oneWay: cut.oneWay };

@@ -33,13 +33,13 @@ const KEY_NAMES = ['x', 'y', 'z'];
 export type Operations = NonNullable<SimulationConfig['clients']>['operations'];
 
 /** The client operations, their rate per second, and the request used to read every node at the end. */
-export interface Workload {
+export interface ProbeWorkload {
   readonly operations: Operations;
   readonly rate: number;
   readonly read: string;
 }
 
-export const READS_AND_WRITES: Workload = {
+export const READS_AND_WRITES: ProbeWorkload = {
   operations: [{ request: 'read' }, { request: 'write' }],
   rate: 40,
   read: 'read',
@@ -49,7 +49,7 @@ export const READS_AND_WRITES: Workload = {
  * Builds a workload in which each write adds a unique element. Puts are sent with a null context, so they do not
  * replace any earlier version.
  */
-export function readsAndAdds({ add, read, rate }: Adding): Workload {
+export function readsAndAdds({ add, read, rate }: Adding): ProbeWorkload {
   const operations: Operations =
     add === 'append'
       ? [{ request: read }, { request: add }]
@@ -65,7 +65,7 @@ export function readsAndAdds({ add, read, rate }: Adding): Workload {
  * partition. These clients follow redirects to reachable nodes, and send requests at random times without waiting for
  * replies. A third client per node performs the final reads.
  */
-export function probeConfig(store: CapStore, nodes: number, seed: string, workload: Workload): SimulationConfig {
+export function probeConfig(store: CapStore, nodes: number, seed: string, workload: ProbeWorkload): SimulationConfig {
   const { operations, rate, read } = workload;
   return {
     protocol: store.protocol,

@@ -1,14 +1,14 @@
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 type Clients = NonNullable<ScenarioInput['clients']>;
-type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: string | null];
+type RequestedStep = readonly [f: 'r' | 'append' | 'w', key: string, value: string | null];
 
-export const read = (key: string): Step => ['r', key, null];
-export const append = (key: string): Step => ['append', key, '$unique'];
-export const write = (key: string): Step => ['w', key, '$unique'];
+export const read = (key: string): RequestedStep => ['r', key, null];
+export const append = (key: string): RequestedStep => ['append', key, '$unique'];
+export const write = (key: string): RequestedStep => ['w', key, '$unique'];
 
 /** Clients that repeatedly submit one of these transactions, chosen uniformly at random. */
-export function clientsOf(transactions: readonly (readonly Step[])[], more: Partial<Clients> = {}): Clients {
+export function clientsOf(transactions: readonly (readonly RequestedStep[])[], more: Partial<Clients> = {}): Clients {
   return {
     count: 6,
     operations: transactions.map((steps) => ({ request: 'txn', args: steps.map((step) => [...step]) })),
@@ -22,7 +22,7 @@ export function clientsOf(transactions: readonly (readonly Step[])[], more: Part
  * Transactions with a mix of conflicts: reads between writes, writes in opposite orders, read-modify-writes, and cycles
  * of two or three transactions.
  */
-export const mixed: readonly (readonly Step[])[] = [
+export const mixed: readonly (readonly RequestedStep[])[] = [
   [read('x'), append('y'), read('z')],
   [read('y'), append('x')],
   [append('x'), append('y')],
@@ -34,7 +34,7 @@ export const mixed: readonly (readonly Step[])[] = [
 ];
 
 /** Both transactions read x and y, and each writes a different one of the two keys, which produces write skew. */
-export const skewed: readonly (readonly Step[])[] = [
+export const skewed: readonly (readonly RequestedStep[])[] = [
   [read('x'), read('y'), append('x')],
   [read('x'), read('y'), append('y')],
 ];

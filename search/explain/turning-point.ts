@@ -1,6 +1,6 @@
 import { wilson, Z_95 } from '../../harness/statistics.js';
 import type { Repro } from '../repro/repro.js';
-import type { Outcome } from '../shrink/outcome.js';
+import type { ShrinkOutcome } from '../shrink/outcome.js';
 import { recoveryStartOf, withRecoveryStart } from '../shrink/recovery-period.js';
 import type { ShrinkHost } from '../shrink/workers.js';
 
@@ -39,7 +39,7 @@ const LATER_MAX = 1.2;
  */
 export async function turningPoint(
   repro: Repro,
-  failure: Outcome,
+  failure: ShrinkOutcome,
   events: number,
   host: ShrinkHost,
 ): Promise<TurningPoint | null> {
@@ -96,7 +96,12 @@ function steepest(curve: readonly FailingShare[]): [FailingShare, FailingShare] 
   return best;
 }
 
-async function failingShare(repro: Repro, failure: Outcome, event: number, host: ShrinkHost): Promise<FailingShare> {
+async function failingShare(
+  repro: Repro,
+  failure: ShrinkOutcome,
+  event: number,
+  host: ShrinkHost,
+): Promise<FailingShare> {
   // Failures much later than the original do not count, so stop each run early. The exception is a liveness violation,
   // which can be detected only by running to the end.
   const plan = repro.plan &&

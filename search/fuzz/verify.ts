@@ -70,7 +70,7 @@ export function verifyScenario(
   const config = simulationConfig(scenario, { seed, compare: true, trace: 'events', ...options });
   const guarded: Poison = scenario.protocol.programs === undefined ? poison : (body) => body();
   // The recorded run traces states and roles, as it would for the visualizer.
-  const run = (speed: SimulationConfig['speed'] & string): Outcome =>
+  const run = (speed: SimulationConfig['speed'] & string): FinishedRun =>
     guarded(() => {
       const trace = speed === 'recorded' ? 'states' : 'events';
       const simulation = new Simulation({ ...config, speed, trace, continueAfterViolation: false });
@@ -85,16 +85,16 @@ export function verifyScenario(
   return { digest, events, difference, findings };
 }
 
-interface Outcome {
+interface FinishedRun {
   readonly result: RunResult;
   readonly simulation: Simulation;
 }
 
-function differenceBetween(between: string, left: Outcome, right: Outcome): Difference | null {
+function differenceBetween(between: string, left: FinishedRun, right: FinishedRun): Difference | null {
   const digests = [left.result.digest, right.result.digest] as const;
   if (digests[0] === digests[1]) return null;
   const event = left.result.trace!.firstDifference(right.result.trace!);
-  const at = ({ result }: Outcome): TraceEvent | null =>
+  const at = ({ result }: FinishedRun): TraceEvent | null =>
     event === null || event > result.trace!.length ? null : result.trace!.event(event);
   const state = event === null ? firstStateThatDiffers(left.simulation, right.simulation) : null;
   return { between, event, left: at(left), right: at(right), state, digests };

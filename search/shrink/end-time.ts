@@ -3,7 +3,7 @@ import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 import { timesOf } from './idle-times.js';
-import type { Search } from './search.js';
+import type { ShrinkSearch } from './search.js';
 import { roundEnd } from './simplify-plan.js';
 import { SPARE } from './walk.js';
 
@@ -21,7 +21,7 @@ const EARLIER_END_MIN: Micros = US_PER_SECOND;
  *
  * @param recovery for a liveness violation, how long the system had to recover in the original run
  */
-export async function endSooner(search: Search, recovery: Micros): Promise<void> {
+export async function endSooner(search: ShrinkSearch, recovery: Micros): Promise<void> {
   const plan = search.best.plan!;
   const { at, isMissing, peaceFrom } = search.outcome;
   const until = isMissing ? peaceFrom + recovery + SPARE : at + SLACK + Math.floor(at * SLACK_FRACTION);
@@ -40,7 +40,7 @@ export function withEarlierEnd(plan: RunPlan, original: RunPlan): RunPlan {
  * make the failing run any longer, because it stops at the violation. Faults are also shortened so that they end just
  * after the violation, which gives the system a chance to recover.
  */
-export async function restoreEndTime(search: Search, until: Micros): Promise<void> {
+export async function restoreEndTime(search: ShrinkSearch, until: Micros): Promise<void> {
   const { best, outcome } = search;
   const plan = { ...best.plan!, until };
   const units = outcome.isMissing ? [] : [100_000, 10_000, 1_000, 1];

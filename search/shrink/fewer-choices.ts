@@ -1,6 +1,6 @@
 import { ddmin } from './ddmin.js';
 import { edit } from './edit.js';
-import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
+import { OVERRIDES_MAX, overrideCount, type ShrinkSearch } from './search.js';
 import {
   defaultsExcept,
   nonDefaultChoices,
@@ -31,7 +31,7 @@ const COARSE_PASSES: readonly (readonly [order: Order, parts: number])[] = [
 ];
 
 /** Resets every random choice to its default, except the choices that are necessary for the failure. */
-export async function fewerChoices(search: Search): Promise<void> {
+export async function fewerChoices(search: ShrinkSearch): Promise<void> {
   const before = search.checkpoint();
   // A liveness failure may depend on the choices of its recovery period, which cannot be copied. If it disappears even
   // though all other choices are kept, there is no point in trying thousands of subsets.
@@ -51,7 +51,7 @@ export async function fewerChoices(search: Search): Promise<void> {
 }
 
 async function resetChoices(
-  search: Search,
+  search: ShrinkSearch,
   all: TimedChoices,
   nonDefault: readonly NonDefaultChoice[],
   finest: number,
@@ -77,7 +77,7 @@ async function resetChoices(
 const ROUND_VALUES: readonly number[] = [0, 0.001, 0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.99, 0.999];
 
 /** Tries to replace each overridden choice with a rounder value, in a single pass. */
-export async function roundChoices(search: Search): Promise<void> {
+export async function roundChoices(search: ShrinkSearch): Promise<void> {
   let left = Object.keys(search.best.overrides ?? {});
   while (left.length > 0 && left.length <= OVERRIDES_MAX) {
     const { best } = search;

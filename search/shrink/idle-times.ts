@@ -2,7 +2,7 @@ import type { Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
-import type { Search } from './search.js';
+import type { ShrinkSearch } from './search.js';
 import type { TimedChoices, TimedStream } from './timed-choices.js';
 
 /** A period removed from a run. Everything after it moves earlier by `length`. */
@@ -27,7 +27,7 @@ const TRIED_MAX = 8;
  * Removes idle periods from a run that no longer draws its choices from a seed. A shorter run is faster to simulate and
  * easier to read.
  */
-export async function withoutIdleTimes(search: Search): Promise<void> {
+export async function withoutIdleTimes(search: ShrinkSearch): Promise<void> {
   for (let { plan, others } = search.best; plan !== undefined && others === 'dull'; { plan, others } = search.best) {
     const [longer, cuts] = [plan, idleTimes(plan).slice(0, TRIED_MAX)];
     if (cuts.length === 0) return;

@@ -1,5 +1,5 @@
 export { causeIn } from './cause.js';
-export { outcomeOf, type Outcome } from './outcome.js';
+export { outcomeOf, type ShrinkOutcome } from './outcome.js';
 export { shrink } from './shrink.js';
 export type { ShrinkOptions, ShrinkState } from './search.js';
 export { tryRepro } from './try-repro.js';

@@ -1,7 +1,7 @@
 import type { Repro } from '../repro/repro.js';
 import { ddmin } from './ddmin.js';
 import { entryCount, hasRandomWorkload } from './plan-entries.js';
-import type { Search } from './search.js';
+import type { ShrinkSearch } from './search.js';
 
 /** True for a run in which only interventions cause anything, such as a counterexample from exploration. */
 export function isOnlyInterventions(repro: Repro): boolean {
@@ -15,7 +15,7 @@ export function isOnlyInterventions(repro: Repro): boolean {
  * cause the same symptom for a different reason. A run with `explored` is exempt: it fails only if it could not
  * continue fairly, so a candidate that leaves a message in flight passes.
  */
-export async function removeInterventions(search: Search): Promise<void> {
+export async function removeInterventions(search: ShrinkSearch): Promise<void> {
   const { interventions = [], ...rest } = search.best;
   const keepsAll = search.outcome.isMissing && rest.explored === undefined;
   if (keepsAll || interventions.every((one) => one.do === 'reseed')) return;

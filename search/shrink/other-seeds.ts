@@ -1,6 +1,6 @@
 import type { Micros } from '../../engine/index.js';
 import type { RunPlan } from '../../harness/index.js';
-import { OVERRIDES_MAX, overrideCount, type Search } from './search.js';
+import { OVERRIDES_MAX, overrideCount, type ShrinkSearch } from './search.js';
 
 const SEEDS_OF_STORM = 100;
 const SEEDS_OF_SMALL_PLAN = 32;
@@ -17,7 +17,7 @@ const EARLIER_FRACTION = 0.6;
  * @param drawn the original plan, in which the seed still determines operations and fault targets
  * @param patience the search ends after this many seeds in a row have passed
  */
-export async function takeEarlierFailure(search: Search, drawn: RunPlan, patience: number): Promise<void> {
+export async function takeEarlierFailure(search: ShrinkSearch, drawn: RunPlan, patience: number): Promise<void> {
   if (search.best.others === 'dull' || search.outcome.isMissing) return;
   for (let first = 1; first <= SEEDS_OF_STORM;) {
     const plan = { ...drawn, until: Math.floor(EARLIER_FRACTION * search.outcome.at) };
@@ -33,7 +33,7 @@ export async function takeEarlierFailure(search: Search, drawn: RunPlan, patienc
  * If the repro overrides too many random choices to be readable, looks for a seed that reproduces the failure without
  * any overrides. The new run is allowed to take longer to fail.
  */
-export async function takeSeed(search: Search, untilMax: Micros): Promise<void> {
+export async function takeSeed(search: ShrinkSearch, untilMax: Micros): Promise<void> {
   const { best } = search;
   if (best.others !== 'dull' || best.plan === undefined || overrideCount(best) <= OVERRIDES_MAX) return;
   const longer = { ...best.plan, until: Math.min(untilMax, 2 * best.plan.until) };

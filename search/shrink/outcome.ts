@@ -7,7 +7,7 @@ import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
 /** The summary of a run that the shrinker uses. */
-export interface Outcome {
+export interface ShrinkOutcome {
   /** See `causeOf`. Null if the run did not fail. */
   readonly cause: string | null;
   /** The time at which the run failed or ended. */
@@ -32,7 +32,7 @@ export interface Outcome {
 }
 
 /** Summarizes a run for the shrinker. */
-export function outcomeOf(run: ScenarioRun): Outcome {
+export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   const [first] = run.violations;
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
@@ -74,7 +74,7 @@ function isMissing({ scenario, weaker, added }: ScenarioRun, { property, node }:
 function recoveryPeriod(
   { scenario, result }: ScenarioRun,
   { property, time, evidence }: Violation,
-): Pick<Outcome, 'peaceFrom' | 'at'> {
+): Pick<ShrinkOutcome, 'peaceFrom' | 'at'> {
   const settle = evidence === undefined ? undefined : settleOf(scenario);
   const allowed = property === 'progress' ? scenario.progress : settle;
   if (allowed !== undefined && time !== undefined) return { peaceFrom: Math.max(0, time - allowed), at: time };

@@ -2,7 +2,7 @@ import type { Intervention, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { RECOVERY_SEED } from '../../harness/recovery-seed.js';
 import type { Repro } from '../repro/repro.js';
-import type { Outcome } from './outcome.js';
+import type { ShrinkOutcome } from './outcome.js';
 
 /*
  * When shrinking a liveness failure, the random choices cannot be replaced by their defaults for the whole run. With
@@ -21,7 +21,7 @@ const MARGIN: Micros = 100 * US_PER_MS;
 /**
  * Returns the latest time at which random choices may resume while still giving the system a fair chance to recover.
  */
-export function latestRecoveryStart({ peaceFrom }: Outcome): Micros {
+export function latestRecoveryStart({ peaceFrom }: ShrinkOutcome): Micros {
   return (Math.floor(peaceFrom / MARGIN) + 2) * MARGIN;
 }
 

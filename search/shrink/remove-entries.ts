@@ -2,7 +2,7 @@ import type { Fault } from '../../engine/index.js';
 import type { RunPlan } from '../../harness/index.js';
 import { ddmin } from './ddmin.js';
 import { hasRandomWorkload, planEntries, withEntries, type PlanEntry } from './plan-entries.js';
-import type { Search } from './search.js';
+import type { ShrinkSearch } from './search.js';
 
 const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 
@@ -16,7 +16,7 @@ interface Removal {
 }
 
 /** Removes operations and faults with ddmin. */
-export async function removeEntries(search: Search, removal: Removal = {}): Promise<void> {
+export async function removeEntries(search: ShrinkSearch, removal: Removal = {}): Promise<void> {
   const { plan = search.best.plan!, parts = Infinity, patience = Infinity } = removal;
   const faults = plan.faults ?? [];
   // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
@@ -40,7 +40,7 @@ export async function removeEntries(search: Search, removal: Removal = {}): Prom
  * Removes entries while each operation keeps the time at which it was really sent. A client sends one operation at a
  * time, so an operation may be in the plan only because it delays the client's next operation.
  */
-export async function removeAtActualTimes(search: Search): Promise<void> {
+export async function removeAtActualTimes(search: ShrinkSearch): Promise<void> {
   const plan = search.best.plan!;
   const { script = [] } = plan;
   if (new Set(script.map(({ client }) => client)).size === script.length || hasRandomWorkload(plan)) return;

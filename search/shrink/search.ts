@@ -3,7 +3,7 @@ import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
 import { entryCount, interventionCounts } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
-import type { Outcome } from './outcome.js';
+import type { ShrinkOutcome } from './outcome.js';
 import { latestRecoveryStart, recoveryStartOf, withRecoveryStart } from './recovery-period.js';
 import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
 import type { Workers } from './workers.js';
@@ -71,7 +71,7 @@ export function overrideCount({ overrides = {} }: Repro): number {
  * Holds the smallest repro found so far. A candidate replaces that repro only if it shows the same failure, so the
  * search can be stopped at any time.
  */
-export class Search {
+export class ShrinkSearch {
   /** The number of seeds to try for each plan. */
   seedsPerPlan = 1;
   /**
@@ -81,7 +81,7 @@ export class Search {
   matchesByTime = false;
   private written: { readonly of: Repro; readonly out: WrittenOut } | null = null;
   /** The accepted repro with the smallest total number of faults, operations and overridden choices. */
-  private shortest: Pick<Search, 'best' | 'outcome'> | null = null;
+  private shortest: Pick<ShrinkSearch, 'best' | 'outcome'> | null = null;
   /** For a liveness violation, whether the original run passes once its faults are removed. */
   private neededFaults: boolean | undefined;
   /**
@@ -103,20 +103,20 @@ export class Search {
 
   private constructor(
     /** The original failure. */
-    private readonly found: { readonly repro: Repro; readonly outcome: Outcome; readonly isPlanted: boolean },
+    private readonly found: { readonly repro: Repro; readonly outcome: ShrinkOutcome; readonly isPlanted: boolean },
     public best: Repro,
-    public outcome: Outcome,
+    public outcome: ShrinkOutcome,
     private readonly workers: Workers,
     private readonly options: ShrinkOptions,
   ) {}
 
   /** Starts a search from a failing repro. Returns null if the repro does not fail. */
-  static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<Search | null> {
+  static async from(repro: Repro, workers: Workers, options: ShrinkOptions): Promise<ShrinkSearch | null> {
     const repros = repro.bug === undefined ? [repro] : [repro, withoutBug(repro)];
     const [outcome, fixed] = await Promise.all(repros.map((one) => workers.run(one)));
     if (outcome === undefined || outcome.cause === null) return null;
     const isPlanted = fixed?.cause === null;
-    return new Search({ repro, outcome, isPlanted }, repro, outcome, workers, options);
+    return new ShrinkSearch({ repro, outcome, isPlanted }, repro, outcome, workers, options);
   }
 
   state(): ShrinkState {
@@ -138,11 +138,11 @@ export class Search {
   }
 
   /** Returns a checkpoint for `restore`, in case the next passes do not help. */
-  checkpoint(): Pick<Search, 'best' | 'outcome'> {
+  checkpoint(): Pick<ShrinkSearch, 'best' | 'outcome'> {
     return { best: this.best, outcome: this.outcome };
   }
 
-  restore({ best, outcome }: Pick<Search, 'best' | 'outcome'>): void {
+  restore({ best, outcome }: Pick<ShrinkSearch, 'best' | 'outcome'>): void {
     this.best = best;
     this.outcome = outcome;
   }
@@ -188,7 +188,7 @@ export class Search {
   async take(candidates: Iterable<Candidate>, runsMax = Infinity): Promise<number> {
     const end = Math.min(this.options.runsMax, this.spent + runsMax);
     if (this.spent >= end) return -1;
-    const fails = ({ cause }: Outcome): boolean => cause === this.found.outcome.cause;
+    const fails = ({ cause }: ShrinkOutcome): boolean => cause === this.found.outcome.cause;
     for await (const [{ candidate, place }, outcome] of this.workers.inOrder(this.untried(candidates), fails)) {
       if (!this.isTried(candidate) && (await this.accepts(candidate, outcome))) return place;
       if (this.spent >= end) break;
@@ -205,7 +205,7 @@ export class Search {
     }
   }
 
-  private async accepts(candidate: Candidate, first: Outcome): Promise<boolean> {
+  private async accepts(candidate: Candidate, first: ShrinkOutcome): Promise<boolean> {
     this.count(first);
     const [fair, outcome] = await this.withFairRecovery(candidate, first);
     const repro = outcome.cause === this.found.outcome.cause ? this.asRepro(fair, outcome) : null;
@@ -235,7 +235,10 @@ export class Search {
    * If the candidate switched back to random choices too late to give the system a fair chance to recover, re-runs it
    * with an earlier switch.
    */
-  private async withFairRecovery(candidate: Candidate, outcome: Outcome): Promise<readonly [Candidate, Outcome]> {
+  private async withFairRecovery(
+    candidate: Candidate,
+    outcome: ShrinkOutcome,
+  ): Promise<readonly [Candidate, ShrinkOutcome]> {
     if (outcome.cause !== this.found.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
     const sooner = withRecoveryStart(candidate, latestRecoveryStart(outcome));
     const again = await this.workers.run(sooner);
@@ -243,7 +246,7 @@ export class Search {
     return [sooner, isFair(sooner, again) ? again : NO_FAILURE];
   }
 
-  private count({ events }: Outcome): void {
+  private count({ events }: ShrinkOutcome): void {
     this.runs++;
     this.spent += Math.max(1, (SETUP_EVENTS + events) / (SETUP_EVENTS + EVENTS_MAX));
   }
@@ -327,7 +330,7 @@ export class Search {
    * repro has only a few overrides and the converted repro would have many. This can happen when a single choice is
    * reused for all later choices in the same random stream.
    */
-  private asRepro(candidate: Candidate, { choices = {} }: Outcome): Repro | null {
+  private asRepro(candidate: Candidate, { choices = {} }: ShrinkOutcome): Repro | null {
     const { like, ...rest } = candidate;
     if (like === undefined) return candidate;
     const repro = { ...rest, overrides: overridesOf(choices) };
@@ -336,7 +339,7 @@ export class Search {
   }
 
   /** Guards against drifting to a different bug: true if the candidate still fails for the original reason. */
-  private async hasSameRootCause(outcome: Outcome, candidate: Repro): Promise<boolean> {
+  private async hasSameRootCause(outcome: ShrinkOutcome, candidate: Repro): Promise<boolean> {
     const { found } = this;
     if (found.isPlanted) return this.checks === 'last' || this.needsPlantedBug(candidate);
     if (!isSubset(outcome.marks, found.outcome.marks)) return false;
@@ -390,7 +393,7 @@ function linesOf(repro: Repro): number {
   return entryCount(repro) + overrideCount(repro);
 }
 
-function isFair(repro: Repro, outcome: Outcome): boolean {
+function isFair(repro: Repro, outcome: ShrinkOutcome): boolean {
   return (recoveryStartOf(repro) ?? 0) <= latestRecoveryStart(outcome);
 }
 

@@ -25,7 +25,7 @@ import { nodeGroupsOf } from './smaller-parts.js';
 import { Walk } from './walk.js';
 import { Workers, type ShrinkHost } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
-import { OVERRIDES_MAX, overrideCount, Search, type ShrinkOptions, type ShrinkState } from './search.js';
+import { OVERRIDES_MAX, overrideCount, ShrinkSearch, type ShrinkOptions, type ShrinkState } from './search.js';
 
 const ROUNDS_MAX = 4;
 /** A plan with at most this many faults and operations is easy to read. */
@@ -65,7 +65,7 @@ const SEVERAL = 4;
  */
 export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOptions): Promise<ShrinkState | null> {
   const workers = new Workers(host);
-  const search = await Search.from(repro, workers, options);
+  const search = await ShrinkSearch.from(repro, workers, options);
   if (search === null) return null;
   await removeInterventions(search);
   // The other passes change a plan's faults and operations, which a run that consists of interventions does not have.
@@ -83,14 +83,14 @@ export async function shrink(repro: Repro, host: ShrinkHost, options: ShrinkOpti
  *
  * @returns null if the search ended before it accepted a plan
  */
-async function takeExplicitPlan(search: Search): Promise<WrittenOut | null> {
+async function takeExplicitPlan(search: ShrinkSearch): Promise<WrittenOut | null> {
   const { plan, drawn } = await search.writeOut();
   if (entryCount({ plan }) > FEW) await takeEarlierFailure(search, drawn, PATIENCE);
   const found = await makeExplicit(search);
   return search.best.plan === undefined ? null : { ...found, plan: { ...search.best.plan, until: plan.until } };
 }
 
-async function makeExplicit(search: Search): Promise<WrittenOut> {
+async function makeExplicit(search: ShrinkSearch): Promise<WrittenOut> {
   const found = await search.writeOut();
   const lists = [found.plan.faults!, found.afterEvents, found.drawn.faults!];
   const plans = [...lists.map((faults) => ({ ...found.plan, faults })), found.drawn];
@@ -107,7 +107,7 @@ class Shrinker {
 
   /** @param found the starting point of the search */
   constructor(
-    private readonly search: Search,
+    private readonly search: ShrinkSearch,
     private readonly found: WrittenOut,
   ) {
     this.walk = new Walk(search, found.plan);

@@ -3,7 +3,7 @@ import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 
 /** One micro-operation of a transaction, in Jepsen's format: `["append", "x", 1]`. */
-type Step = readonly [f: string, key: string | number, value: Plain];
+type MicroOperation = readonly [f: string, key: string | number, value: Plain];
 
 /** Returns plans with one step removed from a transaction. */
 export function fewerSteps(plan: RunPlan): RunPlan[] {
@@ -98,7 +98,7 @@ function same<T>(value: T): T {
   return value;
 }
 
-function isTransaction(args: Plain | undefined): args is readonly Step[] {
+function isTransaction(args: Plain | undefined): args is readonly MicroOperation[] {
   return (
     Array.isArray(args) &&
     args.length > 0 &&

@@ -4,13 +4,13 @@ import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
 import { runRepro, scenarioOf } from '../repro/run-repro.js';
 import { NO_FAILURE } from './no-failure.js';
-import { outcomeOf, settleOf, type Outcome } from './outcome.js';
+import { outcomeOf, settleOf, type ShrinkOutcome } from './outcome.js';
 import { copyingByTime, nonDefaultStreams, recordingInto, type Candidate } from './timed-choices.js';
 
 type Host = Pick<RunOptions, 'host'>;
 
 /** Runs a candidate repro and returns its outcome. An invalid repro counts as not failing. */
-export function tryRepro(scenario: Scenario, repro: Candidate, options: Host = {}): Outcome {
+export function tryRepro(scenario: Scenario, repro: Candidate, options: Host = {}): ShrinkOutcome {
   const { plan, ...rest } = repro;
   // A protocol relies on valid options, and might loop forever without them.
   if (optionProblems(plan?.options ?? {}, [], scenario.protocol).length > 0) return NO_FAILURE;
@@ -24,7 +24,7 @@ export function tryRepro(scenario: Scenario, repro: Candidate, options: Host = {
   }
 }
 
-function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Outcome {
+function runCandidate(scenario: Scenario, repro: Candidate, options: Host): ShrinkOutcome {
   const { like } = repro;
   const made = {};
   const choices = like === undefined ? {} : { revise: recordingInto(made, copyingByTime(like)) };

@@ -5,7 +5,7 @@ import type { RunPlan } from '../../harness/index.js';
 import { entryCount } from './plan-entries.js';
 import { timesOf } from './idle-times.js';
 import { nearbyPlan, randomSubplan, type Constraints } from './nearby-plans.js';
-import { overrideCount, type Search } from './search.js';
+import { overrideCount, type ShrinkSearch } from './search.js';
 import type { Candidate, TimedChoices } from './timed-choices.js';
 
 /**
@@ -40,7 +40,7 @@ export class Walk {
 
   /** @param found the original plan */
   constructor(
-    private readonly search: Search,
+    private readonly search: ShrinkSearch,
     private readonly found: RunPlan,
   ) {}
 

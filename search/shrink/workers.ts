@@ -1,13 +1,13 @@
 import type { Repro } from '../repro/repro.js';
 import { NO_FAILURE } from './no-failure.js';
-import type { Outcome } from './outcome.js';
+import type { ShrinkOutcome } from './outcome.js';
 import type { Candidate } from './timed-choices.js';
 import type { WrittenOut } from './explicit-plan.js';
 
 /** Runs repros for the shrinker, possibly in parallel on workers. */
 export interface ShrinkHost {
   /** Returns the outcomes in the order of the repros. An invalid repro counts as not failing. */
-  run(repros: readonly Candidate[]): Promise<readonly Outcome[]>;
+  run(repros: readonly Candidate[]): Promise<readonly ShrinkOutcome[]>;
   /** Converts a repro to an explicit plan, usually by calling `writtenOut`. */
   writeOut(repro: Repro): Promise<WrittenOut>;
   /** True if the search should stop early and return its best result so far. */
@@ -28,7 +28,7 @@ export class Workers {
     this.count = host.workers ?? 1;
   }
 
-  async run(candidate: Candidate): Promise<Outcome> {
+  async run(candidate: Candidate): Promise<ShrinkOutcome> {
     while (!this.hasFree) await this.anyFinishes();
     const [outcome = NO_FAILURE] = await this.begin(this.host.run([candidate]));
     return outcome;
@@ -46,9 +46,9 @@ export class Workers {
    */
   async *inOrder<T extends { readonly candidate: Candidate }>(
     candidates: Iterator<T, void>,
-    fails: (outcome: Outcome) => boolean,
-  ): AsyncGenerator<readonly [T, Outcome]> {
-    const begun: { readonly offer: T; outcome?: Outcome }[] = [];
+    fails: (outcome: ShrinkOutcome) => boolean,
+  ): AsyncGenerator<readonly [T, ShrinkOutcome]> {
+    const begun: { readonly offer: T; outcome?: ShrinkOutcome }[] = [];
     let hasMore = true;
     const mayBegin = (): boolean =>
       begun.length < this.count * AHEAD_MAX && !begun.some(({ outcome }) => outcome !== undefined && fails(outcome));

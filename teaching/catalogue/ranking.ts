@@ -1,4 +1,4 @@
-import { Search, stemmedWords } from '../../scenarios/text-search.js';
+import { TextQuery, stemmedWords } from '../../scenarios/text-search.js';
 
 /** A bonus for each kind of result, so that an introduction to a subject is listed before its details. */
 const KIND_BONUS = { protocol: 30, guide: 27, lesson: 24, exercise: 15, section: 12, scenario: 9, API: 0 } as const;
@@ -35,7 +35,7 @@ export class SearchIndex {
 
   /** Returns the entries that contain every word of the query or of one of its synonyms, best first. */
   find(query: string): readonly SearchEntry[] {
-    const { wordings } = new Search(query);
+    const { wordings } = new TextQuery(query);
     return this.entries
       .map((indexed) => ({
         entry: indexed.entry,

@@ -23,7 +23,7 @@ export function placeOf(model: RunModel, until: string): { readonly at: number; 
 }
 
 /** The outcome of a student's intervention. */
-export interface Attempt {
+export interface StudentAttempt {
   readonly events: readonly TraceEvent[];
   /** The run's event count just before the intervention (`sameEvents`) and just after it (`changedEvents`). */
   readonly sameEvents: number;
@@ -35,12 +35,12 @@ export interface Attempt {
  * Returns the index of the first event after the student's intervention that matches the check's `then` query, or null
  * if there is none.
  */
-export function outcomeOf({ then }: Check, { events, changedEvents }: Attempt): number | null {
+export function outcomeOf({ then }: Check, { events, changedEvents }: StudentAttempt): number | null {
   return then === undefined ? null : firstMatch(events, then, changedEvents);
 }
 
 /** True if the intervention completes the task. */
-export function isDone(check: Check, done: Attempt): boolean {
+export function isDone(check: Check, done: StudentAttempt): boolean {
   const { action, then, verdict } = check;
   const { events, sameEvents, changedEvents } = done;
   return (

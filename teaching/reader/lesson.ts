@@ -6,13 +6,13 @@ export interface Lesson {
   /** Identifies the lesson in URLs. */
   readonly name: string;
   readonly title: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LessonStep[];
 }
 
 /** The panels that a step can focus on. A step can also focus on nodes. */
 export const PANELS: readonly string[] = ['cluster', 'logs', 'messages', 'clients', 'load', 'state', 'event'];
 
-export interface Step {
+export interface LessonStep {
   readonly title: string;
   /** The line in the lesson file where the step's YAML block starts. */
   readonly line: number;

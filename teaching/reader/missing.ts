@@ -1,12 +1,12 @@
 import type { RunModel } from '../../report/model/run-model.js';
 import { actionOf, placeOf } from './evaluate-step.js';
-import { PANELS, type Step } from './lesson.js';
+import { PANELS, type LessonStep } from './lesson.js';
 
 /**
  * Returns an error message for each event, node or message that a lesson step refers to but that does not exist in the
  * step's run.
  */
-export function missingIn(model: RunModel, { until, focus, task }: Step): readonly string[] {
+export function missingIn(model: RunModel, { until, focus, task }: LessonStep): readonly string[] {
   const place = until === null ? undefined : placeOf(model, until);
   const untilErrors = place === null ? [`until: no event in this run matches ${JSON.stringify(until)}`] : [];
   const focusErrors = focus

@@ -4,7 +4,7 @@ import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION } from '../../harness/schema/repro-schema.js';
-import type { Lesson, Question, Solution, Step, Task } from './lesson.js';
+import type { Lesson, Question, Solution, LessonStep, Task } from './lesson.js';
 import { stepSchema, type StepInput } from './schema.js';
 import { inlineRichText, richTextOf, type TextNode } from './rich-text.js';
 
@@ -36,7 +36,7 @@ export function readLesson(text: string, file: string, name = file): Lesson {
   if (sections.length === 0) fail(1, 1, 'a lesson needs at least one step, such as "## Two of three are enough"');
   let run: RunInput = {};
   let hasInvalidBlock = false;
-  const steps = sections.map((section): Step => {
+  const steps = sections.map((section): LessonStep => {
     const errorsBefore = errors.length;
     const input = readBlock(section.block, fail);
     hasInvalidBlock ||= errors.length > errorsBefore;

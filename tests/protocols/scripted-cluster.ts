@@ -12,7 +12,7 @@ import {
   type NodeId,
   type NodeView,
   type OptionsOf,
-  type Outcome,
+  type RequestOutcome,
   type Plain,
   type Protocol,
   type Request,
@@ -243,7 +243,7 @@ export class ScriptedNode<P extends object> {
       reply: answer('reply'),
       fail: answer('fail'),
       redirect: answer('redirect'),
-      relay: (ref: string, result: Outcome) =>
+      relay: (ref: string, result: RequestOutcome) =>
         result.outcome === 'ok'
           ? answer('reply')(ref, result.value)
           : answer(result.outcome === 'failed' ? 'fail' : 'unknown')(ref, result.reason),

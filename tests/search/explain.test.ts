@@ -13,7 +13,7 @@ import {
   type Repro,
   type ShrinkHost,
 } from '../../search/index.js';
-import { outcomeOf, type Outcome } from '../../search/shrink/outcome.js';
+import { outcomeOf, type ShrinkOutcome } from '../../search/shrink/outcome.js';
 import { defineScenario, type Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 
@@ -146,7 +146,7 @@ it('shows why a request was rejected', async () => {
 async function explained(name: string): Promise<{ readonly says: string; readonly settings: readonly string[] }> {
   const least = readRepro(readFileSync(new URL(`minima/${name}.yaml`, import.meta.url), 'utf8'), name);
   const protocol = scenarioNamed(least.scenario) as Scenario;
-  const run = (one: Repro): Outcome => outcomeOf(runRepro(protocol, one, { evidence: false }));
+  const run = (one: Repro): ShrinkOutcome => outcomeOf(runRepro(protocol, one, { evidence: false }));
   const { links } = await chainOf(protocol, least);
   const all = { ...host, run: (repros: readonly Repro[]) => Promise.resolve(repros.map(run)) };
   const { settings } = await neededParts(least, run(least).cause!, all);

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Fault } from '../../engine/index.js';
-import type { Outcome, Repro } from '../../search/index.js';
+import type { ShrinkOutcome, Repro } from '../../search/index.js';
 import { beginningOf, causeIn } from '../../search/shrink/cause.js';
 import { NO_FAILURE } from '../../search/shrink/no-failure.js';
-import { Search } from '../../search/shrink/search.js';
+import { ShrinkSearch } from '../../search/shrink/search.js';
 import { Workers } from '../../search/shrink/workers.js';
 import type { RunPlan } from '../../harness/index.js';
 
@@ -12,14 +12,18 @@ const planOf = (nodes: number, faults: number): RunPlan => ({ nodes, faults: cra
 const found: Repro = { format: 'splitbrain-repro', version: 1, scenario: 'made-up', seed: '1', plan: planOf(3, 3) };
 
 /** Starts a search against a fake system, in which `fails` decides each outcome. */
-async function searchIn(first: Repro, fails: (repro: Repro) => boolean, how: Partial<Outcome> = {}): Promise<Search> {
+async function searchIn(
+  first: Repro,
+  fails: (repro: Repro) => boolean,
+  how: Partial<ShrinkOutcome> = {},
+): Promise<ShrinkSearch> {
   const workers = new Workers({
     run: (repros) =>
       Promise.resolve(repros.map((one) => (fails(one) ? { ...NO_FAILURE, cause: 'it', ...how } : NO_FAILURE))),
     writeOut: () => Promise.reject(new Error('not needed')),
     stopped: () => false,
   });
-  return (await Search.from(first, workers, { runsMax: 100 }))!;
+  return (await ShrinkSearch.from(first, workers, { runsMax: 100 }))!;
 }
 
 it('repeats a shrinking pass if its last repro fails even without the planted bug', async () => {

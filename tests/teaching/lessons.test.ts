@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actionOf, isDone, placeOf } from '../../teaching/reader/evaluate-step.js';
-import { PANELS, type Step } from '../../teaching/reader/lesson.js';
+import { PANELS, type LessonStep } from '../../teaching/reader/lesson.js';
 import { readLesson } from '../../teaching/reader/read-lesson.js';
 import { plainText } from '../../teaching/reader/rich-text.js';
 import { LiveEngine, type LiveRecord } from '../../visualizer/live/live-engine.js';
@@ -36,7 +36,7 @@ describe('built-in lessons', () => {
 
     it('starts with a run', () => expect(steps[0]!.run).not.toBeNull());
 
-    it.each(steps.map((step): [string, Step] => [step.title, step]))('%s', (_, step) => {
+    it.each(steps.map((step): [string, LessonStep] => [step.title, step]))('%s', (_, step) => {
       const { run, until, focus, task, question, text } = step;
       const shown = run ?? steps.slice(0, steps.indexOf(step)).findLast((one) => one.run !== null)!.run!;
       const { record, model } = open(shown);

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { describe, expect, it } from 'vitest';
-import type { Place } from '../../engine/index.js';
+import type { RunPosition } from '../../engine/index.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
@@ -61,15 +61,15 @@ describe('a request to a busy client', () => {
 
   it('is kept when another action follows at the same event, unless the user has rewound past it', () => {
     const { repro, events } = engine.open(reproOf('raft/intro'));
-    const busy: Place = { event: events.find(({ kind, node }) => kind === 'send' && node === 'c1')!.id };
+    const busy: RunPosition = { event: events.find(({ kind, node }) => kind === 'send' && node === 'c1')!.id };
     const queued = engine.change(repro, busy, [write(901)]);
     expect(queued.changedEvents).toBe(queued.sameEvents);
     const { record } = engine.change(queued.record.repro, busy, [crash]);
     expect(actionsIn(record.repro)).toEqual(['request', 'crash']);
     expect(JSON.stringify(record.history)).toContain('901');
 
-    const idle: Place = { time: 1 };
-    const before: Place = { event: engine.change(repro, idle, [crash]).sameEvents };
+    const idle: RunPosition = { time: 1 };
+    const before: RunPosition = { event: engine.change(repro, idle, [crash]).sameEvents };
     const sent = engine.change(repro, before, [write(902)]);
     expect(sent.changedEvents).toBeGreaterThan(sent.sameEvents);
     expect(actionsIn(engine.change(sent.record.repro, before, [crash]).record.repro)).toEqual(['crash']);

@@ -13,7 +13,7 @@ import { Catalogue } from './catalogue.js';
 import { makeLiveRun } from '../interactive/live-run.js';
 import type { Content } from './content.js';
 import { Playground } from '../playground/playground.js';
-import { Teaching, type Attempt } from '../lesson-panel/teaching.js';
+import { Teaching, type RunOrShowError } from '../lesson-panel/teaching.js';
 import { firstViewMode, type ViewMode } from './view-mode.js';
 import { Problem } from './problem.js';
 import { lazy } from './lazy.js';
@@ -107,9 +107,9 @@ export function makePageState(engine: EngineInPage, embedded: RunReading | null)
 }
 
 /** Handles requests one at a time, in order, so that the most recent request determines what is shown. */
-function inTurn(content: Signal<Content | null>, isBusy: Signal<boolean>): Attempt {
+function inTurn(content: Signal<Content | null>, isBusy: Signal<boolean>): RunOrShowError {
   let before = Promise.resolve();
-  const show: Attempt = async (title, work) => {
+  const show: RunOrShowError = async (title, work) => {
     isBusy.value = true;
     try {
       await work();

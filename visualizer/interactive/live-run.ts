@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import { batch, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import { castDraft, freeze } from 'immer';
-import type { PendingLook, Place } from '../../engine/index.js';
+import type { PendingLook, RunPosition } from '../../engine/index.js';
 import type { LiveRecord, SeedVerdict } from '../live/live-engine.js';
 import type { RunSetup } from '../live/run-setup.js';
 import type { PageAction } from '../../report/model/page-action.js';
@@ -43,8 +43,8 @@ export interface LiveRun {
   /**
    * Applies the actions, in order, at the given position in the run. This creates a new branch, which is then shown.
    */
-  change(place: Place, actions: readonly PageAction[]): Promise<void>;
-  pending(place: Place): Promise<readonly PendingLook[]>;
+  change(place: RunPosition, actions: readonly PageAction[]): Promise<void>;
+  pending(place: RunPosition): Promise<readonly PendingLook[]>;
   /** Returns the verdict of the same run with a different seed. */
   checkSeed(seed: string): Promise<SeedVerdict>;
   /** The settings and requests that the run accepts. Null until `loadSetup` has fetched them from the engine. */

@@ -1,4 +1,4 @@
-import { ms, seconds, type Place, type TraceEvent } from '../../engine/index.js';
+import { ms, seconds, type RunPosition, type TraceEvent } from '../../engine/index.js';
 import { activeAt } from '../../report/model/faults.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { nodeTimeout } from '../../report/model/node-summary.js';
@@ -84,12 +84,12 @@ export function toggleTool({ openTool }: ViewContext, which: 'request' | 'pendin
 }
 
 /** Returns the current position in the run: just after an event, or at a time between two events. */
-export function placeNow({ model, player }: ViewContext): Place {
+export function placeNow({ model, player }: ViewContext): RunPosition {
   return placeOfEvent(model.events[player.cursor.peek()], player.now.peek());
 }
 
 /** Returns the position just after `event`, or at `instant` if that is later. */
-export function placeOfEvent(event: TraceEvent | undefined, instant: number): Place {
+export function placeOfEvent(event: TraceEvent | undefined, instant: number): RunPosition {
   const now = Math.floor(instant);
   if (event === undefined) return now === 0 ? { event: 0 } : { time: now };
   return now <= event.time ? { event: event.id } : { time: now };

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { missingIn } from '../../teaching/reader/missing.js';
-import { actionOf, isDone, outcomeOf, placeOf, type Attempt } from '../../teaching/reader/evaluate-step.js';
-import type { Question, Step, Task } from '../../teaching/reader/lesson.js';
+import { actionOf, isDone, outcomeOf, placeOf, type StudentAttempt } from '../../teaching/reader/evaluate-step.js';
+import type { Question, LessonStep, Task } from '../../teaching/reader/lesson.js';
 import { buildRunModel } from '../../report/model/run-model.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from './lesson-player.js';
@@ -77,7 +77,7 @@ export function LessonPanel(props: { readonly player: LessonPlayer }): JSX.Eleme
 }
 
 /** Shows an alert if a lesson step refers to something that does not occur in the original run. */
-function Missing({ step, file }: { readonly step: Step; readonly file: string }): JSX.Element | null {
+function Missing({ step, file }: { readonly step: LessonStep; readonly file: string }): JSX.Element | null {
   const { live, model } = useRun();
   if (live?.branches.value[0]?.record !== model.record) return null;
   const missing = missingIn(model, step);
@@ -121,12 +121,12 @@ function QuestionForm(props: { readonly question: Question; readonly player: Les
   );
 }
 
-function TaskBox({ task, until }: { readonly task: Task } & Pick<Step, 'until'>): JSX.Element {
+function TaskBox({ task, until }: { readonly task: Task } & Pick<LessonStep, 'until'>): JSX.Element {
   const view = useRun();
   const { live, model } = view;
   const { says, check, solution, done } = task;
   const branches = live?.branches.value ?? [];
-  const doneIn = ({ record, fork }: Branch): Attempt | null =>
+  const doneIn = ({ record, fork }: Branch): StudentAttempt | null =>
     fork === null ? null : { events: record.events, verdict: record.footer.verdict, ...fork };
   const isMet = branches.map(doneIn).some((done) => done !== null && isDone(check, done));
   useEffect(() => {

@@ -1,12 +1,12 @@
 import { computed, signal, type ReadonlySignal, type Signal } from '@preact/signals';
-import type { Lesson, Step } from '../../teaching/reader/lesson.js';
+import type { Lesson, LessonStep } from '../../teaching/reader/lesson.js';
 
 /** The current position in a lesson and the answers given so far. */
 export interface LessonPlayer {
   readonly lesson: Lesson;
   /** The current step. It is updated together with the displayed run. */
   readonly index: Signal<number>;
-  readonly step: ReadonlySignal<Step>;
+  readonly step: ReadonlySignal<LessonStep>;
   /** The chosen answers, by step index. */
   readonly answers: Signal<ReadonlyMap<number, string>>;
   /** True if the current step has an unanswered question. */
@@ -54,6 +54,6 @@ export function makeLessonPlayer(
  * Returns the lesson step that defines the run shown at step `index`. This is the step itself if it specifies a run,
  * and otherwise the nearest earlier step that does.
  */
-export function stepOfRun({ steps }: Lesson, index: number): Step | undefined {
+export function stepOfRun({ steps }: Lesson, index: number): LessonStep | undefined {
   return steps.slice(0, index + 1).findLast(({ run }) => run !== null);
 }

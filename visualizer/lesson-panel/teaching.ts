@@ -8,7 +8,7 @@ import { makeLiveRun } from '../interactive/live-run.js';
 import { resumeWork, type PlaygroundProps } from '../playground/student-work.js';
 
 /** Runs `work`, and shows an error page with this title if it fails. */
-export type Attempt = (title: string, work: () => Promise<void>) => Promise<void>;
+export type RunOrShowError = (title: string, work: () => Promise<void>) => Promise<void>;
 
 /** Opens lessons and exercises. */
 export class Teaching {
@@ -18,7 +18,7 @@ export class Teaching {
   constructor(
     private readonly engine: EngineInPage,
     private readonly content: Signal<Content | null>,
-    private readonly attempt: Attempt,
+    private readonly attempt: RunOrShowError,
   ) {}
 
   async showExercise(name: string): Promise<void> {

@@ -3,7 +3,7 @@ import {
   UsageError,
   type HandAction,
   type PendingLook,
-  type Place,
+  type RunPosition,
   type TraceFile,
 } from '../../engine/index.js';
 import { TRACE_FORMAT } from '../../engine/trace/record.js';
@@ -191,7 +191,7 @@ export class LiveEngine {
    *
    * @throws UsageError if an action is not possible at that position.
    */
-  change(text: string, place: Place, actions: readonly PageAction[]): ChangedRun {
+  change(text: string, place: RunPosition, actions: readonly PageAction[]): ChangedRun {
     const { run, repro, future } = this.goTo(text, place);
     const { simulation } = run;
     if ('event' in place) keepQueuedRequests(simulation, place, future);
@@ -220,7 +220,7 @@ export class LiveEngine {
   }
 
   /** Returns the events that are pending at a position. */
-  pending(text: string, place: Place): readonly PendingLook[] {
+  pending(text: string, place: RunPosition): readonly PendingLook[] {
     return this.goTo(text, place).run.simulation.pendingEvents();
   }
 
@@ -231,7 +231,7 @@ export class LiveEngine {
     return { scenario: scenarioOf(withSettings(known, repro.settings ?? {}), repro), repro };
   }
 
-  private goTo(text: string, place: Place): Branch {
+  private goTo(text: string, place: RunPosition): Branch {
     if (!this.branches.has(text)) this.open(text);
     const branch = this.branches.get(text)!;
     branch.run.simulation.goTo(place, branch.future);
@@ -266,7 +266,7 @@ export class LiveEngine {
  * no event, so the position after them has the same event number as the position before them, and going to that number
  * stops before them. A further action would then start a branch without them.
  */
-function keepQueuedRequests(simulation: LiveRun['simulation'], place: Place, future: number): void {
+function keepQueuedRequests(simulation: LiveRun['simulation'], place: RunPosition, future: number): void {
   const { events } = simulation;
   const requests = simulation.interventions.flatMap(({ afterEvent, afterTime: _, ...action }) =>
     afterEvent === events && action.do === 'request' ? [action] : [],

@@ -1,5 +1,5 @@
 import { placeOf } from '../../teaching/reader/evaluate-step.js';
-import type { Step } from '../../teaching/reader/lesson.js';
+import type { LessonStep } from '../../teaching/reader/lesson.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { ViewContext } from '../app/view-context.js';
@@ -57,8 +57,8 @@ export function lastInitialStart({ events, lastAt }: RunModel): number {
  */
 export function openStep(
   { model, player, axis, pinnedNode, lowerPanel, viewMode }: ViewContext,
-  until: Step['until'],
-  focus: Step['focus'],
+  until: LessonStep['until'],
+  focus: LessonStep['focus'],
 ): void {
   const place = until === null ? null : placeOf(model, until);
   if (place !== null) {

@@ -5,7 +5,7 @@ import type { CollectionHistory } from './collection-history.js';
 import type { ConsistencyOptions } from '../consistency-options.js';
 import { eventualElements, strongElements } from './element-convergence.js';
 import { causalOfElements, commonOrder, ordersOfClients, ordersOfPasts, pramOfElements } from './element-orders.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import { missingSeenUpdate, missingEarlierUpdate, missingFromPast, missingOwnUpdate } from './missing-updates.js';
 import { boundedElementStaleness, regularElements } from './stale-elements.js';
 import type { WeakLevel } from '../levels.js';
@@ -44,7 +44,7 @@ export function checkCollection(
   level: WeakLevel,
   meter: BudgetMeter,
   options: ConsistencyOptions,
-): Search | 'nothing' {
+): FindingResult | 'nothing' {
   const overlapping = level === 'safe' ? readsOverlappingWrites(history) : undefined;
   const unexplained = unexplainedRead(history, overlapping);
   if (unexplained !== undefined) return unexplained;
@@ -81,7 +81,7 @@ function checkCausalLevel(
   level: 'weak-causal' | 'causal' | 'causal-convergence' | 'session' | 'writes-follow-reads',
   order: CausalOrder,
   meter: BudgetMeter,
-): Search {
+): FindingResult {
   switch (level) {
     case 'writes-follow-reads':
       return missingSeenUpdate(history, order, meter) ?? ordersOfClients(history, level, meter);
@@ -96,7 +96,11 @@ function checkCausalLevel(
   }
 }
 
-function withOrder(history: CollectionHistory, meter: BudgetMeter, check: (order: CausalOrder) => Search): Search {
+function withOrder(
+  history: CollectionHistory,
+  meter: BudgetMeter,
+  check: (order: CausalOrder) => FindingResult,
+): FindingResult {
   const missing = chargeForOrder(history, meter);
   if (missing !== undefined) return missing;
   const order = causalOrder(history, meter);

@@ -3,7 +3,7 @@ import type { BudgetMeter } from '../../budget.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
 import { settledAt, type Settling } from '../consistency-options.js';
 import { orderOfLists } from './element-orders.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import { lastReads } from '../last-reads.js';
 import { missingUpdate, SeenSoFar, ShownUpdates } from './missing-updates.js';
 
@@ -32,7 +32,7 @@ export function eventualElements(
   history: CollectionHistory,
   settling: Settling,
   meter: BudgetMeter,
-): Search | 'nothing' {
+): FindingResult | 'nothing' {
   const exceeded = meter.take(2 * history.weight);
   if (exceeded !== undefined) return exceeded;
   const landed = finalStates(history);
@@ -133,7 +133,7 @@ function finalStates(history: CollectionHistory): readonly (readonly FinalState[
  * replica never loses an element it has returned. The replica is the responding node, or the client if no node is
  * recorded. Overlapping reads are not compared, because their order is unknown.
  */
-export function strongElements(history: CollectionHistory, meter: BudgetMeter): Search {
+export function strongElements(history: CollectionHistory, meter: BudgetMeter): FindingResult {
   const exceeded = meter.take(2 * history.weight, 48 * history.weight);
   if (exceeded !== undefined) return exceeded;
   const groups = new Map<string, number[]>();

@@ -3,7 +3,7 @@ import { EdgeList, NODE_BYTES, PROCESS, RW, WR, WW } from '../../graph/edges.js'
 import { addReadsFromEdges, addSessionEdges, type CausalOrder } from '../causal-order.js';
 import { lastBelow } from '../client-history.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
-import { findCycle, type PatternName, type Search } from '../finding.js';
+import { findCycle, type PatternName, type FindingResult } from '../finding.js';
 import { ShownUpdates } from './missing-updates.js';
 import type { Guarantees } from '../registers/session-guarantees.js';
 
@@ -50,7 +50,7 @@ export function orderOfLists(
   pattern: PatternName,
   meter: BudgetMeter,
   listOf?: (read: number) => readonly number[],
-): Search {
+): FindingResult {
   const exceeded = history.ordered ? meter.take(history.weight) : undefined;
   if (exceeded !== undefined || !history.ordered) return exceeded;
   const edges = new EdgeList(meter.memory);
@@ -62,7 +62,7 @@ export function orderOfLists(
  * Checks that all updates can be put in a single order that respects the causal order and agrees with every list that
  * was read.
  */
-export function commonOrder(history: CollectionHistory, meter: BudgetMeter): Search {
+export function commonOrder(history: CollectionHistory, meter: BudgetMeter): FindingResult {
   const exceeded = meter.take(history.weight);
   if (exceeded !== undefined) return exceeded;
   const edges = new EdgeList(meter.memory);
@@ -78,7 +78,7 @@ export function commonOrder(history: CollectionHistory, meter: BudgetMeter): Sea
  * Checks weak causal consistency: each read must list the updates in its causal past in an order that respects the
  * causal order.
  */
-export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder, meter: BudgetMeter): Search {
+export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder, meter: BudgetMeter): FindingResult {
   const apart = history.ordered ? commonOrder(history, meter) : undefined;
   // A single order that fits all reads also fits each read individually.
   if (typeof apart !== 'object') return apart;
@@ -110,8 +110,8 @@ export function ordersOfPasts(history: CollectionHistory, { clock }: CausalOrder
  * Checks that, for each client, the updates can be put in an order that satisfies the session guarantees and agrees
  * with the lists that the client read.
  */
-export function ordersOfClients(history: CollectionHistory, which: Guarantees, meter: BudgetMeter): Search {
-  const ordering = (clients: readonly (readonly number[])[], own: BudgetMeter): Search => {
+export function ordersOfClients(history: CollectionHistory, which: Guarantees, meter: BudgetMeter): FindingResult {
+  const ordering = (clients: readonly (readonly number[])[], own: BudgetMeter): FindingResult => {
     const exceeded = own.take(history.weight);
     if (exceeded !== undefined) return exceeded;
     const edges = new EdgeList(own.memory);
@@ -128,9 +128,9 @@ export function ordersOfClients(history: CollectionHistory, which: Guarantees, m
  */
 function forEachOrAll(
   history: CollectionHistory,
-  check: (clients: readonly (readonly number[])[], own: BudgetMeter) => Search,
+  check: (clients: readonly (readonly number[])[], own: BudgetMeter) => FindingResult,
   meter: BudgetMeter,
-): Search {
+): FindingResult {
   const all = meter.part();
   const together = check(history.sessions, all);
   all.release();
@@ -169,7 +169,7 @@ type View = readonly (readonly number[])[];
  * Checks PRAM consistency. For each client, it must be possible to order the client's own operations together with all
  * updates, so that every session order is respected and the client's reads return the correct results.
  */
-export function pramOfElements(history: CollectionHistory, meter: BudgetMeter): Search {
+export function pramOfElements(history: CollectionHistory, meter: BudgetMeter): FindingResult {
   return views(history, meter, (p) =>
     history.sessions.map((ops, s) => (s === p ? ops : ops.filter((i) => history.writes[i] === 1))),
   );
@@ -180,11 +180,11 @@ export function pramOfElements(history: CollectionHistory, meter: BudgetMeter): 
  * operations that respects the causal order and explains the client's reads. Operations outside the causal past do not
  * have to be filtered out, because they can always be placed last.
  */
-export function causalOfElements(history: CollectionHistory, meter: BudgetMeter): Search {
+export function causalOfElements(history: CollectionHistory, meter: BudgetMeter): FindingResult {
   return views(history, meter, () => history.sessions);
 }
 
-function views(history: CollectionHistory, meter: BudgetMeter, viewOf: (p: number) => View): Search {
+function views(history: CollectionHistory, meter: BudgetMeter, viewOf: (p: number) => View): FindingResult {
   const shown = new ShownUpdates(history);
   for (let p = 0; p < history.sessions.length; p++) {
     const own = meter.part();
@@ -195,7 +195,13 @@ function views(history: CollectionHistory, meter: BudgetMeter, viewOf: (p: numbe
   return undefined;
 }
 
-function checkView(history: CollectionHistory, shown: ShownUpdates, p: number, view: View, meter: BudgetMeter): Search {
+function checkView(
+  history: CollectionHistory,
+  shown: ShownUpdates,
+  p: number,
+  view: View,
+  meter: BudgetMeter,
+): FindingResult {
   const exceeded = meter.take(history.weight, history.size * NODE_BYTES);
   if (exceeded !== undefined) return exceeded;
   const edges = new EdgeList(meter.memory);

@@ -2,7 +2,7 @@ import type { BudgetMeter } from '../../budget.js';
 import { knownReads, type CausalOrder } from '../causal-order.js';
 import { lastBelow } from '../client-history.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
-import type { Finding, PatternName, Search } from '../finding.js';
+import type { Finding, PatternName, FindingResult } from '../finding.js';
 
 /** A lookup table of the updates that a read returned. It holds one read at a time. */
 export class ShownUpdates {
@@ -85,7 +85,11 @@ export class SeenSoFar {
 }
 
 /** Checks weak causal consistency: a read includes every update in its causal past. */
-export function missingFromPast(history: CollectionHistory, { clock }: CausalOrder, pattern: PatternName): Search {
+export function missingFromPast(
+  history: CollectionHistory,
+  { clock }: CausalOrder,
+  pattern: PatternName,
+): FindingResult {
   const k = history.sessions.length;
   return findMissing(
     history,
@@ -96,7 +100,7 @@ export function missingFromPast(history: CollectionHistory, { clock }: CausalOrd
 }
 
 /** Checks read-your-writes: a read includes its client's earlier updates. */
-export function missingOwnUpdate(history: CollectionHistory): Search {
+export function missingOwnUpdate(history: CollectionHistory): FindingResult {
   return findMissing(history, 'InitialAfterWrite', 'the client made that update itself', (read) => (s) => {
     return s === history.session[read] ? (history.position[read] as number) : 0;
   });
@@ -106,7 +110,7 @@ export function missingOwnUpdate(history: CollectionHistory): Search {
  * Checks monotonic writes together with monotonic reads: once a client has seen an update, its later reads include that
  * update and all earlier updates by the same writer.
  */
-export function missingEarlierUpdate(history: CollectionHistory): Search {
+export function missingEarlierUpdate(history: CollectionHistory): FindingResult {
   const seen = history.sessions.map(() => new Int32Array(history.sessions.length));
   return findMissing(history, 'InitialAfterWrite', 'the client had seen a later update by the same writer', (read) => {
     const own = seen[history.session[read] as number] as Int32Array;
@@ -157,7 +161,7 @@ export function missingSeenUpdate(
   history: CollectionHistory,
   order: CausalOrder | undefined,
   meter: BudgetMeter,
-): Search {
+): FindingResult {
   const k = history.sessions.length;
   const known = order === undefined ? undefined : knownReads(history, order);
   const exceeded = meter.take(order === undefined ? history.weight : history.weight * k, 48 * history.weight);

@@ -1,6 +1,6 @@
 import { formatMillis } from '../../format-time.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import { missingUpdate, ShownUpdates } from './missing-updates.js';
 import type { Staleness, StalenessBound } from '../registers/staleness.js';
 
@@ -80,7 +80,7 @@ function futureRead(history: CollectionHistory, read: number): Finding | undefin
 export function boundedElementStaleness(
   history: CollectionHistory,
   { versions = Infinity, us = Infinity }: StalenessBound,
-): Search {
+): FindingResult {
   for (let i = 0; i < history.size; i++) {
     const future = history.writes[i] === 0 ? futureRead(history, i) : undefined;
     if (future !== undefined) return future;
@@ -104,7 +104,10 @@ export function measureElementStaleness(history: CollectionHistory): Staleness {
  * Checks regularity: each read must be consistent with some order of the updates that respects real time. For the
  * `safe` level, `isAsked` restricts the check to reads that do not overlap an update of their key.
  */
-export function regularElements(history: CollectionHistory, isAsked: (read: number) => boolean = () => true): Search {
+export function regularElements(
+  history: CollectionHistory,
+  isAsked: (read: number) => boolean = () => true,
+): FindingResult {
   for (let i = 0; i < history.size; i++) {
     const found =
       history.writes[i] === 0 && isAsked(i) ? (futureRead(history, i) ?? outOfOrder(history, i)) : undefined;

@@ -2,7 +2,7 @@ import type { BudgetMeter } from '../../budget.js';
 import { partitionPoint } from '../../partition-point.js';
 import { settledAt, type Settling } from '../consistency-options.js';
 import type { CounterHistory, Counted } from './counter-history.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import { lastReads } from '../last-reads.js';
 
 const SUMS_MAX = 10_000;
@@ -18,7 +18,7 @@ export function eventualCounters(
   history: CounterHistory,
   settling: Settling,
   meter: BudgetMeter,
-): Search | 'nothing' | 'hidden' {
+): FindingResult | 'nothing' | 'hidden' {
   const late = new Set(settling.settleUs === undefined ? lastReads(history) : history.operations.keys());
   let isTested = false;
   let isHidden = false;

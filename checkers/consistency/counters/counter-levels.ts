@@ -3,7 +3,7 @@ import { partitionPoint } from '../../partition-point.js';
 import type { ConsistencyOptions } from '../consistency-options.js';
 import type { CounterHistory, Counted } from './counter-history.js';
 import { eventualCounters } from './counter-convergence.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import type { WeakLevel } from '../levels.js';
 import { readsOverlappingWrites, type StalenessBound } from '../registers/staleness.js';
 
@@ -20,7 +20,7 @@ export function checkCounters(
   level: WeakLevel,
   meter: BudgetMeter,
   options: ConsistencyOptions,
-): Search | 'nothing' | 'hidden' {
+): FindingResult | 'nothing' | 'hidden' {
   const exceeded = meter.take(4 * history.weight);
   if (exceeded !== undefined) return exceeded;
   const overlapping = level === 'safe' ? readsOverlappingWrites(history) : undefined;

@@ -9,14 +9,14 @@ import {
   writesInPast,
   type CausalOrder,
 } from '../causal-order.js';
-import { findCycle, type Search } from '../finding.js';
+import { findCycle, type FindingResult } from '../finding.js';
 import type { RegisterHistory } from './register-history.js';
 
 /**
  * Checks weak causal consistency (CC): no read misses a write in its causal past. The caller has already ruled out
  * CyclicCO and ThinAirRead.
  */
-export function causalConsistency(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
+export function causalConsistency(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): FindingResult {
   return overwrittenInPast(history, order, meter);
 }
 
@@ -24,7 +24,7 @@ export function causalConsistency(history: RegisterHistory, order: CausalOrder, 
  * Checks causal convergence (CCv): weak causal consistency holds, and the union of the conflict order cf and the causal
  * order is acyclic (no CyclicCF). If a read depends on write w1 of its key but returns w2, then w1 precedes w2 in cf.
  */
-export function causalConvergence(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): Search {
+export function causalConvergence(history: RegisterHistory, order: CausalOrder, meter: BudgetMeter): FindingResult {
   const missed = overwrittenInPast(history, order, meter) ?? chargeForPast(history, meter);
   if (missed !== undefined) return missed;
   const edges = new EdgeList(meter.memory);

@@ -2,7 +2,7 @@ import type { Micros } from '../../../engine/time.js';
 import type { BudgetMeter } from '../../budget.js';
 import { EdgeList, WW } from '../../graph/edges.js';
 import { settledAt, type Settling } from '../consistency-options.js';
-import { findCycle, type Finding, type Search } from '../finding.js';
+import { findCycle, type Finding, type FindingResult } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
 /** The quiescent period of a key, after its last write has finished. */
@@ -127,7 +127,7 @@ export function measureConvergence(history: RegisterHistory): Convergence {
  * every replica returns the latest write it has seen and never forgets a write. The replica is the responding node, or
  * the client if no node is recorded. Overlapping reads are not compared, because their order is unknown.
  */
-export function strongConvergence(history: RegisterHistory, meter: BudgetMeter): Search {
+export function strongConvergence(history: RegisterHistory, meter: BudgetMeter): FindingResult {
   const missing = meter.take(history.size);
   if (missing !== undefined) return missing;
   const groups = new Map<string, number[]>();

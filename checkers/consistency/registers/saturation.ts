@@ -2,7 +2,7 @@ import type { BudgetMeter, Exhausted } from '../../budget.js';
 import { EdgeList, NODE_BYTES, PROCESS, RW, WR, WW } from '../../graph/edges.js';
 import { cameBefore } from './causal.js';
 import { CLOCK_ENTRIES_PER_STEP } from '../causal-order.js';
-import { findCycle, type Finding, type PatternName, type Search } from '../finding.js';
+import { findCycle, type Finding, type PatternName, type FindingResult } from '../finding.js';
 import { lastBelow } from '../client-history.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
@@ -64,7 +64,7 @@ export class Saturation {
   }
 
   /** Derives constraints until no new ones appear. Returns undefined if they contain no violation. */
-  run(): Search {
+  run(): FindingResult {
     const { history, meter } = this;
     const missing = meter.take(history.size, history.size * (4 * this.k + NODE_BYTES));
     if (missing !== undefined) return missing;

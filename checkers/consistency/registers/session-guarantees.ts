@@ -1,7 +1,7 @@
 import type { BudgetMeter, Exhausted } from '../../budget.js';
 import { EdgeList, PROCESS, RW, WR, WW } from '../../graph/edges.js';
 import { CLOCK_ENTRIES_PER_STEP, knownReads, type CausalOrder } from '../causal-order.js';
-import { findCycle, type Finding, type Search } from '../finding.js';
+import { findCycle, type Finding, type FindingResult } from '../finding.js';
 import { lastBelow } from '../client-history.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
@@ -36,7 +36,7 @@ export function sessionGuarantee(
   which: Guarantees,
   meter: BudgetMeter,
   order?: CausalOrder,
-): Search {
+): FindingResult {
   const views = new Views(history, which, meter, order);
   const missing = views.pay();
   if (missing !== undefined) return missing;
@@ -145,7 +145,7 @@ class Views {
   }
 
   /** Adds the ordering constraints that follow from the reads of client `p`. */
-  addOf(p: number, edges: EdgeList): Search {
+  addOf(p: number, edges: EdgeList): FindingResult {
     const missing = this.meter.take((this.history.sessions[p] as readonly number[]).length);
     if (missing !== undefined) return missing;
     switch (this.which) {
@@ -198,7 +198,7 @@ class Views {
   }
 
   /** Under monotonic writes, a client sees a prefix of every other client's writes. */
-  private prefixes(p: number, edges: EdgeList, seen: (read: number) => (s: number) => number): Search {
+  private prefixes(p: number, edges: EdgeList, seen: (read: number) => (s: number) => number): FindingResult {
     const { history } = this;
     for (const read of history.sessions[p] as readonly number[]) {
       if (history.writes[read] === 1) continue;
@@ -230,7 +230,7 @@ class Views {
     };
   }
 
-  private readsKnown(p: number, edges: EdgeList): Search {
+  private readsKnown(p: number, edges: EdgeList): FindingResult {
     const { history, k } = this;
     for (const read of history.sessions[p] as readonly number[]) {
       if (history.writes[read] === 1) continue;
@@ -293,7 +293,7 @@ class Views {
     return { pattern: 'InitialAfterWrite', says, involved: [write, read], steps: [] };
   }
 
-  cycleIn(edges: EdgeList, meter = this.meter): Search {
+  cycleIn(edges: EdgeList, meter = this.meter): FindingResult {
     const { history } = this;
     const nodes = history.size + this.auxiliaryNodes;
     const isWrite = (member: number): boolean => history.writes[member] === 1;

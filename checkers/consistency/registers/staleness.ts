@@ -2,7 +2,7 @@ import type { Micros } from '../../../engine/time.js';
 import { formatMillis } from '../../format-time.js';
 import { partitionPoint } from '../../partition-point.js';
 import { keyName, type ClientHistory } from '../client-history.js';
-import type { Finding, Search } from '../finding.js';
+import type { Finding, FindingResult } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
 
 /**
@@ -157,16 +157,16 @@ function futureRead(history: RegisterHistory, read: number): Finding | undefined
 export function boundedStaleness(
   history: RegisterHistory,
   { versions = Infinity, us = Infinity }: StalenessBound,
-): Search {
+): FindingResult {
   return staleOrFutureRead(history, (one) => one.versions > versions || one.us > us);
 }
 
 /** Checks regularity: no read is stale or returns the value of a write that was invoked after the read completed. */
-export function regular(history: RegisterHistory): Search {
+export function regular(history: RegisterHistory): FindingResult {
   return staleOrFutureRead(history, () => true);
 }
 
-function staleOrFutureRead(history: RegisterHistory, isTooFar: (one: StaleRead) => boolean): Search {
+function staleOrFutureRead(history: RegisterHistory, isTooFar: (one: StaleRead) => boolean): FindingResult {
   for (let i = 0; i < history.size; i++) {
     const future = history.writes[i] === 0 ? futureRead(history, i) : undefined;
     if (future !== undefined) return future;
@@ -176,7 +176,7 @@ function staleOrFutureRead(history: RegisterHistory, isTooFar: (one: StaleRead) 
 }
 
 /** Checks that reads which overlap no write of their key are regular. Other reads may return anything. */
-export function safe(history: RegisterHistory): Search {
+export function safe(history: RegisterHistory): FindingResult {
   const overlapping = readsOverlappingWrites(history);
   for (let i = 0; i < history.size; i++) {
     if (history.writes[i] === 1 || overlapping.has(i)) continue;

@@ -15,7 +15,7 @@ export interface LongestOrder {
 }
 
 /** The result of a search for a total order of all operations. */
-export type Outcome =
+export type TotalOrderResult =
   | { readonly verdict: 'ok'; readonly order: readonly number[] }
   /** `part` is a subset of the operations that has no valid order. */
   | { readonly verdict: 'violation'; readonly part: readonly Operation[] }
@@ -88,7 +88,7 @@ export class SequentialSearch {
     );
   }
 
-  run(): Outcome {
+  run(): TotalOrderResult {
     const missing = this.meter.take(this.operations.length, this.operations.length * OPERATION_BYTES);
     if (missing !== undefined) return { verdict: 'undecided', exhausted: missing, longest: this.longestOrder() };
     const frames: Frame[] = [this.frame()];

@@ -2,7 +2,7 @@ import type { BudgetMeter } from '../../budget.js';
 import type { Operation } from '../../history/operation.js';
 import { counts, isPure, type AnyModel } from '../../models/model.js';
 import { canonical } from '../../values.js';
-import { SequentialSearch, type Outcome } from './sequential-search.js';
+import { SequentialSearch, type TotalOrderResult } from './sequential-search.js';
 
 export interface SequentialOptions {
   readonly meter: BudgetMeter;
@@ -19,7 +19,11 @@ export interface SequentialOptions {
  * key is valid, so the whole history is searched if no key fails. At least half of the step budget is reserved for that
  * search.
  */
-export function sequentialOrder(model: AnyModel, all: readonly Operation[], options: SequentialOptions): Outcome {
+export function sequentialOrder(
+  model: AnyModel,
+  all: readonly Operation[],
+  options: SequentialOptions,
+): TotalOrderResult {
   const { meter, after } = options;
   const required = all.filter((one) => counts(model, one) && !(one.outcome === 'unknown' && isPure(model, one)));
   const parts = groupByKey(required);

@@ -115,7 +115,7 @@ interface Cause {
   readonly overwritten: boolean;
 }
 
-interface Step extends Cause {
+interface OutgoingEdge extends Cause {
   readonly to: number;
 }
 
@@ -154,8 +154,8 @@ export class CausalReplay extends Replay {
    * Looks for a transaction that the reader depends on and that wrote the key after position `after`. Returns the
    * shortest dependency path from that writer to the reader.
    */
-  private wayFromWriter(reader: number, key: number, after: number): Step[] | undefined {
-    const by = new Map<number, Step>();
+  private wayFromWriter(reader: number, key: number, after: number): OutgoingEdge[] | undefined {
+    const by = new Map<number, OutgoingEdge>();
     const open = [reader];
     for (const to of open) {
       for (const cause of this.causes[to] as readonly Cause[]) {
@@ -164,7 +164,7 @@ export class CausalReplay extends Replay {
         by.set(cause.of, { ...cause, to });
         open.push(cause.of);
         if (!(this.accesses.written[cause.of] as readonly number[]).includes(key)) continue;
-        const way: Step[] = [];
+        const way: OutgoingEdge[] = [];
         for (let step = by.get(cause.of); step !== undefined; step = by.get(step.to)) way.push(step);
         return way;
       }
@@ -173,8 +173,8 @@ export class CausalReplay extends Replay {
   }
 }
 
-function missedCause(from: number, reader: number, way: readonly Step[]): Dispute {
-  const late = (way[0] as Step).of;
+function missedCause(from: number, reader: number, way: readonly OutgoingEdge[]): Dispute {
+  const late = (way[0] as OutgoingEdge).of;
   const overwritten = way.filter((step) => step.overwritten).map(({ of, to }): Pair => [of, to]);
   const pairs: Pair[] = from === INITIAL ? overwritten : [[from, late], ...overwritten];
   return { pairs, late, reader, shownBy: [reader, ...way.map(({ of }) => of), ...pairs.flat()] };

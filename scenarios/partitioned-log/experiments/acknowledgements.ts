@@ -52,7 +52,7 @@ const CONFIGURATIONS: readonly Configuration[] = (['none', 'leader', 'all'] as c
   { acks, uncleanElection: true },
 ]);
 
-class Outcome {
+class AcksMeasurements {
   readonly p50Ms = new Mean();
   readonly p99Ms = new Mean();
   readonly gapMs = new Mean();
@@ -102,7 +102,7 @@ function longestGap(history: readonly HistoryEvent[]): number {
 class Measurement {
   readonly bench = new Bench();
 
-  add(outcome: Outcome, way: Configuration, seed: string): void {
+  add(outcome: AcksMeasurements, way: Configuration, seed: string): void {
     const { history, log } = this.run(way, seed);
     const held = new Set(log);
     const lost = history.filter(({ type, value }) => type === 'ok' && !held.has(value as number)).length;
@@ -132,7 +132,7 @@ function nameOf({ acks, uncleanElection }: Configuration): string {
   return `acks ${acks}, ${uncleanElection ? 'unclean' : 'clean'}`;
 }
 
-function chartsOf(measured: readonly { readonly name: string; readonly outcome: Outcome }[]): Chart[] {
+function chartsOf(measured: readonly { readonly name: string; readonly outcome: AcksMeasurements }[]): Chart[] {
   const categoryOf = ({ name }: (typeof measured)[number]): string => name;
   return [
     barChart('Acknowledged records lost', { label: 'records per run' }, measured, categoryOf, {
@@ -152,7 +152,7 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   const runs = settings['runs']!;
   const measurement = new Measurement();
   const measured = CONFIGURATIONS.map((way, i) => {
-    const outcome = new Outcome();
+    const outcome = new AcksMeasurements();
     for (let run = 0; run < runs; run++) {
       measurement.add(outcome, way, `${seed} ${run}`);
       progress((i + (run + 1) / runs) / CONFIGURATIONS.length);

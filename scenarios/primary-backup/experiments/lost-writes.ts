@@ -89,7 +89,7 @@ function add(losses: Losses, lost: number): void {
   if (lost > 0) losses.hit += 1;
 }
 
-interface Part {
+interface LostWritesSection {
   readonly rows: readonly (readonly (string | number)[])[];
   readonly comparisons: readonly Comparison[];
   readonly points?: readonly Point[];
@@ -97,7 +97,7 @@ interface Part {
 
 type Point = ChartValue & { readonly x: number };
 
-function crashes(bench: Bench, runs: number, seed: string, tick: () => void): Part {
+function crashes(bench: Bench, runs: number, seed: string, tick: () => void): LostWritesSection {
   const comparisons: Comparison[] = [];
   const points: Point[] = [];
   const rows = DELAYS_MS.map((copyDelayMs) => {
@@ -117,7 +117,7 @@ function crashes(bench: Bench, runs: number, seed: string, tick: () => void): Pa
   return { rows, comparisons, points };
 }
 
-function cuts(bench: Bench, runs: number, seed: string, tick: () => void): Part {
+function cuts(bench: Bench, runs: number, seed: string, tick: () => void): LostWritesSection {
   const comparisons: Comparison[] = [];
   const points: Point[] = [];
   const rows = CUTS_MS.map((cutMs) => {
@@ -130,7 +130,7 @@ function cuts(bench: Bench, runs: number, seed: string, tick: () => void): Part 
   return { rows, comparisons, points };
 }
 
-function otherModes(bench: Bench, runs: number, seed: string, tick: () => void): Part {
+function otherModes(bench: Bench, runs: number, seed: string, tick: () => void): LostWritesSection {
   const comparisons: Comparison[] = [];
   const rows = OTHER_MODES.map((mode) => {
     const options: Partial<PrimaryBackupOptions> = { mode, witnesses: ['w1'] };
@@ -146,7 +146,7 @@ function otherModes(bench: Bench, runs: number, seed: string, tick: () => void):
   return { rows, comparisons };
 }
 
-function chartsOf({ points: crashed = [] }: Part, { points: cut = [] }: Part): Chart[] {
+function chartsOf({ points: crashed = [] }: LostWritesSection, { points: cut = [] }: LostWritesSection): Chart[] {
   const lost = { label: 'acknowledged writes lost, mean per run' };
   return [
     {
@@ -167,9 +167,9 @@ function run({ seed, settings, progress }: ExperimentContext): ExperimentReport 
   let done = 0;
   const tick = (): void => progress(++done / total);
   const [crashed, cut, others] = [crashes, cuts, otherModes].map((part) => part(bench, runs, seed, tick)) as [
-    Part,
-    Part,
-    Part,
+    LostWritesSection,
+    LostWritesSection,
+    LostWritesSection,
   ];
   return {
     tables: [

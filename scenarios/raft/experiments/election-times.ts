@@ -68,7 +68,7 @@ const NOTES = [
   'The median for 150–155 is sensitive, because about half of the first elections fail and a second election adds 150 ms. With identical timeouts and constant latencies, the servers stay in lockstep and none ever wins.',
 ];
 
-interface Part {
+interface ElectionTimesSection {
   readonly table: Table;
   readonly charts: readonly Chart[];
   readonly comparisons: readonly Comparison[];
@@ -83,7 +83,7 @@ const SPLITS = [
   { latency: 0.2, published: 0.181 },
 ] as const;
 
-function splitVotes(runs: number, trials: Trials): Part {
+function splitVotes(runs: number, trials: Trials): ElectionTimesSection {
   const all = SPLITS.map(({ latency, published }) => {
     const oneWay = { constant: ms(latency * RANGE_MS) };
     const cluster = { ...thesisSetup(RANGE_MS, 2 * RANGE_MS), request: oneWay, reply: oneWay };
@@ -147,7 +147,7 @@ function crashesFor(runs: number, share: number): number {
   return Math.max(5, Math.ceil(runs * share));
 }
 
-function downtimesOnLan(runs: number, trials: Trials): Part {
+function downtimesOnLan(runs: number, trials: Trials): ElectionTimesSection {
   const all = TIMEOUTS.map(({ range, share }) =>
     measureDowntimes(trials, thesisSetup(...range), crashesFor(runs, share)),
   );

@@ -14,7 +14,7 @@ import {
 import { Mean, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** The outcomes of the writes sent during the partition. */
-interface Outcome {
+interface PartitionWrites {
   readonly smallerSide: number;
   readonly largerSide: number;
   readonly lost: number;
@@ -51,7 +51,7 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
   const digest = new Digest();
   let events = 0;
   const measured = CONFIGURATIONS.map(({ way, quorum, fencing }, i) => {
-    const outcomes: Outcome[] = [];
+    const outcomes: PartitionWrites[] = [];
     for (let run = 0; run < runs; run++) {
       const result = runOnce(`${seed} ${run}`, quorum, fencing);
       digest.text(result.digest);
@@ -61,9 +61,10 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
     }
     return { way, outcomes };
   });
-  const of = (way: string): readonly Outcome[] => measured.find((one) => one.way === way)!.outcomes;
-  const share = (way: string, holds: (outcome: Outcome) => boolean): number => of(way).filter(holds).length / runs;
-  const always = (name: string, way: string, holds: (outcome: Outcome) => boolean) =>
+  const of = (way: string): readonly PartitionWrites[] => measured.find((one) => one.way === way)!.outcomes;
+  const share = (way: string, holds: (outcome: PartitionWrites) => boolean): number =>
+    of(way).filter(holds).length / runs;
+  const always = (name: string, way: string, holds: (outcome: PartitionWrites) => boolean) =>
     compare(name, share(way, holds), 1, 0, 'of runs');
   return {
     tables: [
@@ -99,9 +100,12 @@ function sideBySideReport({ seed, settings, progress }: ExperimentContext): Expe
   };
 }
 
-function chartsOf(measured: readonly { readonly way: string; readonly outcomes: readonly Outcome[] }[]): Chart[] {
+function chartsOf(
+  measured: readonly { readonly way: string; readonly outcomes: readonly PartitionWrites[] }[],
+): Chart[] {
   type Row = (typeof measured)[number];
-  const meanOf = (key: keyof Outcome) => (row: Row) => Mean.of(row.outcomes.map((outcome) => outcome[key])).estimate();
+  const meanOf = (key: keyof PartitionWrites) => (row: Row) =>
+    Mean.of(row.outcomes.map((outcome) => outcome[key])).estimate();
   const axis = { label: 'writes, mean per run' };
   return [
     barChart('Writes lost', axis, measured, ({ way }) => way, { lost: meanOf('lost') }),
@@ -124,7 +128,7 @@ function runOnce(seed: string, quorum: boolean, fencing: boolean) {
   const { digest, events, history, marks } = simulation.run();
   const during = history.filter(({ time }) => time >= PARTITION_AT && time <= HEALED_AT);
   const { storage } = simulation.world.nodes.at(-1)!.durable as SplitBrain['durable'];
-  const outcome: Outcome = {
+  const outcome: PartitionWrites = {
     smallerSide: during.filter((event) => event.type === 'ok' && isOnSmallerSide(event)).length,
     largerSide: during.filter((event) => event.type === 'ok' && !isOnSmallerSide(event)).length,
     lost: storage.writes - storage.value,

@@ -1,4 +1,4 @@
-import type { Outcome, Plain, TraceEvent } from '../../../engine/index.js';
+import type { RequestOutcome, Plain, TraceEvent } from '../../../engine/index.js';
 import type { TracedCall } from '../calls.js';
 import { ABSENT, effectFact, type Fact } from './fact.js';
 import { fingerprint, type CallBody, type Effect, type Execution } from './probe.js';
@@ -75,7 +75,7 @@ export function replyFact(delivery: TraceEvent, history: StepHistory): Fact | un
 }
 
 /** A redirect leaves the call open, so the caller's result is then unknown. */
-function outcomeOf({ name, body }: Effect): Outcome {
+function outcomeOf({ name, body }: Effect): RequestOutcome {
   if (name === 'reply:ok') return { outcome: 'ok', value: body as Plain };
   return { outcome: name === 'reply:fail' ? 'failed' : 'unknown', reason: typeof body === 'string' ? body : '' };
 }

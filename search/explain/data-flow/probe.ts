@@ -1,12 +1,12 @@
 import { formatPlain } from '../../../engine/content/format-plain.js';
-import { isObject } from '../../../engine/drafts/part.js';
+import { isObject } from '../../../engine/drafts/container-draft.js';
 import type {
   AnyProtocol,
   AnyRequest,
   CallOptions,
   HostServices,
   Node,
-  Outcome,
+  RequestOutcome,
   Plain,
   Random,
 } from '../../../engine/index.js';
@@ -227,7 +227,7 @@ class Probe implements AccessListener {
       reply: (ref: string, result: Plain) => this.effect('reply', 'reply:ok', ref, result),
       fail: (ref: string, reason: string) => this.effect('reply', 'reply:fail', ref, reason),
       redirect: (ref: string, to: Plain) => this.effect('reply', 'reply:redirect', ref, to),
-      relay: (ref: string, result: Outcome) =>
+      relay: (ref: string, result: RequestOutcome) =>
         this.effect('reply', REPLY_TYPES[result.outcome], ref, result.outcome === 'ok' ? result.value : result.reason),
       sync: (token: Plain) => this.effect('sync', '', undefined, token),
       mark: (name: string, detail: Plain) => this.effect('mark', name, undefined, detail),

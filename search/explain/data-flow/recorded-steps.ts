@@ -1,4 +1,4 @@
-import { behindDraft } from '../../../engine/drafts/part.js';
+import { behindDraft } from '../../../engine/drafts/container-draft.js';
 import type { AnyProtocol, Invariant, Node, Plain, Random, TraceEvent, TraceLog } from '../../../engine/index.js';
 import { mapProtocols } from '../../../engine/parts/system-protocol.js';
 import type { AnyHandler } from '../../../engine/protocol/runtime.js';

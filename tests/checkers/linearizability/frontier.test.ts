@@ -3,7 +3,7 @@ import { casRegister, operationsOf, register } from '../../../checkers/index.js'
 import { MemoryBudget } from '../../../checkers/budget.js';
 import { Frontier } from '../../../checkers/linearizability/frontier.js';
 import { problemOf, type Problem } from '../../../checkers/linearizability/problem.js';
-import { Search } from '../../../checkers/linearizability/search.js';
+import { LinearizationSearch } from '../../../checkers/linearizability/search.js';
 import { counts } from '../../../checkers/models/model.js';
 import { linearizableByDefinition } from '../oracle.js';
 import { randomHistory } from '../random-history.js';
@@ -11,10 +11,10 @@ import { SOAK } from '../soak.js';
 
 describe('each algorithm on its own agrees with the definition', () => {
   test.each([
-    ['search', (problem: Problem, memory: MemoryBudget) => new Search(problem, memory)],
+    ['search', (problem: Problem, memory: MemoryBudget) => new LinearizationSearch(problem, memory)],
     [
       'search by deadline',
-      (problem: Problem, memory: MemoryBudget) => new Search(problem, memory, undefined, undefined, true),
+      (problem: Problem, memory: MemoryBudget) => new LinearizationSearch(problem, memory, undefined, undefined, true),
     ],
     ['frontier', (problem: Problem, memory: MemoryBudget) => new Frontier(problem, memory)],
   ] as const)('%s', (_name, made) => {
@@ -42,6 +42,8 @@ test.each([
   for (const seed of [1, 2]) {
     const operations = operationsOf(randomHistory({ ...shape, names: ['read', 'write'] }, seed));
     const memory = new MemoryBudget(1e8);
-    expect(new Search(problemOf(register, operations), memory, undefined, undefined, true).run(100_000)).toBe('ok');
+    expect(
+      new LinearizationSearch(problemOf(register, operations), memory, undefined, undefined, true).run(100_000),
+    ).toBe('ok');
   }
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ms, Simulation, type Outcome } from '../../../engine/index.js';
+import { ms, Simulation, type RequestOutcome } from '../../../engine/index.js';
 import { pubSub, type PubSub } from '../../../protocols/pub-sub/protocol.js';
 import type { Broker, Confirmation, MessageRef } from '../../../protocols/pub-sub/shape.js';
 import { publish, series } from '../../../scenarios/pub-sub/workload.js';
@@ -325,9 +325,9 @@ it.each([
 });
 
 describe('pub-sub/stormy fails', () => {
-  const onOutcome = (handler: (node: Broker, result: Outcome, ref: MessageRef) => void) =>
+  const onOutcome = (handler: (node: Broker, result: RequestOutcome, ref: MessageRef) => void) =>
     replacesHandlers({ onResult: { subscribers: handler as never } });
-  const settle = (node: Broker, result: Outcome, ref: MessageRef): void =>
+  const settle = (node: Broker, result: RequestOutcome, ref: MessageRef): void =>
     pubSub.onResult!.subscribers(node, { ...result, node: 'app-1' }, ref);
   const messages = (node: Broker, queue: string) => node.durable.store.queues.get(queue)!.messages;
 

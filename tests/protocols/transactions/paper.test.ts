@@ -6,7 +6,12 @@ import {
   type Phenomenon,
 } from '../../../checkers/index.js';
 import type { HistoryEvent, Value } from '../../../engine/index.js';
-import { transactions, type Asked, type Step, type Transactions } from '../../../protocols/transactions/protocol.js';
+import {
+  transactions,
+  type Asked,
+  type TransactionStep,
+  type Transactions,
+} from '../../../protocols/transactions/protocol.js';
 import { ScriptedNode, type Script } from '../scripted-cluster.js';
 
 // Tests for Berenson, Bernstein, Gray, Melton, O'Neil and O'Neil 1995 (isolation levels and phenomena), Gray et al.
@@ -15,8 +20,8 @@ import { ScriptedNode, type Script } from '../scripted-cluster.js';
 
 type Options = Partial<Transactions['options']>;
 
-const r = (key: string): Step => ['r', key, null];
-const a = (key: string, value: number): Step => ['append', key, value];
+const r = (key: string): TransactionStep => ['r', key, null];
+const a = (key: string, value: number): TransactionStep => ['append', key, value];
 
 class Store {
   readonly node: ScriptedNode<Transactions>;
@@ -51,7 +56,7 @@ class Store {
 
   reads(number: number): unknown[] {
     const answer = this.node.answerTo(this.begun[number - 1]!.ref)!;
-    return (answer.value as Step[]).filter(([f]) => f === 'r').map(([, , value]) => value);
+    return (answer.value as TransactionStep[]).filter(([f]) => f === 'r').map(([, , value]) => value);
   }
 
   /** Returns the client history, in which all transactions are concurrent and each has its own process. */
@@ -80,7 +85,10 @@ class Store {
 
 /** Each phenomenon from the paper, as its transactions and the order of their steps, including commits and aborts. */
 const PHENOMENA: Readonly<
-  Record<string, { readonly of: readonly Step[][]; readonly order: readonly number[]; readonly firstAborts?: true }>
+  Record<
+    string,
+    { readonly of: readonly TransactionStep[][]; readonly order: readonly number[]; readonly firstAborts?: true }
+  >
 > = {
   'P0 dirty write': {
     // w1[x] w2[x] w2[y] c2 w1[y] c1

@@ -5,7 +5,7 @@ import { describeOperation, knownAt, type Operation } from '../../../report/mode
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
 import { groupBy } from './layout/group-by.js';
-import { clip, textWidth, type Place } from './layout/places.js';
+import { clip, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { selectable } from './selectable.js';
 
@@ -57,7 +57,7 @@ function stateOf(operation: Operation | undefined, cursor: number, hasGivenUp: b
 }
 
 interface ClientProps extends Readonly<Record<'name' | 'request' | 'result', string>> {
-  readonly place: Place;
+  readonly place: StagePosition;
   readonly state: ClientState;
 }
 

@@ -6,7 +6,7 @@ import { useRun } from '../../app/view-context.js';
 import { Shape } from '../../cluster/shapes.js';
 import { useNodeDrag } from './use-node-drag.js';
 import { translate } from './layout/geometry.js';
-import { clip, RADIUS, RING, textWidth, type Place } from './layout/places.js';
+import { clip, RADIUS, RING, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { selectable } from './selectable.js';
 
@@ -127,7 +127,7 @@ function TimeoutRing({ node }: { readonly node: string }): JSX.Element | null {
 
 interface DetailsProps {
   readonly name: string;
-  readonly place: Place;
+  readonly place: StagePosition;
   /** The node's role or status. */
   readonly words: string;
   /** The term that the node itself shows, which is not repeated. */

@@ -1,7 +1,7 @@
 import type { JSX, TargetedEvent } from 'preact';
 import { useSignal } from '@preact/signals';
 import { distance, type Point } from './layout/geometry.js';
-import type { Place } from './layout/places.js';
+import type { StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { intervene } from '../../interactive/manual-actions.js';
 import { useRun } from '../../app/view-context.js';
@@ -68,7 +68,7 @@ export function pointOf({ currentTarget, clientX, clientY }: TargetedEvent<SVGGr
 function sidesOf(
   { from, to }: Line,
   nodes: readonly string[],
-  places: ReadonlyMap<string, Place>,
+  places: ReadonlyMap<string, StagePosition>,
 ): readonly [string[], string[]] {
   const sides: [string[], string[]] = [[], []];
   for (const node of nodes) {

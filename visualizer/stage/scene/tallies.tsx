@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { nodeTally } from '../../../report/model/node-summary.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
-import { RING, textWidth, type Place } from './layout/places.js';
+import { RING, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 
 /** A tally of more nodes than this is shown only as a number. */
@@ -23,7 +23,7 @@ export function Tallies({ layout }: { readonly layout: SceneLayout }): JSX.Eleme
   );
 }
 
-type TallyProps = NonNullable<ReturnType<typeof nodeTally>> & { readonly place: Place };
+type TallyProps = NonNullable<ReturnType<typeof nodeTally>> & { readonly place: StagePosition };
 
 /** One pip for each voter, with a line after the number that is needed. */
 function Tally({ name, granted, refused, needed, total, place }: TallyProps): JSX.Element {

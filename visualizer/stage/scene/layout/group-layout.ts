@@ -1,5 +1,5 @@
 import { boxAround, cells, centreOf, grid, overlaps, split, type Box } from './geometry.js';
-import { nodeIn, nodeSize, type Place, type Placed, type Sizing } from './places.js';
+import { nodeIn, nodeSize, type StagePosition, type Placed, type Sizing } from './places.js';
 
 /** Larger groups fill a grid, because a ring would leave most of the space unused. */
 const ON_RING_MAX = 24;
@@ -26,7 +26,7 @@ export function placeGroup(nodes: readonly string[], figure: Figure, box: Box, s
   return places?.map((place, i) => [names[i]!, place]) ?? null;
 }
 
-function rows(front: number, back: number, box: Box, sizing: Sizing): Place[] | null {
+function rows(front: number, back: number, box: Box, sizing: Sizing): StagePosition[] | null {
   const size = nodeSize(sizing);
   const perLine = Math.max(1, Math.floor(box.width / size.width));
   const lines = [front, back].map((count) => Math.ceil(count / perLine)) as [number, number];
@@ -39,7 +39,7 @@ function rows(front: number, back: number, box: Box, sizing: Sizing): Place[] | 
   ];
 }
 
-function peers(count: number, { columns }: Figure, box: Box, sizing: Sizing): Place[] | null {
+function peers(count: number, { columns }: Figure, box: Box, sizing: Sizing): StagePosition[] | null {
   const size = nodeSize(sizing);
   if (columns !== null && count % columns === 0) {
     const all = cells(box, count, columns);
@@ -60,7 +60,7 @@ function peers(count: number, { columns }: Figure, box: Box, sizing: Sizing): Pl
     nodeIn(boxAround({ x: x + xs[i]!, y: y + ys[i]! }, size), sizing, Math.sin(angle) < -0.1 ? -1 : 1),
   );
   const room = count > 8 ? 0 : CHANNEL * sizing.radius;
-  const collides = (a: Place, b: Place): boolean =>
+  const collides = (a: StagePosition, b: StagePosition): boolean =>
     overlaps(a.box, b.box) || Math.hypot(a.x - b.x, a.y - b.y) < 3 * sizing.radius + room;
   return places.some((a, i) => places.slice(i + 1).some((b) => collides(a, b))) ? null : places;
 }

@@ -13,7 +13,7 @@ export interface Sizing {
 }
 
 /** The position of a node or a client. */
-export interface Place extends Point {
+export interface StagePosition extends Point {
   readonly radius: number;
   /** The space that the node and its text take up. */
   readonly box: Box;
@@ -21,7 +21,7 @@ export interface Place extends Point {
   readonly textSide: -1 | 0 | 1;
 }
 
-export type Placed = readonly (readonly [name: string, place: Place])[];
+export type Placed = readonly (readonly [name: string, place: StagePosition])[];
 
 export const RADIUS = 36;
 /** The radius of the timeout ring, relative to the node's. It clears the corners of every shape. */
@@ -39,7 +39,7 @@ export function nodeSize({ detail, radius }: Sizing): Size {
 }
 
 /** Places a node and its text in the middle of a cell. */
-export function nodeIn(cell: Box, sizing: Sizing, side: -1 | 1 = 1): Place {
+export function nodeIn(cell: Box, sizing: Sizing, side: -1 | 1 = 1): StagePosition {
   const { radius, detail } = sizing;
   const centre = centreOf(cell);
   const box = boxAround(centre, nodeSize(sizing));

@@ -1,5 +1,5 @@
 import { between, distance, type Point } from './geometry.js';
-import { RING, type Place } from './places.js';
+import { RING, type StagePosition } from './places.js';
 
 /** The path of a message. It is curved, so that messages in opposite directions do not overlap. */
 export interface Route {
@@ -9,7 +9,7 @@ export interface Route {
   pathTo(fraction: number): string;
 }
 
-type Places = ReadonlyMap<string, Place>;
+type Places = ReadonlyMap<string, StagePosition>;
 
 /** In a larger scene, routes do not go around the nodes in their way. */
 const AVOIDED_MAX = 40;
@@ -40,17 +40,17 @@ export function routeBetween(places: Places, sender: string, receiver: string): 
 }
 
 /** @param bend the distance of the curve's control point from the straight line */
-function arc(from: Place, to: Place, bend: number): Route {
+function arc(from: StagePosition, to: StagePosition, bend: number): Route {
   const middle = between(from, to, 0.5);
   const slope = bend / (distance(from, to) || 1);
   const control = { x: middle.x - (to.y - from.y) * slope, y: middle.y + (to.x - from.x) * slope };
-  const edge = (place: Place): Point =>
+  const edge = (place: StagePosition): Point =>
     between(place, control, Math.min(0.9, (RING * place.radius) / distance(place, control)));
   return curve(edge(from), control, edge(to));
 }
 
 /** A message from a node to itself makes a loop on the node's right. */
-function loop({ x: centre, y, radius }: Place): Route {
+function loop({ x: centre, y, radius }: StagePosition): Route {
   const [x, reach] = [centre + 1.2 * radius, 0.6 * radius];
   return curve({ x, y: y - reach }, { x: x + 3 * reach, y }, { x, y: y + reach });
 }

@@ -2,7 +2,7 @@ import type { TracePart } from '../../../../engine/index.js';
 import { grid, inset, split, type Box, type Size } from './geometry.js';
 import { groupBy } from './group-by.js';
 import { placeGroup, type Figure } from './group-layout.js';
-import { nodeIn, nodeSize, placeClients, RADIUS, type Place, type Placed, type Sizing } from './places.js';
+import { nodeIn, nodeSize, placeClients, RADIUS, type StagePosition, type Placed, type Sizing } from './places.js';
 import { headingOf, placeTiers, type PartBox, type Wire } from './tier-layout.js';
 
 /** The structure of a system, which decides how it is drawn. */
@@ -16,7 +16,7 @@ export interface Topology extends Figure {
 
 /** The positions of everything that does not travel. `width` and `height` are in scene units. */
 export interface SceneLayout extends Size, Sizing {
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, StagePosition>;
   readonly parts: readonly PartBox[];
   readonly wires: readonly Wire[];
   readonly sites: readonly (Box & { readonly name: string })[];

@@ -2,31 +2,31 @@ import { isBytes } from '../content/bytes.js';
 import { OutlivedDraft } from '../errors.js';
 
 /** The state shared by all drafts created during one step. The drafts are valid until `over` is set. */
-export interface Step {
+export interface DraftScope {
   over: boolean;
   /** The copies of byte arrays that the handler has been given, each with its original and its container. */
-  byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyPart }> | null;
+  byteCopies: Map<object, { readonly original: Uint8Array; readonly parent: AnyContainerDraft }> | null;
   /** The objects that `resultOf` has visited since it started to guard against cycles, or null before then. */
   visited: Set<object> | null;
   /** If set, receives each object of the old state that the handler modifies, once for each path by which it does. */
   readonly modified: object[] | undefined;
   /** Creates a draft for an object nested in `parent`. */
-  readonly draftOf: (value: object, parent: AnyPart | null, step: Step) => object;
+  readonly draftOf: (value: object, parent: AnyContainerDraft | null, step: DraftScope) => object;
 }
 
-/** The operations that all `Part` subclasses share, used for references between parents and children. */
-export interface AnyPart {
-  readonly step: Step;
+/** The operations that all `ContainerDraft` subclasses share, used for references between parents and children. */
+export interface AnyContainerDraft {
+  readonly step: DraftScope;
   latest(): object;
   changing(): object;
   result(): object;
 }
 
-/** The key under which a draft stores its `Part`. No other object has this key. */
+/** The key under which a draft stores its `ContainerDraft`. No other object has this key. */
 export const PART = Symbol('part');
 
-export function partOf(value: object): AnyPart | undefined {
-  return (value as { readonly [PART]?: AnyPart })[PART];
+export function partOf(value: object): AnyContainerDraft | undefined {
+  return (value as { readonly [PART]?: AnyContainerDraft })[PART];
 }
 
 export function isObject(value: unknown): value is object {
@@ -57,7 +57,7 @@ interface ChildDraft<Key> {
 const LINEAR_SEARCH_MAX = 8;
 
 /** The draft state of one array, object, Map or Set: the original and, after the first write, a copy. */
-export abstract class Part<Container extends object, Key> implements AnyPart {
+export abstract class ContainerDraft<Container extends object, Key> implements AnyContainerDraft {
   private copy: Container | null = null;
   /** The drafts of child objects. They are kept here until the first write, and are then moved into the new copy. */
   private drafts: ChildDraft<Key> | null = null;
@@ -68,8 +68,8 @@ export abstract class Part<Container extends object, Key> implements AnyPart {
 
   constructor(
     private readonly original: Container,
-    private readonly parent: AnyPart | null,
-    readonly step: Step,
+    private readonly parent: AnyContainerDraft | null,
+    readonly step: DraftScope,
   ) {}
 
   protected abstract copyOf(original: Container): Container;
@@ -170,7 +170,7 @@ export abstract class Part<Container extends object, Key> implements AnyPart {
 const UNGUARDED_DEPTH_MAX = 8;
 
 /** Replaces the drafts nested in a newly stored object with their final values. */
-function resultOf(value: object, step: Step, depth: number): object {
+function resultOf(value: object, step: DraftScope, depth: number): object {
   const part = partOf(value);
   if (part !== undefined) return part.result();
   if (depth > UNGUARDED_DEPTH_MAX) step.visited ??= new Set();

@@ -4,7 +4,7 @@
  * @module splitbrain/fuzz
  */
 
-import { inMacrotask } from '../runtime/process/macrotask.js';
+import { inMacrotask } from '../runtime/javascript/process/macrotask.js';
 import type { RunOptions, Scenario } from '../harness/index.js';
 import { chainOf as chainInThisTask, type CausalChain, type Repro } from '../search/index.js';
 

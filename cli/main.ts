@@ -13,7 +13,7 @@ import {
   addressSpaceLimit,
   addressSpaceUsed,
   asAddressSpaceError,
-} from '../runtime/globals/address-space.js';
+} from '../runtime/system/address-space.js';
 import { VERSION } from '../harness/version.js';
 import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';

@@ -9,8 +9,8 @@ export { runStudy, type StudyOptions, type StudyResult } from './study/run-study
 export { grade, type GradeOptions, type GradeResult } from './grade/grade.js';
 export { maelstromScenario } from './maelstrom/maelstrom-scenario.js';
 export type { MaelstromOptions } from './maelstrom/options.js';
-export type { MaelstromWorkload } from '../runtime/maelstrom/workload-name.js';
-export type { MaelstromTopology } from '../runtime/maelstrom/topology.js';
+export type { MaelstromWorkload } from '../runtime/services/maelstrom/workload-name.js';
+export type { MaelstromTopology } from '../runtime/services/maelstrom/topology.js';
 export type { Progress, TaskOptions } from './task.js';
 
 export { FatalJob, OutOfMemory, RunawayHandler, WorkerFailure } from './pool/executor.js';

@@ -8,7 +8,7 @@ import {
   type Role,
 } from '../engine/index.js';
 import { ANY_MESSAGE, ANY_PORT, type Packet } from '../engine/programs/operating-system.js';
-import { TIMER_NAMES } from './process/timers.js';
+import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
 import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';

@@ -11,18 +11,18 @@ import type {
   OperatingSystem,
   Packet,
 } from '../engine/programs/operating-system.js';
-import { FileSystem } from './fs/file-system.js';
-import { asAddressSpaceError } from './globals/address-space.js';
-import { SimulatedWorld } from './globals/simulated-world.js';
-import { Host, type Device, type DeviceClass } from './host.js';
-import { NETWORK_DEVICES } from './net/devices.js';
-import { callClient } from './process/client-calls.js';
-import { createCodeTracker } from './process/code-tracker.js';
-import { exposedState, exposers } from './process/hooks.js';
-import { endIfIdle } from './process/natural-end.js';
-import { portsOf } from './process/ports.js';
-import { SimulatedProcess, type ProcessEnd } from './process/simulated-process.js';
-import { captureScope } from './process/timers.js';
+import { FileSystem } from './system/fs/file-system.js';
+import { asAddressSpaceError } from './system/address-space.js';
+import { SimulatedWorld } from './javascript/globals/simulated-world.js';
+import { Host, type Device, type DeviceClass } from './system/host.js';
+import { NETWORK_DEVICES } from './system/net/devices.js';
+import { callClient } from './javascript/process/client-calls.js';
+import { createCodeTracker } from './javascript/process/code-tracker.js';
+import { exposedState, exposers } from './javascript/process/hooks.js';
+import { endIfIdle } from './javascript/process/natural-end.js';
+import { portsOf } from './javascript/process/ports.js';
+import { SimulatedProcess, type ProcessEnd } from './javascript/process/simulated-process.js';
+import { captureScope } from './javascript/process/timers.js';
 import type { ProgramTable } from './program-table.js';
 import type { StartableProgram } from './startable-program.js';
 import type { ProgramsShape } from './programs-definition.js';

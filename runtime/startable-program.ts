@@ -1,5 +1,5 @@
-import type { DeviceClass } from './host.js';
-import type { SimulatedProcess } from './process/simulated-process.js';
+import type { DeviceClass } from './system/host.js';
+import type { SimulatedProcess } from './javascript/process/simulated-process.js';
 import type { BuiltInProgram } from './program.js';
 
 /** The internal form of every program. It is separate, so that the published types do not need those of Node. */

@@ -1,4 +1,4 @@
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import type { Scenario } from '../../harness/index.js';
 
 /**

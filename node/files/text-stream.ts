@@ -2,7 +2,7 @@ import type { Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { asAddressSpaceError } from '../../runtime/globals/address-space.js';
+import { asAddressSpaceError } from '../../runtime/system/address-space.js';
 import { compressionOf, compressionError, type Compression } from './compression.js';
 import { fileProblem } from './files.js';
 import { TextDecoding } from './text-decoding.js';

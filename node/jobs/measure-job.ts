@@ -1,6 +1,6 @@
 import { UsageError, type HostServices, type Micros } from '../../engine/index.js';
 import type { ExperimentRunReport } from '../../report/json/reports.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { runScenario, summaryOf, withSettings, type Scenario } from '../../harness/index.js';
 import { locatedInFile } from '../files/located-in-file.js';
 import type { LoadScenario } from '../loading/load.js';

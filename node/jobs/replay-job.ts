@@ -9,7 +9,7 @@ import {
   ReplayMismatch,
   formatDuration,
 } from '../../engine/index.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { readRepro } from '../../search/index.js';
 import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {

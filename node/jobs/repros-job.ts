@@ -1,5 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import {
   chainOf,
   eventInWords,

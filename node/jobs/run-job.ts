@@ -11,7 +11,7 @@ import type { RunReport } from '../../report/json/reports.js';
 import { measuredParts } from '../../report/model/parts.js';
 import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/model/story.js';
 import { runLines } from '../../report/reproduce.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import {
   runScenario,
   summaryOf,

@@ -1,5 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { runScenario, type ScriptOutcome } from '../../harness/index.js';
 import { runScript } from '../../harness/script/run-script.js';
 import { checkOutputs, readText, shown } from '../files/files.js';

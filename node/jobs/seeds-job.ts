@@ -1,5 +1,5 @@
 import type { HostServices } from '../../engine/index.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { fuzzSeed, type SeedOutcome } from '../../search/index.js';
 import { NO_FAULTS } from '../../search/fuzz/fault-tally.js';
 import { makeRepro } from '../../search/repro/repro.js';

@@ -12,7 +12,7 @@ import {
 import { formatFrame } from '../../engine/stack-frames.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import type { VerifyReport } from '../../report/json/reports.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { withSettings } from '../../harness/index.js';
 import { verifyScenario, type Difference } from '../../search/index.js';
 import type { LoadScenario } from '../loading/load.js';

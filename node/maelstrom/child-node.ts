@@ -1,7 +1,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { UsageError } from '../../engine/errors.js';
 import type { Micros } from '../../engine/time.js';
-import type { NodeSession } from '../../runtime/maelstrom/node-session.js';
+import type { NodeSession } from '../../runtime/services/maelstrom/node-session.js';
 import { shown } from '../files/files.js';
 import type { NodeProgram } from './node-program.js';
 

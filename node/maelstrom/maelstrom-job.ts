@@ -1,7 +1,7 @@
 import type { HostServices } from '../../engine/index.js';
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import { commandLine } from '../../report/reproduce.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { runScenario } from '../../harness/index.js';
 import { makeRepro, type Repro } from '../../search/repro/repro.js';
 import { drawableOutputs, forPage, reportOf } from '../jobs/run-job.js';

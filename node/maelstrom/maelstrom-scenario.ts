@@ -1,5 +1,5 @@
 import { UsageError } from '../../engine/index.js';
-import { simulatedNode } from '../../runtime/maelstrom/simulated-node.js';
+import { simulatedNode } from '../../runtime/services/maelstrom/simulated-node.js';
 import type { Scenario } from '../../harness/index.js';
 import { shown } from '../files/files.js';
 import { nodeProgram } from './node-program.js';

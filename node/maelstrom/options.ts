@@ -1,9 +1,9 @@
 import { isolationLevels, impliesLevel, type IsolationLevel } from '../../checkers/transactions/levels.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import { UsageError } from '../../engine/errors.js';
-import type { MaelstromWorkload } from '../../runtime/maelstrom/workload-name.js';
-import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
-import { topologyNames, type MaelstromTopology } from '../../runtime/maelstrom/topology.js';
+import type { MaelstromWorkload } from '../../runtime/services/maelstrom/workload-name.js';
+import { SERVICE_NAMES } from '../../runtime/services/maelstrom/services.js';
+import { topologyNames, type MaelstromTopology } from '../../runtime/services/maelstrom/topology.js';
 import { nearest } from '../../harness/nearest.js';
 import { checkArgument, checkOptions, rule, rules, type Rules } from '../check-options.js';
 import { MAELSTROM_DEFAULTS } from '../defaults.js';

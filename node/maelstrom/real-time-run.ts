@@ -1,8 +1,8 @@
 import { Simulation, type Micros, type Observer, type TraceLog } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
-import { NodeSession, SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
-import { inMacrotask } from '../../runtime/process/macrotask.js';
+import type { NodeLauncher } from '../../runtime/services/maelstrom/maelstrom-programs.js';
+import { NodeSession, SETUP_TIMEOUT } from '../../runtime/services/maelstrom/node-session.js';
+import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { judge, simulationConfig } from '../../harness/run/run.js';
 import { shown } from '../files/files.js';

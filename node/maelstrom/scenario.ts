@@ -1,9 +1,9 @@
 import type { Distribution, Fault, Micros, PartitionShape } from '../../engine/index.js';
 import type { RequestSpec, ScriptedOperation } from '../../engine/config.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { maelstromPrograms, type NodeLauncher } from '../../runtime/maelstrom/maelstrom-programs.js';
-import { SETUP_TIMEOUT } from '../../runtime/maelstrom/node-session.js';
-import { SERVICE_NAMES } from '../../runtime/maelstrom/services.js';
+import { maelstromPrograms, type NodeLauncher } from '../../runtime/services/maelstrom/maelstrom-programs.js';
+import { SETUP_TIMEOUT } from '../../runtime/services/maelstrom/node-session.js';
+import { SERVICE_NAMES } from '../../runtime/services/maelstrom/services.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import type { MaelstromSettings } from './options.js';
 import { RECOVERY_TIME, WORKLOADS } from './workloads.js';

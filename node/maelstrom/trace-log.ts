@@ -2,7 +2,7 @@ import { legible } from '../../checkers/report/legible.js';
 import type { TraceEvent, TraceLog } from '../../engine/index.js';
 import type { Packet } from '../../engine/programs/operating-system.js';
 import { formatSeconds } from '../../engine/time.js';
-import { stringifyExactly } from '../../runtime/maelstrom/exact-json.js';
+import { stringifyExactly } from '../../runtime/services/maelstrom/exact-json.js';
 
 /** Selects what to print about a run. */
 export interface LogFlags {

@@ -1,7 +1,7 @@
 import type { IsolationLevel } from '../../checkers/index.js';
 import type { OperationSpec, RequestSpec } from '../../engine/config.js';
 import { US_PER_SECOND } from '../../engine/time.js';
-import type { MaelstromWorkload } from '../../runtime/maelstrom/workload-name.js';
+import type { MaelstromWorkload } from '../../runtime/services/maelstrom/workload-name.js';
 import type { ScenarioInput } from '../../harness/index.js';
 
 /** The time between the end of the requests and faults, and the final reads. */
@@ -9,7 +9,7 @@ export const RECOVERY_TIME = 10 * US_PER_SECOND;
 /** With this many polls, a node that returns one message at a time can still deliver a log of the default length. */
 const FINAL_POLLS = 20;
 
-/** The requests of a workload and their check. `runtime/maelstrom/variables.ts` defines the variables. */
+/** The requests of a workload and their check. `runtime/services/maelstrom/variables.ts` defines the variables. */
 interface WorkloadPlan {
   readonly operations: readonly OperationSpec[];
   /** The requests that every client sends first. */

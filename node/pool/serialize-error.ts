@@ -1,6 +1,6 @@
 import { CheckError } from '../../checkers/index.js';
 import { UsageError } from '../../engine/errors.js';
-import { asAddressSpaceError } from '../../runtime/globals/address-space.js';
+import { asAddressSpaceError } from '../../runtime/system/address-space.js';
 import { LateHandler } from './late-handlers.js';
 import type { SerializedError } from './jobs.js';
 

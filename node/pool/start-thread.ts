@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { Worker, type ResourceLimits } from 'node:worker_threads';
 import type { UsageError } from '../../engine/errors.js';
-import { addressSpaceError, addressSpaceLimit, addressSpaceUsed } from '../../runtime/globals/address-space.js';
+import { addressSpaceError, addressSpaceLimit, addressSpaceUsed } from '../../runtime/system/address-space.js';
 
 const MIB = 2 ** 20;
 /** Under `ulimit -v`, a thread reserves this much for compiled code, instead of V8's much larger default. */

@@ -1,0 +1,142 @@
+import crypto, { type KeyObject } from 'node:crypto';
+import { types } from 'node:util';
+import { isMainThread } from 'node:worker_threads';
+import { addressSpaceLimit } from '../../system/address-space.js';
+import { nodeError, requireFunction } from '../globals/node-error.js';
+import { patchFunction, patchValue, type Patch } from '../globals/patch.js';
+import { bytesOf, fillRandomly, randomBytes, randomDouble, randomUuid } from '../globals/randomness.js';
+import { afterJob } from '../globals/thread-pool.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { generateKeyPair, KEY_ADVICE, requireDeterministicSignature } from './crypto-keys.js';
+import { moduleCopy, refusedMembers } from './module-copy.js';
+import { webCrypto } from './web-crypto.js';
+
+type AnyFunction = (...args: never[]) => unknown;
+
+const INT_RANGE_MAX = 2 ** 48 - 1;
+
+/** `node:crypto` with the process's randomness. Each asynchronous function calls its synchronous twin. */
+export function cryptoModule(process: SimulatedProcess): object {
+  const later =
+    (twin: AnyFunction) =>
+    (...args: unknown[]): void => {
+      const callback = requireFunction(args.pop());
+      const result = twin(...(args as never[]));
+      afterJob(process, 'crypto', () => callback(null, result));
+    };
+  const eitherWay =
+    (twin: AnyFunction) =>
+    (...args: unknown[]): unknown =>
+      typeof args.at(-1) === 'function' ? later(twin)(...args) : twin(...(args as never[]));
+  const bytes = eitherWay((size: number) => randomBytes(process, size));
+  const randomFillSync = (...args: [ArrayBufferView, number?, number?]): unknown => fill(process, ...args);
+  const webcrypto = process.local(webCrypto);
+  return moduleCopy('crypto', {
+    ...{ randomBytes: bytes, pseudoRandomBytes: bytes, prng: bytes, rng: bytes },
+    randomFillSync,
+    randomFill: later(randomFillSync),
+    randomInt: eitherWay((first: number, second?: number) =>
+      second === undefined ? randomInt(process, 0, first) : randomInt(process, first, second),
+    ),
+    randomUUID: () => randomUuid(process),
+    randomUUIDv7: () => randomUuid(process, 7),
+    ...{ webcrypto, subtle: webcrypto.subtle, getRandomValues: webcrypto.getRandomValues },
+    pbkdf2: later(crypto.pbkdf2Sync),
+    scrypt: later(crypto.scryptSync),
+    hkdf: later(crypto.hkdfSync),
+    argon2: later(Reflect.get(crypto, 'argon2Sync') as AnyFunction),
+    checkPrime: later(crypto.checkPrimeSync),
+    diffieHellman: eitherWay(crypto.diffieHellman),
+    verify: eitherWay(crypto.verify),
+    sign: eitherWay((...args: Parameters<typeof crypto.sign>) => {
+      if (args[2]) requireDeterministicSignature(process, 'crypto.sign', args[2]);
+      return crypto.sign(args[0], args[1], args[2]);
+    }),
+    ...keyGeneration(process, later),
+    ...refusedMembers(process, 'crypto', 'generatePrime generatePrimeSync', 'use a fixed prime'),
+    ...refusedMembers(process, 'crypto', 'publicEncrypt encapsulate', 'encrypt with a secret key in simulations'),
+    ...refusedMembers(process, 'crypto', 'setEngine setFips', 'skip this call in simulations'),
+    createDiffieHellman(...args: [Buffer]) {
+      if (typeof args[0] !== 'number') return crypto.createDiffieHellman(...args);
+      throw process.refuse('crypto.createDiffieHellman with a random prime', KEY_ADVICE);
+    },
+  });
+}
+
+/** Node's own `Request` and `Response` take the boundary of a multipart body from the real `randomInt`. */
+export function cryptoPatches(): Patch[] {
+  const patch = patchFunction(crypto, 'randomInt', ({ process }, ...args) =>
+    (process.local(cryptoModule) as typeof crypto).randomInt(...(args as [number])),
+  );
+  // On Node 24 they keep the function that they find when they are loaded, which reading the global does.
+  const restore = patch.install();
+  loadFetchClasses();
+  restore();
+  return [patch];
+}
+
+/**
+ * Loading them also instantiates the WebAssembly parser of the real `fetch`, which fails under `ulimit -v` with an
+ * unhandled rejection. A worker thread never needs that parser, so there its compilation is left pending.
+ */
+function loadFetchClasses(): void {
+  const api = Reflect.get(globalThis, 'WebAssembly') as object | undefined;
+  const skipsParser = api !== undefined && !isMainThread && addressSpaceLimit() < Infinity;
+  const restore = skipsParser ? patchValue(api, 'compile', () => () => new Promise(() => {})).install() : null;
+  Reflect.get(globalThis, 'Response');
+  restore?.();
+}
+
+function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => AnyFunction): object {
+  const generateKeySync = (_type: string, { length }: { length: number }): KeyObject =>
+    crypto.createSecretKey(randomBytes(process, length >> 3));
+  const generateKeyPairSync = (type: string, options?: Record<string, crypto.JwkKeyExportOptions>) => {
+    const pair = generateKeyPair(process, 'crypto.generateKeyPair', type);
+    const encode = (name: 'publicKey' | 'privateKey'): unknown => {
+      const encoding = options?.[`${name}Encoding`];
+      if (encoding === undefined) return pair[name];
+      if ('cipher' in encoding) throw process.refuse('crypto.generateKeyPair with a cipher', 'omit the passphrase');
+      return pair[name].export(encoding);
+    };
+    return { publicKey: encode('publicKey'), privateKey: encode('privateKey') };
+  };
+  const generatePair = (...args: unknown[]): void => {
+    const callback = requireFunction(args.pop());
+    const { publicKey, privateKey } = generateKeyPairSync(...(args as [string]));
+    afterJob(process, 'crypto', () => callback(null, publicKey, privateKey));
+  };
+  // A symbol tells `util.promisify` the names of the two results.
+  for (const key of Object.getOwnPropertySymbols(crypto.generateKeyPair)) {
+    Reflect.set(generatePair, key, Reflect.get(crypto.generateKeyPair, key));
+  }
+  return { generateKeySync, generateKey: later(generateKeySync), generateKeyPairSync, generateKeyPair: generatePair };
+}
+
+/** The offset and the size count elements, not bytes. */
+function fill(process: SimulatedProcess, target: ArrayBufferView, offset = 0, size?: number): ArrayBufferView {
+  if (!ArrayBuffer.isView(target) && !types.isAnyArrayBuffer(target)) {
+    throw nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', 'The "buf" argument must be an ArrayBuffer or a view of one');
+  }
+  const width = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
+  const [start, end] = [offset * width, size === undefined ? target.byteLength : (offset + size) * width];
+  if (!(start >= 0 && start <= end && end <= target.byteLength)) {
+    throw nodeError(RangeError, 'ERR_OUT_OF_RANGE', `The bytes ${start} to ${end} are not all in the buffer`);
+  }
+  fillRandomly(process, bytesOf(target).subarray(start, end));
+  return target;
+}
+
+function randomInt(process: SimulatedProcess, min: number, max: number): number {
+  if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max)) {
+    throw nodeError(
+      TypeError,
+      'ERR_INVALID_ARG_TYPE',
+      `"min" and "max" must be safe integers. Received ${min}, ${max}`,
+    );
+  }
+  if (max <= min || max - min > INT_RANGE_MAX) {
+    const message = `The value of "max - min" is out of range. It must be >= 1 && <= ${INT_RANGE_MAX}`;
+    throw nodeError(RangeError, 'ERR_OUT_OF_RANGE', `${message}. Received ${max - min}`);
+  }
+  return min + Math.floor(randomDouble(process) * (max - min));
+}

@@ -1,0 +1,67 @@
+import { EventEmitter } from 'node:events';
+import type { BuiltInModules } from './built-in-module.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { messaging } from './messaging.js';
+import { moduleCopy, refusedMembers } from './module-copy.js';
+
+export const PROCESS_ADVICE = 'run the other program on a node of its own, or skip this call in simulations';
+export const THREAD_ADVICE = "run the worker's code in the main thread in simulations (for a logger: use no transport)";
+export const CHILD_PROCESS_FUNCTIONS = 'exec execFile execFileSync execSync fork spawn spawnSync';
+
+/** Builds a module whose `names` are refused. Its `harmless` members work. */
+function refused(name: string, names: string, advice: string, harmless: () => object = () => ({})) {
+  return (process: SimulatedProcess): object => Object.assign(harmless(), refusedMembers(process, name, names, advice));
+}
+
+const inspector = refused('inspector', 'open waitForDebugger Session', 'debug the splitbrain process instead', () => ({
+  url: () => undefined,
+  close() {},
+}));
+
+/** The modules that cannot be simulated. Packages import them without using them, so only their use is refused. */
+export const refusedModules: BuiltInModules = {
+  child_process: refused('child_process', `${CHILD_PROCESS_FUNCTIONS} ChildProcess`, PROCESS_ADVICE),
+  cluster: refused('cluster', 'fork Worker', 'start the server directly, and add nodes to the scenario', () =>
+    Object.assign(new EventEmitter(), {
+      ...{ isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} },
+      ...{ SCHED_NONE: 1, SCHED_RR: 2, schedulingPolicy: 2 },
+      setupPrimary() {},
+      setupMaster() {},
+      disconnect: (callback?: () => void) => callback?.(),
+    }),
+  ),
+  domain: refused('domain', 'create createDomain Domain', 'use AsyncLocalStorage', () => ({ active: null })),
+  inspector,
+  'inspector/promises': inspector,
+  repl: refused('repl', 'start REPLServer', 'a simulated process has no terminal: skip this call in simulations'),
+  sea: refused('sea', 'getAsset getAssetAsBlob getRawAsset', 'read the asset from a file', () => ({
+    isSea: () => false,
+  })),
+  sqlite: refused('sqlite', 'DatabaseSync StatementSync backup', 'keep the data in files or in the simulated Redis'),
+  test: testModule,
+  'test/reporters': refused('test/reporters', 'dot junit lcov spec tap', 'run tests outside the simulation'),
+  trace_events: refused('trace_events', 'createTracing', 'use splitbrain.mark', () => ({
+    getEnabledCategories: () => undefined,
+  })),
+  wasi: refused('wasi', 'WASI', 'use WebAssembly that does not need WASI'),
+  worker_threads: workerThreadsModule,
+};
+
+function testModule(process: SimulatedProcess): object {
+  const names = 'test it describe suite before after beforeEach afterEach run';
+  const members = refusedMembers(process, 'test', names, 'run the scenario from a test, not a test from a program');
+  return Object.assign(members['test']!, members);
+}
+
+/** A program is always the main thread of its process, even if the simulation runs in a worker. */
+function workerThreadsModule(process: SimulatedProcess): object {
+  const data = new Map<unknown, unknown>();
+  return moduleCopy('worker_threads', {
+    ...{ isMainThread: true, threadId: 0, threadName: '', parentPort: null, workerData: null, resourceLimits: {} },
+    getEnvironmentData: (key: unknown) => data.get(key),
+    setEnvironmentData: (key: unknown, value: unknown) => void data.set(key, value),
+    locks: refusedMembers(process, 'worker_threads.locks', 'request query', 'use a mutex made of promises'),
+    ...process.local(messaging),
+    ...refusedMembers(process, 'worker_threads', 'Worker postMessageToThread moveMessagePortToContext', THREAD_ADVICE),
+  });
+}

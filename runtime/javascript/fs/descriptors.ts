@@ -1,0 +1,154 @@
+import { constants } from 'node:fs';
+import { writeToDescriptor } from '../globals/standard-streams.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
+import { PathCalls } from './path-calls.js';
+import { RegularFile } from '../../system/fs/regular-file.js';
+import { Errno } from '../../system/fs/system-error.js';
+
+const MEGABYTE = 1024 * 1024;
+/** Files are held in memory, so each host's files are limited to this total. */
+const DISK_BYTES_MAX = 256 * MEGABYTE;
+const DESCRIPTORS_MAX = 65_536;
+const { O_RDONLY, O_WRONLY, O_RDWR } = constants;
+const ACCESS_MODE = O_WRONLY | O_RDWR;
+
+interface OpenFile {
+  readonly inode: Inode;
+  /** The path by which the file was opened. */
+  readonly path?: string;
+  readonly flags: number;
+  position: number;
+}
+
+/** The open files of one process, and the system calls on them. They fail with an `Errno`. */
+export class Descriptors {
+  readonly paths: PathCalls;
+  private readonly table: (OpenFile | undefined)[] = [
+    { inode: new CharacterDevice('null'), flags: O_RDONLY, position: 0 },
+    { inode: new CharacterDevice('stdout'), flags: O_WRONLY, position: 0 },
+    { inode: new CharacterDevice('stderr'), flags: O_WRONLY, position: 0 },
+  ];
+
+  constructor(readonly process: SimulatedProcess) {
+    this.paths = new PathCalls(process);
+  }
+
+  open(path: string, flags: number, mode: number): number {
+    const { table } = this;
+    const free = table.indexOf(undefined);
+    const fd = free < 0 ? table.length : free;
+    if (fd >= DESCRIPTORS_MAX) throw new Errno('EMFILE');
+    const inode = this.paths.open(path, flags, mode);
+    if (inode instanceof Directory) {
+      if (flags & (ACCESS_MODE | constants.O_CREAT | constants.O_TRUNC)) throw new Errno('EISDIR');
+    } else if (flags & constants.O_DIRECTORY) throw new Errno('ENOTDIR');
+    if (inode instanceof Symlink) throw new Errno('ELOOP');
+    if (inode instanceof RegularFile && flags & constants.O_TRUNC) this.resize(inode, 0);
+    else if (inode instanceof RegularFile && flags & ACCESS_MODE && inode.usage === null && inode.size > 0)
+      this.process.host.machine.print(`note: ${path} starts with the content of the real file in the project\n`);
+    table[fd] = { inode, path, flags, position: 0 };
+    return fd;
+  }
+
+  close(fd: number): void {
+    this.get(fd);
+    this.table[fd] = undefined;
+  }
+
+  get(fd: number): OpenFile {
+    const open = this.table[fd];
+    if (open === undefined) throw new Errno('EBADF');
+    return open;
+  }
+
+  pathOf(fd: number): string | undefined {
+    return this.table[fd]?.path;
+  }
+
+  /** True for standard output and the other devices, whose operations take no time. */
+  isDevice(fd: number): boolean {
+    return this.table[fd]?.inode instanceof CharacterDevice;
+  }
+
+  /** True if the file was opened with `O_SYNC` or `O_DSYNC`. */
+  syncsWrites(fd: number): boolean {
+    return ((this.table[fd]?.flags ?? 0) & (constants.O_SYNC | constants.O_DSYNC)) !== 0;
+  }
+
+  /**
+   * Returns a view of at most `length` bytes, which is valid until the next write.
+   * @param position null to use and advance the descriptor's position
+   */
+  read(fd: number, length: number, position: number | null): Uint8Array {
+    const open = this.get(fd);
+    const { inode } = open;
+    if ((open.flags & ACCESS_MODE) === O_WRONLY) throw new Errno('EBADF');
+    if (inode instanceof CharacterDevice) return this.readDevice(inode, length);
+    if (!(inode instanceof RegularFile)) throw new Errno('EISDIR');
+    const bytes = inode.read(position ?? open.position, length);
+    if (position === null) open.position += bytes.length;
+    return bytes;
+  }
+
+  write(fd: number, bytes: Uint8Array, position: number | null): void {
+    const { process } = this;
+    const open = this.get(fd);
+    const { inode, flags } = open;
+    if ((flags & ACCESS_MODE) === O_RDONLY) throw new Errno('EBADF');
+    if (bytes.length === 0 || process.end !== null) return;
+    if (inode instanceof CharacterDevice && (inode.name === 'stdout' || inode.name === 'stderr'))
+      writeToDescriptor(process, inode.name === 'stdout' ? 1 : 2, bytes);
+    if (!(inode instanceof RegularFile)) return;
+    // On Linux, a file in append mode ignores the position.
+    const start = flags & constants.O_APPEND ? inode.size : (position ?? open.position);
+    const end = start + bytes.length;
+    if (end > inode.size && process.host.machine.isDiskFull()) throw new Errno('ENOSPC');
+    this.prepareChange(inode, end);
+    inode.write(start, bytes, process.host.cluster.now());
+    if (position === null) open.position = end;
+  }
+
+  truncate(fd: number, size: number): void {
+    const { inode, flags } = this.get(fd);
+    if (!(inode instanceof RegularFile) || (flags & ACCESS_MODE) === O_RDONLY) throw new Errno('EINVAL');
+    this.resize(inode, size);
+  }
+
+  /** Begins a sync, and returns the function that ends it. Changes between the two are not covered. */
+  beginSync(fd: number): () => void {
+    const { inode } = this.get(fd);
+    if (!(inode instanceof RegularFile || inode instanceof Directory)) return () => {};
+    const log = inode instanceof RegularFile ? inode.unsynced : this.paths.tree.journal;
+    const mark = inode instanceof RegularFile ? log.mark : inode.journalMark;
+    return () => {
+      const { machine, cluster } = this.process.host;
+      const lying = cluster.disk?.lyingSync ?? 0;
+      const isLie = lying > 0 && machine.draw('fs.lying-sync') >= 1 - lying;
+      if (!isLie && this.process.end === null) log.commit(mark);
+    };
+  }
+
+  private resize(file: RegularFile, size: number): void {
+    if (this.process.end !== null) return;
+    this.prepareChange(file, size);
+    file.truncate(size, this.process.host.cluster.now());
+  }
+
+  private prepareChange(file: RegularFile, end: number): void {
+    const { usage } = this.paths.tree;
+    file.chargeTo(usage);
+    if (Math.max(end, usage.bytes + end - file.size) > DISK_BYTES_MAX) {
+      const what = `more than ${DISK_BYTES_MAX / MEGABYTE} MB of files`;
+      throw this.process.refuse(what, 'simulated files are held in memory: write less, or preallocate smaller files');
+    }
+    file.touch(this.process.wallMs());
+  }
+
+  private readDevice({ name }: CharacterDevice, length: number): Uint8Array {
+    if (name !== 'zero' && name !== 'random' && name !== 'urandom') return new Uint8Array(0);
+    if (length > DISK_BYTES_MAX) throw this.process.refuse(`all of /dev/${name}`, 'read a fixed number of bytes');
+    const bytes = new Uint8Array(length);
+    return name === 'zero' ? bytes : bytes.map(() => this.process.random() * 256);
+  }
+}

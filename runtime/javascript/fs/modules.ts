@@ -1,0 +1,135 @@
+import { constants } from 'node:fs';
+import { promisify } from 'node:util';
+import type { BuiltInModules } from '../built-ins/built-in-module.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { invalidType, toOptions, toPath } from './arguments.js';
+import { Dir } from './dir.js';
+import { FileHandle, isChunked } from './file-handle.js';
+import type { Transfer } from './file-operations.js';
+import { descriptors, operations, perform, promised, start, TRANSFERS } from './operations.js';
+import { Dirent, Stats } from './stats.js';
+import { fileStreams, type FileStreams } from './streams.js';
+
+type AnyFunction = (...args: unknown[]) => unknown;
+
+/** The operations that `fs/promises` offers only as methods of a `FileHandle`. */
+const ON_DESCRIPTOR = /^(close|readv?|writev?|f[a-z]+)$/;
+
+const NO_WATCHING = 'turn watching off in simulations, or poll with fs.stat';
+const NO_COPYING = 'use mkdir, readdir and copyFile';
+const NO_GLOBS = 'use readdir with recursive: true';
+const NO_STATFS = 'replace this call in simulations; a full disk shows as ENOSPC';
+const NO_DISPOSABLE = 'use mkdtemp and rm';
+/** The advice for each function that is not simulated. The lists are the same on every version of Node. */
+const REFUSED_PROMISES = { watch: NO_WATCHING, cp: NO_COPYING, glob: NO_GLOBS, statfs: NO_STATFS };
+const REFUSED = {
+  watchFile: NO_WATCHING,
+  unwatchFile: NO_WATCHING,
+  cpSync: NO_COPYING,
+  globSync: NO_GLOBS,
+  statfsSync: NO_STATFS,
+  mkdtempDisposableSync: NO_DISPOSABLE,
+  openAsBlob: 'use readFile and new Blob',
+  Utf8Stream: 'use createWriteStream',
+};
+
+export const fsModules: BuiltInModules = { fs: fsModule, 'fs/promises': promisesModule };
+
+/** Every property is an ordinary, writable one, because packages such as graceful-fs clone and patch the module. */
+function fsModule(process: SimulatedProcess): object {
+  const fs: Record<string, unknown> = {};
+  for (const name of Object.keys(operations())) {
+    fs[name] = callbackForm(process, name);
+    fs[`${name}Sync`] = (...args: unknown[]) => perform(process, name, args);
+  }
+  for (const name of ['realpath', 'realpathSync']) Object.assign(fs[name] as object, { native: fs[name] });
+  const streams = fileStreams(fs);
+  const { F_OK, R_OK, W_OK, X_OK } = constants;
+  return Object.assign(
+    fs,
+    existenceChecks(process),
+    streams,
+    refusals(process, 'fs', { ...REFUSED_PROMISES, ...REFUSED }),
+    {
+      FileReadStream: streams.ReadStream,
+      FileWriteStream: streams.WriteStream,
+      promises: process.local(promisesModule),
+      constants,
+      ...{ Stats, Dirent, Dir, F_OK, R_OK, W_OK, X_OK },
+    },
+  );
+}
+
+function callbackForm(process: SimulatedProcess, name: string): AnyFunction {
+  const isTransfer = name in TRANSFERS;
+  const form = (...args: unknown[]): void => {
+    const index = args.findLastIndex((one) => typeof one === 'function');
+    if (index < 0 && name !== 'close') throw invalidType('cb', 'of type function', args.at(-1));
+    const callback = index < 0 ? throwIfFailed : (args.splice(index)[0] as AnyFunction);
+    const succeed = (result: unknown): unknown => {
+      if (isTransfer) return callback(null, ...(result as Transfer));
+      return result === undefined ? callback(null) : callback(null, result);
+    };
+    start(process, name, args, succeed, callback);
+  };
+  if (!isTransfer) return form;
+  return Object.assign(form, { [promisify.custom]: (...args: unknown[]) => promised(process, name, args) });
+}
+
+function throwIfFailed(error: unknown): void {
+  if (error !== null) throw error as Error;
+}
+
+function existenceChecks(process: SimulatedProcess): object {
+  const existsSync = (path: unknown): boolean => {
+    try {
+      return process.local(descriptors).paths.probe(toPath(path)) !== undefined;
+    } catch {
+      return false;
+    }
+  };
+  const exists = (path: unknown, callback: unknown): void => {
+    if (typeof callback !== 'function') throw invalidType('cb', 'of type function', callback);
+    const answer = (isFound: boolean) => (): unknown => (callback as AnyFunction)(isFound);
+    try {
+      start(process, 'access', [path], answer(true), answer(false));
+    } catch {
+      answer(false)();
+    }
+  };
+  const custom = (path: unknown): Promise<unknown> => new Promise((resolve) => exists(path, resolve));
+  return { existsSync, exists: Object.assign(exists, { [promisify.custom]: custom }) };
+}
+
+function promisesModule(process: SimulatedProcess): object {
+  const advice = { ...REFUSED_PROMISES, mkdtempDisposable: NO_DISPOSABLE };
+  const promises: Record<string, unknown> = { constants, ...refusals(process, 'fs.promises', advice) };
+  for (const name of Object.keys(operations()))
+    if (!ON_DESCRIPTOR.test(name)) promises[name] = (...args: unknown[]) => promised(process, name, args);
+
+  const streams = (): FileStreams => process.local(fsModule) as FileStreams;
+  const open = async (...args: unknown[]): Promise<FileHandle> =>
+    new FileHandle(process, (await promised(process, 'open', args)) as number, streams);
+  const writer = (name: string, defaultFlag: string) => async (file: unknown, data: unknown, options?: unknown) => {
+    if (file instanceof FileHandle) return file.writeFile(data, options);
+    if (!isChunked(data)) return promised(process, name, [file, data, options]);
+    const { flag, mode } = toOptions(options);
+    const handle = await open(file, flag ?? defaultFlag, mode);
+    return handle.writeFile(data, options).finally(() => handle.close());
+  };
+  return Object.assign(promises, {
+    open,
+    writeFile: writer('writeFile', 'w'),
+    appendFile: writer('appendFile', 'a'),
+    readFile: (file: unknown, options?: unknown) =>
+      file instanceof FileHandle ? file.readFile(options) : promised(process, 'readFile', [file, options]),
+  });
+}
+
+function refusals(process: SimulatedProcess, owner: string, advice: Readonly<Record<string, string>>): object {
+  const refusal = (name: string): AnyFunction =>
+    function () {
+      throw process.refuse(`${owner}.${name}`, advice[name]!);
+    };
+  return Object.fromEntries(Object.keys(advice).map((name) => [name, refusal(name)]));
+}

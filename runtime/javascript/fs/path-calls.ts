@@ -1,0 +1,131 @@
+import { constants } from 'node:fs';
+import { processObject, workingDirectory } from '../globals/process-globals.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { BaseImage } from './project-image.js';
+import { FileSystem } from '../../system/fs/file-system.js';
+import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.js';
+import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
+import { RegularFile } from '../../system/fs/regular-file.js';
+import { Errno } from '../../system/fs/system-error.js';
+
+/** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
+export class PathCalls {
+  readonly tree: FileTree;
+
+  constructor(private readonly process: SimulatedProcess) {
+    this.tree = process.host.device(FileSystem).mount(BaseImage.of(process.program));
+  }
+
+  /** Looks up a path that need not exist, although its directory must. */
+  locate(path: string, followsLast: boolean): Location {
+    if (path === '') throw new Errno('ENOENT');
+    const absolute = path.startsWith('/') ? path : `${this.process.local(workingDirectory).path}/${path}`;
+    return this.tree.locate(absolute, followsLast);
+  }
+
+  /** Looks up a path that must exist. */
+  find(path: string, followsLast = true): Location & { readonly inode: Inode } {
+    const location = this.locate(path, followsLast);
+    const { inode } = location;
+    if (inode === undefined) throw new Errno('ENOENT');
+    if (path.endsWith('/') && !(inode instanceof Directory)) throw new Errno('ENOTDIR');
+    return { ...location, inode };
+  }
+
+  /** Returns the inode at a path, or undefined if the path is invalid for any reason. */
+  probe(path: string, followsLast = true): Inode | undefined {
+    try {
+      return this.locate(path, followsLast).inode && this.find(path, followsLast).inode;
+    } catch (error) {
+      if (error instanceof Errno) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the inode that `open` refers to, which it may have to create. */
+  open(path: string, flags: number, mode: number): Inode {
+    const followsLast = (flags & constants.O_NOFOLLOW) === 0;
+    if ((flags & constants.O_CREAT) === 0) return this.find(path, followsLast).inode;
+    const isExclusive = (flags & constants.O_EXCL) !== 0;
+    const location = this.locate(path, followsLast && !isExclusive && !path.endsWith('/'));
+    if (path.endsWith('/')) throw new Errno('EISDIR');
+    if (location.inode !== undefined && !isExclusive) return location.inode;
+    const file = new RegularFile(this.tree.nextInodeNumber(), this.permissions(mode), this.process.wallMs());
+    file.chargeTo(this.tree.usage);
+    this.create(location, file);
+    return file;
+  }
+
+  mkdir(path: string, mode: number): void {
+    const directory = new Directory(this.tree.nextInodeNumber(), this.permissions(mode), this.process.wallMs());
+    this.create(this.locate(path, false), directory);
+  }
+
+  symlink(target: string, path: string): void {
+    if (target === '') throw new Errno('ENOENT');
+    const link = new Symlink(this.tree.nextInodeNumber(), 0o777, this.process.wallMs());
+    this.create(this.locate(path, false), Object.assign(link, { target }));
+  }
+
+  link(existing: string, path: string): void {
+    const { inode } = this.find(existing, false);
+    const location = this.locate(path, false);
+    if (location.inode === undefined && inode instanceof Directory) throw new Errno('EPERM');
+    this.create(location, inode);
+  }
+
+  unlink(path: string): void {
+    const location = this.find(path, false);
+    if (location.inode instanceof Directory) throw new Errno('EISDIR');
+    this.change(`the removal of ${location.path}`, [location, null]);
+  }
+
+  rmdir(path: string): void {
+    const location = this.find(path, false);
+    if (location.name === '.') throw new Errno('EINVAL');
+    this.requireEmptyDirectory(location.inode);
+    this.change(`the removal of ${location.path}`, [location, null]);
+  }
+
+  rename(oldPath: string, newPath: string): void {
+    const from = this.locate(oldPath, false);
+    const to = this.locate(newPath, false);
+    const { inode } = from;
+    if (from.name === '.' || to.name === '.') throw new Errno('EBUSY');
+    if (inode === undefined) throw new Errno('ENOENT');
+    if (!(inode instanceof Directory) && (oldPath.endsWith('/') || newPath.endsWith('/'))) throw new Errno('ENOTDIR');
+    if (to.path.startsWith(`${from.path}/`)) throw new Errno('EINVAL');
+    if (from.path.startsWith(`${to.path}/`)) throw new Errno('ENOTEMPTY');
+    if (inode === to.inode) return;
+    if (to.inode !== undefined && inode instanceof Directory) this.requireEmptyDirectory(to.inode);
+    else if (to.inode instanceof Directory) throw new Errno('EISDIR');
+    this.change(`the renaming of ${from.path} to ${to.path}`, [to, inode], [from, null]);
+  }
+
+  readdir(path: string): [name: string, inode: Inode][] {
+    const { inode } = this.find(path);
+    if (!(inode instanceof Directory)) throw new Errno('ENOTDIR');
+    return this.tree.list(inode);
+  }
+
+  private permissions(mode: number): number {
+    return mode & 0o7777 & ~this.process.local(processObject).umask();
+  }
+
+  private requireEmptyDirectory(inode: Inode): void {
+    if (!(inode instanceof Directory)) throw new Errno('ENOTDIR');
+    if (this.tree.list(inode).length > 0) throw new Errno('ENOTEMPTY');
+  }
+
+  private create(location: Location, inode: Inode): void {
+    if (location.inode !== undefined) throw new Errno('EEXIST');
+    if (this.process.host.machine.isDiskFull()) throw new Errno('ENOSPC');
+    this.change(`the creation of ${location.path}`, [location, inode]);
+  }
+
+  private change(description: string, ...updates: EntryUpdate[]): void {
+    const { process } = this;
+    // Promise callbacks that were already queued still run after `process.exit`, but must have no effect.
+    if (process.end === null) this.tree.change(description, updates, process.host.cluster.now(), process.wallMs());
+  }
+}

@@ -1,0 +1,59 @@
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { captureScope } from '../process/timers.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+
+/** The time of a system call on the thread pool, and of a sync unless the scenario or a fault sets one. */
+const CALL_TIME = { min: 50, spread: 200 };
+const SYNC_TIME = { min: US_PER_MS, spread: 4 * US_PER_MS };
+
+/** The system call that a task waits for. A call on a `device`, such as standard output, takes no time. */
+export type Wait = 'open' | 'read' | 'write' | 'fsync' | 'other' | 'device';
+
+/**
+ * An operation of `node:fs`, written once for its synchronous, callback and promise forms. It checks its arguments, and
+ * then yields before each system call. In the asynchronous forms, other code runs and the process may crash there.
+ */
+export type Task<T = void> = Generator<Wait, T, void>;
+
+export function runNow<T>(task: Task<T>): T {
+  for (;;) {
+    const next = task.next();
+    if (next.done === true) return next.value;
+  }
+}
+
+/**
+ * Runs a task in virtual time. An invalid argument is thrown at once, as in Node.
+ * @param describe names each system call for explanations
+ */
+export function runLater<T>(
+  process: SimulatedProcess,
+  task: Task<T>,
+  describe: (wait: Wait) => string,
+  succeed: (result: T) => void,
+  fail: (error: unknown) => void,
+): void {
+  const schedule = (wait: Wait): void => {
+    if (wait !== 'device') return void process.after(duration(process, wait), resume, describe(wait));
+    const scope = captureScope();
+    process.soon(() => scope.runInAsyncScope(resume));
+  };
+  const resume = (): void => {
+    let next: IteratorResult<Wait, T>;
+    try {
+      next = task.next();
+    } catch (error) {
+      return fail(error);
+    }
+    if (next.done === true) succeed(next.value);
+    else schedule(next.value);
+  };
+  schedule(task.next().value as Wait);
+}
+
+/** With default choices all calls take equally long, so they complete in the order in which they were started. */
+function duration({ host: { machine } }: SimulatedProcess, wait: Wait): Micros {
+  const draw = (label: string, { min, spread }: typeof CALL_TIME): Micros =>
+    min + Math.floor(machine.draw(label) * spread);
+  return wait === 'fsync' ? (machine.syncTime() ?? draw('fs.sync-time', SYNC_TIME)) : draw('fs.call-time', CALL_TIME);
+}

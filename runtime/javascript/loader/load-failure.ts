@@ -1,0 +1,60 @@
+import { UsageError } from '../../../engine/errors.js';
+import { framesOf } from '../../../engine/stack-frames.js';
+import { shownPath } from '../process/call-site.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+
+/** A position in a source file. Lines and columns start at 1. */
+export interface Position {
+  readonly file: string;
+  readonly line?: number | undefined;
+  readonly column?: number | undefined;
+}
+
+interface Details {
+  /** The `code` of Node's error, or `SyntaxError` for that class, which has no code. */
+  readonly code: string;
+  readonly hint: string;
+  /** The position of the fault, if it is in the loaded file and not at the import. */
+  readonly position?: Position;
+}
+
+/** The reason why a module cannot be loaded. It is shared by all processes, so programs receive only copies of it. */
+export class LoadFailure extends Error {
+  constructor(
+    message: string,
+    readonly details: Details,
+  ) {
+    super(message);
+  }
+
+  /**
+   * Creates the error that Node would throw. A program may catch it, as with an optional dependency. If it does not, the
+   * run ends with a `UsageError`.
+   *
+   * @param importer the position of the import. Without a line, the line is taken from the stack.
+   */
+  toError(process: SimulatedProcess, importer: Position): Error {
+    const { code, hint, position } = this.details;
+    const error =
+      code === 'SyntaxError' ? new SyntaxError(this.message) : Object.assign(new Error(this.message), { code });
+    process.abortIfUncaught(error, () => {
+      const frame =
+        importer.line === undefined ? framesOf(error).find(({ file }) => file === importer.file) : undefined;
+      const { file, line, column } = position ?? frame ?? importer;
+      const where = [shownPath(file), line, column].filter((part) => part !== undefined).join(':');
+      const what = code === 'SyntaxError' ? `syntax error: ${this.message}` : this.message;
+      return new UsageError('program-code', `${where}: ${what}`, hint);
+    });
+    return error;
+  }
+}
+
+export function syntaxFailure(message: string, position: Position, hint = 'correct the file'): LoadFailure {
+  return new LoadFailure(message, { code: 'SyntaxError', hint, position });
+}
+
+/** Returns the line and column of an offset in a file's text. */
+export function positionAt(file: string, text: string, offset: number): Position {
+  const lines = text.slice(0, offset).split('\n');
+  return { file, line: lines.length, column: lines.at(-1)!.length + 1 };
+}

@@ -1,0 +1,140 @@
+import { Buffer } from 'node:buffer';
+import type * as Dgram from 'node:dgram';
+import type * as Dns from 'node:dns';
+import type * as Net from 'node:net';
+import realProcess from 'node:process';
+import { patchFunction, type Patch, type PatchedCall } from '../globals/patch.js';
+import { realModule } from '../built-ins/built-in-module.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { canonical } from '../../system/net/addresses.js';
+import { DatagramHandle } from './datagram-handle.js';
+import { datagramState } from './dgram.js';
+import { hiddenKey } from './hidden-key.js';
+import { lookup } from './lookup.js';
+import { ServerHandle } from './server-handle.js';
+import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
+import { listenError } from './system-errors.js';
+
+type SocketCall = PatchedCall<NodeSocket>;
+type Chunk = string | Uint8Array;
+
+/** libuv's `UV_TCP_IPV6ONLY`. */
+const IPV6_ONLY = 1;
+
+/**
+ * Gives Node's real sockets and servers simulated handles. Only the methods that would create or need a native handle
+ * are replaced, so it makes no difference how a program has obtained `node:net`.
+ */
+export function netPatches(): Patch[] {
+  const { Socket, Server } = realModule<typeof Net>('net');
+  // Node loads the first when a server listens, and opens the second when a socket closes. Neither may be in a step.
+  realModule('cluster');
+  void realProcess.stderr;
+  const installHandle = hiddenKey(Socket.prototype, 'kReinitializeHandle');
+  return [
+    patchFunction(Socket.prototype, 'connect', (call: SocketCall, ...args) => connect(call, installHandle, args)),
+    patchFunction(Socket.prototype, '_writeGeneric', write),
+    patchFunction(Socket.prototype, 'resetAndDestroy', resetAndDestroy),
+    patchFunction(Server.prototype, '_listen2', listen),
+    patchFunction(realModule('dns'), 'lookup', ({ process }, name: unknown, ...rest: unknown[]) =>
+      lookup(process, name, ...rest),
+    ),
+    ...datagramGuards(),
+    ...resolverGuards(),
+  ];
+}
+
+/** Stops a real UDP socket, which the scenario file might have created, before it binds or sends. */
+function datagramGuards(): Patch[] {
+  const { prototype } = realModule<typeof Dgram>('dgram').Socket;
+  return ['bind', 'connect', 'send'].map((name) =>
+    patchFunction<Dgram.Socket>(prototype, name, ({ process, self, original }, ...args) => {
+      const { handle } = datagramState(self);
+      if (handle !== null && !(handle instanceof DatagramHandle)) throw refuseRealSocket(process);
+      return original.apply(self, args);
+    }),
+  );
+}
+
+/** Stops the real `dns.resolve` and its relatives before they send a query. */
+function resolverGuards(): Patch[] {
+  const { Resolver } = realModule<typeof Dns>('dns');
+  const channel = Object.getPrototypeOf(Reflect.get(new Resolver(), '_handle')) as object;
+  const queries = Object.getOwnPropertyNames(channel).filter((name) => /^(query|getHostByAddr)/.test(name));
+  return queries.map((name) =>
+    patchFunction(channel, name, ({ process }) => {
+      throw process.refuse('a real DNS resolver', 'import node:dns in the program');
+    }),
+  );
+}
+
+function refuseRealSocket(process: SimulatedProcess): Error {
+  return process.refuse('a real socket', 'create the socket in the program, with node:net or node:dgram');
+}
+
+function connect({ process, self, original }: SocketCall, installHandle: symbol, args: unknown[]): unknown {
+  if (self.destroyed) Object.assign(self, { _handle: null, _peername: null });
+  if (!self._handle)
+    (Reflect.get(self, installHandle) as (handle: object) => void).call(self, new SocketHandle(process));
+  else if (!(self._handle instanceof SocketHandle)) throw refuseRealSocket(process);
+  // `net.connect` passes its arguments in an array.
+  const given = Array.isArray(args[0]) ? (args[0] as unknown[]) : args;
+  const options = given[0] as Net.TcpSocketConnectOpts | undefined;
+  // A custom lookup may return several addresses, and Node would create a native handle to try the second.
+  if (options?.lookup) given[0] = { ...options, autoSelectFamily: false };
+  return original.apply(self, args);
+}
+
+function write(
+  { process, self, original }: SocketCall,
+  isVector: boolean,
+  data: Chunk | { readonly chunk: Chunk; readonly encoding: BufferEncoding }[],
+  encoding: BufferEncoding,
+  done: WriteCallback,
+): unknown {
+  const handle = self._handle;
+  if (self.connecting || !handle || isStandardStream(self)) return original.call(self, isVector, data, encoding, done);
+  if (!(handle instanceof SocketHandle)) throw refuseRealSocket(process);
+  Object.assign(self, { _pendingData: null, _pendingEncoding: '' });
+  self._unrefTimer();
+  const bytes = Array.isArray(data)
+    ? Buffer.concat(
+        data.map((one) => (typeof one.chunk === 'string' ? Buffer.from(one.chunk, one.encoding) : one.chunk)),
+      )
+    : typeof data === 'string'
+      ? Buffer.from(data, encoding)
+      : Buffer.from(data);
+  return handle.write(bytes, done);
+}
+
+/** The real standard output and standard error are sockets if they are pipes or terminals. */
+function isStandardStream(socket: NodeSocket): boolean {
+  return '_isStdio' in socket;
+}
+
+/** Node's own version accepts only a native handle. */
+function resetAndDestroy({ process, self, original }: SocketCall): unknown {
+  if (!self._handle) return original.call(self);
+  if (!(self._handle instanceof SocketHandle)) throw refuseRealSocket(process);
+  const reset = (): unknown => Object.assign(self, { resetAndClosing: true }).destroy();
+  return self.connecting ? self.once('connect', reset) : reset();
+}
+
+function listen(
+  { process, self, original }: PatchedCall<Net.Server & { _handle: unknown }>,
+  given: string | null,
+  port: number | null,
+  addressType: number,
+  backlog: number,
+  fd?: number,
+  flags = 0,
+): void {
+  if (self._handle || port === null)
+    throw process.refuse('a server on an existing handle or file descriptor', 'listen on a port');
+  const address = given ?? '::';
+  const handle = new ServerHandle(process);
+  const code = handle.open({ address: canonical(address), port, ipv6Only: (flags & IPV6_ONLY) !== 0 });
+  if (code !== null) return realProcess.nextTick(() => self.emit('error', listenError(code, address, port)));
+  self._handle = handle;
+  original.call(self, address, port, addressType, backlog, fd, flags);
+}

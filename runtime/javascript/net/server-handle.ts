@@ -1,0 +1,66 @@
+import type { AddressInfo } from 'node:net';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { captureScope, Referenced } from '../process/timers.js';
+import { addressInfo, isIpv6, UNIX_PORT, type Binding } from '../../system/net/addresses.js';
+import { SocketHandle } from './socket-handle.js';
+import type { TcpConnection } from '../../system/net/tcp-connection.js';
+import { TcpStack, type Listener } from '../../system/net/tcp-stack.js';
+
+/** The `_handle` of a real `net.Server` in a simulated process. The names of its members are Node's. */
+export class ServerHandle extends Referenced {
+  /** Node sets this callback. */
+  onconnection!: (status: number, client: SocketHandle) => void;
+  /** Node recognises a Unix socket by the absence of this method. */
+  getsockname?: (out: Partial<AddressInfo>) => number;
+  readonly fd = -1;
+  readonly isListening = true;
+  readonly #process: SimulatedProcess;
+  readonly #scope = captureScope();
+  #listener: Listener | null = null;
+
+  constructor(process: SimulatedProcess) {
+    super();
+    this.#process = process;
+  }
+
+  /** Binds the socket and starts to accept connections. Returns an error code if that fails. */
+  open(binding: Binding): string | null {
+    const accept = (connection: TcpConnection): void =>
+      this.#process.soon(() => this.#scope.runInAsyncScope(() => this.#accept(connection)));
+    const listener = this.#process.host.device(TcpStack).listen({ ...binding, accept });
+    if (typeof listener === 'string') return listener;
+    this.#listener = listener;
+    this.#process.handles.add(this);
+    if (listener.port !== UNIX_PORT)
+      this.getsockname = (out) => (Object.assign(out, addressInfo(listener, isIpv6(listener.address))), 0);
+    return null;
+  }
+
+  close(): void {
+    if (this.#listener !== null) this.#process.host.device(TcpStack).unlisten(this.#listener);
+    this.#listener = null;
+    this.#process.handles.delete(this);
+  }
+
+  /** Connections are accepted at once, so the backlog does not matter. */
+  listen(): number {
+    return 0;
+  }
+
+  fchmod(): number {
+    return 0;
+  }
+
+  getAsyncId(): number {
+    return this.#scope.asyncId();
+  }
+
+  keepsAlive(): boolean {
+    return this.hasRef();
+  }
+
+  #accept(connection: TcpConnection): void {
+    if (this.#listener === null) return connection.reset();
+    this.onconnection(0, new SocketHandle(this.#process).attach(connection, isIpv6(this.#listener.address)));
+  }
+}

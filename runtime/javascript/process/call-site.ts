@@ -1,0 +1,69 @@
+import { relative, sep } from 'node:path';
+import realProcess from 'node:process';
+import { fileURLToPath } from 'node:url';
+import type { StackFrame } from '../../../engine/stack-frames.js';
+
+const FRAMES_MAX = 100;
+
+/** The files that the module loader has compiled for simulated processes. */
+export const programFiles = new Set<string>();
+
+/** Returns a path relative to the working directory, if it is inside that directory. */
+export function shownPath(path: string): string {
+  const inside = relative(realProcess.cwd(), path);
+  return inside.startsWith(`..${sep}`) ? path : inside;
+}
+
+/** Returns at most `limit` frames of the current stack, starting with the caller of `callee`. */
+export function stackSites(limit: number, callee: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Object.assign(Error, { stackTraceLimit: limit, prepareStackTrace: (_: unknown, sites: unknown) => sites });
+  const holder = {} as { readonly stack: readonly NodeJS.CallSite[] };
+  Error.captureStackTrace(holder, callee);
+  const sites = holder.stack;
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return sites;
+}
+
+/** Returns the path of a frame's file, if the frame is in a program or in one of its packages. */
+export function programFileOf(site: NodeJS.CallSite): string | undefined {
+  const name = site.getFileName() ?? '';
+  const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  return programFiles.has(file) ? file : undefined;
+}
+
+/** Returns the frames of program code on the current stack, innermost first. */
+function programFrames(includesAwaiting: boolean): StackFrame[] {
+  return stackSites(FRAMES_MAX, programFrames).flatMap((site) => {
+    const file = programFileOf(site);
+    if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];
+    // The code that the loader puts in front of a module's first line has no column.
+    if (site.getColumnNumber() === null) return [];
+    return [
+      {
+        function: site.getFunctionName() ?? undefined,
+        file,
+        line: site.getLineNumber()!,
+        column: site.getColumnNumber()!,
+      },
+    ];
+  });
+}
+
+function isOwn({ file }: StackFrame): boolean {
+  return !file.includes(`${sep}node_modules${sep}`);
+}
+
+/** Returns the innermost running frame that belongs to the program itself rather than to a package. */
+export function ownFrame(): StackFrame | undefined {
+  return programFrames(false).find(isOwn);
+}
+
+/** Describes the innermost program code on the stack. If that is in a package, it adds the program's own call. */
+export function callSite(): string | undefined {
+  const frames = programFrames(true);
+  const [first, own] = [frames[0], frames.find(isOwn)];
+  const position = ({ file, line }: StackFrame): string => `${shownPath(file)}:${line}`;
+  if (first === undefined) return undefined;
+  return own === undefined || own === first ? position(first) : `${position(first)} (called from ${position(own)})`;
+}

@@ -1,0 +1,65 @@
+import { UsageError } from '../../../engine/errors.js';
+import type { CallOutcome, ClientCall } from '../../../engine/programs/operating-system.js';
+import type { ClientContext } from '../../program.js';
+import type { SimulatedProcess } from './simulated-process.js';
+import { toPlain } from './to-plain.js';
+
+type ClientFunction = (args: unknown, context: ClientContext) => unknown;
+
+/** Runs one attempt of an operation in a client's process, once the client's program has been loaded. */
+export async function callClient(
+  process: SimulatedProcess,
+  loading: Promise<unknown>,
+  call: ClientCall,
+): Promise<void> {
+  const exported = await loading;
+  const { request } = call;
+  const owner = [exported, (exported as { readonly default?: unknown } | undefined)?.default].find((one) =>
+    functionsOf(one).includes(request),
+  );
+  if (owner === undefined) {
+    const hint = `its functions: ${functionsOf(exported).join(', ') || 'none'}`;
+    throw process.abort(new UsageError('unknown-request', `${process.program} exports no function "${request}"`, hint));
+  }
+  await runFunction(process, owner, call, process.host.name);
+}
+
+/**
+ * Runs a program's function for a request, and completes the call with the outcome.
+ * @param client the client or the node that made the request
+ */
+export async function runFunction(
+  process: SimulatedProcess,
+  owner: unknown,
+  call: ClientCall,
+  client: string,
+): Promise<void> {
+  const { request, args, target, session } = call;
+  let outcome: CallOutcome;
+  try {
+    const context = { host: target, client, ...(session !== null && { session: { ...session } }) };
+    const result = await (owner as Record<string, ClientFunction>)[request]!(toPlain(args, 'args'), context);
+    if (Object.prototype.toString.call(result) === '[object Response]') {
+      const message = `${process.program}: ${request} returned a Response, which a history cannot record`;
+      const hint = 'check response.ok, and then return nothing, or the body: await response.json()';
+      throw process.abort(new UsageError('programs', message, hint));
+    }
+    outcome = { type: 'ok', result: toPlain(result, `the result of ${request}`) };
+  } catch (error) {
+    // No network failure raises this error. As an unknown outcome, a typo in the function would go unnoticed.
+    if (error instanceof ReferenceError || process.abortIfFatal(error)) throw error;
+    const isDefinite = (error as { readonly definite?: unknown } | null)?.definite === true;
+    outcome = { type: isDefinite ? 'fail' : 'info', error: errorText(error) };
+  }
+  if (process.end === null) call.complete(outcome);
+}
+
+export function functionsOf(exported: unknown): string[] {
+  return Object.entries(exported ?? {}).flatMap(([name, value]) => (typeof value === 'function' ? [name] : []));
+}
+
+/** Includes the cause, because every failure of `fetch` has the message "fetch failed". */
+function errorText(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
+}

@@ -1,0 +1,160 @@
+import { formatValue } from '../../../engine/content/format-plain.js';
+import { ProtocolFault, UsageError } from '../../../engine/errors.js';
+import type {
+  AnyRequest,
+  Backend,
+  CallOptions,
+  CallResult,
+  Node,
+  RequestOutcome,
+  Plain,
+} from '../../../engine/index.js';
+import type { CallOutcome } from '../../../engine/programs/operating-system.js';
+import { US_PER_MS } from '../../../engine/time.js';
+import type { CallError, ProgramCallOptions } from '../program-hooks.js';
+import { callSite } from './call-site.js';
+import { functionsOf, runFunction } from './client-calls.js';
+import type { SimulatedProcess } from './simulated-process.js';
+import { toPlain } from './to-plain.js';
+
+/** The methods of a node that concern calls. A program's ports are not known to the type checker. */
+type Caller = Pick<Node<{ ports: Record<string, number> }>, 'backends' | 'call' | 'relay'>;
+
+const OPTION_RULES: Readonly<Record<string, readonly [expected: string, test: (value: unknown) => boolean]>> = {
+  to: ['the name of a backend or a node', (value) => typeof value === 'string'],
+  timeoutMs: ['a number ≥ 0', (value) => Number.isFinite(value) && (value as number) >= 0],
+  session: ['{ client: string, sequence: integer }', (value) => value === null || isSession(value as object)],
+};
+
+/** Pass this function to `process.local`. */
+export function portsOf(process: SimulatedProcess): Ports {
+  const ports = new Ports(process);
+  process.handles.add(ports);
+  return ports;
+}
+
+/** The calls that one process makes to other parts of a system, and the requests that it serves. */
+class Ports {
+  /** The node whose step is running, or null in a client. */
+  node: Caller | null = null;
+  /** The requests that the process has to serve. */
+  requests: readonly string[] = [];
+  private functions: object | null = null;
+  private readonly open = new Map<number, (result: CallResult) => void>();
+  private callCount = 0;
+
+  constructor(private readonly process: SimulatedProcess) {}
+
+  keepsAlive(): boolean {
+    return this.functions !== null || this.open.size > 0;
+  }
+
+  backends(port: string): readonly Backend[] {
+    return toPlain(this.nodeFor('backends').backends(port), 'the backends') as unknown as readonly Backend[];
+  }
+
+  async call(port: string, request: string, args: unknown = {}, options: ProgramCallOptions = {}): Promise<unknown> {
+    const id = this.send(port, request, toPlain(args, `the arguments of ${request}`), this.checked(options));
+    const result = await new Promise<CallResult>((resolve) => this.open.set(id, resolve));
+    if (result.outcome === 'ok') return toPlain(result.value, `the result of ${request}`);
+    const { reason, node } = result;
+    const definite = result.outcome === 'failed';
+    const message = `${request} on ${port} ${definite ? 'failed' : 'has an unknown outcome'}: ${reason}`;
+    throw Object.assign(new Error(message), { definite, reason, node }) satisfies CallError;
+  }
+
+  /** Handles the result of a call. The engine reports one for each call, unless the process has died. */
+  settle(id: number, result: CallResult): void {
+    this.open.get(id)!(result);
+    this.open.delete(id);
+  }
+
+  serve(functions: object): void {
+    this.nodeFor('serve');
+    const { name } = this.process.host;
+    const given = functionsOf(functions);
+    const missing = this.requests.find((request) => !given.includes(request));
+    if (this.functions !== null)
+      throw this.mistake(`${name} calls splitbrain.serve twice`, 'pass all functions in one call');
+    if (this.requests.length === 0)
+      throw this.mistake(
+        `${name} calls splitbrain.serve, but its programs declare no requests`,
+        `add requests: [${given.join(', ')}] next to programs`,
+      );
+    if (missing !== undefined)
+      throw this.mistake(
+        `${name} serves no function for the declared request "${missing}"`,
+        `its functions: ${given.join(', ') || 'none'}`,
+      );
+    this.functions = functions;
+  }
+
+  /** Handles a request from a client or another part. A program that is still starting refuses it. */
+  receive({ ref, name: request, args, session }: AnyRequest): void {
+    const { process, functions } = this;
+    const relay = (outcome: RequestOutcome): void => this.node!.relay(ref, outcome);
+    if (functions === null)
+      return relay({ outcome: 'failed', reason: `${process.host.name} has not called splitbrain.serve` });
+    const complete = (outcome: CallOutcome): void => relay(outcomeOf(outcome));
+    const call = { request, args, session, target: process.host.name, complete };
+    runFunction(process, functions, call, ref.slice(0, ref.indexOf('#'))).catch((error: unknown) =>
+      process.uncaught(error),
+    );
+  }
+
+  /** @returns the number that identifies the call's result */
+  private send(port: string, request: string, args: Plain, options: CallOptions): number {
+    const node = this.nodeFor('call');
+    const id = ++this.callCount;
+    try {
+      // Promise callbacks that were already queued still run after the process has ended.
+      if (this.process.end === null) node.call(port, request, args, id, options);
+    } catch (error) {
+      if (!(error instanceof ProtocolFault)) throw error;
+      const isConnected = node.backends(port).length > 0;
+      throw this.mistake(error.message, isConnected ? undefined : `give its part uses: { ${port}: PART }`);
+    }
+    return id;
+  }
+
+  private checked(options: ProgramCallOptions): CallOptions {
+    const known = `known options: ${Object.keys(OPTION_RULES).join(', ')}`;
+    if (typeof options !== 'object' || options === null)
+      throw this.mistake(`splitbrain.call: expected an object of options, got ${formatValue(options)}`, known);
+    for (const [name, value] of Object.entries(options)) {
+      if (!Object.hasOwn(OPTION_RULES, name)) throw this.mistake(`splitbrain.call: unknown option ${name}`, known);
+      const [expected, test] = OPTION_RULES[name]!;
+      if (value !== undefined && !test(value))
+        throw this.mistake(`splitbrain.call: ${name}: expected ${expected}, got ${formatValue(value)}`);
+    }
+    const { to, timeoutMs, session } = options;
+    return {
+      ...(to !== undefined && { to }),
+      ...(timeoutMs !== undefined && { timeout: timeoutMs * US_PER_MS }),
+      ...(session && { session: { client: session.client, sequence: session.sequence } }),
+    };
+  }
+
+  private nodeFor(hook: string): Caller {
+    if (this.node !== null) return this.node;
+    throw this.mistake(
+      `the client ${this.process.host.name} uses splitbrain.${hook}, which only nodes can use`,
+      'without a client file, clients send their requests to the functions of splitbrain.serve',
+    );
+  }
+
+  /** Ends the run with an error at the caller's line. Catching the error does not help. */
+  private mistake(message: string, hint?: string): UsageError {
+    const site = callSite() ?? this.process.program;
+    return this.process.abort(new UsageError('programs', `${site}: ${message}`, hint));
+  }
+}
+
+function isSession({ client, sequence }: { readonly client?: unknown; readonly sequence?: unknown }): boolean {
+  return typeof client === 'string' && Number.isSafeInteger(sequence);
+}
+
+function outcomeOf(outcome: CallOutcome): RequestOutcome {
+  if (outcome.type === 'ok') return { outcome: 'ok', value: outcome.result };
+  return { outcome: outcome.type === 'fail' ? 'failed' : 'unknown', reason: outcome.error };
+}

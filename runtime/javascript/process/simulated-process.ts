@@ -1,0 +1,268 @@
+import alea from 'seedrandom/lib/alea.js';
+import { UsageError } from '../../../engine/errors.js';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import type { Host } from '../../system/host.js';
+import { callSite } from './call-site.js';
+import { drain } from './macrotask.js';
+import { Immediate, Timeout, Timers, type Callback } from './timers.js';
+
+/** The date that a wall clock without offset shows at the start of a run: 2030-01-01T00:00:00Z. */
+const EPOCH_MS = 1_893_456_000_000;
+/** After this many iterations of the event loop in one step, time passes, so that polling with immediates can end. */
+const ITERATIONS_MAX = 100;
+/** The probability that the event loop is slow to reach its immediates, which lets I/O overtake them. */
+const SLOW_ITERATION = 0.05;
+const SLOW_ITERATION_TIME: Micros = US_PER_MS;
+/** Time stands still during a step, so a loop that reads the clock this often is waiting in vain. */
+const CLOCK_READS_MAX = 5_000_000;
+
+/** The reason why a process has ended by itself. */
+export type ProcessEnd =
+  | { readonly kind: 'exception'; readonly error: unknown }
+  | { readonly kind: 'exit'; readonly code: number }
+  | { readonly kind: 'refusal'; readonly error: UsageError };
+
+/** A source of events other than a timer, such as a socket. */
+export interface Handle {
+  /** True if Node would not exit while the handle is in its present state. */
+  keepsAlive(): boolean;
+  /** True if other hosts can start a conversation with the handle. */
+  readonly isListening?: boolean;
+}
+
+/** The process whose code is running. Steps are atomic, so one variable is enough. */
+export const running: { process: SimulatedProcess | null } = { process: null };
+
+/** Runs code that belongs to no process, such as the first load of one of Node's modules, with the real globals. */
+export function outsideProcess<T>(body: () => T): T {
+  const { process } = running;
+  running.process = null;
+  try {
+    return body();
+  } finally {
+    running.process = process;
+  }
+}
+
+/** One incarnation of a program on a host: its event loop, its clocks and its random generator. */
+export class SimulatedProcess {
+  /** Set when the process has ended. None of its callbacks runs after that. */
+  end: ProcessEnd | null = null;
+  /** Offers an exception to the program's `uncaughtException` or `unhandledRejection` listeners, if it has any. */
+  offerError: ((error: unknown, origin: 'uncaughtException' | 'unhandledRejection') => boolean) | null = null;
+  /** True while the main module is being evaluated, which a top-level `await` prolongs. */
+  isLoading = false;
+  readonly timers: Timers;
+  /** The open handles. */
+  readonly handles = new Set<Handle>();
+  /** A generator of numbers in [0, 1) with 32 random bits each. */
+  private generator: (() => number) | null = null;
+  private readonly locals = new Map<object, unknown>();
+  private readonly cleanups = new Set<() => void>();
+  private readonly fatalErrors = new WeakMap<object, () => UsageError>();
+  private readonly completions: (() => void)[] = [];
+  private immediates: Immediate[] = [];
+  private slowIteration: Timeout | null = null;
+  private readonly startedAt: Micros;
+  private clockReads = 0;
+
+  /**
+   * @param program the file, or the name of the built-in program, for messages
+   * @param env the initial environment variables
+   */
+  constructor(
+    readonly host: Host,
+    readonly program: string,
+    readonly env: Readonly<Record<string, string>>,
+  ) {
+    this.timers = new Timers(host.machine);
+    this.startedAt = host.machine.monotonic();
+  }
+
+  /** The time since the process started, on its host's monotonic clock. */
+  uptime(): Micros {
+    this.countClockRead();
+    return this.host.machine.monotonic() - this.startedAt;
+  }
+
+  /** The value of `Date.now()`. */
+  wallMs(): number {
+    this.countClockRead();
+    return EPOCH_MS + Math.floor(this.host.machine.wall() / US_PER_MS);
+  }
+
+  /**
+   * Returns a number in [0, 1) with 32 random bits. One named choice seeds all of a process's randomness. With a choice
+   * per call, shrinking would set them all to 0, and every UUID would be the same.
+   */
+  random(): number {
+    const { name, starts, machine } = this.host;
+    return (this.generator ??= alea(`${name} ${starts} ${machine.draw('process.seed')}`))();
+  }
+
+  /** Returns this process's instance of something, which `create` makes on first use. */
+  local<T>(create: (process: SimulatedProcess) => T): T {
+    let value = this.locals.get(create) as T | undefined;
+    if (value === undefined) this.locals.set(create, (value = create(this)));
+    return value;
+  }
+
+  /** Completes a simulated system call later in this step, after the current callback's ticks and microtasks. */
+  soon(callback: () => void): void {
+    this.completions.push(callback);
+  }
+
+  /**
+   * Completes a simulated system call in a later step, in the current asynchronous context.
+   * @param call the call in a few words, such as `fsync log.txt`, for traces. It is not part of the digest.
+   */
+  after(delay: Micros, callback: () => void, call = 'a system call'): Timeout {
+    return new Timeout(this.timers, 'io', delay, callback, [], call);
+  }
+
+  setImmediate(callback: Callback, args?: readonly unknown[]): Immediate {
+    const immediate = new Immediate(callback, args);
+    this.immediates.push(immediate);
+    return immediate;
+  }
+
+  /**
+   * Registers a function that frees real resources when the process dies or the run ends.
+   * @returns a function that cancels the registration
+   */
+  onDispose(cleanup: () => void): () => void {
+    this.cleanups.add(cleanup);
+    return () => void this.cleanups.delete(cleanup);
+  }
+
+  /** True if the process is running, but nothing keeps its event loop alive. */
+  isIdle(): boolean {
+    for (const handle of this.handles) if (handle.keepsAlive()) return false;
+    if (this.completions.length > 0 || this.immediates.some((immediate) => immediate.hasRef())) return false;
+    return this.end === null && !this.timers.some((timer) => timer.hasRef());
+  }
+
+  /** True if one of the program's timers or servers could still call it, whether or not it is referenced. */
+  hasCallbacks(): boolean {
+    return this.timers.some(({ adopted }) => !adopted) || [...this.handles].some(({ isListening }) => isListening);
+  }
+
+  /** Handles an exception that no `catch` has caught. */
+  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection' = 'uncaughtException'): void {
+    if (this.end !== null || this.abortIfFatal(error)) return;
+    try {
+      if (this.offerError?.(error, origin) !== true) this.end ??= { kind: 'exception', error };
+    } catch (thrown) {
+      this.end ??= { kind: 'exception', error: thrown };
+    }
+  }
+
+  /**
+   * Ends the run, because the program has used something that cannot be simulated. Catching the error does not help.
+   * @param what completes "server.js on web1 uses …", such as `child_process.spawn`
+   * @param advice what to do instead
+   * @returns the error for the caller to throw
+   */
+  refuse(what: string, advice: string): UsageError {
+    return this.abort(this.refusal(what, advice));
+  }
+
+  /** Creates the error of `refuse`, without ending the run. */
+  refusal(what: string, advice: string): UsageError {
+    const site = callSite();
+    const message = `${site === undefined ? '' : `${site}: `}${this.host.name} uses ${what}, which cannot be simulated`;
+    return new UsageError('not-simulated', message, advice);
+  }
+
+  /** Ends the run with an error in the user's input, such as a file that does not exist. */
+  abort(error: UsageError): UsageError {
+    this.end ??= { kind: 'refusal', error };
+    return error;
+  }
+
+  /** Marks an error that the program may catch, such as a missing module. Uncaught, it ends the run as `abort` does. */
+  abortIfUncaught(error: unknown, describe: () => UsageError): void {
+    if (error instanceof Error) this.fatalErrors.set(error, describe);
+  }
+
+  /** Ends the run and returns true if `abortIfUncaught` has marked the error, or its cause. */
+  abortIfFatal(error: unknown): boolean {
+    if (!(error instanceof Error)) return false;
+    const describe = this.fatalErrors.get(error) ?? this.fatalErrors.get(error.cause as object);
+    if (describe !== undefined) this.abort(describe());
+    return describe !== undefined;
+  }
+
+  /** Runs `callback`, and then everything that follows from it without any time passing. */
+  step(callback: () => void): void {
+    running.process = this;
+    this.clockReads = 0;
+    try {
+      this.turn(callback);
+      this.runEventLoop();
+      if (this.end?.kind !== 'refusal') for (const device of this.host.devices) device.flush?.();
+      this.timers.flush();
+    } finally {
+      running.process = null;
+    }
+  }
+
+  /** The callback of a step in which the engine fires a timer. */
+  fireTimer(key: string): void {
+    const timer = this.timers.take(key);
+    // Node runs the immediates of one iteration before the timers of the next.
+    if (this.slowIteration !== null && timer !== this.slowIteration) this.runImmediates();
+    if (timer !== undefined && this.end === null && !this.timers.hasChanged(timer)) timer.fire();
+  }
+
+  /** Runs one callback as a macrotask: with all of its ticks and microtasks. It must not be called from a microtask. */
+  turn(callback: () => void): void {
+    if (this.end !== null) return;
+    try {
+      callback();
+    } catch (error) {
+      this.uncaught(error);
+    }
+    for (;;) {
+      try {
+        return drain();
+      } catch (error) {
+        this.uncaught(error);
+      }
+    }
+  }
+
+  dispose(): void {
+    for (const cleanup of this.cleanups) cleanup();
+    this.cleanups.clear();
+  }
+
+  private runEventLoop(): void {
+    const { completions, host } = this;
+    for (let iteration = 0; this.end === null; iteration++) {
+      // The loop also visits the completions that its callbacks add.
+      for (const completion of completions) this.turn(completion);
+      completions.length = 0;
+      if (this.immediates.length === 0 || this.slowIteration !== null) return;
+      const isSlow = iteration === 0 && host.machine.draw('process.immediates') >= 1 - SLOW_ITERATION;
+      if (isSlow || iteration === ITERATIONS_MAX) {
+        this.slowIteration = new Timeout(this.timers, 'setImmediate', SLOW_ITERATION_TIME, () => this.runImmediates());
+        return;
+      }
+      this.runImmediates();
+    }
+  }
+
+  private runImmediates(): void {
+    const { immediates } = this;
+    this.immediates = [];
+    this.slowIteration?.close();
+    this.slowIteration = null;
+    for (const immediate of immediates) this.turn(() => immediate.fire());
+  }
+
+  private countClockRead(): void {
+    if (++this.clockReads <= CLOCK_READS_MAX) return;
+    throw this.refuse('a loop that waits for the clock', 'time stands still while a callback runs: await a timer');
+  }
+}

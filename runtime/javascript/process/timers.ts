@@ -1,0 +1,177 @@
+import { AsyncResource } from 'node:async_hooks';
+import type { Machine } from '../../../engine/programs/operating-system.js';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+
+/** The names under which a process's timers appear in traces. `io` is the completion of a simulated system call. */
+export const TIMER_NAMES = ['setTimeout', 'setInterval', 'setImmediate', 'io'] as const;
+export type TimerName = (typeof TIMER_NAMES)[number];
+
+export type Callback = (...args: never[]) => unknown;
+
+/** The type of the async resources that carry `AsyncLocalStorage` contexts through simulated callbacks. */
+const SCOPE_TYPE = 'splitbrain';
+const SCOPE_OPTIONS = { requireManualDestroy: true };
+
+/** Captures the current asynchronous context. Call simulated I/O callbacks through its `runInAsyncScope`. */
+export function captureScope(): AsyncResource {
+  return new AsyncResource(SCOPE_TYPE, SCOPE_OPTIONS);
+}
+
+/** The timers of one process. Changes reach the engine at the end of a step, so most short-lived timers never do. */
+export class Timers {
+  /** The timers that the engine knows, by key. */
+  private readonly armed = new Map<string, Timeout>();
+  /** The timers that were started, refreshed or cleared during this step, in the order of their last change. */
+  private readonly changed = new Set<Timeout>();
+  private count = 0;
+
+  constructor(private readonly machine: Machine) {}
+
+  nextId(): number {
+    return ++this.count;
+  }
+
+  change(timer: Timeout): void {
+    this.changed.delete(timer);
+    this.changed.add(timer);
+  }
+
+  find(id: number): Timeout | undefined {
+    return [...this.changed, ...this.armed.values()].find((timer) => Number(timer) === id);
+  }
+
+  /** True if a timer that has neither fired nor been cleared passes the test. */
+  some(test: (timer: Timeout) => boolean): boolean {
+    for (const timers of [this.changed, this.armed.values()])
+      for (const timer of timers) if (!timer._destroyed && test(timer)) return true;
+    return false;
+  }
+
+  /** Removes and returns the timer that the engine has fired. */
+  take(key: string): Timeout | undefined {
+    const timer = this.armed.get(key);
+    this.armed.delete(key);
+    return timer;
+  }
+
+  /** True if the timer was refreshed or cleared during this step. */
+  hasChanged(timer: Timeout): boolean {
+    return this.changed.has(timer);
+  }
+
+  flush(): void {
+    const { armed, changed, machine } = this;
+    if (changed.size === 0) return;
+    for (const timer of changed) {
+      if (!timer._destroyed) {
+        armed.set(timer.key, timer);
+        machine.setTimer(timer.name, timer.delay, timer.key);
+      } else if (armed.delete(timer.key)) {
+        machine.cancelTimer(timer.name, timer.key);
+      }
+    }
+    changed.clear();
+  }
+}
+
+/** Something that keeps its process alive, unless the program calls `unref`. */
+export class Referenced {
+  #hasRef = true;
+
+  ref(): this {
+    this.#hasRef = true;
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    return this;
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+}
+
+/** A simulated timer, with the interface of Node's `Timeout`. */
+export class Timeout extends Referenced {
+  /** True once the timer is cleared. The name is Node's, because some packages read it. */
+  _destroyed = false;
+  readonly key: string;
+  /** The real timer of one of Node's own modules, if this timer has taken its place. */
+  declare adopted?: { hasRef(): boolean };
+  readonly #id: number;
+  readonly #timers: Timers;
+  readonly #scope = captureScope();
+  readonly #callback: Callback;
+  readonly #args: readonly unknown[];
+
+  constructor(
+    timers: Timers,
+    readonly name: TimerName,
+    readonly delay: Micros,
+    callback: Callback,
+    args: readonly unknown[] = [],
+    description = `${delay / US_PER_MS} ms`,
+  ) {
+    super();
+    this.#timers = timers;
+    this.#id = timers.nextId();
+    this.#callback = callback;
+    this.#args = args;
+    this.key = `${description} #${this.#id}`;
+    timers.change(this);
+  }
+
+  fire(): void {
+    if (this.name === 'setInterval') this.refresh();
+    this.#scope.runInAsyncScope(this.#callback as (...args: unknown[]) => unknown, this, ...this.#args);
+  }
+
+  override hasRef(): boolean {
+    return this.adopted?.hasRef() ?? super.hasRef();
+  }
+
+  refresh(): this {
+    if (!this._destroyed) this.#timers.change(this);
+    return this;
+  }
+
+  close(): this {
+    this.refresh();
+    this._destroyed = true;
+    return this;
+  }
+
+  [Symbol.toPrimitive](): number {
+    return this.#id;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}
+
+/** A simulated immediate, with the interface of Node's `Immediate`. */
+export class Immediate extends Referenced {
+  _destroyed = false;
+  readonly #scope = captureScope();
+  readonly #callback: Callback;
+  readonly #args: readonly unknown[];
+
+  constructor(callback: Callback, args: readonly unknown[] = []) {
+    super();
+    this.#callback = callback;
+    this.#args = args;
+  }
+
+  fire(): void {
+    if (this._destroyed) return;
+    this._destroyed = true;
+    this.#scope.runInAsyncScope(this.#callback as (...args: unknown[]) => unknown, this, ...this.#args);
+  }
+
+  [Symbol.dispose](): void {
+    this._destroyed = true;
+  }
+}

@@ -1,0 +1,131 @@
+import { isRecord } from '../../../engine/clients/operation-value.js';
+import type { Plain } from '../../../engine/protocol/shape.js';
+import { US_PER_SECOND } from '../../../engine/time.js';
+import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
+import type { Timeout } from '../../javascript/process/timers.js';
+import { parseExactly, stringifyExactly } from './exact-json.js';
+import { excerpt, Port, violate, type Body, type Message } from './port.js';
+
+/** The time that a node has for answering `init` and `topology`. */
+export const SETUP_TIMEOUT = 10 * US_PER_SECOND;
+/** The sender of `init` and `topology`. The workload's clients are `c1`, `c2`, … */
+const SETUP_CLIENT = 'c0';
+const LINE_LENGTH_MAX = 16_000_000;
+
+/**
+ * Speaks Maelstrom's line protocol with one node, whether it is simulated or a child process. The session sets the node
+ * up, and then passes messages between the network and the node's standard streams.
+ */
+export class NodeSession {
+  private readonly port: Port;
+  private readonly deadline: Timeout;
+  /** The requests of clients that arrived before the node was set up. */
+  private readonly held: Message[] = [];
+  /** The number of setup requests that the node has answered. */
+  private answered = 0;
+  private unfinishedLine = '';
+  private lines = 0;
+
+  /**
+   * @param setup the requests that the node must answer before it serves clients
+   * @param write writes to the node's standard input
+   */
+  constructor(
+    readonly process: SimulatedProcess,
+    private readonly setup: readonly Body[],
+    private readonly write: (text: string) => void,
+  ) {
+    this.port = process.host.device(Port);
+    this.port.onMessage = (message) => this.deliver(message);
+    this.deadline = process.after(SETUP_TIMEOUT, () => this.failSetup());
+    this.continueSetup();
+  }
+
+  get isReady(): boolean {
+    return this.answered === this.setup.length;
+  }
+
+  /** Handles text from the node's standard output. */
+  read(text: string): void {
+    const lines = text.split('\n');
+    lines[0] = this.unfinishedLine + lines[0];
+    this.unfinishedLine = lines.pop()!;
+    for (const line of lines) if (this.process.end === null) this.readLine(line);
+    if (this.unfinishedLine.length > LINE_LENGTH_MAX)
+      this.fail(`wrote more than ${LINE_LENGTH_MAX} characters to stdout without a line break`);
+  }
+
+  /** Reports that the time for the setup has run out. */
+  failSetup(): void {
+    const request = this.setup[this.answered]!['type'] as string;
+    const advice =
+      this.unfinishedLine === ''
+        ? 'it must print its reply to stdout and flush it'
+        : `its output lacks a final line break: ${excerpt(this.unfinishedLine)}`;
+    this.fail(`did not answer ${request} within ${SETUP_TIMEOUT / US_PER_SECOND} s; ${advice}`);
+  }
+
+  /** @param how such as `status 1` */
+  failExit(how: string): void {
+    const rest = this.unfinishedLine === '' ? '' : `; its stdout ends with: ${excerpt(this.unfinishedLine)}`;
+    this.fail(`exited with ${how}, but a node must run until the test ends${rest}`, 'no-exceptions');
+  }
+
+  /** @param what completes a sentence that starts with the node's name */
+  fail(what: string, property?: string): void {
+    violate(this.process, `${this.process.host.name} ${what}`, property);
+  }
+
+  private deliver(message: Message): void {
+    if (this.isReady || this.process.host.cluster.machine(message.src)?.isClient !== true)
+      this.write(`${stringifyExactly(message)}\n`);
+    else this.held.push(message);
+  }
+
+  private continueSetup(): void {
+    if (this.isReady) {
+      this.deadline.close();
+      for (const message of this.held.splice(0)) this.deliver(message);
+    } else {
+      const body = { ...this.setup[this.answered], msg_id: this.answered + 1 };
+      this.deliver({ src: SETUP_CLIENT, dest: this.process.host.name, body });
+    }
+  }
+
+  private readLine(line: string): void {
+    this.lines++;
+    const problem = this.handle(line);
+    if (problem !== null)
+      this.fail(`wrote ${problem}; line ${this.lines} of its stdout is: ${excerpt(line) || '(empty)'}`);
+  }
+
+  /** Returns a description of the line if it is invalid, and otherwise null. */
+  private handle(line: string): string | null {
+    let parsed: Plain;
+    try {
+      parsed = parseExactly(line);
+    } catch {
+      return 'a line that is not JSON (logs belong on stderr)';
+    }
+    const { src, dest, body } = isRecord(parsed) ? parsed : ({} as Body);
+    if (typeof src !== 'string' || typeof dest !== 'string' || !isRecord(body))
+      return 'a line that is not a message, which needs the strings "src" and "dest" and the object "body"';
+    const { cluster } = this.process.host;
+    if (cluster.machine(src) === undefined) return `a message from the unknown node ${excerpt(JSON.stringify(src))}`;
+    if (dest === SETUP_CLIENT) return this.handleSetupReply(body);
+    if (cluster.machine(dest) === undefined) return `a message to the unknown node ${excerpt(JSON.stringify(dest))}`;
+    this.port.send(dest, body, src);
+    return null;
+  }
+
+  private handleSetupReply({ type, in_reply_to: id }: Body): string | null {
+    const isRepeated = typeof id === 'number' && id >= 1 && id <= this.answered;
+    if (this.isReady || isRepeated) return null;
+    const request = this.setup[this.answered]!['type'] as string;
+    if (type !== `${request}_ok` || id !== this.answered + 1)
+      return `a reply to ${request} without "type": "${request}_ok" and "in_reply_to": ${this.answered + 1}`;
+    this.answered++;
+    this.continueSetup();
+    return null;
+  }
+}

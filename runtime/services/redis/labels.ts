@@ -1,0 +1,61 @@
+import { INCOMPLETE, INVALID, lineEnd, type TokenReader } from '../../system/labels/stream-scanner.js';
+
+const COMMAND_NAME = /^[a-z][a-z._]{0,23}$/i;
+const COMMAND_BYTES_MAX = 24;
+/** The number of values that follow the header of an aggregate, per unit of its count. */
+const VALUES_PER_COUNT: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2 };
+
+/** Returns the readers for the two directions of a connection to Redis, in RESP2 or RESP3. */
+export function redisReaders(): [TokenReader, TokenReader] {
+  const unanswered: string[] = [];
+  let hasSubscribed = false;
+
+  const readCommand = valueReader((word = 'data') => {
+    const command = word.toUpperCase();
+    hasSubscribed ||= command.endsWith('SUBSCRIBE');
+    unanswered.push(command);
+    return command;
+  });
+
+  const readReply = valueReader((word = '') => {
+    if (hasSubscribed && /^[ps]?message$/.test(word)) return 'pub/sub message';
+    // One SUBSCRIBE has a reply for each of its channels.
+    const isRepeated = hasSubscribed && word.endsWith('subscribe') && unanswered[0] !== word.toUpperCase();
+    const command = isRepeated ? word.toUpperCase() : unanswered.shift();
+    return command === undefined ? 'push' : `${command} reply`;
+  });
+
+  return [readCommand, readReply];
+}
+
+/** @param labelOf receives the first element of a top-level array, if that is a word */
+function valueReader(labelOf: (word: string | undefined) => string): TokenReader {
+  /** The number of values that are missing from the current message. */
+  let missing = 0;
+  return (bytes, offset, scanner) => {
+    const end = lineEnd(bytes, offset);
+    if (end === INCOMPLETE) return end;
+    const kind = String.fromCharCode(bytes[offset]!);
+    const count = parseInt(bytes.toString('latin1', offset + 1, end), 10);
+    const elements = count > 0 ? count * (VALUES_PER_COUNT[kind] ?? 0) : 0;
+    if (!'*~>%$=!+-:_,#('.includes(kind)) return INVALID;
+    if (missing === 0) {
+      const word = elements > 0 ? wordAt(bytes, end) : undefined;
+      if (word === INCOMPLETE) return word;
+      scanner.begin(labelOf(word));
+      missing = 1;
+    }
+    missing += elements - 1;
+    return '$=!'.includes(kind) && count >= 0 ? end + count + 2 : end;
+  };
+}
+
+function wordAt(bytes: Buffer, offset: number): string | undefined | typeof INCOMPLETE {
+  const start = lineEnd(bytes, offset);
+  if (start === INCOMPLETE) return INCOMPLETE;
+  const [, length] = /^\$(\d+)\r/.exec(bytes.toString('latin1', offset, start)) ?? [];
+  if (!(Number(length) <= COMMAND_BYTES_MAX)) return undefined;
+  if (start + Number(length) > bytes.length) return INCOMPLETE;
+  const word = bytes.toString('latin1', start, start + Number(length));
+  return COMMAND_NAME.test(word) ? word : undefined;
+}

@@ -1,0 +1,54 @@
+import { posix } from 'node:path';
+import type { CrashScope, DiskDamage } from '../../../engine/programs/operating-system.js';
+import type { Device, Host } from '../host.js';
+import type { BaseImage } from '../../javascript/fs/project-image.js';
+import { FileTree } from './file-tree.js';
+import { loseUnsynced } from './power-failure.js';
+import { SECTOR_BYTES } from './regular-file.js';
+
+/** The default of `disk.torn`. It is not 0 as for handlers, because no real file system writes atomically. */
+const TORN_PROBABILITY = 0.5;
+
+/** A host's disk. It outlives processes; open files belong to a process and are in `Descriptors`. */
+export class FileSystem implements Device {
+  private tree: FileTree | null = null;
+
+  constructor(private readonly host: Host) {}
+
+  /** Returns the host's files. A new or wiped disk starts with the base image. */
+  mount(base: BaseImage): FileTree {
+    return (this.tree ??= new FileTree(base, (text) => this.host.machine.print(text)));
+  }
+
+  crashed(scope: CrashScope): void {
+    const { machine, cluster } = this.host;
+    if (this.tree === null || scope === 'process' || cluster.disk?.loseUnsynced === false) return;
+    loseUnsynced(this.tree, machine, cluster.now(), cluster.disk?.torn ?? TORN_PROBABILITY);
+  }
+
+  wiped(): void {
+    this.tree = null;
+  }
+
+  damage(how: DiskDamage, only: string | undefined): string | null {
+    const { machine } = this.host;
+    const sizeMin = how === 'misdirected' ? SECTOR_BYTES + 1 : 1;
+    const files = [...(this.tree?.writtenFiles() ?? [])].filter(
+      ([file, path]) => file.size >= sizeMin && (only === undefined || path === only || path.endsWith(`/${only}`)),
+    );
+    if (files.length === 0) return null;
+    const [file, path] = files[Math.floor(machine.draw('fs.damaged-file') * files.length)]!;
+    const content = file.content();
+    const bit = Math.floor(machine.draw('fs.damaged-bit') * 8 * content.length);
+    const offset = Math.floor(bit / 8);
+    const sector = Math.floor(offset / SECTOR_BYTES);
+    if (how === 'corrupt') content[offset]! ^= 1 << (bit % 8);
+    else if (how === 'unreadable') file.badSector = sector;
+    else {
+      const neighbour = (sector === 0 ? 1 : sector - 1) * SECTOR_BYTES;
+      content.copyWithin(sector * SECTOR_BYTES, neighbour, neighbour + SECTOR_BYTES);
+    }
+    // The result is part of the digest, and a file in the project has a path that differs between machines.
+    return `${posix.basename(path)}, ${how === 'corrupt' ? `byte ${offset}` : `sector ${sector}`}`;
+  }
+}

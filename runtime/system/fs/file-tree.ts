@@ -1,0 +1,161 @@
+import { posix } from 'node:path';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import type { BaseEntry, BaseImage } from '../../javascript/fs/project-image.js';
+import { CharacterDevice, Directory, Symlink, type Inode } from './inodes.js';
+import { RegularFile } from './regular-file.js';
+import { Errno } from './system-error.js';
+import { UnsyncedLog } from './unsynced-log.js';
+
+/** ext4 commits its journal at this interval (the mount option `commit`). */
+const COMMIT_INTERVAL: Micros = 5_000 * US_PER_MS;
+const SYMLINKS_MAX = 40;
+const NAME_LENGTH_MAX = 255;
+/** The time of every file of the base image: 2029-01-01T00:00:00Z, a year before runs start. */
+const BASE_TIME_MS = 1_861_920_000_000;
+
+/** The directory entry to which a path leads. It may not exist yet. */
+export interface Location {
+  readonly parent: Directory;
+  /** The name is `.` if the path ends in `.` or `..`, or is the root. */
+  readonly name: string;
+  readonly inode: Inode | undefined;
+  /** The absolute path, without symbolic links. */
+  readonly path: string;
+}
+
+/** Gives an entry another inode, or removes it with null. */
+export type EntryUpdate = readonly [location: Location, inode: Inode | null];
+
+/** The undo record of an atomic change to directories. */
+export interface TreeChange {
+  /** Completes "undid …", such as `the creation of /data/wal`. */
+  readonly description: string;
+  readonly locations: readonly Location[];
+}
+
+/** The directories of one disk. As in ext4, their changes go through one journal, and reach the disk in order. */
+export class FileTree {
+  readonly journal = new UnsyncedLog<TreeChange>(COMMIT_INTERVAL);
+  /** The total size of the files that programs have written. */
+  readonly usage = { bytes: 0 };
+  private readonly root = new Directory(1, 0o755, BASE_TIME_MS);
+  private inodeCount = 1;
+
+  constructor(
+    private readonly base: BaseImage,
+    private readonly print: (text: string) => void,
+  ) {
+    this.root.basePath = '/';
+  }
+
+  nextInodeNumber(): number {
+    return ++this.inodeCount;
+  }
+
+  /** @param followsLast false if a symbolic link at the end of the path is itself the result */
+  locate(absolutePath: string, followsLast: boolean): Location {
+    const directories = [this.root];
+    const names: string[] = [];
+    const remaining = segmentsReversed(absolutePath);
+    let symlinks = 0;
+    for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
+      if (name === '..' && names.pop() !== undefined) directories.pop();
+      if (name === '.' || name === '..') continue;
+      if (name.length > NAME_LENGTH_MAX) throw new Errno('ENAMETOOLONG');
+      const parent = directories.at(-1)!;
+      const inode = this.child(parent, name);
+      if (inode instanceof Symlink && (followsLast || remaining.length > 0)) {
+        if (++symlinks > SYMLINKS_MAX) throw new Errno('ELOOP');
+        if (inode.target.startsWith('/')) {
+          directories.length = 1;
+          names.length = 0;
+        }
+        remaining.push(...segmentsReversed(inode.target));
+        continue;
+      }
+      names.push(name);
+      if (remaining.length === 0) return { parent, name, inode, path: `/${names.join('/')}` };
+      if (!(inode instanceof Directory)) throw new Errno(inode === undefined ? 'ENOENT' : 'ENOTDIR');
+      directories.push(inode);
+    }
+    const last = directories.at(-1)!;
+    return { parent: last, name: '.', inode: last, path: `/${names.join('/')}` };
+  }
+
+  /** Returns a directory's entries, sorted by name. */
+  list(directory: Directory): [name: string, inode: Inode][] {
+    const { basePath, createdNames } = directory;
+    const names = new Set([...(basePath === null ? [] : this.base.list(basePath)), ...createdNames]);
+    return [...names].sort().flatMap((name) => {
+      const inode = this.child(directory, name);
+      return inode === undefined ? [] : [[name, inode]];
+    });
+  }
+
+  /** Returns the files that programs have written, each with one of its paths. */
+  writtenFiles(directory = this.root, path = '', found = new Map<RegularFile, string>()): Map<RegularFile, string> {
+    for (const [name, inode] of directory.entries) {
+      if (inode instanceof Directory) this.writtenFiles(inode, `${path}/${name}`, found);
+      else if (inode instanceof RegularFile && inode.usage !== null) found.set(inode, `${path}/${name}`);
+    }
+    return found;
+  }
+
+  /** Changes several entries atomically. */
+  change(description: string, updates: readonly EntryUpdate[], now: Micros, wallMs: number): void {
+    const locations = updates.map(([location]) => location);
+    // The undo record keeps a removed file in memory.
+    const heldBytes = locations.reduce((sum, { inode }) => sum + (inode?.size ?? 0), 0);
+    this.journal.add({ description, locations }, now, heldBytes);
+    for (const [{ parent, name }, inode] of updates) {
+      setEntry(parent, name, inode);
+      parent.touch(wallMs);
+      parent.journalMark = this.journal.mark;
+    }
+  }
+
+  undo({ locations }: TreeChange): void {
+    for (const { parent, name, inode } of locations) setEntry(parent, name, inode ?? null);
+  }
+
+  private child(directory: Directory, name: string): Inode | undefined {
+    const known = directory.entries.get(name);
+    if (known !== undefined || directory.basePath === null) return known ?? undefined;
+    const path = posix.join(directory.basePath, name);
+    const entry = this.base.find(path);
+    const inode = entry && this.fromBase(entry, path);
+    inode?.addLinks(1);
+    directory.entries.set(name, inode ?? null);
+    return inode;
+  }
+
+  private fromBase(entry: BaseEntry, basePath: string): Inode | undefined {
+    if (entry.kind === 'withheld') {
+      const name = posix.basename(basePath);
+      this.print(`note: ./${name} starts absent on simulated hosts; to read the project's own, use an absolute path\n`);
+      return undefined;
+    }
+    if (entry.kind === 'device') return new CharacterDevice(entry.name);
+    // The depth of the project differs between machines, so the directories above it must not use up numbers.
+    const number = entry.kind === 'system directory' ? 1 : this.nextInodeNumber();
+    return entry.kind === 'file'
+      ? Object.assign(new RegularFile(number, 0o644, BASE_TIME_MS), { size: entry.size, load: entry.load })
+      : Object.assign(new Directory(number, 0o755, BASE_TIME_MS), { basePath });
+  }
+}
+
+function setEntry(directory: Directory, name: string, inode: Inode | null): void {
+  directory.entries.get(name)?.addLinks(-1);
+  inode?.addLinks(1);
+  if (inode === null) directory.createdNames.delete(name);
+  else directory.createdNames.add(name);
+  if (inode === null && directory.basePath === null) directory.entries.delete(name);
+  else directory.entries.set(name, inode);
+}
+
+function segmentsReversed(path: string): string[] {
+  return path
+    .split('/')
+    .filter((name) => name !== '')
+    .reverse();
+}

@@ -1,0 +1,66 @@
+import { constants } from 'node:fs';
+import { COMPUTER } from '../../javascript/globals/process-globals.js';
+
+/** The fields that files of every type have. Permissions are stored but not enforced. */
+export abstract class Inode {
+  /** One of the `S_IF…` constants. */
+  abstract readonly type: number;
+  abstract readonly size: number;
+  /** The number of directory entries that refer to the inode. */
+  links = 0;
+  uid: number = COMPUTER.user.uid;
+  gid: number = COMPUTER.user.gid;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+
+  constructor(
+    readonly number: number,
+    public permissions: number,
+    readonly birthtimeMs: number,
+  ) {
+    this.atimeMs = this.mtimeMs = this.ctimeMs = birthtimeMs;
+  }
+
+  touch(nowMs: number): void {
+    this.mtimeMs = this.ctimeMs = nowMs;
+  }
+
+  addLinks(count: number): void {
+    this.links += count;
+  }
+}
+
+export class Directory extends Inode {
+  readonly type = constants.S_IFDIR;
+  readonly size = 4096;
+  /** The entries that have been created or looked up. Null hides an entry of the base image. */
+  readonly entries = new Map<string, Inode | null>();
+  /** The entries that programs have created. Some entries of the base image can be looked up, but are not listed. */
+  readonly createdNames = new Set<string>();
+  /** The directory of the base image that provides the other entries. */
+  basePath: string | null = null;
+  /** The journal's mark after the last change to an entry. */
+  journalMark = 0;
+}
+
+export class Symlink extends Inode {
+  readonly type = constants.S_IFLNK;
+  target = '';
+
+  get size(): number {
+    return Buffer.byteLength(this.target);
+  }
+}
+
+export const DEVICE_NAMES = ['null', 'zero', 'random', 'urandom', 'stdout', 'stderr'] as const;
+export type DeviceName = (typeof DEVICE_NAMES)[number];
+
+export class CharacterDevice extends Inode {
+  readonly type = constants.S_IFCHR;
+  readonly size = 0;
+
+  constructor(readonly name: DeviceName) {
+    super(1, 0o666, 0);
+  }
+}

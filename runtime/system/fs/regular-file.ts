@@ -1,0 +1,108 @@
+import { constants } from 'node:fs';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { Inode } from './inodes.js';
+import { Errno } from './system-error.js';
+import { UnsyncedLog } from './unsynced-log.js';
+
+/** The unit that a disk writes atomically. */
+export const SECTOR_BYTES = 512;
+/** Linux writes dirty pages back after this time (`vm.dirty_expire_centisecs`). */
+const WRITEBACK_DELAY: Micros = 30_000 * US_PER_MS;
+const EMPTY = Buffer.alloc(0);
+
+/** The undo record of a write or a truncation. */
+export interface FileChange {
+  readonly kind: 'write' | 'truncate';
+  readonly start: number;
+  readonly end: number;
+  readonly oldSize: number;
+  /** The bytes from `start` that the change has replaced or removed. An append has none. */
+  readonly oldBytes: Uint8Array;
+}
+
+/** A file's content as programs see it, with the undo records that lead back to its content on the disk. */
+export class RegularFile extends Inode {
+  readonly type = constants.S_IFREG;
+  size = 0;
+  readonly unsynced = new UnsyncedLog<FileChange>(WRITEBACK_DELAY);
+  /** The total size of the host's files. It is null for a file of the project until the program changes it. */
+  usage: { bytes: number } | null = null;
+  /** Reads the content of a file of the project, on first use. */
+  load: (() => Buffer) | null = null;
+  /** The index of a sector that cannot be read until it is written again. */
+  badSector: number | null = null;
+  /** The content, followed by spare capacity. */
+  private buffer: Buffer = EMPTY;
+
+  /** Returns a view of the content, which is valid until the size changes. */
+  content(): Buffer {
+    if (this.load !== null) {
+      this.buffer = this.load();
+      this.size = this.buffer.length;
+      this.load = null;
+    }
+    return this.buffer.subarray(0, this.size);
+  }
+
+  /** Returns a view of at most `length` bytes. */
+  read(start: number, length: number): Buffer {
+    const bytes = this.content().subarray(start, start + length);
+    if (this.hasBadSector(start, start + bytes.length)) throw new Errno('EIO');
+    return bytes;
+  }
+
+  write(start: number, bytes: Uint8Array, now: Micros): void {
+    const end = start + bytes.length;
+    this.record('write', start, end, now);
+    this.resize(Math.max(this.size, end));
+    this.buffer.set(bytes, start);
+  }
+
+  truncate(size: number, now: Micros): void {
+    if (size === this.size) return;
+    this.record('truncate', size, Math.max(size, this.size), now);
+    this.resize(size);
+  }
+
+  undo({ start, oldSize, oldBytes }: FileChange): void {
+    this.resize(oldSize);
+    if (oldBytes.length > 0) this.buffer.set(oldBytes, start);
+  }
+
+  /** Changes the size without an undo record. New bytes are zero. */
+  resize(size: number): void {
+    const content = this.content();
+    if (size > this.buffer.length) {
+      this.buffer = Buffer.alloc(Math.max(size, 2 * this.buffer.length));
+      this.buffer.set(content);
+    } else if (size > this.size) {
+      this.buffer.fill(0, this.size, size);
+    }
+    if (this.usage !== null && this.links > 0) this.usage.bytes += size - this.size;
+    this.size = size;
+  }
+
+  /** Counts the file towards a total, for as long as it has a name. */
+  chargeTo(usage: { bytes: number }): void {
+    if (this.usage === null && this.links > 0) usage.bytes += this.size;
+    this.usage = usage;
+  }
+
+  override addLinks(count: number): void {
+    const wasLinked = this.links > 0;
+    super.addLinks(count);
+    if (this.usage !== null && wasLinked !== this.links > 0) this.usage.bytes += wasLinked ? -this.size : this.size;
+  }
+
+  private record(kind: FileChange['kind'], start: number, end: number, now: Micros): void {
+    const oldBytes = start < this.size ? new Uint8Array(this.content().subarray(start, end)) : EMPTY;
+    this.unsynced.add({ kind, start, end, oldSize: this.size, oldBytes }, now, oldBytes.length);
+    if (this.hasBadSector(start, end)) this.badSector = null;
+  }
+
+  private hasBadSector(start: number, end: number): boolean {
+    const { badSector } = this;
+    if (badSector === null || start === end) return false;
+    return start < (badSector + 1) * SECTOR_BYTES && end > badSector * SECTOR_BYTES;
+  }
+}

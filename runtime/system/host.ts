@@ -1,0 +1,80 @@
+import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs/operating-system.js';
+
+/**
+ * A part of a host's kernel, such as its TCP stack or its file system. A device outlives the host's processes. Only
+ * `receive` and `flush` are called during a step; the other methods must not run program code.
+ */
+export interface Device {
+  /** Handles a packet whose `via` field names this device. */
+  receive?(packet: Packet, from: Host): void;
+  /** Called at the end of each step of the host's process, to send what the step has written. */
+  flush?(): void;
+  /** Called when the network has lost a packet of this device. It may be called from within `Machine.send`. */
+  dropped?(packet: Packet, to: Host, isReceiverDown: boolean): void;
+  /** Called when the host's process has died, alone or together with the machine. */
+  crashed?(scope: CrashScope): void;
+  /** Called when the disk is wiped, just after a crash. */
+  wiped?(): void;
+}
+
+export type DeviceClass<T extends Device = Device> = new (host: Host) => T;
+
+const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?|::ffff:127(\.\d+){3})$/;
+/** Hosts have addresses in 198.18.0.0/16, which RFC 2544 reserves for tests. */
+const ADDRESS = /^(?:::ffff:)?198\.18\.(\d+)\.(\d+)$/;
+
+/** A node or a client as a computer: its name, its address and its kernel's devices. */
+export class Host {
+  readonly name: string;
+  readonly address: string;
+  /** False from the loss of the machine until it restarts. A machine whose process was killed is still powered. */
+  isPowered = true;
+  /** The number of processes that have been started on this host. */
+  starts = 0;
+  /** The devices that have been used so far, in order of first use. */
+  readonly devices: Device[] = [];
+  private readonly byClass = new Map<DeviceClass, Device>();
+  private readonly resolved = new Map<string, Host>();
+
+  constructor(
+    readonly machine: Machine,
+    readonly cluster: Cluster,
+    private readonly hostOf: (machine: Machine) => Host,
+  ) {
+    this.name = machine.name;
+    this.address = `198.18.${(machine.index + 1) >> 8}.${(machine.index + 1) & 255}`;
+  }
+
+  /** Returns the host's instance of a device, creating it on first use. */
+  device<T extends Device>(kind: DeviceClass<T>): T {
+    let device = this.byClass.get(kind);
+    if (device === undefined) {
+      this.byClass.set(kind, (device = new kind(this)));
+      this.devices.push(device);
+    }
+    return device as T;
+  }
+
+  /** Finds a host by its name or address. A loopback name or address refers to this host. */
+  resolve(name: string): Host | undefined {
+    let host = this.resolved.get(name);
+    if (host === undefined && (host = this.find(name)) !== undefined) this.resolved.set(name, host);
+    return host;
+  }
+
+  private find(name: string): Host | undefined {
+    const { cluster } = this;
+    const machine = cluster.machine(name);
+    if (machine?.runsPrograms === true) return this.hostOf(machine);
+    // Host names are case-insensitive, and URL parsers convert them to lower case.
+    const lowerCase = name.toLowerCase();
+    if (LOOPBACK.test(lowerCase)) return this;
+    const [, high, low] = ADDRESS.exec(lowerCase) ?? [];
+    const id =
+      high === undefined
+        ? cluster.nodes.find((node) => node.toLowerCase() === lowerCase)
+        : Number(high) * 256 + Number(low) - 1;
+    const found = id === undefined ? undefined : cluster.machine(id);
+    return found?.runsPrograms === true ? this.hostOf(found) : undefined;
+  }
+}

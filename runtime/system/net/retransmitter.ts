@@ -1,0 +1,129 @@
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import type { Host } from '../host.js';
+import type { Payload } from './payload.js';
+
+/**
+ * A TCP packet. The segments of one direction are numbered from 0 by `seq`, and are delivered reliably and in that
+ * order. SYN, SYN-ACK, RST and keep-alive probes have no number.
+ */
+export type Segment = {
+  readonly type: string;
+  readonly via: 'tcp';
+  /** The connecting host and a serial number, such as `n1#3`. A host never uses a number twice, even after a crash. */
+  readonly connection: string;
+  readonly port?: number;
+  readonly seq?: number;
+  readonly data?: Payload;
+  readonly fin?: true;
+};
+
+/** Linux's `TCP_RTO_MIN`, `TCP_RTO_MAX`, `tcp_retries2`, and the retries of a socket that its process has closed. */
+const RTO_MIN: Micros = 200 * US_PER_MS;
+const RTO_MAX: Micros = 120_000 * US_PER_MS;
+const RETRIES_MAX = 15;
+const ORPHAN_RETRIES_MAX = 8;
+
+/** The connection whose segments are retransmitted. */
+export interface Sender {
+  readonly isOrphan: boolean;
+  emit(segment: Segment): void;
+  /** Sends the data that was held back while the path was down. */
+  transmit(): void;
+  timeOut(): void;
+}
+
+/**
+ * Resends the lost segments of one direction of a connection. There are no acknowledgement packets: the network reports
+ * each loss, and the receiver calls `acknowledge` directly.
+ *
+ * Suppose that segments 4, 5 and 6 are lost in a partition. After 200 ms only 4 is sent again, then after 400 ms, and
+ * so on. Once 4 arrives, 5 and 6 follow together with anything that was written in the meantime.
+ */
+export class Retransmitter {
+  private readonly unacknowledged = new Map<number, Segment>();
+  /** The unacknowledged segments that are not on their way. */
+  private readonly lost = new Set<number>();
+  /** The segment that is testing the path, and the time at which it was last sent. */
+  private trial: { readonly seq: number; readonly sentAt: Micros } | null = null;
+  private retries = 0;
+  private timeout = RTO_MIN;
+  private isArmed = false;
+
+  constructor(
+    private readonly host: Host,
+    private readonly sender: Sender,
+  ) {}
+
+  /** True from the first retransmission until one gets through. New data must wait in that time. */
+  get isBackingOff(): boolean {
+    return this.retries > 0;
+  }
+
+  get isEmpty(): boolean {
+    return this.unacknowledged.size === 0;
+  }
+
+  awaits(seq: number): boolean {
+    return this.unacknowledged.has(seq);
+  }
+
+  send(segment: Segment): void {
+    this.unacknowledged.set(segment.seq!, segment);
+    this.sender.emit(segment);
+  }
+
+  lose(seq: number): void {
+    // The network may have lost a duplicate of a segment that has arrived.
+    if (!this.awaits(seq)) return;
+    this.lost.add(seq);
+    if (this.isArmed || (this.isBackingOff && seq !== this.trial?.seq)) return;
+    this.isArmed = true;
+    this.host.machine.after(this.timeout, () => this.retry());
+  }
+
+  loseAll(): void {
+    for (const seq of this.unacknowledged.keys()) this.lose(seq);
+  }
+
+  acknowledge(seq: number): void {
+    this.unacknowledged.delete(seq);
+    this.lost.delete(seq);
+    if (seq !== this.trial?.seq) return;
+    // An acknowledgement would take about as long as the segment did.
+    this.host.machine.after(this.host.cluster.now() - this.trial.sentAt, () => this.recover());
+    this.trial = null;
+  }
+
+  clear(): void {
+    this.unacknowledged.clear();
+    this.lost.clear();
+    this.trial = null;
+  }
+
+  private retry(): void {
+    this.isArmed = false;
+    const [seq] = this.lostInOrder();
+    if (seq === undefined) return;
+    if (this.retries >= (this.sender.isOrphan ? ORPHAN_RETRIES_MAX : RETRIES_MAX)) return this.sender.timeOut();
+    this.retries++;
+    this.timeout = Math.min(2 * this.timeout, RTO_MAX);
+    this.trial = { seq, sentAt: this.host.cluster.now() };
+    this.resend(seq);
+  }
+
+  private recover(): void {
+    this.retries = 0;
+    this.timeout = RTO_MIN;
+    for (const seq of this.lostInOrder()) this.resend(seq);
+    this.sender.transmit();
+  }
+
+  private resend(seq: number): void {
+    this.lost.delete(seq);
+    this.sender.emit(this.unacknowledged.get(seq)!);
+  }
+
+  private lostInOrder(): number[] {
+    return [...this.lost].sort((a, b) => a - b);
+  }
+}

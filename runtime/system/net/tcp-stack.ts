@@ -1,0 +1,196 @@
+import type { CrashScope, Packet } from '../../../engine/programs/operating-system.js';
+import type { Device, Host } from '../host.js';
+import { running } from '../../javascript/process/simulated-process.js';
+import {
+  conflict,
+  covers,
+  EphemeralPorts,
+  isLoopback,
+  isOwnAddress,
+  sourceFor,
+  UNIX_PORT,
+  type Binding,
+  type SocketAddress,
+} from './addresses.js';
+import { loopbackOf } from './loopback.js';
+import type { Segment } from './retransmitter.js';
+import { TcpConnection, type ConnectionStack } from './tcp-connection.js';
+
+/** A listening socket. */
+export interface Listener extends Binding {
+  accept(connection: TcpConnection): void;
+}
+
+/** The TCP state of one host: its listening sockets and its connections. It also serves Unix sockets. */
+export class TcpStack implements Device, ConnectionStack {
+  private listeners: Listener[] = [];
+  /** The connections to other hosts, by id. The two ends of a local connection reach each other directly. */
+  private readonly connections = new Map<string, TcpConnection>();
+  private readonly locals = new Set<TcpConnection>();
+  private readonly toTransmit = new Set<TcpConnection>();
+  private readonly ports = new EphemeralPorts();
+  private readonly hintedPorts = new Set<number>();
+  private connects = 0;
+
+  constructor(readonly host: Host) {}
+
+  // System calls.
+
+  /** Returns the listener with its port chosen, or an error code. */
+  listen(wanted: Listener): Listener | string {
+    if (wanted.port !== UNIX_PORT && !isOwnAddress(this.host, wanted.address)) return 'EADDRNOTAVAIL';
+    const port = wanted.port === 0 ? this.ports.next(this.listeners) : wanted.port;
+    if (port === undefined) return 'EADDRINUSE';
+    const listener = { ...wanted, port };
+    if (this.listeners.some((other) => conflict(listener, other))) return 'EADDRINUSE';
+    this.listeners.push(listener);
+    return listener;
+  }
+
+  unlisten(listener: Listener): void {
+    this.listeners = this.listeners.filter((other) => other !== listener);
+  }
+
+  /** Returns an error code if the host cannot connect from this address. Port 0 stands for any port. */
+  checkSource(source: SocketAddress): string | null {
+    if (!isOwnAddress(this.host, source.address)) return 'EADDRNOTAVAIL';
+    return this.listeners.some((other) => conflict({ ...source, ipv6Only: false }, other)) ? 'EADDRINUSE' : null;
+  }
+
+  /** Starts to connect, or returns an error code. */
+  connect(remote: SocketAddress, localPort: number): TcpConnection | string {
+    const { host } = this;
+    const isUnix = remote.port === UNIX_PORT;
+    if (isUnix && this.listenerFor(remote) === undefined) return 'ENOENT';
+    const remoteHost = isUnix ? host : host.resolve(remote.address);
+    if (remoteHost === undefined) return 'EHOSTUNREACH';
+    const port = localPort || this.ports.next(this.listeners);
+    if (port === undefined) return 'EADDRNOTAVAIL';
+    const local = { address: sourceFor(host, remote.address), port };
+    const connection = this.open(`${host.name}#${++this.connects}`, local, remote, remoteHost);
+    connection.connect();
+    return connection;
+  }
+
+  // The services for connections.
+
+  route(from: TcpConnection, segment: Segment): void {
+    if (from.remoteHost !== this.host) return this.host.machine.send(from.remoteHost.machine, segment);
+    running.process?.local(loopbackOf).send(() => {
+      if (isSyn(segment)) this.answerSyn(from, this.host);
+      else if (from.peer?.state === 'closed') from.receive(resetOf(from.id));
+      else from.peer!.receive(segment);
+    });
+  }
+
+  transmitLater(connection: TcpConnection): void {
+    this.toTransmit.add(connection);
+  }
+
+  forget(connection: TcpConnection): void {
+    if (!this.locals.delete(connection)) this.connections.delete(connection.id);
+  }
+
+  // The device.
+
+  receive(packet: Packet, from: Host): void {
+    const segment = packet as Segment;
+    const connection = this.connections.get(segment.connection);
+    if (connection !== undefined && !isSyn(segment)) return connection.receive(segment);
+    // A packet needs an answer only if its sender is still waiting for one. That excludes late duplicates.
+    const sender = from.device(TcpStack).connections.get(segment.connection);
+    if (sender === undefined) return;
+    if (isSyn(segment)) return this.answerSyn(sender, from);
+    const isAwaited = segment.seq === undefined ? segment.type !== 'RST' : sender.retransmitter.awaits(segment.seq);
+    if (isAwaited) this.host.machine.send(from.machine, resetOf(segment.connection));
+  }
+
+  flush(): void {
+    if (this.toTransmit.size === 0) return;
+    for (const connection of this.toTransmit) connection.transmit();
+    this.toTransmit.clear();
+  }
+
+  dropped(packet: Packet, to: Host, isReceiverDown: boolean): void {
+    const segment = packet as Segment;
+    if (isReceiverDown && to.isPowered && !to.device(TcpStack).hasOpenSockets()) {
+      // Only the process is down, so its kernel answers.
+      const stack = to.device(TcpStack);
+      stack.receive(packet, this.host);
+      stack.flush();
+    } else if (segment.seq !== undefined) {
+      this.connections.get(segment.connection)?.retransmitter.lose(segment.seq);
+    } else if (segment.type === 'RST') {
+      // RST is never retransmitted. The peer repeats whatever was not acknowledged, and that provokes another one.
+      const peer = to.device(TcpStack).connections.get(segment.connection);
+      peer?.retransmitter.loseAll();
+      if (peer?.peer?.state === 'closed') peer.losePeer();
+    }
+  }
+
+  crashed(scope: CrashScope): void {
+    this.listeners = [];
+    for (const connection of this.locals) connection.vanish();
+    for (const connection of this.connections.values()) {
+      if (scope === 'process') connection.close();
+      else connection.vanish();
+    }
+    this.flush();
+  }
+
+  /**
+   * The packets that were waiting for a paused process are dropped just before its crash is reported, when its sockets
+   * are still open and the scope of the crash is unknown. They count as lost, and their retransmissions get the answer.
+   */
+  private hasOpenSockets(): boolean {
+    if (this.listeners.length > 0) return true;
+    for (const connection of this.connections.values()) if (!connection.isOrphan) return true;
+    return false;
+  }
+
+  private answerSyn(client: TcpConnection, from: Host): void {
+    if (client.state !== 'connecting') return;
+    if (client.peer !== null) return client.peer.signal(client.peer.state === 'closed' ? 'RST' : 'SYN-ACK');
+    const listener = this.listenerFor(client.remote);
+    if (listener !== undefined) {
+      const connection = this.open(client.id, client.remote, client.local, from);
+      connection.accept(client);
+      listener.accept(connection);
+    } else if (from === this.host) {
+      client.receive(resetOf(client.id));
+    } else {
+      this.hintAtLoopback(client.remote.port, from);
+      this.host.machine.send(from.machine, resetOf(client.id));
+    }
+  }
+
+  private hintAtLoopback(port: number, from: Host): void {
+    const listener = this.listeners.find((one) => one.port === port && isLoopback(one.address));
+    if (listener === undefined || this.hintedPorts.has(port)) return;
+    this.hintedPorts.add(port);
+    this.host.machine.print(
+      `splitbrain: refused a connection from ${from.name}, because port ${port} is bound to ${listener.address}; ` +
+        'listen on 0.0.0.0 to accept connections from other hosts\n',
+    );
+  }
+
+  private listenerFor({ address, port }: SocketAddress): Listener | undefined {
+    return this.listeners.find((listener) => listener.port === port && covers(listener, address));
+  }
+
+  private open(id: string, local: SocketAddress, remote: SocketAddress, remoteHost: Host): TcpConnection {
+    const connection = new TcpConnection(this, id, local, remote, remoteHost);
+    if (remoteHost === this.host) this.locals.add(connection);
+    else this.connections.set(id, connection);
+    return connection;
+  }
+}
+
+/** A protocol may label one of its own messages `SYN`, so the type alone is not enough. */
+function isSyn(segment: Segment): boolean {
+  return segment.port !== undefined;
+}
+
+function resetOf(connection: string): Segment {
+  return { type: 'RST', via: 'tcp', connection };
+}

@@ -1,0 +1,144 @@
+import type { Buffer } from 'node:buffer';
+import type { Packet } from '../../../engine/programs/operating-system.js';
+import type { Device, Host } from '../host.js';
+import { labelDatagram } from '../labels/label-datagram.js';
+import { running } from '../../javascript/process/simulated-process.js';
+import {
+  conflict,
+  covers,
+  EphemeralPorts,
+  isBroadcast,
+  isMulticast,
+  isOwnAddress,
+  isWildcard,
+  sourceFor,
+  type Binding,
+  type SocketAddress,
+} from './addresses.js';
+import { loopbackOf } from './loopback.js';
+import { fromPayload, toPayload, type Payload } from './payload.js';
+
+/** A UDP packet. One without `data` is the ICMP message that says that nothing is bound to `sourcePort`. */
+type Datagram = {
+  readonly type: string;
+  readonly via: 'udp';
+  readonly sourcePort: number;
+  readonly port: number;
+  /** The broadcast or multicast address to which the datagram was sent. */
+  readonly group?: string;
+  readonly data?: Payload;
+};
+
+/** A UDP socket as the kernel sees it. Its callbacks must not run program code. */
+export interface UdpSocket {
+  binding: Binding | null;
+  /** True if other sockets with this option may be bound to the same port. */
+  isShared: boolean;
+  /** The only address with which a connected socket exchanges datagrams. */
+  peer: SocketAddress | null;
+  /** True if the socket's own host receives its multicast datagrams. */
+  isLooping: boolean;
+  readonly groups: Set<string>;
+  deliver(bytes: Buffer, source: SocketAddress): void;
+  /** Reports that nothing is bound to the peer's port. */
+  refuse(): void;
+}
+
+/** The bound UDP sockets of one host. */
+export class UdpStack implements Device {
+  private sockets: UdpSocket[] = [];
+  private readonly ports = new EphemeralPorts();
+
+  constructor(private readonly host: Host) {}
+
+  /** Returns an error code if the socket cannot be bound. */
+  bind(socket: UdpSocket, wanted: Binding): string | null {
+    if (!isOwnAddress(this.host, wanted.address) && !isGroup(wanted.address)) return 'EADDRNOTAVAIL';
+    const port = wanted.port === 0 ? this.ports.next(this.sockets.map(({ binding }) => binding!)) : wanted.port;
+    if (port === undefined) return 'EADDRINUSE';
+    const binding = { ...wanted, port };
+    if (this.sockets.some((other) => conflict(binding, other.binding!) && !(socket.isShared && other.isShared)))
+      return 'EADDRINUSE';
+    socket.binding = binding;
+    this.sockets.push(socket);
+    return null;
+  }
+
+  close(socket: UdpSocket): void {
+    this.sockets = this.sockets.filter((other) => other !== socket);
+  }
+
+  /** Sends from a bound socket. A datagram for an address that no host has is lost. */
+  send(socket: UdpSocket, bytes: Buffer, { address, port }: SocketAddress): void {
+    const { host } = this;
+    const [type, sourcePort] = [labelDatagram(bytes), socket.binding!.port];
+    const data = toPayload(bytes);
+    if (!isGroup(address)) {
+      const to = host.resolve(address);
+      if (to !== undefined) this.route({ type, via: 'udp', sourcePort, port, data }, to, address);
+      return;
+    }
+    for (let index = 0, machine; (machine = host.cluster.machine(index)) !== undefined; index++) {
+      if (!machine.runsPrograms) continue;
+      const to = host.resolve(machine.name)!;
+      if (to === host && isMulticast(address) && !socket.isLooping) continue;
+      // A scenario may have many clients, which would fill its trace with datagrams that they ignore.
+      const isIgnored = (machine.isClient || to === host) && to.device(UdpStack).receivers(address, port).length === 0;
+      if (!isIgnored) this.route({ type, via: 'udp', sourcePort, port, group: address, data }, to, address);
+    }
+  }
+
+  receive(packet: Packet, from: Host): void {
+    const datagram = packet as Datagram;
+    this.handle(datagram, from, datagram.group ?? this.host.address);
+  }
+
+  dropped(packet: Packet, to: Host, isReceiverDown: boolean): void {
+    if (isReceiverDown && to.isPowered) to.device(UdpStack).receive(packet, this.host);
+  }
+
+  crashed(): void {
+    this.sockets = [];
+  }
+
+  private route(datagram: Datagram, to: Host, destination: string): void {
+    if (to !== this.host) this.host.machine.send(to.machine, datagram);
+    else running.process!.local(loopbackOf).send(() => this.handle(datagram, to, destination));
+  }
+
+  private handle({ sourcePort, port, data }: Datagram, from: Host, destination: string): void {
+    const source = { address: sourceFor(from, destination), port: sourcePort };
+    const sockets = this.receivers(destination, port).filter(({ peer }) => peer === null || isSame(peer, source));
+    if (data === undefined) {
+      sockets.find(({ peer }) => peer !== null)?.refuse();
+    } else if (isGroup(destination)) {
+      for (const socket of sockets) socket.deliver(fromPayload(data), source);
+    } else if (sockets.length > 0) {
+      // Linux prefers a socket with a specific address, and then the one that was bound last.
+      const socket = sockets.findLast(({ binding }) => !isWildcard(binding!.address)) ?? sockets.at(-1)!;
+      socket.deliver(fromPayload(data), source);
+    } else if (
+      from
+        .device(UdpStack)
+        .receivers(source.address, sourcePort)
+        .some(({ peer }) => peer !== null)
+    ) {
+      // Only a connected socket would notice the ICMP message.
+      this.route({ type: 'port unreachable', via: 'udp', sourcePort: port, port: sourcePort }, from, source.address);
+    }
+  }
+
+  private receivers(destination: string, port: number): UdpSocket[] {
+    // As on Linux, a group that one socket has joined reaches all of the host's sockets on the port.
+    if (isMulticast(destination) && !this.sockets.some(({ groups }) => groups.has(destination))) return [];
+    return this.sockets.filter(({ binding }) => binding!.port === port && covers(binding!, destination));
+  }
+}
+
+function isGroup(address: string): boolean {
+  return isBroadcast(address) || isMulticast(address);
+}
+
+function isSame(a: SocketAddress, b: SocketAddress): boolean {
+  return a.address === b.address && a.port === b.port;
+}

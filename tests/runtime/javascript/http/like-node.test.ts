@@ -1,0 +1,20 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { folderWith, printed, runPrograms } from '../../programs.js';
+import { lacksPackages } from '../../test-packages.js';
+
+const source = (name: string): string => readFileSync(new URL(`cases/${name}`, import.meta.url), 'utf8');
+
+test.for(['http', 'fetch', 'websocket'])('%s behaves as in Node on loopback', async (name, { skip }) => {
+  skip(name === 'websocket' && lacksPackages);
+  const files = { 'main.cjs': source(`${name}.cjs`), 'server.cjs': source('server.cjs') };
+  const command = ['--experimental-websocket', join(folderWith(files), 'main.cjs')];
+  const { stdout } = await promisify(execFile)(process.execPath, command);
+  const run = await runPrograms(files);
+  expect(run.violations).toEqual([]);
+  expect(printed(run)).toEqual(stdout.trimEnd().split('\n'));
+  expect(printed(run).at(-1)).toBe('done');
+});

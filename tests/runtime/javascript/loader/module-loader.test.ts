@@ -1,0 +1,100 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { UsageError } from '../../../../engine/index.js';
+import { folderWith, printed, runPrograms } from '../../programs.js';
+
+describe('the modules of a program', () => {
+  test('are separate in each process', async () => {
+    const files = {
+      'main.mjs': `
+        import { next } from './a.mjs'; import b from './b.cjs'; import c from './c.json' with { type: 'json' };
+        console.log(next(), ++b.n, ++c.list[0].n, import.meta.main);`,
+      'a.mjs': 'let n = 0; export const next = () => ++n;',
+      'b.cjs': 'exports.n = 0;',
+      'c.json': '{ "list": [{ "n": 0 }] }',
+    };
+    expect(printed(await runPrograms(files, { nodes: 2 }))).toEqual(['1 1 1 true', '1 1 1 true']);
+  });
+
+  test('know the main module', async () => {
+    const files = {
+      'main.js': `console.log(require.main === module, module.id, module.parent); require('./a');`,
+      'a.js':
+        'console.log(require.main === module, require.main === module.parent, process.mainModule.filename === process.argv[1]);',
+    };
+    expect(printed(await runPrograms(files))).toEqual(['true . null', 'false true true']);
+  });
+
+  test('are read again when a scenario is defined anew', async () => {
+    const folder = folderWith({
+      'main.js': `for (const id of ['./a', './b', './c']) try { console.log(require(id).v); } catch { console.log('none'); }`,
+      'a.js': 'exports.v = 1;',
+      'c/index.js': 'exports.v = 1;',
+    });
+    const run = async () => printed(await runPrograms({}, { define: { programs: join(folder, 'main.js') } }));
+    expect(await run()).toEqual(['1', 'none', '1']);
+    for (const file of ['a.js', 'b.js']) writeFileSync(join(folder, file), 'exports.v = 2;');
+    writeFileSync(join(folder, 'c/package.json'), '{ "main": "../a.js" }');
+    expect(await run()).toEqual(['2', '2', '2']);
+  });
+
+  test('can fall back from a native addon to JavaScript', async () => {
+    const files = {
+      'main.js': `try { require('./fast'); } catch (error) { console.log(error.code); }`,
+      'fast.node': '',
+    };
+    expect(printed(await runPrograms(files))).toEqual(['ERR_DLOPEN_DISABLED']);
+  });
+
+  test.each(['main.js', 'main.mjs'])('cause a violation if %s throws a SyntaxError of its own', async (file) => {
+    const { result } = await runPrograms({ [file]: `JSON.parse('{');` });
+    expect(result.violations.map(({ property }) => property)).toEqual(['no-exceptions']);
+  });
+});
+
+describe('a program that cannot be loaded', () => {
+  const utf16 = Buffer.from('console.log(1);', 'utf16le').toString('latin1');
+  const wrapped = `let addon;\ntry { addon = require('./a.node'); } catch {}\nif (!addon) throw new Error('no binding');`;
+
+  test.each<[string, Record<string, string>, RegExp]>([
+    ['a missing package', { 'm.js': `\nrequire('none');` }, /m\.js:2:1: Cannot find module 'none'.*npm install none/],
+    [
+      'a late import()',
+      { 'm.js': `setTimeout(async () => {\nawait import('./none.js'); });` },
+      /m\.js:2:7: Cannot find/,
+    ],
+    ['a missing extension', { 'm.mjs': `\nimport './a';`, 'a.js': '' }, /m\.mjs:2:8: .*full file name: \.\/a\.js$/],
+    [
+      'a missing export',
+      { 'm.ts': `\nimport { b } from './a'; b();`, 'a.ts': 'export {};' },
+      /m\.ts:2:10: .*named 'b'/,
+    ],
+    ['a missing attribute', { 'm.mjs': `import './a.json';`, 'a.json': '1' }, /m\.mjs:1:8: .*type: 'json'/],
+    ['bad CommonJS', { 'm.js': `require('./a');`, 'a.js': '\nlet a = ;' }, /a\.js:2:9: syntax error: Unexpected token/],
+    ['a bad ES module', { 'm.js': `import 'fs';\nlet a = ;` }, /m\.js:2:9: syntax error: Unexpected token/],
+    ['bad TypeScript', { 'm.ts': '\nlet a: = 1;' }, /m\.ts:2:8: syntax error: Unexpected token \|/],
+    ['a bad namespace', { 'm.ts': 'namespace A {}\nlet a: = 1;' }, /m\.ts:2:8: syntax error: Unexpected token \|/],
+    ['bad JSON', { 'm.js': `require('./a');`, 'a.json': '{\n"a": 1,\n}' }, /a\.json:3:1: syntax error/],
+    ['a bad package.json', { 'm.js': '', 'package.json': '{,}' }, /package\.json:1:2: syntax error/],
+    ['an import in CommonJS', { 'm.cjs': `import 'fs';` }, /m\.cjs:1:1: .*name it \.mjs/],
+    ['UTF-16', { 'm.js': utf16 }, /m\.js: .*UTF-16.*save it as UTF-8/],
+    ['an addon', { 'm.js': `\nrequire('./a');`, 'a.node': '' }, /m\.js:2: n1 uses the native addon .*a\.node/],
+    [
+      'an addon without a fallback',
+      { 'm.js': `require('p');`, 'node_modules/p/index.js': wrapped, 'node_modules/p/a.node': '' },
+      /index\.js:2 \(called from .*m\.js:1\): n1 uses the native addon/,
+    ],
+    ['module.register', { 'm.mjs': `import { register } from 'module';\nregister('x');` }, /m\.mjs:2: .*module hook/],
+    [
+      'node:sqlite',
+      { 'm.mjs': `import { DatabaseSync } from 'node:sqlite';\nnew DatabaseSync('x');` },
+      /m\.mjs:2: n1 uses/,
+    ],
+    ['require.extensions', { 'm.js': `require.extensions['.x'] = () => {};` }, /m\.js:1: .*module hook/],
+  ])('is bad input: %s', async (_, files, expected) => {
+    const error = (await runPrograms(files).catch((thrown: unknown) => thrown)) as UsageError;
+    expect(error).toBeInstanceOf(UsageError);
+    expect(`${error.message} | ${error.hint}`).toMatch(expected);
+  });
+});

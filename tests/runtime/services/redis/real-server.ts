@@ -1,0 +1,71 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { connect, type NetConnectOpts } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { encode } from '../../../../runtime/services/redis/reply.js';
+import { Inbox, type Parsed } from './local-server.js';
+
+/** The loopback port of the server that .ci/run has started. The tests delete all of its data. */
+const PORT = process.env['SPLITBRAIN_TEST_REDIS_PORT'];
+
+/** True if the comparisons must be skipped, because there is no Redis 7.0. In CI they run and fail instead. */
+export function lacksRedis(): boolean {
+  if (PORT !== undefined || process.env['CI'] !== undefined) return false;
+  return !String(spawnSync('redis-server', ['--version']).stdout).includes('v=7.0.');
+}
+
+export class RealConnection {
+  readonly inbox = new Inbox();
+  private readonly socket;
+  private onChange = (): void => {};
+
+  constructor(address: NetConnectOpts) {
+    this.socket = connect({ ...address, noDelay: true }).setEncoding('latin1');
+    this.socket.on('data', (bytes: string) => (this.inbox.feed(bytes), this.onChange()));
+    this.socket.on('close', () => ((this.inbox.isClosed = true), this.onChange())).on('error', () => {});
+  }
+
+  write(bytes: string): void {
+    this.socket.write(bytes, 'latin1');
+  }
+
+  async call(...words: string[]): Promise<Parsed> {
+    this.write(encode(words));
+    while (this.inbox.replies.length === 0) {
+      if (this.inbox.isClosed) throw new Error(`redis-server did not answer ${words.join(' ')}`);
+      await new Promise<void>((resolve) => (this.onChange = resolve));
+    }
+    return this.inbox.replies.shift()!;
+  }
+
+  close(): void {
+    this.socket.destroy();
+  }
+}
+
+export interface RealServer {
+  connect(): RealConnection;
+  stop(): void;
+}
+
+/** Uses the server that CI has started, or else starts one that listens only on a socket file. */
+export async function openRealServer(): Promise<RealServer> {
+  if (PORT !== undefined)
+    return { connect: () => new RealConnection({ host: '127.0.0.1', port: Number(PORT) }), stop() {} };
+  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-redis-'));
+  const path = join(folder, 'socket');
+  const child = spawn('redis-server', ['--port', '0', '--unixsocket', path, '--save', '', '--dir', folder]);
+  await once(child, 'spawn');
+  await new Promise((resolve, reject) => {
+    let log = '';
+    child.stdout.on('data', (chunk) => /ready to accept/i.test((log += String(chunk))) && resolve(null));
+    child.on('exit', () => reject(new Error(`redis-server has exited: ${log}`)));
+  });
+  const stop = (): void => {
+    child.kill('SIGKILL');
+    rmSync(folder, { recursive: true, force: true });
+  };
+  return { connect: () => new RealConnection({ path }), stop };
+}

@@ -1,0 +1,110 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { routeOf } from '../../../runtime/system/labels/http-labels.js';
+import { labelDatagram } from '../../../runtime/system/labels/label-datagram.js';
+import { connectionLabeller, LABELS_MAX } from '../../../runtime/system/labels/label-stream.js';
+
+type Message = readonly [direction: 'request' | 'response', text: string, label: string];
+
+const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
+const resp = (...words: string[]): string =>
+  `*${words.length}\r\n${words.map((w) => `$${w.length}\r\n${w}\r\n`).join('')}`;
+const masked = (text: string): string => String.fromCharCode(...bytes(text).map((byte, i) => byte ^ (1 + (i % 4))));
+const DECOY = 'GET /decoy HTTP/1.1\r\n\r\n';
+
+const CONVERSATIONS: Record<string, readonly Message[]> = {
+  http: [
+    ['request', `POST /orders?x=1 HTTP/1.1\r\nContent-Length: ${DECOY.length}\r\n\r\n${DECOY}`, 'POST /orders'],
+    ['request', 'HEAD /orders/17 HTTP/1.1\r\n\r\n', 'HEAD /orders/:id'],
+    ['response', 'HTTP/1.1 100 Continue\r\n\r\n', '100 POST /orders'],
+    [
+      'response',
+      'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nA: b\r\n\r\n',
+      '200 POST /orders',
+    ],
+    ['response', 'HTTP/1.1 404 Not Found\r\nContent-Length: 9\r\n\r\n', '404 HEAD /orders/:id'],
+    ['request', 'GET / HTTP/1.0\r\n\r\n', 'GET /'],
+    ['response', 'HTTP/1.1 200 OK\r\n\r\nHTTP/1.1 500 is only the body\r\n\r\n', '200 GET /'],
+  ],
+  websocket: [
+    ['request', 'GET /chat HTTP/1.1\r\nUpgrade: websocket\r\n\r\n', 'GET /chat'],
+    ['response', 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n', '101 GET /chat'],
+    ['request', `\x81\x8f\x01\x02\x03\x04${masked('{"type":"join"}')}`, 'ws join'],
+    ['response', `\x02\x7e\x08\x00${'x'.repeat(2048)}\x80\x01y`, 'ws binary'],
+    ['response', '\x88\x00', 'ws close'],
+  ],
+  redis: [
+    ['request', resp('evalsha', 'abc', resp('DECOY')), 'EVALSHA'],
+    ['request', resp('LRANGE', 'k', '0', '-1'), 'LRANGE'],
+    ['response', '*3\r\n:1\r\n*1\r\n$-1\r\n%1\r\n+a\r\n_\r\n', 'EVALSHA reply'],
+    ['response', resp('message', 'is only an element'), 'LRANGE reply'],
+    ['request', resp('SUBSCRIBE', 'a', 'b'), 'SUBSCRIBE'],
+    ['request', resp('PING'), 'PING'],
+    ['response', resp('subscribe', 'a'), 'SUBSCRIBE reply'],
+    ['response', resp('subscribe', 'b'), 'SUBSCRIBE reply'],
+    ['response', resp('message', 'a', 'hello'), 'pub/sub message'],
+    ['response', '+PONG\r\n', 'PING reply'],
+  ],
+};
+
+describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
+  test('labels each message once, however it is divided into writes', () => {
+    const property = fc.property(fc.infiniteStream(fc.integer({ min: 1, max: 80 })), (sizes) => {
+      const labeller = connectionLabeller();
+      for (const [index, [direction, text, expected]] of messages.entries()) {
+        const labels = [];
+        for (let offset = 0; offset < text.length;) {
+          // The first write must be long enough to reveal the protocol.
+          const size = (sizes.next().value as number) + (index === 0 && offset === 0 ? 8 : 0);
+          labels.push(labeller.label(direction, bytes(text.slice(offset, (offset += size)))));
+        }
+        expect(labels.filter((label) => label !== null && label !== 'data')).toEqual([expected]);
+      }
+    });
+    fc.assert(property, { seed: 1 });
+  });
+
+  test('gives short, printable labels to corrupted messages', () => {
+    const edit = fc.tuple(fc.nat(messages.length - 1), fc.nat(60), fc.nat(5), fc.string({ unit: 'binary-ascii' }));
+    const property = fc.property(fc.array(edit), (edits) => {
+      const texts = messages.map(([, text]) => text);
+      for (const [i, at, cut, added] of edits) texts[i] = texts[i]!.slice(0, at) + added + texts[i]!.slice(at + cut);
+      const labeller = connectionLabeller();
+      return messages.every(([direction], i) =>
+        /^[ -~]{1,90}$/.test(labeller.label(direction, bytes(texts[i]!)) ?? 'x'),
+      );
+    });
+    fc.assert(property, { seed: 1, numRuns: 500 });
+  });
+});
+
+test.each([
+  ['/v1/users/3fa85f64-5717-4562-b3fc-2c963f66afa6/cart#top', '/v1/users/:id/cart'],
+  ['http://proxy:80/blobs/deadbeef/', '/blobs/:id/'],
+  ['/kv/k1', '/kv/:id'],
+  ['/a/b/c/d/e/f/g', '/a/b/c/d/e/...'],
+  ['*', '/'],
+])('the route of %s is %s', (target, route) => {
+  expect(routeOf(target)).toBe(route);
+});
+
+test.each([
+  ['{"entry":{"type":"put"},"note":"\\"type\\":\\"x\\"", "type": "append"}\n', 'append'],
+  ['\0\0\0{{"type":"vote"}', 'vote'],
+  ['{"a":1}\n{"type":"second"}', 'data'],
+  ['{"type":"job-12345"}', 'data'],
+  ['{"type":"*"}', 'data'],
+  ['hello', 'data'],
+])('the label of %j is %s', (text, label) => {
+  expect(labelDatagram(bytes(text))).toBe(label);
+  expect(connectionLabeller().label('response', bytes(text))).toBe(label);
+});
+
+test('a connection has a bounded number of labels', () => {
+  const labeller = connectionLabeller();
+  const labels = Array.from({ length: 500 }, (_, i) => {
+    const name = String(i).replace(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!);
+    return labeller.label('request', bytes(`GET /${name} HTTP/1.1\r\n\r\n`));
+  });
+  expect(new Set(labels).size).toBe(LABELS_MAX + 1);
+});

@@ -15,6 +15,7 @@ const buildScripts = [
   'tsconfig.declarations.json',
   'tools/bundle.js',
   'tools/licences.js',
+  'tools/start-up-chunks.js',
   'tools/style-sheets.js',
 ];
 const sourceFile = /\.(ts|tsx|json|html|css|svg|yaml|yml|md)$/;

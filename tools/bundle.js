@@ -5,8 +5,9 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'rolldown';
+import { rolldown } from 'rolldown';
 import { licenceNotices } from './licences.js';
+import { startUpChunks } from './start-up-chunks.js';
 import { styleSheets } from './style-sheets.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
@@ -57,7 +58,7 @@ function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} *
 
 const bench = process.argv[2] === 'bench';
 removeScripts();
-const { output } = await build({
+const bundler = await rolldown({
   cwd: root,
   input: bench ? benchEntries() : packageEntries(),
   platform: 'node',
@@ -68,8 +69,23 @@ const { output } = await build({
     /^(@resvg|bullmq|commander|fast-check|fengari|immer|ioredis|jiti|playwright-core|seedrandom|simjs|sucrase|tinybench|vitest|xz-decompress)\b/,
   resolve: { extensionAlias: { '.js': ['.ts', '.tsx', '.js'] } },
   logLevel: 'warn',
-  // Merging chunks would make commands load modules that they do not need.
+  // Automatic merging would make commands load modules that they do not need.
   experimental: { chunkOptimization: false },
-  output: { dir: 'dist', chunkFileNames: `${bench ? 'bench' : 'chunks'}/[name]-[hash].js`, sourcemap: true },
+  // The bundler requires this setting for named chunks. tests/types/package-names.test.ts checks that no export is added.
+  preserveEntrySignatures: 'allow-extension',
 });
+const draft = bench ? undefined : await bundler.generate({ minify: false });
+const names = draft && startUpChunks(draft.output, root);
+const { output } = await bundler.write({
+  dir: 'dist',
+  chunkFileNames: `${bench ? 'bench' : 'chunks'}/[name]-[hash].js`,
+  sourcemap: true,
+  // The declarations have the doc comments. Here they would only slow down loading.
+  comments: { jsdoc: false },
+  codeSplitting: {
+    includeDependenciesRecursively: false,
+    groups: [{ debugName: 'start-up', name: (id) => names?.get(id) }],
+  },
+});
+await bundler.close();
 if (!bench) writeLicences(output);

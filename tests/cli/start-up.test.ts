@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
@@ -7,7 +8,7 @@ const bin = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
 // The bundler puts a comment with the source path before each module's code.
 const HOOKS = `export async function load(url, context, next) {
   const loaded = await next(url, context);
-  const [heavy] = /^.. (scenarios.schema|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
+  const [heavy] = /^.. (harness.schema|engine.simulation|protocols.raft|node_modules.(?:zod|preact)).*/m.exec(loaded.source ?? '') ?? [];
   if (heavy !== undefined) throw new Error('loads ' + url + ' with ' + heavy);
   return loaded;
 }`;
@@ -28,6 +29,17 @@ it.each([['--help'], ['check', '-', '--model', 'register']])(
     expect(run.status).toBe(0);
   },
 );
+
+it('a worker thread loads few files at start-up, and no built-in protocol', () => {
+  const files = new Set([new URL('../../dist/workers/worker.js', import.meta.url).href]);
+  for (const file of files) {
+    const code = readFileSync(new URL(file), 'utf8');
+    expect(/^.. protocols.(?!parts).*/m.exec(code)?.[0], file).toBeUndefined();
+    for (const [, path] of code.matchAll(/^import .*"(\.[^"]+)";$/gm)) files.add(new URL(path!, file).href);
+  }
+  expect(files.size).toBeGreaterThan(1);
+  expect(files.size).toBeLessThan(40);
+});
 
 it('looking up one scenario does not build the rest of the catalogue', () => {
   const scenarios = new URL('../../dist/api/scenarios.js', import.meta.url);

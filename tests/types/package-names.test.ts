@@ -59,10 +59,11 @@ describe.each(entries)('the entry point %s', (entry) => {
   const { values, types, classes } = formerNames[entry]!;
   const exported = exportsOf(fileOf(entry, 'types'));
 
-  it('still exports every value', async () => {
+  it('still exports every value, and only those that it declares', async () => {
     const module = (await import(dist + fileOf(entry, 'default'))) as Readonly<Record<string, unknown>>;
     const names = [...listed(values), ...listed(classes).map((name) => name.replace(/<.*/, ''))];
     expect(names.filter((name) => module[name] === undefined)).toEqual([]);
+    expect(Object.keys(module).filter((name) => !exported.has(name))).toEqual([]);
   });
 
   it('still exports every type, with the same number of parameters', () => {

@@ -58,7 +58,7 @@ export interface Proposal {
 
 export type MultiPaxosRole = 'follower' | 'candidate' | 'leader';
 
-/** The options of Multi-Paxos. The README in this folder lists their defaults. */
+/** The options of Multi-Paxos. `protocol.ts` has their defaults. */
 export interface MultiPaxosOptions {
   /** A node starts a ballot if it hears from no leader for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;

@@ -11,7 +11,7 @@ export interface Vote {
   readonly val: Value;
 }
 
-/** The options of single-decree Paxos. The README in this folder lists their defaults. */
+/** The options of single-decree Paxos. `protocol.ts` has their defaults. */
 export interface PaxosOptions {
   /** The time from the start of a ballot until the proposer starts the next one. */
   timeoutMs: number;

@@ -298,7 +298,7 @@ export type RaftNode = Node<Raft>;
  */
 export type ReadMode = 'readIndex' | 'lease' | 'local';
 
-/** The options of Raft. The README in this folder lists their defaults. */
+/** The options of Raft. `protocol.ts` has their defaults. */
 export interface RaftOptions {
   /** Election timeouts are drawn uniformly from [min, max] milliseconds, on the server's own clock. */
   electionTimeoutMsMin: number;

@@ -64,7 +64,7 @@ export interface Response {
  */
 export type Status = 'normal' | 'view-change' | 'recovering' | 'waiting' | 'transitioning' | 'shut-down';
 
-/** The options of Viewstamped Replication. The README in this folder lists their defaults. */
+/** The options of Viewstamped Replication. `protocol.ts` has their defaults. */
 export interface ViewstampedReplicationOptions {
   /** A backup starts a view change if it hears from no primary for a random time in [min, max] milliseconds. */
   electionTimeoutMsMin: number;

@@ -3,7 +3,7 @@ import type { KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 import type { History, Txn } from './history.js';
 import type { Zxid } from './zxid.js';
 
-/** The options of Zab. The README in this folder lists their defaults. */
+/** The options of Zab. `protocol.ts` has their defaults. */
 export interface ZabOptions {
   /** The unit of `initLimit` and `syncLimit`. A leader pings its followers and checks its quorum once per tick. */
   tickMs: number;

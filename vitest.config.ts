@@ -6,8 +6,8 @@ import { SLOW_TESTS } from './tests/slow-tests.js';
 /** `SOAK` multiplies the size of randomized tests, and so the timeout. Timer delays are limited to 31 bits. */
 const testTimeout = Math.min(60_000 * Number(process.env['SOAK'] ?? 1), 2 ** 31 - 1);
 
-/** The tests of a user's own protocol in the checkout, as `splitbrain new` writes them. */
-const USER_TESTS = '*/*.test.ts';
+/** The tests of a user's own protocol or program in the checkout, as `splitbrain new` writes them. */
+const USER_TESTS = '*/*.test.{js,ts}';
 
 /**
  * Tests that call `vi.mock` or `vi.hoisted`, and so need a process of their own. All other tests share processes and

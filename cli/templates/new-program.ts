@@ -1,4 +1,4 @@
-/** Returns the files of a new project for `splitbrain/runtime`, by name. They are the example in the README. */
+/** Returns the files of a new project for `splitbrain/runtime`, by name. docs/getting-started.md shows them. */
 export function newProgramFiles(name: string): Readonly<Record<string, string>> {
   return {
     'server.js': SERVER,

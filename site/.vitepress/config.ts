@@ -37,7 +37,7 @@ export default defineConfig({
   themeConfig: {
     logo: { src: '/logo.svg', alt: '' },
     nav: [
-      { text: 'Docs', link: '/overview.html' },
+      { text: 'Docs', link: '/docs/index.html' },
       { text: 'Protocols', link: '/protocols/index.html' },
       { text: 'Lessons', link: '/lessons.html' },
       { text: 'Visualizer', link: '/visualizer.html', target: '_self' },

@@ -18,7 +18,7 @@ const ENTRY_POINTS = [
   {
     title: 'Test my code',
     text: 'Fuzz an ordinary Node program or your own protocol, and get a small failure that you can replay.',
-    href: 'docs/guides/programs.html',
+    href: 'docs/getting-started.html',
   },
   {
     title: 'Replay a failure trace',
@@ -57,8 +57,8 @@ export function frontPage({ groups }: CatalogueOverview): string {
       <h2>Watch the classic protocols</h2>
       <ScenarioCards page="index.md" scenarios={intros} />
       <p>
-        <a href="protocols/index.html">Browse all protocols</a>, or <a href="overview.html">install splitbrain</a> and
-        find your first bug.
+        <a href="protocols/index.html">Browse all protocols</a>, or{' '}
+        <a href="docs/getting-started.html">install splitbrain</a> and find your first bug.
       </p>
     </main>
   );

@@ -80,8 +80,8 @@ describe('the examples in', () => {
 describe('the instructions for readers', () => {
   it('the files of `splitbrain new` compile', () => expect(found('splitbrain new')).toEqual([]));
 
-  it('the README example runs from its file', { timeout: TIMEOUT_MS }, () => {
-    const { path } = examples.find(({ document }) => document === 'README.md')!;
+  it('a protocol with its scenario runs from its file', { timeout: TIMEOUT_MS }, () => {
+    const { path } = examples.find((example) => example.path.endsWith('-exploring-md-1/election.ts'))!;
     const { status, output } = project.type(`npx splitbrain run ${path}`);
     expect([status, output]).toEqual([0, expect.stringMatching(/^✓ /)]);
   });

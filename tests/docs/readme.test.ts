@@ -29,19 +29,38 @@ async function itRuns(line: string): Promise<void> {
 
 describe('README.md', () => {
   const fences = fencesOf('README.md', readme);
-  writeFilesOf(fences, place);
   for (const fence of fences) itMatchesShownOutput(fence, place);
 
-  it('shows a failure, a program and a protocol', () => expect(fences.flatMap(commandsOf)).toHaveLength(3));
+  it('shows one example', () => expect(fences.flatMap(commandsOf)).toHaveLength(1));
+  it('gives the test command', () => expect(readme).toMatch(/^npm ci && npm test\b/m));
+  it('has at most 900 words', () => expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(900));
+
+  const lines = linesOf(fences);
+  it('shows the command that starts it', () => expect(lines).toHaveLength(1));
+  it.each(lines)('%s', { timeout: 300_000 }, itRuns);
+});
+
+describe('docs/getting-started.md', () => {
+  const text = readFileSync(`${root}docs/getting-started.md`, 'utf8');
+  const fences = fencesOf('docs/getting-started.md', text);
+  // The page fixes a file after it has found the bug, so the blocks take effect in order.
+  for (const fence of fences) {
+    if (fence.text.startsWith('// likes/')) it(`line ${fence.line}: writes`, () => writeFilesOf([fence], place));
+    itMatchesShownOutput(fence, place);
+    for (const line of linesOf([fence])) it(line, { timeout: 300_000 }, () => itRuns(line));
+  }
+
+  it('creates, runs, fuzzes, explains and replays', () => expect(fences.flatMap(commandsOf)).toHaveLength(5));
 
   it('shows the files that `new program` creates', () => {
     const files = newProgramFiles('likes');
-    for (const name of ['server.js', 'client.js', 'scenario.yaml']) expect(readme).toContain(files[name]);
+    for (const name of ['server.js', 'client.js', 'scenario.yaml']) expect(text).toContain(files[name]);
   });
+});
 
-  it('gives the test command', () => expect(readme).toContain('`npm ci && npm test`'));
-
-  const lines = linesOf(fences);
+describe('docs/guides/which-command.md', () => {
+  const page = 'docs/guides/which-command.md';
+  const lines = linesOf(fencesOf(page, readFileSync(root + page, 'utf8')));
   it('shows commands', () => expect(lines.length).toBeGreaterThan(5));
   it.each(lines)('%s', { timeout: 300_000 }, itRuns);
 });

@@ -45,9 +45,9 @@ describe(page, () => {
   });
 });
 
-// examples.test.ts runs this file.
-describe("the tutorial's test file", () => {
-  it.each(['notebook/notebook.test.ts', 'my-register/my-register.test.ts'])(
+// examples.test.ts runs the first two files.
+describe("a reader's test file", () => {
+  it.each(['notebook/notebook.test.ts', 'my-register/my-register.test.ts', 'likes/likes.test.js'])(
     'vitest finds %s in a clone',
     async (file) => {
       const vitest = await createVitest('test', { root, watch: false });

@@ -17,6 +17,13 @@ export function brokenLinks(tree: Tree, exists: (path: string) => boolean): stri
   );
 }
 
+/** Reports the hand-written pages in docs/ that are missing from docs/README.md, and so from the site's sidebar. */
+export function unlistedPages(tree: Tree): string[] {
+  const items = tree.get('docs/README.md')!.matchAll(/^- \[.+?\]\((.+?)\)/gm);
+  const listed = new Set(['docs/README.md', ...[...items].map(([, link]) => posix.join('docs', link!))]);
+  return [...tree.keys()].filter((path) => /^docs\/(?!reference\/api\/).*\.md$/.test(path) && !listed.has(path));
+}
+
 function anchorsOf(markdown: string): Set<string> {
   const headings = [...unfenced(markdown).matchAll(/^#{1,6}\s+(.+?)\s*#*$/gm)].map(([, title]) => title!);
   const anchors = new Set([...markdown.matchAll(/<a\s+(?:id|name)="([^"]+)"/g)].map(([, name]) => name!));

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { brokenLinks, protocolsWithoutTable } from './document-rules.js';
+import { brokenLinks, protocolsWithoutTable, unlistedPages } from './document-rules.js';
 import { readTree, type Tree } from './repository.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -12,6 +12,7 @@ const known = (files: Tree) => (path: string) =>
 
 describe('the documents', () => {
   it('have no broken links', () => expect(brokenLinks(tree, (path) => existsSync(root + path))).toEqual([]));
+  it('are all listed in docs/README.md', () => expect(unlistedPages(tree)).toEqual([]));
   it("map each paper's steps to code and tests", () => expect(protocolsWithoutTable(tree)).toEqual([]));
 });
 
@@ -29,6 +30,11 @@ describe('links', () => {
       expect(brokenLinks(broken, known(broken))).toHaveLength(1);
     },
   );
+});
+
+it('detects a page that docs/README.md does not list', () => {
+  const pages = planted({ 'docs/README.md': '- [A](guides/a.md)\n', 'docs/guides/a.md': '', 'docs/guides/b.md': '' });
+  expect(unlistedPages(pages)).toEqual(['docs/guides/b.md']);
 });
 
 describe('protocols', () => {

@@ -209,11 +209,11 @@ export class InvariantMonitor {
     if (known !== MISSING) return known;
     const call = (other: Read): Verdict => {
       this.world.show((slot) => (slot === node ? state : other(slot)), node);
-      const [copy, parts] = [deepCopy(group.memories.get(memory)), this.model.parts.entries.length];
-      const verdict = this.check(group, copy, node) ?? group.memories.intern(copy);
-      if (typeof verdict === 'number' && verdict >= parts)
-        this.model.nodes.runner.sharing.noteMemory(group.owner.name, copy, this.world.views);
-      return verdict;
+      const copy = deepCopy(group.memories.get(memory));
+      const violation = this.check(group, copy, node);
+      // A memory that equals a known one may still refer to other objects, so every memory is checked.
+      this.model.nodes.runner.sharing.noteMemory(group.owner.name, copy, this.world.views);
+      return violation ?? group.memories.intern(copy);
     };
     const verdict = this.results.compute(memory, state, read, (other) => this.observed(group, other, call));
     if (typeof verdict === 'number') this.noteStep(group, group.memories.get(verdict), node, state);

@@ -58,6 +58,7 @@ export class NodeMoves {
       name: 'node',
       encode: (state, rules) => encodeNodeState(rules, state),
       isMerged: true,
+      interned: (state, representative) => this.runner.sharing.noteState(state, representative),
       moves: (state) => this.ownMoves(state),
     });
   }

@@ -14,6 +14,8 @@ export interface PartKind<T> {
   encode(value: T, rules: FieldRules): string;
   /** True if protocol code reads the values, so that it could tell those with the same encoding apart. */
   readonly isMerged?: boolean;
+  /** Called with each value that is interned, and with the value that represents it, which may be the same. */
+  interned?(value: T, representative: T): void;
   moves?(value: T, part: Part): readonly Move<Step>[];
   receiver?(value: T): number;
   deliveries?(value: T, part: Part, receiver: Part): readonly Move<Step>[];
@@ -124,6 +126,7 @@ export class PartTable<T> {
       id = this.parts.entries.push({ table: this, value, hash: hashOf(this.kind.name, key), images: null }) - 1;
       this.ids.set(key, id);
     } else if (this.kind.isMerged === true) this.parts.merges.noteMerge(id, value, this.encode);
+    this.kind.interned?.(value, this.parts.entries[id]!.value as T);
     return id;
   }
 

@@ -12,7 +12,9 @@ interface Origin {
   /** The path at which a handler has modified it. */
   modifiedAt: string | undefined;
   /** The invariant whose memory refers to it. */
-  keptBy?: string;
+  keptBy: string | undefined;
+  /** The objects that take its place in the states that represent its own. They count as shared or kept if it is. */
+  standIns: Set<Origin> | undefined;
 }
 
 const COPY_ADVICE = 'store a copy made with clone';
@@ -41,16 +43,40 @@ export class SharedObjects {
   noteMemory(invariant: string, memory: unknown, views: readonly object[]): void {
     const seen = new Set<object>();
     const visit = (value: unknown): void => {
-      if (typeof value !== 'object' || value === null || isBytes(value) || seen.has(value)) return;
+      if (typeof value !== 'object' || value === null || seen.has(value)) return;
       seen.add(value);
       const origin = this.origins.get(value);
       if (views.includes(value))
         this.problem ??= `the invariant "${invariant}" keeps a view of a node in its memory; store the node's id instead`;
-      else if (origin !== undefined) this.checkOrigin(Object.assign(origin, { keptBy: invariant }));
+      else if (origin !== undefined) this.passOn({ isShared: false, keptBy: invariant }, origin);
       else if (value instanceof Set || value instanceof Map) for (const item of value) visit(item);
-      else Object.values(value).forEach(visit);
+      else if (!isBytes(value)) Object.values(value).forEach(visit);
     };
     visit(memory);
+  }
+
+  /**
+   * Notes that the search continues from `representative` in place of an equal state. For example, if one step stores a
+   * shared constant `[]` and another a new `[]`, later handlers are tried on only one of the two lists.
+   */
+  noteState(state: NodeState, representative: NodeState): void {
+    const link = (own: unknown, other: unknown): void => {
+      if (typeof own !== 'object' || own === null || typeof other !== 'object' || other === null) return;
+      // An object without an origin was not made by a handler, but by renaming, by another thread or by a paused run.
+      const origin = this.origins.get(own);
+      if (own === other ? origin !== undefined : origin === undefined) return;
+      const standIn = this.origins.get(other) ?? this.newOrigin(state.id, other);
+      if (origin !== undefined) {
+        if (origin.standIns?.has(standIn) === true) return;
+        (origin.standIns ??= new Set()).add(standIn);
+        this.passOn(origin, standIn);
+      }
+      if (isBytes(own)) return;
+      for (const [key, item] of entriesOf(own))
+        link(item, other instanceof Map ? other.get(key) : Reflect.get(other, key as string));
+    };
+    link(state.durable, representative.durable);
+    link(state.volatile, representative.volatile);
   }
 
   /**
@@ -82,10 +108,25 @@ export class SharedObjects {
   /** The model passes the same message to a node in many states, so only a second receiver makes that shared. */
   private introduce(node: string, object: object, isReceived: boolean): void {
     const origin = this.origins.get(object);
-    if (origin === undefined) this.origins.set(object, { node, isShared: false, modifiedAt: undefined });
-    else if (!isReceived || origin.node !== node) {
-      origin.isShared = true;
+    if (origin === undefined) this.newOrigin(node, object);
+    else if (!isReceived || origin.node !== node) this.passOn({ isShared: true, keptBy: undefined }, origin);
+  }
+
+  private newOrigin(node: string, object: object): Origin {
+    const origin = { node, isShared: false, modifiedAt: undefined, keptBy: undefined, standIns: undefined };
+    this.origins.set(object, origin);
+    return origin;
+  }
+
+  /** Notes second references to an object, and so to its stand-ins. */
+  private passOn({ isShared, keptBy }: Pick<Origin, 'isShared' | 'keptBy'>, first: Origin): void {
+    const waiting = [first];
+    for (const origin of waiting) {
+      if ((origin.isShared || !isShared) && (origin.keptBy !== undefined || keptBy === undefined)) continue;
+      origin.isShared ||= isShared;
+      origin.keptBy ??= keptBy;
       this.checkOrigin(origin);
+      for (const standIn of origin.standIns ?? []) waiting.push(standIn);
     }
   }
 

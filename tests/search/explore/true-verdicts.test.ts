@@ -279,6 +279,43 @@ describe('there is no proof', () => {
     expect(explore({ ...wakes(see('wake')), invariants }).obstacles).toMatch(obstacle);
   });
 
+  it.each([
+    ['list', () => [], appends],
+    ['byte array', () => Buffer.from([0]), (node) => void node.volatile.kept[0]++],
+  ])("if an invariant's memory replaces its own %s with the node's equal one", (_, fresh, modify) => {
+    const keep = ({ volatile }, memory) => void (volatile.isLater || (memory.kept = volatile.kept));
+    const definition = {
+      ...wakes((node) => (modify(node), void (node.volatile.isLater = true))),
+      volatile: () => ({ kept: fresh() }),
+      invariants: [never(keep, () => ({ kept: fresh() }))],
+    };
+    expect(explore(definition).obstacles).toContain('modifies volatile.kept, which the invariant');
+  });
+
+  describe.each([true, false])('if an equal state without sharing may come first (%s)', (side) => {
+    const tosses = (node) => node.random.chance('coin', 0.5) === side;
+
+    it('and other nodes share the object', () => {
+      const either = keeps((node) => (tosses(node) ? CONSTANT : []));
+      expect(explore(twoSteps(either, appends)).obstacles).toContain('an object that other nodes or runs share');
+    });
+
+    it('and an invariant keeps the object', () => {
+      const steps = [
+        (node) => tosses(node) && Object.assign(node.volatile, { kept: [], isShown: true }),
+        (node) => (node.volatile.isShown = false),
+        appends,
+      ];
+      const keep = ({ volatile }, memory) => void (volatile.isShown && (memory.kept = volatile.kept));
+      const definition = {
+        ...wakes((node) => (steps[node.volatile.step++]?.(node), node.setTimer('wake', 1))),
+        volatile: () => ({ step: 0, kept: [], isShown: false }),
+        invariants: [never(keep, () => ({}))],
+      };
+      expect(explore(definition, { nodes: 1, bounds: { timeouts: 3 } }).obstacles).toContain('which the invariant');
+    });
+  });
+
   it('if a handler keeps state outside its node', () => {
     let next = 0;
     expect(explore(wakes((node) => see(next++)(node))).obstacles).toContain('different results for the same input');

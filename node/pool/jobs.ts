@@ -180,6 +180,33 @@ export type Job =
       readonly trials: readonly Trial[];
     };
 
+/** The limits that a pool enforces on a job, apart from those on a single step. */
+export interface JobBudget {
+  /**
+   * The heap limit does not cover `Buffer`s and typed arrays. A job is therefore also out of memory once the resident
+   * memory has grown by this multiple of that limit.
+   */
+  readonly residentPerHeap: number;
+  /** The CPU time in which a cancelled job must return its partial result. If it is 0, the thread is terminated. */
+  readonly stoppingMs: number;
+}
+
+const USUAL_BUDGET: JobBudget = { residentPerHeap: 2, stoppingMs: 0 };
+const STOPS_EARLY: JobBudget = { ...USUAL_BUDGET, stoppingMs: Infinity };
+const BUDGETS: Partial<Record<Job['kind'], JobBudget>> = {
+  seeds: STOPS_EARLY,
+  trials: STOPS_EARLY,
+  zoo: STOPS_EARLY,
+  'generic-bug': STOPS_EARLY,
+  'generic-control': STOPS_EARLY,
+  // The checkers enforce `CheckFlags.memory` themselves.
+  check: { residentPerHeap: Infinity, stoppingMs: 500 },
+};
+
+export function budgetOf({ kind }: Job): JobBudget {
+  return BUDGETS[kind] ?? USUAL_BUDGET;
+}
+
 /** The options of `check`. */
 export interface CheckFlags {
   readonly model?: string;

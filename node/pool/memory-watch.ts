@@ -1,12 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { OutOfMemory, RunawayHandler } from './executor.js';
 
-/**
- * The heap limit does not cover `Buffer`s and typed arrays. A job is therefore also out of memory once the resident
- * memory has grown by this multiple of that limit.
- */
-const RESIDENT_PER_HEAP = 2;
-
 /** Samples the memory use of a job, and tells a handler that allocates endlessly from a run that is simply too large. */
 export class MemoryWatch {
   private readonly atFirst = process.memoryUsage.rss();
@@ -20,6 +14,9 @@ export class MemoryWatch {
   private step = 0;
   private threads = 1;
 
+  /** @param residentPerHeap the limit on resident memory, from the job's `JobBudget` */
+  constructor(private readonly residentPerHeap: number) {}
+
   look(step: number): void {
     if (step !== this.step) this.grown = this.latest;
     this.step = step;
@@ -32,11 +29,11 @@ export class MemoryWatch {
    */
   isOverLimit(busy: number): boolean {
     this.threads = Math.max(this.threads, busy);
-    return this.latest > this.threads * RESIDENT_PER_HEAP * this.heapLimit;
+    return this.latest > this.threads * this.residentPerHeap * this.heapLimit;
   }
 
   ranOut(handler: string | null, step: number, seedIndex: number): Error {
-    const limit = this.isOverLimit(1) ? RESIDENT_PER_HEAP * this.heapLimit : this.heapLimit;
+    const limit = this.isOverLimit(1) ? this.residentPerHeap * this.heapLimit : this.heapLimit;
     const size = `${Math.round(limit / 1_000_000)} MB`;
     // If memory use had grown by less than half of the limit before this step, the handler is to blame: no normal run
     // uses that much in a single step.

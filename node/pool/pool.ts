@@ -3,57 +3,20 @@ import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
-import { isProgramStep } from '../../engine/programs/step-name.js';
-import { formatDuration, ms, type Micros } from '../../engine/time.js';
+import type { Micros } from '../../engine/time.js';
 import { partialName, removeAbandoned, removeIfExists } from '../files/files.js';
 import { RunawayHandler, WorkerFailure, type Executor, type SubmitOptions } from './executor.js';
 import type { InThreadRunner } from './in-thread-runner.js';
 import { isDebugged } from './is-debugged.js';
 import type { RunningJob } from './job-runner.js';
-import { LOADING, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
-import { MemoryWatch } from './memory-watch.js';
+import { JobWatchdog, POLL_MS } from './job-watchdog.js';
+import { budgetOf, SHARED, type SerializedError, type Job, type ResultOf, type WorkerMessage } from './jobs.js';
 import { smallHeapError, startThread } from './start-thread.js';
-import { ShareOfProcess, StepWatch, threadUsage, type Hang } from './thread-time.js';
 
-/** A handler that uses this much CPU time in one step is considered hung. */
-const HANG_MS_DEFAULT = 10_000;
-export const HANG_MS = hangMs(process.env['SPLITBRAIN_HANG_MS']);
-/** Loading gets a longer limit, because it may compile TypeScript. */
-export const LOADING_MS = 5 * HANG_MS;
 /** How long to wait for a thread to terminate. A thread in a native call cannot stop until the call returns. */
 const TERMINATE_MS = 500;
-/** The CPU time allowed for a cancelled history check to return its partial result. */
-const STOPPING_MS = 500;
-export const POLL_MS = Math.min(250, HANG_MS / 4);
 
-function hangMs(text: string | undefined): number {
-  const value = Number(text);
-  return text !== undefined && value >= 1 && Number.isFinite(value) ? value : HANG_MS_DEFAULT;
-}
-
-function neverReturned(handler: string, lost: Hang, steps: number, seedIndex: number): RunawayHandler {
-  const limit = formatDuration(ms(HANG_MS));
-  const loops = isProgramStep(handler)
-    ? `it has not returned to the event loop after ${limit} of CPU time, in step ${steps}; a loop that awaits only promises or ticks never lets timers and I/O run`
-    : `it has not returned after ${limit} of CPU time, in step ${steps}`;
-  const what =
-    lost === 'loops'
-      ? `is stuck in a loop: ${loops}`
-      : `is blocked: it has been waiting for ${limit}, in step ${steps}`;
-  return new RunawayHandler(`${handler} ${what}`, 'handlers-return', seedIndex);
-}
-
-/**
- * The kinds of job that return a partial result when cancelled. Any other job is cancelled by terminating its thread.
- */
-const STOPS_EARLY: ReadonlySet<Job['kind']> = new Set([
-  'seeds',
-  'trials',
-  'zoo',
-  'generic-bug',
-  'generic-control',
-  'check',
-]);
+type Settle = (value: unknown) => void;
 
 /** The state that a pool shares with its workers. */
 interface PoolState {
@@ -74,7 +37,6 @@ class WatchedWorker {
   private worker: Worker | null = null;
   private readonly shared = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));
   private readonly handlers = new Map<number, string>();
-  private readonly share = new ShareOfProcess();
   /** Resolves when the previous thread has terminated, or after `TERMINATE_MS` at the latest. */
   private ended: Promise<void> = Promise.resolve();
 
@@ -84,107 +46,75 @@ class WatchedWorker {
     readonly file: string,
   ) {}
 
-  run<J extends Job>(job: J, { signal, onProgress, onReads }: SubmitOptions): Promise<ResultOf<J>> {
+  async run<J extends Job>(job: J, options: SubmitOptions): Promise<ResultOf<J>> {
     this.pool.closed.throwIfAborted();
     const worker = (this.worker ??= startThread(new URL(this.file, import.meta.url), { progress: this.shared }));
     for (const field of [SHARED.handler, SHARED.seed, SHARED.stop]) Atomics.store(this.shared, field, 0);
-    this.pool.busy++;
-    worker.ref();
-    return new Promise((resolve, reject) => {
-      let done: number | null = null;
-      let time: Micros | undefined;
-      let isFinished = false;
-      const memory = new MemoryWatch();
-      const steps = new StepWatch(HANG_MS);
-      const loading = new StepWatch(LOADING_MS);
-      const stopping = new StepWatch(STOPPING_MS);
-      let sampledAt = performance.now();
-      const watch = setInterval(() => {
-        const now = performance.now();
-        // Count at most one polling interval, because a longer gap means that this process was suspended or the timer
-        // fired late.
-        const observedMs = Math.min(now - sampledAt, POLL_MS);
-        const use = threadUsage(this.at(SHARED.thread)) ?? this.share.use(this.pool.busy, now - sampledAt);
-        sampledAt = now;
-        const [step, handler] = [this.at(SHARED.steps), this.at(SHARED.handler)];
-        memory.look(step);
-        // The checkers have memory budgets of their own.
-        if (job.kind !== 'check' && memory.isOverLimit(this.pool.busy)) return abandon(ranOut());
-        try {
-          onProgress?.(done, step, time);
-        } catch (error) {
-          return abandon(error);
-        }
-        if (job.kind === 'check' && stopping.look(this.at(SHARED.stop), use, observedMs) !== null)
-          return abandon(failure('the check did not stop when it was cancelled', undefined));
-        const lost =
-          steps.look(handler > 0 ? step + 1 : 0, use, observedMs) ??
-          loading.look(handler === LOADING ? 1 : 0, use, observedMs);
-        // A debugger can also attach to a process that is already running.
-        if (lost === null || isDebugged()) return;
-        const error =
-          handler === LOADING ? stillLoading(job) : neverReturned(this.running(), lost, step, this.at(SHARED.seed));
+    return new Promise((resolve, reject) => this.follow(worker, job, options, resolve as Settle, reject));
+  }
+
+  /** Sends a job to the thread, and listens until the job ends or has to be abandoned. */
+  private follow(worker: Worker, job: Job, options: SubmitOptions, resolve: Settle, reject: Settle): void {
+    const { pool } = this;
+    const { signal, onProgress, onReads } = options;
+    const watchdog = new JobWatchdog(job, this.shared, this.handlers);
+    let progress: { readonly done: number | null; readonly time?: Micros } = { done: null };
+    const seed = (): number => Atomics.load(this.shared, SHARED.seed);
+    const timer = setInterval(() => {
+      try {
+        onProgress?.(progress.done, Atomics.load(this.shared, SHARED.steps), progress.time);
+        watchdog.check(pool.busy);
+      } catch (error) {
         abandon(error);
-      }, POLL_MS);
-      const onMessage = (message: WorkerMessage): void => {
-        if (message.type === 'announce') this.handlers.set(message.key, message.handler);
-        else if (message.type === 'progress') ({ done, time } = message);
-        else if (message.type === 'printed') this.pool.log(message.text);
-        else if (message.type === 'warning') this.pool.warn(message.text);
-        else if (message.type === 'reads') onReads?.(message.reads);
-        else if (message.type === 'result') finish(() => resolve(message.result as ResultOf<J>));
-        else finish(() => reject(deserializeError(message.error, this.at(SHARED.seed))));
-      };
-      const ranOut = (): Error => {
-        const running = this.at(SHARED.handler) > 0 ? this.running() : null;
-        return memory.ranOut(running, this.at(SHARED.steps), this.at(SHARED.seed));
-      };
-      const onError = (error: unknown): void =>
-        abandon(
-          outOfMemory(error)
-            ? (smallHeapError(worker) ?? ranOut())
-            : failure(String(error), (error as Error).stack, this.at(SHARED.seed)),
-        );
-      const onExit = (code: number): void =>
-        finish(() => reject(failure(`the worker thread exited with status ${code}`, undefined, this.at(SHARED.seed))));
-      const onClose = (): void => abandon(this.pool.closed.reason);
-      const onCancel = (): void => {
-        if (STOPS_EARLY.has(job.kind)) Atomics.store(this.shared, SHARED.stop, 1);
-        else abandon(signal!.reason);
-      };
-      const abandon = (error: unknown): void => {
-        finish(() => reject(error as Error));
-        void this.end();
-      };
-      const finish = (settle: () => void): void => {
-        // Guard against finishing twice: a progress callback can cancel the job in the same tick in which the watchdog
-        // aborts it.
-        if (isFinished) return;
-        isFinished = true;
-        clearInterval(watch);
-        this.pool.busy--;
-        this.pool.closed.removeEventListener('abort', onClose);
-        signal?.removeEventListener('abort', onCancel);
-        // Remove only our own listeners. Node's internal listeners are needed to keep delivering the worker's messages.
-        worker.off('message', onMessage).off('error', onError).off('exit', onExit);
-        // An idle thread must not keep the process alive.
-        worker.unref();
-        settle();
-      };
-      worker.on('message', onMessage).on('error', onError).on('exit', onExit);
-      this.pool.closed.addEventListener('abort', onClose);
-      signal?.addEventListener('abort', onCancel);
-      if (signal?.aborted === true) onCancel();
-      worker.postMessage(job);
-    });
-  }
-
-  private at(field: number): number {
-    return Atomics.load(this.shared, field);
-  }
-
-  private running(): string {
-    return this.handlers.get(this.at(SHARED.handler)) ?? 'a handler';
+      }
+    }, POLL_MS);
+    const onMessage = (message: WorkerMessage): void => {
+      if (message.type === 'announce') this.handlers.set(message.key, message.handler);
+      else if (message.type === 'progress') progress = message;
+      else if (message.type === 'printed') pool.log(message.text);
+      else if (message.type === 'warning') pool.warn(message.text);
+      else if (message.type === 'reads') onReads?.(message.reads);
+      else if (message.type === 'result') finish(resolve, message.result);
+      else finish(reject, deserializeError(message.error, seed()));
+    };
+    const onError = (error: Error): void =>
+      abandon(
+        outOfMemory(error)
+          ? (smallHeapError(worker) ?? watchdog.ranOut())
+          : failure(String(error), error.stack, seed()),
+      );
+    const onExit = (code: number): void =>
+      finish(reject, failure(`the worker thread exited with status ${code}`, undefined, seed()));
+    const onClose = (): void => abandon(pool.closed.reason);
+    const onCancel = (): void => {
+      if (budgetOf(job).stoppingMs > 0) Atomics.store(this.shared, SHARED.stop, 1);
+      else abandon(signal!.reason);
+    };
+    const abandon = (error: unknown): void => {
+      finish(reject, error);
+      void this.end();
+    };
+    let isFinished = false;
+    const finish = (settle: Settle, value: unknown): void => {
+      // A progress callback can cancel the job in the same tick in which the watchdog aborts it.
+      if (isFinished) return;
+      isFinished = true;
+      clearInterval(timer);
+      pool.busy--;
+      pool.closed.removeEventListener('abort', onClose);
+      signal?.removeEventListener('abort', onCancel);
+      // Remove only our own listeners. Node's internal listeners are needed to keep delivering the worker's messages.
+      worker.off('message', onMessage).off('error', onError).off('exit', onExit);
+      // An idle thread must not keep the process alive.
+      worker.unref();
+      settle(value);
+    };
+    pool.busy++;
+    worker.on('message', onMessage).on('error', onError).on('exit', onExit).ref();
+    pool.closed.addEventListener('abort', onClose);
+    signal?.addEventListener('abort', onCancel);
+    if (signal?.aborted === true) onCancel();
+    worker.postMessage(job);
   }
 
   async end(): Promise<void> {
@@ -200,20 +130,12 @@ class WatchedWorker {
   }
 }
 
-function stillLoading(job: Job): UsageError {
-  const target = 'target' in job ? job.target : 'file' in job ? job.file : job.kind;
-  return new UsageError(
-    'scenario-code',
-    `${target} has not finished loading after ${formatDuration(ms(LOADING_MS))}: check its top-level code for an infinite loop or wait`,
-  );
-}
-
 export function deserializeError({ kind, code, message, hint, stack }: SerializedError, seedIndex: number): Error {
   if (kind === 'usage') return new UsageError(code, message, hint);
   return kind === 'late' ? new RunawayHandler(message, 'no-waiting', seedIndex) : failure(message, stack, seedIndex);
 }
 
-function failure(message: string, stack: string | undefined, seedIndex = 0): WorkerFailure {
+function failure(message: string, stack: string | undefined, seedIndex: number): WorkerFailure {
   const error = new WorkerFailure(message, seedIndex);
   if (stack !== undefined) error.stack = stack;
   return error;

@@ -7,7 +7,7 @@ import type { Step } from '../search/explore/model/step.js';
 import type { Counterexample, SearchResult } from '../search/explore/search/search-types.js';
 import { stepsInWords } from '../search/explore/steps-in-words.js';
 import type { ExploreReport, SearchReport } from './json/explore-report.js';
-import { counted, grouped } from './text/layout.js';
+import { counted, grouped, many } from './text/layout.js';
 
 type FoundCounterexample = NonNullable<ExploreReport['counterexample']>;
 
@@ -108,7 +108,7 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
   const { scenario, bug, from, counterexample, stopped, cutOff, vacuous, obstacles } = facts;
   const start = from === undefined ? '' : ` from event ${from.event} of ${from.repro}`;
   const subject = `${scenario}${bug === undefined ? '' : ` (bug ${bug})`}${start} with ${boundsText(facts)}`;
-  const states = `${grouped(facts.states)} distinct state${facts.states === 1 ? '' : 's'}`;
+  const states = many(facts.states, 'distinct state');
   const property =
     counterexample?.kind === 'liveness' ? `the goal "${counterexample.property}"` : counterexample?.property;
   if (counterexample?.unconfirmed !== undefined)

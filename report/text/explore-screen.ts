@@ -3,7 +3,7 @@ import { boundsText } from '../explore-summary.js';
 import type { ExploreReport, SearchReport } from '../json/explore-report.js';
 import { fileLines } from '../reproduce.js';
 import { coverageLines } from './coverage-lines.js';
-import { copyLines, counted, flowed, grouped, paragraph, spanText, wrapped } from './layout.js';
+import { copyLines, counted, flowed, many, paragraph, spanText, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 import type { Terminal } from './terminal.js';
 
@@ -21,7 +21,7 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
   const mark = { ok: paint('green', '✓'), violation: paint('red', '✗'), undecided: paint('magenta', '?') }[verdict];
   const outcome = verdict === 'violation' ? `violation: ${counterexample!.property}` : verdict;
   return [
-    `${mark} ${paint('bold', report.scenario)}   ${grouped(states)} state${states === 1 ? '' : 's'} in ${seconds.toFixed(1)} s   ${outcome}`,
+    `${mark} ${paint('bold', report.scenario)}   ${many(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),
     ...(report.oldCheckpoint === undefined ? [] : flowed('notice', restartNotice(report.oldCheckpoint), terminal)),
     ...(counterexample === undefined ? coverage(report, terminal) : violationLines(report, terminal)),
@@ -36,7 +36,7 @@ function restartNotice(old: NonNullable<ExploreReport['oldCheckpoint']>): string
       ? ` with ${boundsText({ bounds, transport })}`
       : `${size} (version ${version} does not store the ${size && 'other '}bounds)`;
   return (
-    `${file} is from another build of splitbrain. Its search had reached ${grouped(states)} states and depth ` +
+    `${file} is from another build of splitbrain. Its search had reached ${many(states, 'state')} and depth ` +
     `${depth}${limits}. That build's states cannot be trusted, so the file was kept and the search started again.`
   );
 }
@@ -44,7 +44,7 @@ function restartNotice(old: NonNullable<ExploreReport['oldCheckpoint']>): string
 function violationLines({ counterexample, violations, continued }: ExploreReport, terminal: Terminal): string[] {
   if (violations === undefined || continued === undefined) return counterexampleLines(counterexample!, terminal);
   const extent = continued.stopped === 'exhausted' ? 'all' : 'the first';
-  const rest = `no other violation in ${extent} ${grouped(continued.states)} states with ${boundsText(continued)}`;
+  const rest = `no other violation in ${extent} ${many(continued.states, 'state')} with ${boundsText(continued)}`;
   return [
     ...violations.flatMap((one, i) => [
       '',
@@ -89,7 +89,7 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
   const list = (name: string, items: readonly string[]): string[] =>
     items.flatMap((item, i) => flowed(i === 0 ? name : '', item, terminal));
   const clean = (search: SearchReport): string =>
-    `${grouped(search.states)} states without a violation, with ${boundsText(search)}`;
+    `${many(search.states, 'state')} without a violation, with ${boundsText(search)}`;
   return [
     ...coverageLines(checked, notChecked, terminal),
     ...wrapped('reached', marks, terminal),
@@ -109,7 +109,7 @@ export function exploreProgress(target: string, progress: SearchProgress, second
   return [
     target,
     ...(phase === 'safety' ? [] : [phase === 'liveness' ? 'checking liveness' : 'rebuilding the counterexample']),
-    `${grouped(states)} states`,
+    many(states, 'state'),
     `depth ${depth}`,
     `${Math.ceil(memoryBytes / MEGABYTE)} MB`,
     `${spanText(Math.max(0, secondsLeft))} left`,

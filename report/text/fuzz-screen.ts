@@ -3,7 +3,7 @@ import { partsText } from '../../search/explain/explanation.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import type { Terminal } from './terminal.js';
 import { coverageLines } from './coverage-lines.js';
-import { counted, grouped, label, paragraph, spanText, wrapped } from './layout.js';
+import { counted, grouped, label, many, paragraph, spanText, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
 const CAUSES_SHOWN_MAX = 10;
@@ -159,11 +159,6 @@ export function foundLine(failure: {
 }): string {
   const { seed, property, file, unwritten } = failure;
   return `seed ${seed} violates ${property}${unwritten === undefined ? `: ${file}` : ''}`;
-}
-
-/** Like `counted`, but with thousands separators. */
-function many(count: number, one: string): string {
-  return `${grouped(count)} ${one}${count === 1 ? '' : 's'}`;
 }
 
 function prose(name: string, text: string, terminal: Terminal): string[] {

@@ -3,7 +3,7 @@ import { genericName } from '../../scenarios/shared/front-parts.js';
 import type { BugMeasurement, GenericZooControl, GenericZooReport, GenericZooRow } from '../json/generic-zoo-report.js';
 import { timeRatio } from '../json/generic-zoo-summary.js';
 import { commandLine } from '../reproduce.js';
-import { counted, durationText, grouped, paragraph, table } from './layout.js';
+import { counted, durationText, grouped, many, paragraph, table } from './layout.js';
 import type { Terminal } from './terminal.js';
 import { markdownTable } from './zoo-screen.js';
 
@@ -89,7 +89,7 @@ function ratioText(ratio: number): string {
 
 function controlText({ runs, undecided, falseAlarms }: Omit<GenericZooControl, 'protocol'>): string {
   const alarms = falseAlarms.length === 0 ? 'no false alarms' : counted(falseAlarms.length, 'false alarm');
-  return `${alarms} in ${grouped(runs)} seed${runs === 1 ? '' : 's'}${undecided > 0 ? `, ${grouped(undecided)} undecided` : ''}`;
+  return `${alarms} in ${many(runs, 'seed')}${undecided > 0 ? `, ${grouped(undecided)} undecided` : ''}`;
 }
 
 function summaryLines(report: GenericZooReport): string[] {

@@ -21,6 +21,11 @@ export function grouped(count: number): string {
   return String(count).replaceAll(/\B(?=(?:\d{3})+$)/g, ',');
 }
 
+/** Like `counted`, but with thousands separators. */
+export function many(count: number, one: string): string {
+  return `${grouped(count)} ${one}${count === 1 ? '' : 's'}`;
+}
+
 /** The maximum line width for prose. */
 export function proseWidth(terminal: Terminal): number {
   return Math.max(40, Math.min(terminal.columns, COLUMNS_MAX));

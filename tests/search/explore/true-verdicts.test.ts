@@ -115,14 +115,20 @@ describe.each([
   ['ifUnknown', () => {}],
 ])('an operation with %s', (key, answer) => {
   const verdicts = (wrong: string) =>
-    ['restart', 'continue'].map((next) => {
-      const onRequest = { lock: answer, unlock: (node, { ref }) => (see('unlock')(node), node.reply(ref, null)) };
-      const operations = [{ request: 'lock', [key]: next, then: [{ request: 'unlock' }] }];
+    ['restart', 'repeat', 'continue'].map((next) => {
+      const onRequest = {
+        open: (node, { ref }) => (see('open')(node), node.reply(ref, null)),
+        lock: (node, request) => (see('lock')(node), answer(node, request)),
+        unlock: (node, { ref }) => (see('unlock')(node), node.reply(ref, null)),
+      };
+      const operations = [{ request: 'open', then: [{ request: 'lock', [key]: next }, { request: 'unlock' }] }];
       const definition = { onRequest, invariants: order(wrong), exploration: { unchecked: { deadlock: 'no reply' } } };
-      return explore(definition, { nodes: 1, clients: { count: 1, operations } }).verdict;
+      return explore(definition, { nodes: 1, clients: { count: 1, operations }, bounds: { clients: 1, requests: 3 } })
+        .verdict;
     });
 
-  it('continues with its next request', () => expect(verdicts('unlock')).toEqual(['ok', 'violation']));
+  it('repeats its request', () => expect(verdicts('open,lock,lock')).toEqual(['ok', 'violation', 'ok']));
+  it('continues with its next request', () => expect(verdicts('open,lock,unlock')).toEqual(['ok', 'ok', 'violation']));
 });
 
 it('a crash loses the writes that a protocol has not synced', () => {
@@ -338,4 +344,13 @@ it('a result says that clocks stand still, if anything reads one', () => {
     (read) => explore(wakes((node) => see(read(node))(node))).caveats,
   );
   expect(caveats).toEqual([expect.stringContaining('clocks stand still'), '']);
+});
+
+it.each([
+  ['a restart does not reset a clock', { clocks: { resetOnRestart: true } }],
+  ['swarm.requests is not used', { swarm: { requests: [{ request: 'put' }] } }],
+  ['swarm.options is not used', { swarm: { options: { size: [1, 2] } } }],
+])('a result says that %s, if the scenario asks for that', (caveat, fields) => {
+  const definition = { ...wakes((node) => see(node.monotonic())(node)), options: { size: 1 }, onRequest: { put() {} } };
+  expect([fields, {}].map((one) => explore(definition, one).caveats.includes(caveat))).toEqual([true, false]);
 });

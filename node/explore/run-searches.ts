@@ -75,13 +75,11 @@ class PlanRun {
         smaller: [],
       };
     }
-    // A search that stops at its first state gives the bounds in force.
-    const first = await this.workers.search(size, { statesMax: 1 });
-    if (first.isAbandoned) return { main: first, smaller: [] };
+    const outline = await this.workers.outline(size);
     const saved = this.resumed;
     return searchSeries<WorkerSearchResult>({
-      defaults: first.diagnostics.bounds,
-      scenarioNodes: first.diagnostics.size.nodes,
+      defaults: outline.bounds,
+      scenarioNodes: outline.size.nodes,
       trialStatesMax,
       resumed: saved?.series && { bounds: saved.bounds!, finished: saved.series as Finished<WorkerSearchResult>[] },
       search: (one, share) => this.search(one, share),

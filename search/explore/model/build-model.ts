@@ -76,7 +76,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     }),
     goals: (setup.declared.eventually ?? []).map(({ name }) => name),
     permutationCount: model.renamings.length,
-    limits: limitsOf(model),
+    limits: model.workload.limits,
     transport: setup.usesConnections ? 'connection' : 'datagram',
     size: setup.size,
     config: setup.config,
@@ -174,13 +174,6 @@ function slotsOf(
       ? nodes.states.intern({ ...nodes.states.get(part), status: 'standby' })
       : paused.intern(slot),
   );
-}
-
-/** A script may have fewer requests than the bounds allow, and names its own clients. */
-function limitsOf({ setup: { bounds }, workload, clients }: Model): Bounds {
-  return workload.isScript
-    ? { ...bounds, requests: workload.templates.length, clients: clients.behaviour.names().length }
-    : bounds;
 }
 
 function violationAtEnd(model: Model, row: readonly Part[]): ModelViolation | null {

@@ -66,13 +66,6 @@ export class Clients {
     this.retries = setup.config.clients?.retry === true;
   }
 
-  /** Returns the names of the clients that issue requests. */
-  names(): string[] {
-    const { templates, isScript } = this.workload;
-    if (isScript) return [...new Set(templates.map(({ client }) => client!))];
-    return Array.from({ length: this.setup.bounds.clients }, (_, i) => `c${i + 1}`);
-  }
-
   newClient(name: string, process: number): Client {
     const next = this.workload.templates.findIndex(({ client }) => client === name);
     return { name, process, sequence: 0, open: null, next, variables: {}, timedOut: [] };

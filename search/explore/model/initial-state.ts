@@ -16,10 +16,10 @@ export interface InitialState {
 }
 
 /** Returns the state before any node has started. */
-export function freshState({ setup, nodes: moves, clients: { behaviour } }: Model): InitialState {
+export function freshState({ setup, workload, nodes: moves, clients: { behaviour } }: Model): InitialState {
   const { config, nodes } = setup;
   const standby = new Set(config.standby as readonly NodeId[] | undefined);
-  const clients = behaviour.names().map((name, i) => behaviour.newClient(name, i));
+  const clients = workload.clients.map((name, i) => behaviour.newClient(name, i));
   return {
     nodes: nodes.ids.map((id) => {
       const status = standby.has(id) ? 'standby' : 'new';

@@ -132,7 +132,7 @@ function clientsOf(model: Model, { system, history, events }: Simulation, replie
       ...history.map(({ process }) => Number(process) || 0),
       ...known.map(({ process }) => process),
     );
-  const added = behaviour.names().filter((name) => !known.some((client) => client.name === name));
+  const added = model.workload.clients.filter((name) => !known.some((client) => client.name === name));
   const clients = [...known, ...added.map((name, i) => behaviour.newClient(name, processes + i))];
   const numbers = history.flatMap(({ value }) => [value].flat(3).filter((one) => typeof one === 'number'));
   const nextUnique = 1 + numbers.reduce((highest, one) => Math.max(highest, Math.ceil(one)), 0);

@@ -4,6 +4,7 @@ import { isRecord } from '../../../engine/clients/operation-value.js';
 import { keyName, usualArguments } from '../../../engine/clients/workload.js';
 import type { Plain } from '../../../engine/index.js';
 import { kindsOf } from '../../../engine/protocol/request-kinds.js';
+import type { Bounds } from './bounds.js';
 import type { ClientEvent } from './history-monitor.js';
 import type { Setup } from './setup.js';
 
@@ -27,6 +28,10 @@ export interface RequestTemplate {
 export class Workload {
   readonly templates: readonly RequestTemplate[];
   readonly isScript: boolean;
+  /** The names of the clients that issue requests. */
+  readonly clients: readonly string[];
+  /** The bounds in force. A script may have fewer requests than the bounds allow, and names its own clients. */
+  readonly limits: Bounds;
   /** The variables whose values a client must remember between requests. */
   readonly remembered: readonly string[];
 
@@ -60,6 +65,10 @@ export class Workload {
       });
     this.isScript = generated.length === 0;
     this.templates = this.isScript ? scripted : generated;
+    this.clients = this.isScript
+      ? [...new Set(scripted.map(({ client }) => client))]
+      : Array.from({ length: bounds.clients }, (_, i) => `c${i + 1}`);
+    this.limits = this.isScript ? { ...bounds, requests: scripted.length, clients: this.clients.length } : bounds;
     this.remembered = [
       ...['$seen', '$context'].filter((name) => this.mentions(name)),
       ...this.templates.flatMap(({ keep }) => (keep === undefined ? [] : `$${keep}`)),

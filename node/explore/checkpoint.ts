@@ -7,6 +7,8 @@ import { deserialize, serialize } from 'node:v8';
 import { UsageError } from '../../engine/errors.js';
 import type { Snapshot } from '../../search/explore/search/coordinator.js';
 import { fileProblem, shown, writeAtomically } from '../files/files.js';
+import { changedFiles, type FileReads } from '../loading/file-reads.js';
+import { someOf } from '../study/measured.js';
 import type { ModelDiagnostics } from './load-model.js';
 
 const MAGIC = 'splitbrain checkpoint ';
@@ -21,6 +23,8 @@ export const BUILD_KEY = 'build of splitbrain';
 
 export interface Checkpoint extends Pick<ModelDiagnostics, 'bounds' | 'transport' | 'coverage'> {
   readonly key: CheckpointKey;
+  /** The files that the scenario's code has read. Earlier builds did not store them. */
+  readonly reads: FileReads | undefined;
   /** If the search belongs to a series, the searches of that series that had finished. */
   readonly series: readonly unknown[] | undefined;
   readonly snapshot: Snapshot;
@@ -85,7 +89,8 @@ export function writeCheckpoint(file: string, checkpoint: Checkpoint, isOverdue:
 /**
  * Reads a checkpoint and passes it to `use`. The visited set is read piece by piece while `use` iterates over it.
  *
- * @throws UsageError if the file is not a checkpoint, has a later version, is damaged or does not match `key`
+ * @throws UsageError if the file is not a checkpoint, has a later version, is damaged or does not match `key`, or
+ * if a file that its search has read has changed
  */
 export function readCheckpoint<T>(file: string, key: CheckpointKey, use: (checkpoint: Checkpoint) => T): T {
   return withFile(file, (opened) => {
@@ -99,6 +104,13 @@ export function readCheckpoint<T>(file: string, key: CheckpointKey, use: (checkp
         `${shown(file)} is from another search: ` +
           `its ${other} is ${saved[other] ?? 'missing'}, but now it is ${key[other]}`,
         `repeat the command that wrote the checkpoint, or ${START_AGAIN}`,
+      );
+    const changed = changedFiles(described.reads ?? {});
+    if (changed.length > 0)
+      throw new UsageError(
+        'checkpoint-mismatch',
+        `cannot resume ${shown(file)}: ${someOf(changed)} changed after it was saved`,
+        START_AGAIN,
       );
     const waiting = Array.from({ length: waitingCount }, () => nextValue<Snapshot['waiting'][number]>(sections));
     return use({ ...described, snapshot: { totals, evidence, waiting }, visited: sections });

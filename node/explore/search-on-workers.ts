@@ -1,10 +1,5 @@
 import { UsageError } from '../../engine/errors.js';
-import {
-  Coordinator,
-  MEMORY_BYTES_DEFAULT,
-  type Coordination,
-  type Snapshot,
-} from '../../search/explore/search/coordinator.js';
+import { Coordinator, MEMORY_BYTES_DEFAULT, type Coordination } from '../../search/explore/search/coordinator.js';
 import type {
   Interruption,
   SearchOptions,
@@ -19,7 +14,8 @@ import type { Step } from '../../search/explore/model/step.js';
 import { checkOutputs, shown } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';
 import { codeVersion } from '../loading/code-version.js';
-import { BUILD_KEY, readCheckpoint, writeCheckpoint, type CheckpointKey } from './checkpoint.js';
+import { ReadLog } from '../loading/file-reads.js';
+import { BUILD_KEY, readCheckpoint, writeCheckpoint, type Checkpoint, type CheckpointKey } from './checkpoint.js';
 import { Deadline } from './deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
@@ -62,8 +58,6 @@ interface Stopped {
 export interface WorkerSearchResult extends SearchResult<Step, ModelViolation> {
   /** The checkpoint, if one was written. */
   readonly checkpointFile?: string;
-  /** True if the workers were ended at the deadline, so that nothing is known about the search but its progress. */
-  readonly isAbandoned?: boolean;
   readonly elapsedMs: number;
   readonly diagnostics: ModelDiagnostics;
 }
@@ -81,6 +75,8 @@ export class SearchWorkers {
   private running: { readonly threads: readonly SearchThread[]; readonly set: VisitedSet } | undefined;
   private readonly bytesMax: number;
   private readonly deadline: Deadline;
+  /** The files that any of the searches has read, including those before a checkpoint. */
+  private readonly readLog = new ReadLog();
 
   constructor(
     private readonly source: ModelSource,
@@ -123,8 +119,7 @@ export class SearchWorkers {
       const stuck = new Set(steps.flatMap((running) => running() ?? []));
       const obstacles = Array.from(stuck, (code) => `${code} had not returned when the time ran out`);
       this.close();
-      const result = outOfTime(latest);
-      return { ...result, diagnostics: emptyDiagnostics(outline, obstacles), elapsedMs, isAbandoned: true };
+      return { ...outOfTime(latest), diagnostics: emptyDiagnostics(outline, obstacles), elapsedMs };
     }
     const { result, diagnostics } = stopped;
     const isLast = result.verdict === 'undecided' && checkpointFile !== undefined;
@@ -154,6 +149,7 @@ export class SearchWorkers {
     await Promise.all(threads.map((thread) => thread.ask({ bounds, known })));
     const key = checkpointKey(this.source, outline, await drive(coordinator.identity(), threads), options);
     const saved = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
+    this.readLog.add(saved?.reads ?? {});
     const searchMs = checkpointFile === undefined ? timeMsMax : timeMsMax / (1 + SAVING_FRACTION);
     const limits = limitsOf({ ...options, timeMsMax: searchMs }, threads, startedAt);
     const result = (await drive(coordinator.run(saved?.snapshot), threads, (progress) => {
@@ -171,7 +167,7 @@ export class SearchWorkers {
     set.setCapacity(snapshot.totals.capacity);
     const { bounds, transport, coverage } = stopped.diagnostics;
     const checkpoint = { key: stopped.key, bounds, transport, coverage, series, snapshot, visited: set.contents() };
-    return writeCheckpoint(file, checkpoint, () => this.deadline.isOverdue);
+    return writeCheckpoint(file, { ...checkpoint, reads: this.readLog.reads }, () => this.deadline.isOverdue);
   }
 
   private async growingFields(): Promise<ModelDiagnostics['growingFields']> {
@@ -192,7 +188,7 @@ export class SearchWorkers {
     const visited = new SharedArrayBuffer(reservedBytes(bytesMax));
     const endedRound = new Int32Array(new SharedArrayBuffer(4));
     const data = { source, visited, bytesMax, isAlone: workers === 1, endedRound };
-    const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, signal));
+    const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, this.readLog, signal));
     return { threads, set: new VisitedSet(bytesMax, { buffer: visited }) };
   }
 }
@@ -285,8 +281,8 @@ function restore(
   key: CheckpointKey,
   set: VisitedSet,
   bytesMax: number,
-): { snapshot: Snapshot; coverage: ModelCoverage } {
-  return readCheckpoint(file, key, ({ snapshot, coverage, visited }) => {
+): Pick<Checkpoint, 'snapshot' | 'coverage' | 'reads'> {
+  return readCheckpoint(file, key, ({ snapshot, coverage, reads, visited }) => {
     const bytes = bytesAt(snapshot.totals.capacity);
     if (bytes > reservedBytes(bytesMax))
       throw new UsageError(
@@ -296,6 +292,6 @@ function restore(
       );
     set.setCapacity(snapshot.totals.capacity);
     set.restore(visited);
-    return { snapshot, coverage };
+    return { snapshot, coverage, reads };
   });
 }

@@ -2,6 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, ms } from '../../engine/time.js';
+import type { ReadLog } from '../loading/file-reads.js';
 import { RunawayHandler, WorkerFailure } from '../pool/executor.js';
 import { isDebugged } from '../pool/is-debugged.js';
 import { HANG_MS, LOADING_MS, POLL_MS } from '../pool/job-watchdog.js';
@@ -25,12 +26,18 @@ export class SearchThread {
   private pending: { resolve(result: unknown): void; reject(error: unknown): void } | undefined;
   private failure: { readonly error: unknown } | undefined;
 
-  constructor(data: Omit<SearchWorkerData, 'progress'>, threadCount: number, signal: AbortSignal | undefined) {
+  constructor(
+    data: Omit<SearchWorkerData, 'progress'>,
+    threadCount: number,
+    readLog: ReadLog,
+    signal: AbortSignal | undefined,
+  ) {
     // The bundler can put this module in any subfolder of dist.
     const entry = new URL('../workers/search-worker.js', import.meta.url);
     this.worker = startThread(entry, { ...data, progress: this.progress } satisfies SearchWorkerData);
     this.worker.on('message', (bytes: Uint8Array) => {
       const reply = deserialize(bytes) as SearchReply;
+      if (reply.type === 'reads') return void readLog.add(reply.reads);
       if (reply.type === 'error') return this.fail(deserializeError(reply.error, 0));
       ({ heapBytes: this.heapBytes, isHeapFull: this.isHeapFull } = reply);
       this.pending?.resolve(reply.result);

@@ -6,6 +6,7 @@ import type { ProtocolModel } from '../../search/explore/model/build-model.js';
 import { execute } from '../../search/explore/search/coordinator.js';
 import { Searcher } from '../../search/explore/search/searcher.js';
 import { VisitedSet } from '../../search/explore/search/visited-set.js';
+import { ReadRecorder } from '../loading/read-recorder.js';
 import { watchAmbientCalls } from '../pool/ambient-calls.js';
 import { LOADING, SHARED } from '../pool/jobs.js';
 import { restrictProcess } from '../pool/protocol-process.js';
@@ -83,6 +84,8 @@ async function answer(request: SearchRequest): Promise<SearchReply> {
 }
 
 const send = (reply: SearchReply): void => port.postMessage(serialize(reply));
+
+new ReadRecorder((reads) => send({ type: 'reads', reads })).begin([source.target]);
 
 port.on('message', (bytes: Uint8Array) => {
   answer(deserialize(bytes) as SearchRequest)

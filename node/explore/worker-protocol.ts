@@ -2,6 +2,7 @@
 // because `postMessage` alone would turn a `Buffer` in a node's state into a `Uint8Array`.
 
 import type { Call } from '../../search/explore/search/coordinator.js';
+import type { FileReads } from '../loading/file-reads.js';
 import type { SerializedError } from '../pool/jobs.js';
 import type { ModelSource } from './load-model.js';
 
@@ -35,6 +36,8 @@ export type SearchReply =
       readonly heapBytes: number;
       readonly isHeapFull: boolean;
     }
+  /** The files that the scenario's code has read. This is not the answer to a request. */
+  | { readonly type: 'reads'; readonly reads: FileReads }
   | { readonly type: 'error'; readonly error: SerializedError };
 
 /** The model's methods that run protocol code, and what to call that code. `SHARED.handler` is the index plus one. */

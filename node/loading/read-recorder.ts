@@ -3,8 +3,10 @@ import fs from 'node:fs';
 import Module, { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isYaml } from '../files/files.js';
 import { sourceFiles } from './code-version.js';
 import { agree, DETAIL, fingerprint, portableName, type FileReads } from './file-reads.js';
+import { isCode } from './load.js';
 
 /** The functions of `fs` that examine the path in their first argument. Streams call `open`. */
 const FUNCTIONS: Readonly<Record<number, readonly string[]>> = {
@@ -40,8 +42,9 @@ export class ReadRecorder {
   /** @param report is called at once, because the job may never end */
   constructor(private readonly report: (reads: FileReads) => void) {}
 
-  /** Starts a job. Nothing is recorded if it has no scenario files. */
-  begin(files: readonly string[]): void {
+  /** Starts a job. Nothing is recorded unless one of its targets is a file. */
+  begin(targets: readonly string[]): void {
+    const files = targets.filter((target) => isYaml(target) || isCode(target));
     this.record = undefined;
     if (files.length === 0) return;
     if (this.records.size === 0) this.install();

@@ -1,6 +1,4 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { isYaml } from '../files/files.js';
-import { isCode } from '../loading/load.js';
 import { ReadRecorder } from '../loading/read-recorder.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
@@ -42,7 +40,7 @@ const recorder = new ReadRecorder((reads) => post({ type: 'reads', reads }));
 port.on('message', (job: RunningJob) => {
   printed.chars = 0;
   const targets = 'targets' in job ? job.targets : 'target' in job ? [job.target] : [];
-  recorder.begin(targets.filter((target) => isYaml(target) || isCode(target)));
+  recorder.begin(targets);
   void runJob(job, context).then(
     (result) => post({ type: 'result', result }),
     (error: unknown) => post({ type: 'error', error: serializeError(error) }),

@@ -19,7 +19,8 @@ afterAll(() => here.remove());
 function ring(name: string, code: string): ModelSource {
   const file = here.write(
     `${name}.mjs`,
-    `import { defineProtocol } from 'splitbrain';
+    `import { readFileSync } from 'node:fs';
+     import { defineProtocol } from 'splitbrain';
      import { defineScenario } from 'splitbrain/scenarios';
      const protocol = defineProtocol({
        name: 'ring',
@@ -63,6 +64,18 @@ describe('two workers', () => {
       'is from another search: its bound faults is 0, but now it is 1',
     );
   });
+});
+
+it('does not resume a search after a file that its handlers read has changed', async () => {
+  const limit = here.path(here.write('limit.txt', '9'));
+  const source = ring('reads', `if (value > readFileSync(${JSON.stringify(limit)}, 'utf8')) throw new Error('large');`);
+  const checkpointFile = here.path('reads.checkpoint');
+  const resuming = { checkpointFile, resumeFile: checkpointFile, statesMax: 1 };
+  await searchOnWorkers(source, { checkpointFile, statesMax: 20 });
+  // This search runs no handler, so its checkpoint must take over the reads of the first.
+  expect(await searchOnWorkers(source, resuming)).toMatchObject({ stopped: 'states', checkpointFile });
+  here.write('limit.txt', '0');
+  await expect(searchOnWorkers(source, resuming)).rejects.toThrow('limit.txt changed after it was saved');
 });
 
 describe('a faulty handler', () => {

@@ -19,6 +19,7 @@ import { commandsFor } from './commands/index.js';
 import type { CommandContext } from './context.js';
 import { exitWithThreads } from './exit-with-threads.js';
 import { EXIT, type ExitCode } from './exit.js';
+import { MORE_OPTIONS } from './options.js';
 import { printInputError } from './print-input-error.js';
 
 // Exported for tests that run the built command in-process.
@@ -151,7 +152,11 @@ export async function makeProgram(
       '\nGetting started:\n  splitbrain run raft/leader-crash --seed 42\n  splitbrain run raft/bug-stale-read\n  splitbrain fuzz raft/leader-crash --bug counts-votes-not-voters\n  splitbrain explain',
     );
   for (const add of await commandsFor(argv[0] ?? '')) add(program, context, done);
-  for (const command of program.commands) command.exitOverride().copyInheritedSettings(program);
+  for (const command of program.commands) {
+    command.exitOverride().copyInheritedSettings(program);
+    // Otherwise `--help` would be alone in a group called "Options".
+    if (command.optionsGroup() !== '') command.optionsGroup(MORE_OPTIONS).helpOption('-h, --help');
+  }
   return program;
 }
 

@@ -7,13 +7,17 @@ import type { GivenValue } from '../node/pool/jobs.js';
 import { NO_BUG } from '../report/planted-bug.js';
 import type { Settings } from '../harness/index.js';
 
+/** The headings in the help of a command with many options. */
+export const COMMON_OPTIONS = 'Common options:';
+export const MORE_OPTIONS = 'More options:';
+
 /** Help text for the formats that `writeHistoryFile` selects by file extension. */
 export const HISTORY_FORMATS_HELP =
   "JSON lines, or by extension .edn (Jepsen), .txt or .log (Porcupine's kv and etcd logs)";
 
-/** The help text of `--bug`, shared by all commands that accept it. */
 export const LOGS_HELP = 'show the whole timeline, with all console output of programs';
 
+/** The help text of `--bug`, shared by all commands that accept it. */
 export const BUG_HELP = `enable a planted bug; "${NO_BUG}" disables the scenario's default bug`;
 
 export const POOL_HELP = 'run on the workers that `splitbrain worker` has connected to this Redis, e.g. redis://host';

@@ -7,7 +7,16 @@ import type { CheckFlags } from '../../node/pool/jobs.js';
 import { widthOf } from '../../report/text/layout.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { HISTORY_FORMATS_HELP, instantOption, memoryOption, stepsOption, timeOption, valueOption } from '../options.js';
+import {
+  COMMON_OPTIONS,
+  HISTORY_FORMATS_HELP,
+  instantOption,
+  memoryOption,
+  MORE_OPTIONS,
+  stepsOption,
+  timeOption,
+  valueOption,
+} from '../options.js';
 
 const PAIRS = '  values were read as [key value] pairs, as in independent tests; use --no-independent if they are not';
 
@@ -19,6 +28,7 @@ export function addCheck(program: Command, context: CommandContext, done: (code:
       'Checks a history against a consistency model. Reads histories from splitbrain, Jepsen, Elle, Porcupine, PolySI and AWDIT, optionally gzipped.',
     )
     .argument('<history>', 'a file, a Jepsen or Maelstrom test folder, or - for standard input')
+    .optionsGroup(COMMON_OPTIONS)
     .option(
       '-m, --model <name>',
       'data model (see `splitbrain list`); not needed for transactions or Jepsen test folders',
@@ -27,6 +37,11 @@ export function addCheck(program: Command, context: CommandContext, done: (code:
       '-c, --consistency <level>',
       'level to check, or "all" (default: linearizable; for transactions, strict-serializable)',
     )
+    .option('--time <time>', 'time limit, e.g. 30s', timeOption)
+    .option('--explain', 'if the result is ok, print a valid order of the operations')
+    .option('--html <file>', 'write an HTML report with the whole history and its violations')
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
     .option('-f, --format <name>', `auto, ${Object.keys(historyFormats).join(', ')}`, 'auto')
     .option('--independent', 'treat values as [key value] pairs (default: detected from the reads)')
     .option('--no-independent', 'treat two-element values as plain values')
@@ -48,17 +63,13 @@ export function addCheck(program: Command, context: CommandContext, done: (code:
     )
     .option('--steps <n>', 'search step limit per level, e.g. 500M (default: 100M)', stepsOption)
     .option('--memory <size>', 'memory limit, e.g. 2GB (default: 512MB)', memoryOption)
-    .option('--time <time>', 'time limit, e.g. 30s', timeOption)
-    .option('--explain', 'if the result is ok, print a valid order of the operations')
     .option('--every-key', 'for linearizable: finish checking expensive keys even if another key has a violation')
     .option(
       '--certify',
       'confirm the result with an independent checker (any linearizability result, or a passing isolation level)',
     )
     .option('--history <file>', `convert the history: ${HISTORY_FORMATS_HELP}`)
-    .option('--html <file>', 'write an HTML report with the whole history and its violations')
     .option('--svg <file>', 'write a diagram of the violations')
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

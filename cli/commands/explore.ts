@@ -7,7 +7,16 @@ import type { Settings } from '../../harness/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
-import { BUG_HELP, countOption, memoryOption, settingOption, timeOption, workersOption } from '../options.js';
+import {
+  BUG_HELP,
+  COMMON_OPTIONS,
+  countOption,
+  memoryOption,
+  MORE_OPTIONS,
+  settingOption,
+  timeOption,
+  workersOption,
+} from '../options.js';
 import { briefExplanation } from '../print-failure.js';
 
 interface ExploreFlags {
@@ -50,8 +59,14 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
       "Runs a scenario's handlers through every order of deliveries, timeouts, losses and crashes within bounds. Without --bound, it raises the bounds step by step while time remains, and reports the largest that it completed.",
     )
     .argument('[scenario]', 'a scenario name or file')
-    .option('--bound <name=value>', `search exactly these bounds (repeatable): ${BOUNDS.join(', ')}`, boundOption)
+    .optionsGroup(COMMON_OPTIONS)
     .option('-t, --time <time>', `time limit, e.g. 10s or 5m (default: ${EXPLORE_MS / 1_000}s)`, timeOption)
+    .option('--bound <name=value>', `search exactly these bounds (repeatable): ${BOUNDS.join(', ')}`, boundOption)
+    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
+    .option('-b, --bug <name>', BUG_HELP)
+    .option('--keep-going', 'continue after a violation, and list each distinct one once')
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
     .option('--memory <size>', 'memory limit, e.g. 512MB (default: 1GB)', memoryOption)
     .option('--states <n>', 'limit on the number of distinct states', countOption)
     .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
@@ -60,12 +75,8 @@ export function addExplore(program: Command, context: CommandContext, done: (cod
     .option('--no-partial-order', 'do not skip equivalent orders of steps')
     .addOption(new Option('--from <repro>', "search the continuations of this repro's run").conflicts(['set', 'bug']))
     .option('--at <event>', 'with --from, the event after which the search begins', countOption)
-    .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
-    .option('-b, --bug <name>', BUG_HELP)
     .option('-o, --out <dir>', 'folder for repros and checkpoints', CAMPAIGN_FOLDER)
-    .option('--keep-going', 'continue after a violation, and list each distinct one once')
     .option('--resume', 'continue an unfinished search that has the same options')
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

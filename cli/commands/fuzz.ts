@@ -15,7 +15,9 @@ import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
 import {
   BUG_HELP,
+  COMMON_OPTIONS,
   countOption,
+  MORE_OPTIONS,
   POOL_HELP,
   seedOption,
   settingOption,
@@ -53,17 +55,21 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
       'Runs a scenario with many seeds on all cores. Each seed enables a random subset of the fault families (a swarm) and injects its own faults. Stops at the first failure, then shrinks and explains it.',
     )
     .argument('<scenario>', 'a scenario name or file')
+    .optionsGroup(COMMON_OPTIONS)
     .option(
       '-n, --runs <n>',
       `number of seeds, counted per shard (default: ${FUZZ_RUNS}, or unlimited with --time)`,
       countOption,
     )
     .option('-t, --time <time>', 'time limit, e.g. 30s or 5m', timeOption)
-    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
-    .option('--pool <url>', POOL_HELP)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('--set <key=value>', 'override a scenario field (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
+    .option('-k, --keep-going', 'continue after failures, and group them by cause')
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
+    .option('--pool <url>', POOL_HELP)
     .option(
       '--shard <i/n>',
       'run only shard i of n, to split a campaign across machines; each shard runs --runs seeds',
@@ -71,7 +77,6 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
     )
     .option('-o, --out <dir>', 'folder for repros and the campaign state', CAMPAIGN_FOLDER)
     .option('--resume', 'continue an interrupted campaign that has the same options')
-    .option('-k, --keep-going', 'continue after failures, and group them by cause')
     .option('--no-shrink', 'do not shrink failures')
     .option('--yaml', 'write repros as commented YAML')
     .option('--junit <file>', 'write the result as JUnit XML, for a CI server')
@@ -82,7 +87,6 @@ export function addFuzz(program: Command, context: CommandContext, done: (code: 
         'pool',
       ]),
     )
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

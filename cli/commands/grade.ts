@@ -4,7 +4,7 @@ import { GRADE_FOLDER } from '../../node/defaults.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { seedOption, seedsOption, workersOption } from '../options.js';
+import { COMMON_OPTIONS, MORE_OPTIONS, seedOption, seedsOption, workersOption } from '../options.js';
 
 interface GradeFlags {
   readonly exercise?: string;
@@ -25,16 +25,18 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
         'Each submission runs in its own process, so it cannot affect the others.',
     )
     .argument('<folder>', 'a folder with anna.ts, ben.ts, … or anna/protocol.ts, …; or a single submission')
+    .optionsGroup(COMMON_OPTIONS)
     .option(
       '-e, --exercise <name>',
       'election, register, two-phase-commit, or a file that exports an exercise (default: the one that a single file is named after, or else election)',
     )
-    .option('-n, --seeds <n>', 'seeds per goal', seedsOption, GOAL_SEEDS)
-    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
-    .option('-w, --workers <n>', 'number of submissions to grade in parallel', workersOption, availableParallelism())
     .option('-o, --out <dir>', "folder for each student's scenarios, repro and feedback", GRADE_FOLDER)
     .option('--csv <file>', 'write the results as CSV')
     .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
+    .option('-n, --seeds <n>', 'seeds per goal', seedsOption, GOAL_SEEDS)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-w, --workers <n>', 'number of submissions to grade in parallel', workersOption, availableParallelism())
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain grade class\n  splitbrain grade class --exercise election --csv grades.csv',

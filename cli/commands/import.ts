@@ -5,12 +5,14 @@ import type { ImportOptions } from '../../node/import/imported.js';
 import type { Terminal } from '../../report/text/terminal.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { countOption, instantOption } from '../options.js';
+import { COMMON_OPTIONS, countOption, instantOption } from '../options.js';
 
 interface ImportFlags extends ImportOptions {
   readonly out?: string;
   readonly json?: boolean;
 }
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 export function addImport(program: Command, { terminal }: CommandContext, done: (code: ExitCode) => void): void {
   const command = program
@@ -22,6 +24,18 @@ export function addImport(program: Command, { terminal }: CommandContext, done: 
     .argument(
       '<record...>',
       'a table of outages or samples (CSV, JSON or JSON Lines), a latency table or a Jepsen history',
+    )
+    .optionsGroup(COMMON_OPTIONS)
+    .option('-o, --out <file>', 'write a scenario (.yaml)')
+    .option('--scenario <name>', 'catalogue scenario whose faults are replaced', 'raft/happy-path')
+    .option(
+      '--nodes <nodes>',
+      'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7 (default: 5)',
+    )
+    .option(
+      '--columns <roles>',
+      'columns by heading, JSON path or number, e.g. start=Opened,node=2+3; the roles are node, start, end, duration, time, state, severity and cause, or from, to and latency',
+      collect,
     )
     .option('--json', 'print the summary as JSON');
   addReadingOptions(command);
@@ -43,17 +57,11 @@ Examples:
 }
 
 function addReadingOptions(command: Command): void {
-  const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
   command
     .optionsGroup('Reading the input:')
     .option(
       '--as <format>',
       'outages, changes, matrix, prometheus, statuspage, google, alibaba, backblaze, faults, skypilot, bamboo, lanl, fta, avt, disks, profile, latencies or history (default: detected)',
-    )
-    .option(
-      '--columns <roles>',
-      'columns by heading, JSON path or number, e.g. start=Opened,node=2+3; the roles are node, start, end, duration, time, state, severity and cause, or from, to and latency',
-      collect,
     )
     .option('--records <path>', 'path to the records in a JSON file, e.g. data.items')
     .option(
@@ -82,12 +90,6 @@ function addReadingOptions(command: Command): void {
 function addScenarioOptions(command: Command): void {
   command
     .optionsGroup('Writing a scenario:')
-    .option('-o, --out <file>', 'write a scenario (.yaml)')
-    .option('--scenario <name>', 'catalogue scenario whose faults are replaced', 'raft/happy-path')
-    .option(
-      '--nodes <nodes>',
-      'how many nodes to use (picks those that failed most often), or a list of names to map to n1, n2, …, e.g. web1,web7 (default: 5)',
-    )
     .option(
       '--fill <how>',
       'add nodes if the log has too few: healthy (never fail) or shifted (same outages at other times)',

@@ -3,7 +3,7 @@ import { MAELSTROM_DEFAULTS } from '../../node/defaults.js';
 import type { CommandContext } from '../context.js';
 import type { ExitCode } from '../exit.js';
 import type { MaelstromFlags } from '../maelstrom-tests.js';
-import { HISTORY_FORMATS_HELP, seedOption, seedsOption } from '../options.js';
+import { COMMON_OPTIONS, HISTORY_FORMATS_HELP, MORE_OPTIONS, seedOption, seedsOption } from '../options.js';
 
 /** Parses a number. Other text is kept, so that the option's own rule can say what it expects. */
 function numeric(text: string): number | string {
@@ -31,16 +31,20 @@ export function addMaelstrom(program: Command, context: CommandContext, done: (c
     )
     .usage('[test] --bin <file> [options] [-- args...]')
     .argument('[args...]', "the node's arguments")
+    .optionsGroup(COMMON_OPTIONS)
     .requiredOption('--bin <file>', "the node's program")
     .option('-w, --workload <name>', withDefault(WORKLOADS_HELP, 'workload'))
     .option('--node-count <n>', 'number of nodes, named n0, n1, …; overrides --nodes', numeric)
-    .option('--nodes <names>', withDefault('names of the nodes', 'nodes'), list)
     .option('--time-limit <seconds>', withDefault('how long clients send requests', 'timeLimit'), numeric)
     .option('--rate <n>', withDefault('requests per second', 'rate'), numeric)
+    .option('--nemesis <faults>', 'faults to inject: partition', list)
+    .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
+    .option('--nodes <names>', withDefault('names of the nodes', 'nodes'), list)
     .option('--concurrency <n>', withDefault('number of clients; 2n is two per node', 'concurrency'), numeric)
     .option('--latency <ms>', withDefault('mean latency between nodes', 'latency'), numeric)
     .option('--latency-dist <name>', withDefault('constant, uniform or exponential', 'latencyDist'))
-    .option('--nemesis <faults>', 'faults to inject: partition', list)
     .option('--nemesis-interval <seconds>', withDefault('length of partitions and pauses', 'nemesisInterval'), numeric)
     .option('--topology <name>', withDefault('for broadcast: grid, line, total, tree2, tree3 or tree4', 'topology'))
     .option('--availability <fraction>', 'fraction of the operations that must succeed, or total', numeric)
@@ -52,12 +56,10 @@ export function addMaelstrom(program: Command, context: CommandContext, done: (c
     .option('--log-net-send', 'print each message that is sent')
     .option('--log-net-recv', 'print each message that is received')
     .option('--test-count <n>', 'run this many seeds, and stop at the first that does not pass', seedsOption, 1)
-    .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
     .option('--real-time', 'run a JavaScript node as child processes too')
     .option('--trace <file>', 'write a trace for `replay` and `open`')
     .option('--history <file>', `write the history of the clients' operations: ${HISTORY_FORMATS_HELP}`)
     .option('--html <file>', 'write the visualizer as a single HTML file that works offline')
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

@@ -17,7 +17,16 @@ import type { SeedOutcome } from '../../search/index.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberRun } from '../latest-failure.js';
-import { BUG_HELP, HISTORY_FORMATS_HELP, LOGS_HELP, seedOption, seedsOption, settingOption } from '../options.js';
+import {
+  BUG_HELP,
+  COMMON_OPTIONS,
+  HISTORY_FORMATS_HELP,
+  LOGS_HELP,
+  MORE_OPTIONS,
+  seedOption,
+  seedsOption,
+  settingOption,
+} from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport } from '../runaway-report.js';
 
@@ -48,10 +57,17 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
       'Runs a scenario from the catalogue, or from a .yaml, .ts or .js file, and checks its invariants and its history.',
     )
     .argument('<scenario>', 'a name (see `splitbrain list`), a file, or - for YAML on standard input')
+    .optionsGroup(COMMON_OPTIONS)
     .option('-s, --seed <seed>', 'seed for all random choices: a number or any string', seedOption, '1')
     .option('-n, --seeds <n>', 'run this many seeds, starting from --seed', seedsOption)
     .option('--set <key=value>', 'override a scenario field or an experiment setting (repeatable)', settingOption)
     .option('-b, --bug <name>', BUG_HELP)
+    .option(
+      '--html <file>',
+      'write a single HTML file that works offline: the visualizer, or the plots of an experiment',
+    )
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
     .option('--online', 'check during the run and stop at the first violation, as fuzz does')
     .option('--slowest', 'show where the slowest 1% of requests spent their time')
     .option('--logs', LOGS_HELP)
@@ -63,11 +79,6 @@ export function addRun(program: Command, context: CommandContext, done: (code: E
     )
     .option('--history <file>', `write the history of the clients' operations: ${HISTORY_FORMATS_HELP}`)
     .option('--evidence <file>', 'write an HTML report with the history, violations, faults and leaders')
-    .option(
-      '--html <file>',
-      'write a single HTML file that works offline: the visualizer, or the plots of an experiment',
-    )
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

@@ -6,7 +6,15 @@ import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
 import { FRONT_PARTS, type FrontPart } from '../../scenarios/shared/front-parts.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { countOption, countOrZeroOption, POOL_HELP, seedOption, workersOption } from '../options.js';
+import {
+  COMMON_OPTIONS,
+  countOption,
+  countOrZeroOption,
+  MORE_OPTIONS,
+  POOL_HELP,
+  seedOption,
+  workersOption,
+} from '../options.js';
 
 interface ZooFlags {
   readonly budget: number;
@@ -41,6 +49,7 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
         'to find each bug from a plain scenario with the default swarm, in which nothing is tuned to the bug.',
     )
     .argument('[name...]', 'protocols or planted bugs to test (default: all, which is slow)')
+    .optionsGroup(COMMON_OPTIONS)
     .option('-n, --budget <seeds>', 'seeds per campaign', countOption, BUDGET)
     .option(
       '-c, --campaigns <n>',
@@ -48,16 +57,19 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
       countOption,
       CAMPAIGNS,
     )
-    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
-    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
-    .option('--pool <url>', POOL_HELP)
-    .option('--no-shrink', 'do not shrink failures')
     .addOption(
       new Option('--generic', "fuzz each protocol's generic scenario, and measure CPU time").conflicts([
         'budget',
         'shrink',
       ]),
     )
+    .option('--markdown', 'print a Markdown table')
+    .option('--json', 'print the result as JSON')
+    .optionsGroup(MORE_OPTIONS)
+    .option('-s, --seed <seed>', 'first seed', seedOption, '1')
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
+    .option('--pool <url>', POOL_HELP)
+    .option('--no-shrink', 'do not shrink failures')
     .option('--baseline', 'with --generic: also measure planner 1, and compare')
     .addOption(new Option('--against <planner>', 'like --baseline, but compare with this planner').choices(['1', '2']))
     .addOption(
@@ -72,8 +84,6 @@ export function addZoo(program: Command, context: CommandContext, done: (code: E
       countOrZeroOption,
       CONTROLS,
     )
-    .option('--markdown', 'print a Markdown table')
-    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  splitbrain zoo abd\n  splitbrain zoo counts-votes-not-voters --budget 200 --no-shrink\n  splitbrain zoo --generic raft --baseline',

@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { KeptResults } from '../engine/clients/kept-results.js';
 import { filledIn } from '../engine/clients/template.js';
 import { keyName, usualArguments } from '../engine/clients/workload.js';
-import type { AnyProtocol, FaultFamily, Micros } from '../engine/index.js';
+import type { AnyProtocol, FaultFamily, Micros, NodeSelector } from '../engine/index.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import { REQUEST_PREFIX } from '../engine/protocol/runtime.js';
 import { qualified } from '../engine/protocol/system-layout.js';
@@ -21,7 +21,6 @@ import type { OneRun } from './test-support/one-run.js';
 type Operation = NonNullable<ScenarioInput['script']>[number];
 type Fault = NonNullable<ScenarioInput['faults']>[number];
 type Plan = NonNullable<OneRun['plan']>;
-type Whom = NonNullable<Extract<Fault, { do: 'crash' }>['whom']>;
 
 /** Inclusive bounds on a generated size. */
 export interface Bounds {
@@ -131,9 +130,9 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
   const { until, protocol } = scenario;
   const { families } = allowedFaults(scenario);
   if (families.length === 0) return fc.constant([]);
-  const whom = fc.constantFrom<Whom[]>(...targetsOf(scenario), { random: 1 }, { random: 2 });
+  const target = fc.constantFrom<NodeSelector[]>(...targetsOf(scenario), { random: 1 }, { random: 2 });
   const types = [...Object.keys(protocol.onMessage), ...(protocol.system === undefined ? [] : callTypes(scenario))];
-  const kinds = families.map((family) => actions(family, whom, types));
+  const kinds = families.map((family) => actions(family, target, types));
   const fault = fc
     .record({
       action: fc.oneof(...kinds),
@@ -212,15 +211,19 @@ function durations(longest: Micros): fc.Arbitrary<string> {
   return fc.constantFrom(...round.filter((ms) => ms === 1 || ms * US_PER_MS <= longest)).map((ms) => `${ms}ms`);
 }
 
-function actions(family: FaultFamily, whom: fc.Arbitrary<Whom>, types: readonly string[]): fc.Arbitrary<object> {
+function actions(
+  family: FaultFamily,
+  target: fc.Arbitrary<NodeSelector>,
+  types: readonly string[],
+): fc.Arbitrary<object> {
   switch (family) {
     case 'crash':
     case 'pause':
-      return fc.record({ do: fc.constant(family), whom });
+      return fc.record({ do: fc.constant(family), whom: target });
     case 'membership':
-      return fc.record({ do: fc.constant('restart'), whom });
+      return fc.record({ do: fc.constant('restart'), whom: target });
     case 'partition': {
-      const shape = fc.oneof(fc.record({ isolate: whom }), fc.record({ from: whom, to: whom }));
+      const shape = fc.oneof(fc.record({ isolate: target }), fc.record({ from: target, to: target }));
       return fc.record({ do: fc.constant('partition'), shape });
     }
     case 'link': {
@@ -230,9 +233,9 @@ function actions(family: FaultFamily, whom: fc.Arbitrary<Whom>, types: readonly 
     }
     case 'clock': {
       const jump = fc.integer({ min: -50, max: 50 }).map((tenths) => `${tenths * 100}ms`);
-      return fc.record({ do: fc.constant('clock'), whom, jump });
+      return fc.record({ do: fc.constant('clock'), whom: target, jump });
     }
     case 'disk':
-      return fc.record({ do: fc.constant('disk'), whom, how: fc.constantFrom('slow', 'full', 'unreadable') });
+      return fc.record({ do: fc.constant('disk'), whom: target, how: fc.constantFrom('slow', 'full', 'unreadable') });
   }
 }

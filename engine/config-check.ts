@@ -2,7 +2,8 @@ import type { ClientsConfig, SimulationConfig } from './config.js';
 import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from './errors.js';
-import type { Fault } from './faults/fault.js';
+import { kindOf, type FaultInput } from './faults/fault.js';
+import type { Distribution } from './random/distribution.js';
 import type { LinkRule } from './network/links.js';
 import { checkBug } from './protocol/runtime.js';
 import { formatDuration } from './time.js';
@@ -144,7 +145,7 @@ function checkClients({ count, operations, rate, keys, skew }: ClientsConfig): v
   }
 }
 
-function checkFault(fault: Fault, i: number): void {
+function checkFault(fault: FaultInput, i: number): void {
   const what = `fault ${i + 1} (${fault.do})`;
   for (const part of ['at', 'after', 'for', 'every'] as const) {
     const time = fault[part];
@@ -160,12 +161,34 @@ function checkFault(fault: Fault, i: number): void {
   if (when !== undefined && when.mark === undefined && when.sent === undefined && when.delivered === undefined) {
     throw new UsageError('fault-plan', `${what} has an empty trigger: "when" needs one of mark, sent or delivered`);
   }
-  if (fault.do === 'link') checkRule(fault.rule, `${what}.rule`);
-  if (fault.do === 'slow') checkDistribution(fault.processing);
-  if (fault.do === 'disk' && fault.syncLatency !== undefined) checkDistribution(fault.syncLatency);
+  checkAction(fault, what);
 }
 
-function checkIntervention({ do: what, afterEvent, afterTime }: Intervention, i: number): void {
+/**
+ * Validates the target and the own fields of a fault.
+ * @param what the fault's name in error messages
+ */
+export function checkAction(action: { readonly do: string }, what: string): void {
+  const kind = kindOf(action);
+  const values: Readonly<Record<string, unknown>> = action;
+  if ('begin' in kind && (values['target'] === undefined) === (values['whom'] === undefined)) {
+    const problem = values['target'] === undefined ? '"target" is missing' : '"whom" is an older name for "target"';
+    throw new UsageError('fault-plan', `${what}: ${problem}`, "select the nodes once, as in target: 'n1'");
+  }
+  for (const key in kind.fields) {
+    const { type, required } = kind.fields[key]!;
+    const value = values[key];
+    if (value === undefined) {
+      if (required === true) throw new UsageError('fault-plan', `${what}: "${key}" is missing`);
+    } else if (type === 'linkRule') checkRule(value as LinkRule, `${what}.${key}`);
+    else if (type === 'distribution') checkDistribution(value as Distribution);
+  }
+}
+
+function checkIntervention(
+  { do: what, afterEvent, afterTime }: Pick<Intervention, 'do' | 'afterEvent' | 'afterTime'>,
+  i: number,
+): void {
   const name = `intervention ${i + 1} (${what})`;
   if ((afterEvent === undefined) === (afterTime === undefined))
     throw new UsageError('intervention', `${name} must have exactly one of afterEvent and afterTime`);

@@ -2,7 +2,9 @@ import type { ChoicesOptions } from './random/choices.js';
 import type { ClockConfig } from './nodes/clock.js';
 import type { DiskConfig } from './nodes/disk.js';
 import type { Distribution } from './random/distribution.js';
-import type { Fault, Whom } from './faults/fault.js';
+import type { FaultInput } from './faults/fault.js';
+import type { NodeSelector } from './faults/node-selector.js';
+import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
 import type { AnyProtocol } from './protocol/protocol.js';
@@ -32,9 +34,9 @@ export interface NetworkConfig extends LinkRule {
 /** A link rule that applies only to certain senders, receivers or message types. */
 export interface LinkException extends LinkRule {
   /** The senders. Default: all. */
-  readonly from?: Whom;
+  readonly from?: NodeSelector;
   /** The receivers. Default: all. */
-  readonly to?: Whom;
+  readonly to?: NodeSelector;
   /**
    * The message types that the rule applies to. Client messages are `request:NAME`, `reply:ok`, `reply:fail`,
    * `reply:unknown` and `reply:redirect`. Default: all types.
@@ -111,7 +113,7 @@ export type TargetPolicy =
   /** Like `sticky`, but follows a redirect for the current operation. */
   | 'pinned'
   /** Uses only the selected nodes, such as one side of a partition. */
-  | { readonly nodes: Whom };
+  | { readonly nodes: NodeSelector };
 
 /** The client workload. All times are in microseconds. */
 export interface ClientsConfig {
@@ -295,7 +297,7 @@ export interface SimulationConfig {
   /** Client operations at fixed times. */
   readonly script?: readonly ScriptedOperation[];
   /** The fault plan. */
-  readonly faults?: readonly Fault[];
+  readonly faults?: readonly FaultInput[];
   /**
    * Skips any fault that would leave the system without a working majority, temporarily or permanently. Default false.
    */
@@ -337,7 +339,7 @@ export interface SimulationConfig {
    */
   readonly live?: boolean;
   /** Interventions from an earlier run of this configuration, to be applied again in order. */
-  readonly interventions?: readonly Intervention[];
+  readonly interventions?: readonly WithTarget<Intervention>[];
   /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
   /**

@@ -47,9 +47,15 @@ export {
 export {
   /** @deprecated Use the type `FaultFamily`. */
   FAULT_FAMILIES,
+} from './faults/fault-model.js';
+export {
   /** @deprecated Fault events in a trace include the family; see `FaultNote`. */
   familyOf,
 } from './faults/fault.js';
+export type {
+  /** @deprecated Use `NodeSelector`. */
+  NodeSelector as Whom,
+} from './faults/node-selector.js';
 export {
   /** @deprecated Compare `RunResult.digest`. */
   Digest,

@@ -83,8 +83,10 @@ export type { Distribution } from './random/distribution.js';
 export type { LinkRule } from './network/links.js';
 export type { DiskConfig } from './nodes/disk.js';
 export { TRUE_CLOCKS, type ClockConfig } from './nodes/clock.js';
-export type { FaultModel } from './faults/fault-model.js';
-export type { Action, Fault, FaultFamily, PartitionShape, Trigger, Whom } from './faults/fault.js';
+export type { FaultFamily, FaultModel } from './faults/fault-model.js';
+export type { Action, Fault, FaultDetails, FaultInput, Trigger } from './faults/fault.js';
+export type { NodeSelector } from './faults/node-selector.js';
+export type { PartitionShape } from './network/partition.js';
 export type { IdleFault } from './faults/idle-fault.js';
 export type { Statistics } from './kernel/kernel.js';
 export { choiceKey, type ChoiceLog, type ChoicesOptions } from './random/choices.js';
@@ -98,10 +100,10 @@ export type { ClockLook, DiskLook, LinkLook, PendingLook } from './control/inspe
 
 // Histories and traces.
 export type { History, HistoryEvent, ProcessId, Value } from './history.js';
+export type { FaultNote } from './trace/fault-note.js';
 export type {
   Change,
   Ending,
-  FaultNote,
   NotChecked,
   RunRecord,
   TimerChange,

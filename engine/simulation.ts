@@ -1,5 +1,6 @@
 import type { ChoiceLog } from './random/choices.js';
 import type { Latencies } from './clients/latencies.js';
+import { checkAction } from './config-check.js';
 import type { ScriptedOperation, SimulationConfig } from './config.js';
 import { Driver, type UnusedIntervention } from './control/driver.js';
 import type { HandAction, Intervention } from './control/intervention.js';
@@ -16,9 +17,10 @@ import {
 import { afterEvents, afterTime, type Target } from './control/snapshots.js';
 import { TimeTravel, type Future } from './control/time-travel.js';
 import { ProtocolFault, UsageError } from './errors.js';
-import type { Fault } from './faults/fault.js';
+import { isFaultKind, type Fault } from './faults/fault.js';
 import type { IdleFault } from './faults/idle-fault.js';
 import { hasReachableMajority } from './faults/reachable-majority.js';
+import { withWhomKey, type WithTarget } from './faults/target-key.js';
 import type { HistoryEvent } from './history.js';
 import type { Statistics } from './kernel/kernel.js';
 import type { PartResult } from './parts/boundaries.js';
@@ -111,7 +113,7 @@ export type RunPosition = { readonly event: number } | { readonly time: Micros }
  * const simulation = new Simulation({ protocol, nodes: 3, seed: '42', until: seconds(1), live: true });
  *
  * simulation.goTo({ time: ms(100) });
- * simulation.intervene({ do: 'crash', whom: 'n2' });
+ * simulation.intervene({ do: 'crash', target: 'n2' });
  * simulation.node('n2')?.up; // => false
  *
  * simulation.goTo({ time: ms(50) });
@@ -198,9 +200,9 @@ export class Simulation {
    * @throws UsageError if the run is not live or has ended, or if the action is impossible or has no effect; the run is
    *   then unchanged
    */
-  intervene(action: HandAction): Intervention {
+  intervene(action: WithTarget<HandAction>): Intervention {
     if (this.travel === null) throw notLive('it does not accept interventions');
-    return this.travel.intervene(action);
+    return this.travel.intervene(checked<HandAction>(action));
   }
 
   /** The interventions on the current branch. */
@@ -362,7 +364,7 @@ export class Simulation {
       notUnderstood: kernel.notUnderstood,
       ...(kernel.programs !== null && { labels: new Set(kernel.labels) }),
       strikes: faults.injectionCounts,
-      struckFaults: faults.struckFaults,
+      struckFaults: faults.injectedFaults,
       idleFaults: faults.idle(),
       trace: kernel.trace,
       choices: kernel.choices.log,
@@ -388,7 +390,8 @@ export class Simulation {
 }
 
 /** Returns a configuration's interventions, with `fork` converted to a `reseed` intervention. */
-function plannedBy({ fork, interventions = [] }: SimulationConfig): readonly Intervention[] {
+function plannedBy({ fork, interventions: given = [] }: SimulationConfig): readonly Intervention[] {
+  const interventions = given.map(checked<Intervention>);
   if (fork === undefined) return interventions;
   // No random values are drawn before the first event, so the earliest point at which to fork is after event 1.
   const reseed = { do: 'reseed', seed: fork.seed, afterEvent: Math.max(1, fork.afterEvent) } as const;
@@ -396,6 +399,14 @@ function plannedBy({ fork, interventions = [] }: SimulationConfig): readonly Int
     ({ afterEvent }) => afterEvent !== undefined && afterEvent >= reseed.afterEvent,
   );
   return later < 0 ? [...interventions, reseed] : interventions.toSpliced(later, 0, reseed);
+}
+
+/** Validates a manual fault, and stores its `target` as `whom`. A request keeps its own `target`. */
+function checked<T extends HandAction>(given: WithTarget<T>): T {
+  const action = given as T;
+  if (!isFaultKind(action.do)) return action;
+  checkAction(action, action.do);
+  return withWhomKey(action);
 }
 
 /** Copies a result so that it is unaffected when a live run is rewound or continued. */

@@ -5,7 +5,9 @@ import { checkConfig } from './config-check.js';
 import type { ClientsConfig, SimulationConfig } from './config.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
-import { resolveWhom } from './faults/resolve-target.js';
+import { familyOf, type Fault } from './faults/fault.js';
+import { resolveTarget } from './faults/resolve-target.js';
+import { withWhomKey } from './faults/target-key.js';
 import { Dispatcher } from './kernel/dispatcher.js';
 import { CALL } from './kernel/events.js';
 import { Interner } from './kernel/interner.js';
@@ -100,7 +102,7 @@ export class System {
     this.setClocks();
     this.clients = new Clients(kernel, sender, config.clients ?? NO_CLIENTS, config.script ?? [], config.until, zones);
     this.faults = new FaultDriver(kernel, this.lifecycle, sender, timers, this.world, {
-      faults: config.faults ?? [],
+      faults: (config.faults ?? []).map(withWhomKey) as Fault[],
       zones,
       versions,
       survivable: config.survivable ?? false,
@@ -124,8 +126,8 @@ export class System {
     const { links, transport, retransmit, notice: _, ...base } = this.config.network ?? {};
     const context = { nodes: this.nodes, clients, zones: this.config.zones ?? {}, choices: null as never, scope: '' };
     const rules = (links ?? []).map(({ from, to, types, ...rule }): ScopedRule => ({
-      ...(from === undefined ? {} : { from: new Set(resolveWhom(from, context)) }),
-      ...(to === undefined ? {} : { to: new Set(resolveWhom(to, context)) }),
+      ...(from === undefined ? {} : { from: new Set(resolveTarget(from, context)) }),
+      ...(to === undefined ? {} : { to: new Set(resolveTarget(to, context)) }),
       ...(types === undefined ? {} : { types: new Set(types) }),
       rule,
     }));
@@ -179,7 +181,7 @@ class PostStepHooks implements StepHooks {
 
 /** Enables simulated disks if the plan contains a disk fault, because perfect disks cannot be damaged. */
 function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
-  const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => fault.do === 'disk');
+  const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => familyOf(fault) === 'disk');
   return faulty ? { ...config, disk: {} } : config;
 }
 

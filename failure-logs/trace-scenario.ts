@@ -1,7 +1,8 @@
 import { counted } from '../checkers/values.js';
 import { ms, seconds, UsageError, type Micros } from '../engine/index.js';
 import { nearest } from '../harness/nearest.js';
-import { nodeCount, type NormalizedInput } from '../harness/schema/schema.js';
+import { nodeCount } from '../harness/schema/schema-parts.js';
+import type { NormalizedInput } from '../harness/schema/schema.js';
 import type { Outage } from './outages.js';
 import type { OutagePhase } from './phases.js';
 import type { FailureRecord } from './record.js';
@@ -213,7 +214,7 @@ function choose(
   return { chosen, others: kept.reduce((rest, count) => rest - count, all) };
 }
 
-type FaultBuilder = (whom: string, node: string, share: number) => Faults[number];
+type FaultBuilder = (target: string, node: string, share: number) => Faults[number];
 
 /** Returns a function that converts an outage to a fault. */
 function faultBuilder(
@@ -223,21 +224,23 @@ function faultBuilder(
   options: Relive,
 ): FaultBuilder {
   const { partial = 'loss', slowness = ms(100) } = options;
-  const slow = (whom: string, share: number): Faults[number] => ({
+  const slow = (target: string, share: number): Faults[number] => ({
     do: 'slow',
-    whom,
+    whom: target,
     processing: msText(Math.round(slowness * share)),
   });
-  const completeOutage = (whom: string, node: string): Faults[number] => {
-    if (means === 'slow') return slow(whom, 1);
-    if (means === 'partition') return { do: 'partition', shape: { isolate: whom } };
+  const completeOutage = (target: string, node: string): Faults[number] => {
+    if (means === 'slow') return slow(target, 1);
+    if (means === 'partition') return { do: 'partition', shape: { isolate: target } };
     if (means === 'zone') return { do: 'partition', shape: { isolate: neighbours(record, simulated, node) } };
-    return means === 'wipe' ? { do: 'crash', disk: 'wiped', whom } : { do: means, whom };
+    return means === 'wipe' ? { do: 'crash', disk: 'wiped', whom: target } : { do: means, whom: target };
   };
-  return (whom, node, share) => {
-    if (share === 1) return completeOutage(whom, node);
+  return (target, node, share) => {
+    if (share === 1) return completeOutage(target, node);
     // Loss applies in both directions, to requests and replies.
-    return partial === 'slow' ? slow(whom, share) : { do: 'link', from: whom, bothWays: true, rule: { loss: share } };
+    return partial === 'slow'
+      ? slow(target, share)
+      : { do: 'link', from: target, bothWays: true, rule: { loss: share } };
   };
 }
 

@@ -25,7 +25,7 @@ export {
   /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
   notesOf,
   /** @deprecated Use `notes` in the output of `splitbrain run --json`. */
-  whyNeverStruck,
+  whyNeverInjected as whyNeverStruck,
 } from './run/notes.js';
 export {
   /** @deprecated Use `defineScenario`, which validates the whole scenario. */

@@ -1,7 +1,7 @@
 // Writes the static import lists that are derived from scenarios/manifest.ts. Run it with `npm run register`.
 // manifest.test.ts fails if the files are out of date.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, type FormatConfig } from 'oxfmt';
 import { manifest } from '../scenarios/manifest.js';
@@ -20,7 +20,19 @@ const withFigure = protocols.filter((name) => existsSync(`${root}protocols/${nam
 const withNarration = protocols.filter((name) => existsSync(`${root}protocols/${name}/narration.ts`));
 const withOverviews = protocols.filter((name) => existsSync(`${root}protocols/${name}/overviews.ts`));
 
+/** Error messages and the JSON Schema list these kinds of fault first, and then the others by name. */
+const FIRST_FAULT_KINDS = 'crash restart pause resume slow stop start upgrade partition heal link clock disk';
+const faultFiles = readdirSync(`${root}engine/faults/kinds`).map((file) => file.replace(/\.ts$/, ''));
+const faultKinds = [...new Set([...FIRST_FAULT_KINDS.split(' '), ...faultFiles.sort()])].filter(
+  (name) => name !== 'index',
+);
+
 const sources = {
+  'engine/faults/kinds/index.ts': `
+    ${each(faultKinds, (name, id) => `import { ${id} } from './${name}.js';`)}
+
+    /** The kinds of fault, by the value of a fault's \`do\` key. */
+    export const FAULT_KINDS = {${each(faultKinds, (name, id) => (name === id ? `${id},` : `'${name}': ${id},`))}};`,
   'protocols/built-in.ts': `
     import type { AnyProtocol } from '../engine/index.js';
     ${each(protocols, (name, id) => `import * as ${id} from './${name}/protocol.js';`)}

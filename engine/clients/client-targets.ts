@@ -3,7 +3,8 @@ import type { ClientsConfig } from '../config.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { NONE } from '../trace/log.js';
 import { toInteger } from '../random/choices.js';
-import { nodesByName, resolveWhom, type WhomContext } from '../faults/resolve-target.js';
+import type { NodeSelector } from '../faults/node-selector.js';
+import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
 interface TargetingState {
@@ -18,7 +19,7 @@ interface TargetingState {
 
 /** Chooses the node to which a client sends a request, according to the workload's target policy. */
 export class ClientTargets {
-  private readonly context: WhomContext;
+  private readonly context: TargetContext;
   /** The nodes that a client may contact, indexed by group. */
   private readonly everyNode: readonly (readonly number[])[];
   /** The nodes selected by the policy, or null if the selection can change during the run. */
@@ -57,11 +58,11 @@ export class ClientTargets {
     return among[excluded >= 0 && position >= excluded ? position + 1 : position]!;
   }
 
-  private among(whom: Parameters<typeof resolveWhom>[0], own: readonly number[]): readonly number[] {
+  private among(target: NodeSelector, own: readonly number[]): readonly number[] {
     const { groups, count } = this.kernel.nodes;
     if (this.named !== null && groups.count === 1) return this.named;
     const group = groups.of(own[0]!);
-    const named = this.named ?? resolveWhom(whom, this.context);
+    const named = this.named ?? resolveTarget(target, this.context);
     const targets = named.filter((index) => index < count && groups.of(index) === group);
     return targets.length > 0 ? targets : own;
   }

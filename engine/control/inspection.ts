@@ -127,9 +127,9 @@ function describePending(
 export function linkBetween({ kernel }: System, from: string, to: string, type?: string): LinkLook {
   const { links } = kernel.network;
   const [a, b] = [from, to].map((name) => endpoint(kernel, name)) as [number, number];
-  const { cut, rule, connection } = links.look(a, b, type);
+  const { partition, rule, connection } = links.look(a, b, type);
   return {
-    cut: cut?.name ?? null,
+    cut: partition?.name ?? null,
     rule,
     connected: connection === null ? null : links.connections.canSend(connection, a),
   };

@@ -1,4 +1,4 @@
-import type { Action } from '../faults/fault.js';
+import { isFaultKind, kindOf, type Action } from '../faults/fault.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 
@@ -73,7 +73,7 @@ interface AfterTime {
   readonly afterEvent?: never;
 }
 
-/** The actions that only make requests, decide the order of events, or end a fault. */
+/** The actions that only make requests, or decide the order of events. */
 const NOT_FAULTS: ReadonlySet<HandAction['do']> = new Set([
   'request',
   'retry',
@@ -85,12 +85,9 @@ const NOT_FAULTS: ReadonlySet<HandAction['do']> = new Set([
   'tick',
   'advance',
   'reseed',
-  'start',
-  'resume',
-  'heal',
 ]);
 
 /** True if a manual action begins a fault, such as a crash, a partition or the loss of a message. */
 export function isFault(action: HandAction): boolean {
-  return !NOT_FAULTS.has(action.do);
+  return isFaultKind(action.do) ? kindOf(action).repairs !== true : !NOT_FAULTS.has(action.do);
 }

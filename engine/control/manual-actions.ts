@@ -1,5 +1,5 @@
 import { UsageError } from '../errors.js';
-import type { Fault } from '../faults/fault.js';
+import { familyOf } from '../faults/fault.js';
 import type { System } from '../system.js';
 import { formatDuration, type Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
@@ -62,18 +62,16 @@ export class ManualActions {
         return this.withMessage(action.message, (message) => this.double(message));
       case 'delay':
         return this.withMessage(action.message, (message) => this.delay(message, action.until));
-      case 'disk':
-        if (kernel.config.disk === undefined)
-          throw new UsageError(
-            'no-disk',
-            'cannot inject a disk fault, because this run does not simulate disks',
-            'add `disk` to the configuration',
-          );
-        break;
       default:
     }
-    const place = afterEvent === undefined ? `at ${afterTime}` : `after ${afterEvent}`;
-    return faults.injectManually(action as Fault, `by hand ${place}`);
+    if (familyOf(action) === 'disk' && kernel.config.disk === undefined)
+      throw new UsageError(
+        'no-disk',
+        'cannot inject a disk fault, because this run does not simulate disks',
+        'add `disk` to the configuration',
+      );
+    const position = afterEvent === undefined ? `at ${afterTime}` : `after ${afterEvent}`;
+    return faults.injectManually(action, `by hand ${position}`);
   }
 
   private advance(name: string, by: Micros): void {
@@ -88,7 +86,7 @@ export class ManualActions {
     if (!(Number.isSafeInteger(by) && by >= 0))
       throw new UsageError('tick', `${action}: expected a whole number of microseconds ≥ 0, got ${by}`);
     const name = kernel.endpointName(node);
-    faults.recordManualAction(`by hand: the clock of ${name} goes on by ${formatDuration(by)}`, [node]);
+    faults.recordManualAction(`the clock of ${name} goes on by ${formatDuration(by)}`, [node]);
   }
 
   private tick(name: string, by: Micros): void {
@@ -130,7 +128,7 @@ export class ManualActions {
       const names = running.slice(0, 6).map((one) => timerLabel(one.name, one.key));
       return `${name} has no running timer ${timerLabel(timer, key)} (running: ${names.join(', ')})`;
     }
-    faults.recordManualAction(`by hand: the timer ${timerLabel(chosen.name, chosen.key)} of ${name} fires`, [node]);
+    faults.recordManualAction(`the timer ${timerLabel(chosen.name, chosen.key)} of ${name} fires`, [node]);
     dispatcher.dispatch(timers.takeNow(node, chosen));
     return null;
   }
@@ -141,7 +139,7 @@ export class ManualActions {
     const what = peer === undefined ? 'sync' : `notice about ${peer}`;
     const entry = kernel.held.takeFirst(node, peer === undefined ? NONE : nodeIndex(kernel, peer));
     if (entry === undefined) return `${name} has no held ${what}`;
-    faults.recordManualAction(`by hand: the held ${what} of ${name} is released`, [node]);
+    faults.recordManualAction(`the held ${what} of ${name} is released`, [node]);
     dispatcher.dispatch(entry);
     return null;
   }
@@ -233,7 +231,7 @@ export class ManualActions {
   }
 
   private record(message: MessageInFlight, what: string): void {
-    this.system.faults.recordManualAction(`by hand: ${message.name} ${what}`, [message.from, message.to]);
+    this.system.faults.recordManualAction(`${message.name} ${what}`, [message.from, message.to]);
   }
 }
 

@@ -1,35 +1,41 @@
-import type { Endpoint, EventId } from '../kernel/numbers.js';
-import { familyOf, type Fault } from './fault.js';
-import { describeFault, describeLinkRule } from './fault-sentence.js';
-import type { FaultNote } from '../trace/record.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
-import type { Lifecycle } from '../nodes/lifecycle.js';
-import type { ScopedRule } from '../network/links.js';
+import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
+import type { Lifecycle } from '../nodes/lifecycle.js';
 import type { NodeTimers } from '../nodes/node-timers.js';
-import { NodeFaults, type End } from './node-faults.js';
-import { MissingRoles, type IdleFault } from './idle-fault.js';
-import { makePartition, type Partition } from '../network/partition.js';
 import type { World } from '../protocol/node.js';
-import type { Plain } from '../protocol/shape.js';
 import type { Runtime } from '../protocol/runtime.js';
+import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
+import type { FaultNote } from '../trace/fault-note.js';
 import { NONE } from '../trace/log.js';
-import { namesOf, struckFault } from './injected-fault.js';
+import { FaultLayers, type FaultControls } from './fault-controls.js';
+import type { NetworkFaultKind, NodeFaultKind, PreparedFault } from './fault-kind.js';
+import { kindOf, type Fault, type FaultDetails } from './fault.js';
+import { MissingRoles, type IdleFault } from './idle-fault.js';
+import { selectorOf, type NodeSelector } from './node-selector.js';
+import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
 import { Triggers } from './triggers.js';
-import { ascending, resolveWhom, type WhomContext } from './resolve-target.js';
 
-/** A fault that has been injected. */
+/** One attempt to inject a fault. */
 interface Injection {
-  readonly event: EventId;
-  readonly sentence: string;
-  readonly nodes: readonly number[];
-  /** The fault's selector fields, resolved to names at the time of injection. */
-  readonly meant: object;
-  readonly end: End;
+  readonly fault: Fault;
+  /** The attempt's number, which all its events carry. */
+  readonly id: number;
+  readonly cause: EventId;
+  readonly context: TargetContext;
+  /** True if a majority must stay available. */
+  readonly keepsMajority: boolean;
 }
+
+/** The reason for skipping an injection: its selector matched nothing, or no majority would be left. */
+type Skipped = 'unmatched' | 'spared';
+type Described = Pick<PreparedFault, 'sentence' | 'endpoints' | 'resolved' | 'partition'>;
+
+const TIMING: ReadonlySet<string> = new Set(['at', 'when', 'after', 'times', 'every']);
+const SPARED = 'is left out: no majority would be left';
 
 export interface FaultDriverOptions {
   readonly faults: readonly Fault[];
@@ -41,35 +47,49 @@ export interface FaultDriverOptions {
 /** Executes a fault plan: injects each fault at its time or trigger event, and ends it when its duration has passed. */
 export class FaultDriver {
   private readonly triggers: Triggers;
-  private readonly partitions: Partition[] = [];
   private readonly survival: Survival;
-  private readonly nodeFaults: NodeFaults;
-  private strikes = 0;
+  private readonly controls: FaultControls;
+  private injections = 0;
   /** The plan indices of faults whose time or trigger occurred. */
   private readonly tried = new Set<number>();
   /** The plan indices of faults that matched at least one node or link. */
-  private readonly struck = new Set<number>();
+  private readonly matched = new Set<number>();
   /**
    * The number of times each fault was injected, by its index in the plan. Injections that were skipped to keep a
    * majority of nodes available are not counted.
    */
   readonly injectionCounts: number[];
   /** Every injection so far, as a fault with a fixed time and named targets. */
-  readonly struckFaults: Fault[] = [];
+  readonly injectedFaults: Fault[] = [];
   private readonly missing = new MissingRoles();
   /** The time at which the last fault began or ended. */
   quietSince: Micros = 0;
 
   constructor(
     private readonly kernel: Kernel,
-    private readonly lifecycle: Lifecycle,
-    private readonly sender: MessageSender,
+    lifecycle: Lifecycle,
+    sender: MessageSender,
     timers: NodeTimers,
     world: World<object>,
     private readonly options: FaultDriverOptions,
   ) {
     this.survival = new Survival(kernel, world);
-    this.nodeFaults = new NodeFaults(kernel, lifecycle, timers, this.survival, options.versions);
+    const { nodes, clocks, network } = kernel;
+    this.controls = {
+      lifecycle,
+      nodes,
+      clocks,
+      links: network.links,
+      layers: new FaultLayers(),
+      versions: options.versions,
+      setDrift(node, ppm) {
+        const old = clocks.driftOf(node);
+        clocks.setDrift(node, ppm, kernel.now);
+        timers.rescale(node, old);
+      },
+      releaseHeld: () => sender.releaseHeld(),
+      noteDataLoss: (node) => this.survival.lost(node),
+    };
     this.injectionCounts = options.faults.map(() => 0);
     this.triggers = new Triggers(kernel, options.faults, (node, peer) => this.context('trigger', node, peer));
     options.faults.forEach((fault, number) => this.plan(fault, number));
@@ -79,7 +99,7 @@ export class FaultDriver {
   idle(): IdleFault[] {
     return this.options.faults.flatMap((fault, number) => {
       const waited = this.triggers.of(number);
-      if (this.struck.has(number) || (waited === undefined && (fault.at ?? 0) + (fault.after ?? 0) > this.kernel.now))
+      if (this.matched.has(number) || (waited === undefined && (fault.at ?? 0) + (fault.after ?? 0) > this.kernel.now))
         return [];
       const stage = this.tried.has(number) ? 'nobody' : waited?.left === (fault.times ?? 1) ? 'waiting' : 'ahead';
       return [{ fault, number, came: waited?.came ?? null, stage, ...this.missing.summary() }];
@@ -121,189 +141,113 @@ export class FaultDriver {
    * @returns null on success, or the reason why nothing was injected
    */
   injectManually(fault: Fault, scope: string): string | null {
-    const injection = ++this.strikes;
-    const began = this.begin(fault, injection, 0, this.context(scope, NONE, NONE), false);
-    if (typeof began === 'string') return `${fault.do}: the selector matches no node`;
-    this.endLater(fault, injection, began);
-    return null;
+    const context = this.context(scope, NONE, NONE);
+    const begun = this.begin({ fault, id: ++this.injections, cause: 0, context, keepsMajority: false });
+    return typeof begun === 'string' ? `${fault.do}: the selector matches no node` : null;
   }
 
   /** Records a manual action that is not a fault, such as delivering a message. */
-  recordManualAction(sentence: string, endpoints: readonly number[]): void {
-    this.note('begin', ++this.strikes, { do: 'link', rule: {} }, sentence, endpoints, 0);
+  recordManualAction(manual: string, endpoints: readonly Endpoint[]): void {
+    const note = { fault: ++this.injections, family: 'link', nodes: this.names(ascending(endpoints)), manual };
+    this.quietSince = this.kernel.now;
+    this.kernel.recorder.recordFault('begin', 0, `by hand: ${manual}`, note);
   }
 
   private inject(fault: Fault, number: number, cause: EventId, subject: Endpoint, peer: Endpoint): void {
-    const injection = ++this.strikes;
     this.tried.add(number);
     const context = this.context(`${number + 1}`, subject, peer);
-    const began = this.begin(fault, injection, cause, context, this.options.survivable);
-    if (began !== 'nobody') this.struck.add(number);
-    if (began === 'nobody' || began === 'spared') return;
+    const begun = this.begin({ fault, id: ++this.injections, cause, context, keepsMajority: this.options.survivable });
+    if (begun !== 'unmatched') this.matched.add(number);
+    if (typeof begun === 'string') return;
     this.injectionCounts[number]!++;
+    const explicit: Record<string, unknown> = {};
+    for (const key in fault) if (!TIMING.has(key)) explicit[key] = fault[key as keyof Fault];
     // A triggered fault is injected after its trigger and any earlier events at the same instant. Record its time as 1
     // µs later, so that it still comes after those events when it is replayed at a fixed time.
     const at = this.kernel.now + (cause === 0 ? 0 : 1);
-    this.struckFaults.push(struckFault(fault, at, began.meant));
-    this.endLater(fault, injection, began);
+    this.injectedFaults.push(Object.assign(explicit, begun.resolved, { at }) as Fault);
   }
 
-  private endLater(fault: Fault, injection: number, began: Injection): void {
-    if (fault.for === undefined) return;
-    this.kernel.call(this.kernel.now + fault.for, began.event, CALL.faultEnds, NONE, () => {
-      const event = this.note('end', injection, fault, began.sentence, began.nodes, began.event);
-      began.end?.(event);
+  private begin(injection: Injection): PreparedFault | Skipped {
+    const { fault, cause } = injection;
+    const kind = kindOf(fault);
+    const prepared = 'prepare' in kind ? this.prepareOnNetwork(kind, injection) : this.prepareOnNodes(kind, injection);
+    if (typeof prepared === 'string') return prepared;
+    const event = this.record('begin', injection, prepared, cause);
+    const end = prepared.begin(event, this.controls);
+    if (fault.for === undefined) return prepared;
+    this.kernel.call(this.kernel.now + fault.for, event, CALL.faultEnds, NONE, () => {
+      const ended = this.record('end', injection, prepared, event);
+      end?.(ended);
     });
+    return prepared;
   }
 
-  /** @param keepsMajority true if a majority must stay available */
-  private begin(
-    fault: Fault,
-    injection: number,
-    cause: EventId,
-    context: WhomContext,
-    keepsMajority: boolean,
-  ): Injection | 'nobody' | 'spared' {
-    if (fault.do === 'partition') return this.beginPartition(fault, injection, cause, context, keepsMajority);
-    if (fault.do === 'heal') return this.heal(fault, injection, cause);
-    if (fault.do === 'link') return this.beginLink(fault, injection, cause, context);
-    const asked = resolveWhom(fault.whom, context).filter((index) => index < this.kernel.nodes.count);
-    const nodes = keepsMajority ? this.survival.allowed(fault, asked) : asked;
-    if (nodes.length < asked.length) {
-      this.note(
-        'skipped',
-        injection,
-        fault,
-        `${describeFault(fault, this.names(asked))} is left out: no majority would be left`,
-        asked,
-        cause,
-      );
-    }
+  private prepareOnNodes(kind: NodeFaultKind, injection: Injection): PreparedFault | Skipped {
+    const { fault, cause, context, keepsMajority } = injection;
+    const { whom: target } = fault as { readonly whom: NodeSelector };
+    const asked = resolveTarget(target, context).filter((index) => index < this.kernel.nodes.count);
+    const skip = (sentence: string): EventId =>
+      this.record('skipped', injection, { sentence, endpoints: asked, resolved: {} }, cause);
+    const sentenceOf = (names: readonly string[]): string =>
+      kind.sentence?.(fault, names.join(' ')) ?? `${fault.do} ${names.join(' ')}`;
     if (asked.length === 0) {
-      this.note('skipped', injection, fault, `${fault.do}: nobody there to strike`, [], cause);
-      return 'nobody';
+      skip(`${fault.do}: nobody there to strike`);
+      return 'unmatched';
     }
+    const nodes = keepsMajority ? this.survival.allowed(kind, fault, asked) : asked;
+    if (nodes.length < asked.length) skip(`${sentenceOf(this.names(asked))} ${SPARED}`);
     if (nodes.length === 0) return 'spared';
-    const sentence = describeFault(fault, this.names(nodes));
-    const event = this.note('begin', injection, fault, sentence, nodes, cause);
-    const ends = nodes.map((node) => this.nodeFaults.begin(node, fault, event));
-    const meant = { whom: namesOf(this.names(nodes)) };
-    return { event, sentence, nodes, meant, end: (at) => ends.forEach((end) => end?.(at)) };
-  }
-
-  private beginPartition(
-    fault: Extract<Fault, { do: 'partition' }>,
-    injection: number,
-    cause: EventId,
-    context: WhomContext,
-    keepsMajority: boolean,
-  ): Injection | 'nobody' | 'spared' {
-    const { kernel } = this;
-    const partition = makePartition(fault.shape, fault.name ?? 'partition', context, (i) => kernel.endpointName(i));
-    const sentence = `partition ${partition.sentence}`;
-    if (keepsMajority && !this.survival.allowsCut(partition)) {
-      this.note('skipped', injection, fault, `${sentence} is left out: no majority would be left`, [], cause);
-      return 'spared';
-    }
-    if (partition.groups.length < 2 || partition.groups.some((group) => group.length === 0)) {
-      this.note('skipped', injection, fault, 'partition: nobody there to part from anybody', [], cause);
-      return 'nobody';
-    }
-    const { groups, shape } = partition;
-    const event = this.note('begin', injection, fault, sentence, groups.flat(), cause, {
-      groups: groups.map((group) => this.names(group)),
-      ...(fault.name === undefined ? {} : { name: fault.name }),
-    });
-    this.partitions.push(partition);
-    kernel.network.links.addCut(partition);
-    this.lifecycle.connectionsChanged(event);
-    return { event, sentence, nodes: groups.flat(), meant: { shape }, end: (at) => this.endPartition(partition, at) };
-  }
-
-  private endPartition(partition: Partition, event: EventId): void {
-    const at = this.partitions.indexOf(partition);
-    if (at < 0) return;
-    this.partitions.splice(at, 1);
-    this.kernel.network.links.removeCut(partition);
-    this.lifecycle.connectionsChanged(event);
-  }
-
-  private heal(fault: Extract<Fault, { do: 'heal' }>, injection: number, cause: EventId): Injection {
-    const sentence = fault.name === undefined ? 'all partitions heal' : `partition ${fault.name} heals`;
-    const event = this.note('begin', injection, fault, sentence, [], cause);
-    for (const partition of [...this.partitions]) {
-      if (fault.name === undefined || partition.name === fault.name) this.endPartition(partition, event);
-    }
-    return { event, sentence, nodes: [], meant: {}, end: null };
-  }
-
-  private beginLink(
-    fault: Extract<Fault, { do: 'link' }>,
-    injection: number,
-    cause: EventId,
-    context: WhomContext,
-  ): Injection | 'nobody' {
-    const { kernel } = this;
-    const from = fault.from === undefined ? undefined : new Set(resolveWhom(fault.from, context));
-    const to = fault.to === undefined ? undefined : new Set(resolveWhom(fault.to, context));
-    if (from?.size === 0 || to?.size === 0) {
-      this.note('skipped', injection, fault, 'link: nobody there at one of its ends', [], cause);
-      return 'nobody';
-    }
-    const types = fault.types === undefined ? {} : { types: new Set(fault.types) };
-    const rules: ScopedRule[] = [{ ...scope(from, to), ...types, rule: fault.rule }];
-    if (fault.bothWays === true) rules.push({ ...scope(to, from), ...types, rule: fault.rule });
-    const nodes = [...new Set([...(from ?? []), ...(to ?? [])])];
-    const name = (set: ReadonlySet<number> | undefined): string =>
-      set === undefined ? 'all' : `{${[...set].map((i) => kernel.endpointName(i)).join(' ')}}`;
-    const arrow = fault.bothWays === true ? '↔' : '→';
-    const which = fault.types === undefined ? '' : ` (${fault.types.join(', ')})`;
-    const sentence = `links ${name(from)} ${arrow} ${name(to)}${which}: ${describeLinkRule(fault.rule)}`;
-    const event = this.note('begin', injection, fault, sentence, nodes, cause);
-    for (const rule of rules) kernel.network.links.addRule(rule);
-    // A new rule can also release held messages.
-    this.sender.releaseHeld();
-    const meant = {
-      ...(from === undefined ? {} : { from: namesOf(this.names([...from])) }),
-      ...(to === undefined ? {} : { to: namesOf(this.names([...to])) }),
-    };
+    const names = this.names(nodes);
     return {
-      event,
-      sentence,
-      nodes,
-      meant,
-      end: () => {
-        for (const rule of rules) kernel.network.links.removeRule(rule);
-        this.sender.releaseHeld();
+      sentence: sentenceOf(names),
+      endpoints: nodes,
+      resolved: { whom: selectorOf(names) },
+      begin(event, controls) {
+        const ends = nodes.map((node) => kind.begin(fault, node, event, controls));
+        return (ended) => ends.forEach((end) => end?.(ended));
       },
     };
   }
 
-  private note(
-    phase: 'begin' | 'end' | 'skipped',
-    injection: number,
-    fault: Fault,
-    sentence: string,
-    nodes: readonly number[],
-    cause: EventId,
-    partition: Pick<FaultNote, 'groups' | 'name'> = {},
-  ): number {
-    const { kernel } = this;
-    if (phase !== 'skipped') this.quietSince = kernel.now;
-    const note: Plain = {
-      fault: injection,
-      family: familyOf(fault),
-      nodes: this.names(ascending(nodes)),
-      ...partition,
-    };
-    return kernel.recorder.recordFault(phase, cause, sentence, note);
+  private prepareOnNetwork(kind: NetworkFaultKind, injection: Injection): PreparedFault | Skipped {
+    const { fault, cause, context, keepsMajority } = injection;
+    const prepared = kind.prepare(fault, {
+      select: (target) => resolveTarget(target, context),
+      nameOf: (endpoint) => this.kernel.endpointName(endpoint),
+      choices: context.choices,
+      scope: context.scope,
+    });
+    const { partition, resolved, unmatched = false } = prepared;
+    const isSpared = keepsMajority && partition !== undefined && !this.survival.allowsPartition(partition);
+    const sentence = isSpared ? `${prepared.sentence} ${SPARED}` : unmatched;
+    if (sentence === false) return prepared;
+    this.record('skipped', injection, { sentence, endpoints: [], resolved }, cause);
+    return isSpared ? 'spared' : 'unmatched';
+  }
+
+  private record(phase: 'begin' | 'end' | 'skipped', injection: Injection, what: Described, cause: EventId): EventId {
+    const { recorder, config, now } = this.kernel;
+    if (phase !== 'skipped') this.quietSince = now;
+    const isRead = recorder.trace !== null || config.observer !== undefined;
+    const note = isRead ? this.noteOf(injection, what, phase === 'begin') : undefined;
+    return recorder.recordFault(phase, cause, what.sentence, note as Plain);
+  }
+
+  private noteOf({ fault, id }: Injection, { endpoints, resolved, partition }: Described, begins: boolean): FaultNote {
+    const { family, fields } = kindOf(fault);
+    const own = Object.entries({ ...fault, ...resolved }).filter(([key]) => key === 'do' || key in fields);
+    const action = Object.fromEntries(own.filter(([, value]) => value !== undefined)) as FaultDetails;
+    const groups = begins ? partition?.groups.map((group) => this.names(group)) : undefined;
+    const name = groups && 'name' in action && { name: action.name };
+    return { fault: id, family, nodes: this.names(ascending(endpoints)), ...(groups && { groups }), ...name, action };
   }
 
   private names(indices: readonly number[]): string[] {
     return indices.map((index) => this.kernel.endpointName(index));
   }
 
-  private context(scopeName: string, subject: Endpoint, peer: Endpoint): WhomContext {
+  private context(scope: string, subject: Endpoint, peer: Endpoint): TargetContext {
     return {
       nodes: this.kernel.nodes,
       clients: this.kernel.clientNames,
@@ -311,12 +255,8 @@ export class FaultDriver {
       choices: this.kernel.choices,
       subject,
       peer,
-      scope: scopeName,
+      scope,
       nobody: this.missing.note,
     };
   }
-}
-
-function scope(from: ReadonlySet<number> | undefined, to: ReadonlySet<number> | undefined): Partial<ScopedRule> {
-  return { ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
 }

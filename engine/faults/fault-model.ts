@@ -1,4 +1,7 @@
-import type { FaultFamily } from './fault.js';
+/** The families of related faults. Swarm testing enables or disables each family as a whole. */
+export const FAULT_FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] as const;
+/** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
+export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
 /**
  * The faults that a protocol is designed to tolerate. Fuzzing injects no others, unless the scenario's `swarm` field

@@ -1,100 +1,34 @@
-import type { ClockConfig } from '../nodes/clock.js';
-import type { Distribution } from '../random/distribution.js';
-import type { LinkRule } from '../network/links.js';
-import type { CrashScope } from '../programs/operating-system.js';
-import type { Plain } from '../protocol/shape.js';
+import { UsageError } from '../errors.js';
 import type { Micros } from '../time.js';
+import type { FaultKind, NodeFaultKind } from './fault-kind.js';
+import type { FaultFamily } from './fault-model.js';
+import { FAULT_KINDS } from './kinds/index.js';
+import type { NodeSelector } from './node-selector.js';
+import type { WithTarget } from './target-key.js';
+
+type Kinds = typeof FAULT_KINDS;
+/** The name of a kind of fault, which is the value of a fault's `do` key. */
+export type FaultKindName = keyof Kinds;
+
+type DetailsOf<Name extends FaultKindName> =
+  Kinds[Name] extends FaultKind<infer Fields> ? { readonly do: Name } & Fields : never;
+type ActionOf<Name extends FaultKindName> = DetailsOf<Name> &
+  (Kinds[Name] extends Pick<NodeFaultKind<never>, 'begin'> ? { readonly whom: NodeSelector } : unknown);
+/** Merges an intersection into one object type, which editors and the API reference can show. */
+type Merged<T> = { [Key in keyof T]: T[Key] } & {};
 
 /**
- * Selects the targets of a fault. A string is one of:
- *
- * - the name of a node, a client or a zone
- * - a role, such as `leader`, which selects every running node that currently has that role
- * - in a composed system, the name of a part or a copy, alone or with a role: `db`, `db2`, `db2/leader`
- * - `all` for all nodes, or `clients` for all clients
- * - `subject` or `peer`, the two ends of the event that triggered the fault
- *
- * A list selects the union of its items, and `{ not }` selects all other nodes.
+ * A kind of fault and its own fields, without a target.
+ * @useDeclaredType
  */
-export type Whom =
-  | string
-  | readonly Whom[]
-  | { readonly role: string }
-  | { readonly zone: string }
-  /** This many nodes, chosen at random from `of` (default: all running nodes). */
-  | { readonly random: number; readonly of?: Whom }
-  | { readonly not: Whom };
-
-/** The shape of a network partition. */
-export type PartitionShape =
-  /** Nodes can communicate only within their group. Nodes in no group can reach everyone. */
-  | { readonly groups: readonly Whom[] }
-  /** A one-way partition: messages from `from` to `to` are dropped, and the reverse direction works. */
-  | { readonly from: Whom; readonly to: Whom }
-  /** Separates the selected nodes from all others. */
-  | { readonly isolate: Whom }
-  /** Two random halves. The nodes in `with`, if given, are in the larger half. */
-  | { readonly halves: true; readonly with?: Whom }
-  /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same majority. */
-  | { readonly ring: 'majorities' }
-  /** Two halves that are connected only through the selected node. */
-  | { readonly bridge: Whom }
-  /** `hub` can reach every node, and all other links are down (the quorum-loss scenario). */
-  | { readonly hub: Whom }
-  /** `hub` can reach every node, and `leader` can reach only `hub` (the constrained-election scenario). */
-  | { readonly constrained: { readonly leader: Whom; readonly hub: Whom } }
-  /** Each node can reach only its neighbours in node order. */
-  | { readonly chain: true };
+export type FaultDetails = { [Name in FaultKindName]: Merged<DetailsOf<Name>> }[FaultKindName];
 
 /**
- * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. A crash loses
- * volatile state and unsynced writes; with `disk: 'wiped'` it loses synced data too. With `scope: 'process'` it keeps
- * unsynced writes.
+ * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. A fault that
+ * was written with `target` has the key `whom` once it has been read.
+ * @useDeclaredType
  */
-export type Action =
-  | { readonly do: 'crash'; readonly whom: Whom; readonly disk?: 'kept' | 'wiped'; readonly scope?: CrashScope }
-  | { readonly do: 'restart'; readonly whom: Whom }
-  /** Freezes the node. Its timers and messages wait until it resumes. */
-  | { readonly do: 'pause'; readonly whom: Whom }
-  | { readonly do: 'resume'; readonly whom: Whom }
-  /** Makes each handler take `processing` microseconds. */
-  | { readonly do: 'slow'; readonly whom: Whom; readonly processing: Distribution }
-  /** `stop` removes a node from the system. `start` starts a standby or stopped node. */
-  | { readonly do: 'stop'; readonly whom: Whom }
-  | { readonly do: 'start'; readonly whom: Whom }
-  /** Restarts the node with new options, or with one of the protocol's `versions`. */
-  | {
-      readonly do: 'upgrade';
-      readonly whom: Whom;
-      readonly options?: Readonly<Record<string, Plain>>;
-      readonly version?: string;
-    }
-  | { readonly do: 'partition'; readonly shape: PartitionShape; readonly name?: string }
-  /** Heals the named partition, or all partitions if no name is given. */
-  | { readonly do: 'heal'; readonly name?: string }
-  | {
-      readonly do: 'link';
-      readonly from?: Whom;
-      readonly to?: Whom;
-      readonly types?: readonly string[];
-      readonly rule: LinkRule;
-      /** Also applies the rule from `to` to `from`. */
-      readonly bothWays?: boolean;
-    }
-  | { readonly do: 'clock'; readonly whom: Whom; readonly driftPpm?: number; readonly jump?: Micros }
-  | {
-      readonly do: 'disk';
-      readonly whom: Whom;
-      readonly how: 'corrupt' | 'misdirected' | 'unreadable' | 'full' | 'slow';
-      /**
-       * The field of the durable state to damage. If the field is an array, one of its elements is damaged. Default: a
-       * random field.
-       */
-      readonly field?: string;
-      /** True if the node's checksum detects the damage. Default true. */
-      readonly noticed?: boolean;
-      readonly syncLatency?: Distribution;
-    };
+export type Action = { [Name in FaultKindName]: Merged<ActionOf<Name>> }[FaultKindName];
 
 /** Triggers a fault on a protocol event: a mark, a send or a delivery. */
 export interface Trigger {
@@ -105,9 +39,9 @@ export interface Trigger {
   /** A message type. The fault triggers when such a message is handled. */
   readonly delivered?: string;
   /** Counts only events at these nodes. */
-  readonly node?: Whom;
+  readonly node?: NodeSelector;
   /** Counts only messages sent to or received from these nodes. */
-  readonly peer?: Whom;
+  readonly peer?: NodeSelector;
   /** The first matching event that triggers the fault, counting from 1. Earlier matches are ignored. Default 1. */
   readonly nth?: number;
   /** Ignores events before this time. */
@@ -116,20 +50,7 @@ export interface Trigger {
   readonly until?: Micros;
 }
 
-/**
- * One entry of a fault plan: an action, and when to inject it.
- * @example
- * ```ts
- * import { defineProtocol, ms, Simulation, type Fault } from 'splitbrain';
- *
- * const protocol = defineProtocol({ name: 'idle' });
- * const faults: Fault[] = [
- *   { do: 'crash', whom: 'n1', at: ms(100), for: ms(50), times: 2, every: ms(200) },
- *   { do: 'partition', shape: { isolate: 'n2' }, at: ms(500), for: ms(100) },
- * ];
- * new Simulation({ protocol, nodes: 3, seed: '1', until: ms(1000), faults }).run().strikes; // => [2, 1]
- * ```
- */
+/** One entry of a fault plan: an action, and when to inject it. */
 export type Fault = Action & {
   /** The time of injection. Default 0. */
   readonly at?: Micros;
@@ -151,33 +72,41 @@ export type Fault = Action & {
   readonly every?: Micros;
 };
 
-/** The families of related faults. Swarm testing enables or disables each family as a whole. */
-export const FAULT_FAMILIES = ['crash', 'pause', 'partition', 'link', 'clock', 'disk', 'membership'] as const;
-/** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
-export type FaultFamily = (typeof FAULT_FAMILIES)[number];
+/**
+ * A fault as it is written: `target` selects its nodes, and so does the older key `whom`.
+ * @example
+ * ```ts
+ * import { defineProtocol, ms, Simulation, type FaultInput } from 'splitbrain';
+ *
+ * const protocol = defineProtocol({ name: 'idle' });
+ * const faults: FaultInput[] = [
+ *   { do: 'crash', target: 'n1', at: ms(100), for: ms(50), times: 2, every: ms(200) },
+ *   { do: 'partition', shape: { isolate: 'n2' }, at: ms(500), for: ms(100) },
+ * ];
+ * new Simulation({ protocol, nodes: 3, seed: '1', until: ms(1000), faults }).run().strikes; // => [2, 1]
+ * ```
+ */
+export type FaultInput = WithTarget<Fault>;
 
-/** Returns the family that a fault belongs to. */
-export function familyOf(action: Action): FaultFamily {
-  switch (action.do) {
-    case 'crash':
-    case 'restart':
-      return 'crash';
-    case 'pause':
-    case 'resume':
-    case 'slow':
-      return 'pause';
-    case 'partition':
-    case 'heal':
-      return 'partition';
-    case 'start':
-    case 'stop':
-    case 'upgrade':
-      return 'membership';
-    case 'link':
-    case 'clock':
-    case 'disk':
-      return action.do;
-  }
+export const FAULT_KIND_NAMES = Object.keys(FAULT_KINDS) as readonly FaultKindName[];
+
+export function isFaultKind(name: unknown): name is FaultKindName {
+  return typeof name === 'string' && Object.hasOwn(FAULT_KINDS, name);
 }
 
-export type { ClockConfig };
+/** @throws UsageError if there is no such kind */
+export function kindOf({ do: name }: { readonly do: string }): FaultKind {
+  if (isFaultKind(name)) return FAULT_KINDS[name] as FaultKind;
+  const known = `known kinds: ${FAULT_KIND_NAMES.join(', ')}`;
+  throw new UsageError('fault-plan', `unknown kind of fault ${JSON.stringify(name)}`, known);
+}
+
+/** Returns the family that a fault belongs to. */
+export function familyOf(action: FaultDetails): FaultFamily {
+  return kindOf(action).family;
+}
+
+/** True if the fault stays in effect, and has no duration that ends it. */
+export function isEndless(fault: FaultDetails & { readonly for?: Micros }): boolean {
+  return fault.for === undefined && kindOf(fault).lasts?.(fault) === true;
+}

@@ -1,12 +1,12 @@
 import type { Endpoint } from '../kernel/numbers.js';
 import { DEFAULT_CHOICE, toInteger, type Choices } from '../random/choices.js';
 import { UsageError } from '../errors.js';
-import type { Whom } from './fault.js';
+import type { NodeSelector } from './node-selector.js';
 import { splitQualified } from '../protocol/system-layout.js';
 import type { NodeTable } from '../nodes/nodes.js';
 
 /** The nodes, clients and zones that a selector can refer to. */
-export interface WhomContext {
+export interface TargetContext {
   readonly nodes: NodeTable;
   readonly clients: readonly string[];
   readonly zones: Readonly<Record<string, readonly string[]>>;
@@ -24,16 +24,16 @@ export interface WhomContext {
  * Returns the endpoints that a selector currently matches, in ascending order.
  * @throws UsageError for an unknown node, client or zone
  */
-export function resolveWhom(whom: Whom, context: WhomContext): readonly number[] {
-  return context.nodes.withoutServices(ascending(resolve(whom, context)));
+export function resolveTarget(target: NodeSelector, context: TargetContext): readonly number[] {
+  return context.nodes.withoutServices(ascending(resolve(target, context)));
 }
 
 /**
  * Resolves a selector that consists only of node names, whose result cannot change during a run. Returns null for any
  * other selector.
  */
-export function nodesByName(whom: Whom, nodes: NodeTable): readonly number[] | null {
-  const names = typeof whom === 'string' ? [whom] : isList(whom) ? whom : [];
+export function nodesByName(target: NodeSelector, nodes: NodeTable): readonly number[] | null {
+  const names = typeof target === 'string' ? [target] : isList(target) ? target : [];
   const indices = names.map((name) => (typeof name === 'string' ? nodes.index(name) : -1));
   if (indices.length === 0 || indices.includes(-1)) return null;
   return ascending(indices);
@@ -44,23 +44,23 @@ export function ascending(endpoints: readonly number[]): readonly number[] {
   return endpoints.length < 2 ? endpoints : [...new Set(endpoints)].sort((a, b) => a - b);
 }
 
-function resolve(whom: Whom, context: WhomContext): number[] {
-  if (typeof whom === 'string') return named(whom, context);
-  if (isList(whom)) return whom.flatMap((part) => resolve(part, context));
-  if ('role' in whom) return inRole(whom.role, context);
-  if ('zone' in whom) return zone(whom.zone, context);
-  if ('not' in whom) {
-    const excluded = new Set(resolve(whom.not, context));
+function resolve(target: NodeSelector, context: TargetContext): number[] {
+  if (typeof target === 'string') return named(target, context);
+  if (isList(target)) return target.flatMap((part) => resolve(part, context));
+  if ('role' in target) return inRole(target.role, context);
+  if ('zone' in target) return zone(target.zone, context);
+  if ('not' in target) {
+    const excluded = new Set(resolve(target.not, context));
     return all(context).filter((index) => !excluded.has(index));
   }
-  return drawn(whom.random, whom.of === undefined ? running(context) : resolve(whom.of, context), context);
+  return drawn(target.random, target.of === undefined ? running(context) : resolve(target.of, context), context);
 }
 
-function isList(whom: Exclude<Whom, string>): whom is readonly Whom[] {
-  return Array.isArray(whom);
+function isList(target: Exclude<NodeSelector, string>): target is readonly NodeSelector[] {
+  return Array.isArray(target);
 }
 
-function named(name: string, context: WhomContext): number[] {
+function named(name: string, context: TargetContext): number[] {
   const { nodes, clients } = context;
   const node = nodes.index(name);
   if (node >= 0) return [node];
@@ -89,15 +89,15 @@ function range(ids: readonly string[]): string {
   return ids.length <= 8 ? ids.join(', ') : `${ids[0]} to ${ids.at(-1)}`;
 }
 
-function all({ nodes }: WhomContext): number[] {
+function all({ nodes }: TargetContext): number[] {
   return nodes.withoutServices(nodes.ids.map((_, i) => i));
 }
 
-function running(context: WhomContext): number[] {
+function running(context: TargetContext): number[] {
   return all(context).filter((index) => context.nodes.isUp(index));
 }
 
-function inRole(role: string, context: WhomContext, among = all(context)): number[] {
+function inRole(role: string, context: TargetContext, among = all(context)): number[] {
   const up = among.filter((index) => context.nodes.isUp(index));
   const roles = up.map((index) => context.nodes.role(index)?.name);
   const found = up.filter((_, i) => roles[i] === role);
@@ -109,13 +109,13 @@ function inRole(role: string, context: WhomContext, among = all(context)): numbe
   return found;
 }
 
-function zone(name: string, context: WhomContext): number[] {
+function zone(name: string, context: TargetContext): number[] {
   const members = Object.hasOwn(context.zones, name) ? context.zones[name] : undefined;
   if (members === undefined) throw new UsageError('unknown-zone', `unknown zone ${JSON.stringify(name)}`);
   return members.flatMap((member) => named(member, context));
 }
 
-function drawn(count: number, from: readonly number[], context: WhomContext): number[] {
+function drawn(count: number, from: readonly number[], context: TargetContext): number[] {
   const left = [...from];
   const picked: number[] = [];
   const stream = context.choices.sharedStream('fault.whom', context.scope, DEFAULT_CHOICE.first);

@@ -1,7 +1,7 @@
 import type { Endpoint } from '../kernel/numbers.js';
-import type { Action } from './fault.js';
+import type { NodeFaultKind } from './fault-kind.js';
 import type { Kernel } from '../kernel/kernel.js';
-import type { Cut } from '../network/links.js';
+import type { ActivePartition } from '../network/links.js';
 import type { World } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 
@@ -29,8 +29,9 @@ export class Survival {
    * Returns as many of `nodes` as the fault can affect while a majority stays healthy. Earlier nodes in the list are
    * chosen first.
    */
-  allowed(action: Action, nodes: readonly number[]): readonly number[] {
-    if (!nodes.some((node) => impairsNode(action) || (restarts(action) && this.isDiskless(node)))) return nodes;
+  allowed(kind: NodeFaultKind, fault: object, nodes: readonly number[]): readonly number[] {
+    const losesState = kind.restarts === true && nodes.some((node) => this.isDiskless(node));
+    if (kind.disables?.(fault) !== true && !losesState) return nodes;
     const impaired = this.impaired();
     const clusters = this.clusters();
     const allowed: number[] = [];
@@ -45,9 +46,9 @@ export class Survival {
   }
 
   /** True if a healthy, fully connected majority would remain after this partition. */
-  allowsCut(cut: Cut): boolean {
+  allowsPartition(partition: ActivePartition): boolean {
     const impaired = this.impaired();
-    for (const node of this.outsiders(impaired, cut)) impaired.add(node);
+    for (const node of this.outsiders(impaired, partition)) impaired.add(node);
     return this.clusters().every((cluster) => spareNodes(cluster, impaired) >= 0);
   }
 
@@ -104,7 +105,7 @@ export class Survival {
     return nodes.code.call(`${protocol.name}'s recovered`, says, ` of ${nodes.ids[node]}`);
   }
 
-  private outsiders(impaired: ReadonlySet<number>, extra: Cut | null): readonly number[] {
+  private outsiders(impaired: ReadonlySet<number>, extra: ActivePartition | null): readonly number[] {
     const healthy = this.clusters().map((cluster) => cluster.filter((node) => !impaired.has(node)));
     return healthy.flatMap((nodes) => this.outsidersAmong(nodes, extra));
   }
@@ -113,7 +114,7 @@ export class Survival {
    * Returns the healthy nodes that are outside the largest fully connected set of nodes. The set is found by a greedy
    * search that starts from each node in turn.
    */
-  private outsidersAmong(healthy: readonly number[], extra: Cut | null): readonly number[] {
+  private outsidersAmong(healthy: readonly number[], extra: ActivePartition | null): readonly number[] {
     const { network } = this.kernel;
     const canCommunicate = (a: number, b: number): boolean =>
       network.links.reachable(a, b) &&
@@ -134,22 +135,4 @@ export class Survival {
 /** Returns how many more of a cluster's nodes may fail. The result is negative if it has lost its majority. */
 function spareNodes(cluster: readonly Endpoint[], impaired: ReadonlySet<number>): number {
   return Math.floor((cluster.length - 1) / 2) - cluster.filter((node) => impaired.has(node)).length;
-}
-
-/** True for actions that restart a node immediately, without its volatile state. */
-function restarts(action: Action): boolean {
-  return action.do === 'restart' || action.do === 'upgrade';
-}
-
-function impairsNode(action: Action): boolean {
-  switch (action.do) {
-    case 'crash':
-    case 'pause':
-    case 'stop':
-      return true;
-    case 'disk':
-      return action.how !== 'slow';
-    default:
-      return false;
-  }
 }

@@ -3,7 +3,7 @@ import type { Endpoint, EventId, InternedString } from '../kernel/numbers.js';
 import { ANY_MESSAGE } from '../programs/operating-system.js';
 import { KIND } from '../trace/log.js';
 import type { Fault, Trigger } from './fault.js';
-import { resolveWhom, type WhomContext } from './resolve-target.js';
+import { resolveTarget, type TargetContext } from './resolve-target.js';
 
 /** The value of `Trigger.mark` that matches every mark. */
 export const ANY_MARK = '*';
@@ -48,7 +48,7 @@ export class Triggers {
   constructor(
     private readonly kernel: Kernel,
     faults: readonly Fault[],
-    private readonly contextOf: (subject: Endpoint, peer: Endpoint) => WhomContext,
+    private readonly contextOf: (subject: Endpoint, peer: Endpoint) => TargetContext,
   ) {
     faults.forEach((fault, number) => {
       if (fault.when === undefined) return;
@@ -92,7 +92,7 @@ export class Triggers {
 
   private isAbout(when: Trigger, node: Endpoint, peer: Endpoint): boolean {
     const context = this.contextOf(node, peer);
-    if (when.node !== undefined && !resolveWhom(when.node, context).includes(node)) return false;
-    return when.peer === undefined || resolveWhom(when.peer, context).includes(peer);
+    if (when.node !== undefined && !resolveTarget(when.node, context).includes(node)) return false;
+    return when.peer === undefined || resolveTarget(when.peer, context).includes(peer);
   }
 }

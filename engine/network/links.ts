@@ -36,7 +36,7 @@ export interface ScopedRule {
 }
 
 /** Blocks messages between certain endpoints while it is active. */
-export interface Cut {
+export interface ActivePartition {
   readonly name: string;
   blocks(from: Endpoint, to: Endpoint): boolean;
 }
@@ -70,7 +70,7 @@ export interface Link {
   readonly to: Endpoint;
   readonly routes: (Route | undefined)[];
   version: number;
-  cut: Cut | null;
+  partition: ActivePartition | null;
   /** The time at which the last queued byte leaves, if bandwidth is limited. */
   busyUntil: Micros;
   /**
@@ -122,7 +122,7 @@ export class Links {
   );
   version = 1;
   private rulesVersion = 1;
-  readonly cuts: Cut[] = [];
+  readonly partitions: ActivePartition[] = [];
   private readonly all: (Map<number, Link> | undefined)[] = [];
   /**
    * A flat array of the links between the first `SIDE_MAX` endpoints, which avoids map lookups. In a small system it
@@ -182,7 +182,7 @@ export class Links {
 
   /** True if no active partition blocks messages from one endpoint to the other. */
   reachable(from: Endpoint, to: Endpoint): boolean {
-    return from === to || !this.cuts.some((cut) => cut.blocks(from, to));
+    return from === to || !this.partitions.some((partition) => partition.blocks(from, to));
   }
 
   /**
@@ -197,23 +197,23 @@ export class Links {
   }
 
   /** Returns the partition that blocks the link, or null. */
-  cutOn(link: Link): Cut | null {
+  partitionOn(link: Link): ActivePartition | null {
     if (link.version !== this.version) {
       link.version = this.version;
-      link.cut = this.cuts.find((cut) => cut.blocks(link.from, link.to)) ?? null;
+      link.partition = this.partitions.find((partition) => partition.blocks(link.from, link.to)) ?? null;
     }
-    return link.cut;
+    return link.partition;
   }
 
-  addCut(cut: Cut): void {
-    this.cuts.push(cut);
+  addPartition(partition: ActivePartition): void {
+    this.partitions.push(partition);
     this.changed();
   }
 
-  removeCut(cut: Cut): void {
+  removePartition(partition: ActivePartition): void {
     this.changed();
-    const at = this.cuts.indexOf(cut);
-    if (at >= 0) this.cuts.splice(at, 1);
+    const at = this.partitions.indexOf(partition);
+    if (at >= 0) this.partitions.splice(at, 1);
   }
 
   addRule(rule: ScopedRule): void {
@@ -228,8 +228,8 @@ export class Links {
   }
 
   /** Creates a random stream for one message type on one link. */
-  stream(label: string, link: Link, type: InternedString, dull: number): Stream {
-    return this.choices.stream(label, this.scopeOf(link.from, link.to, type), dull);
+  stream(label: string, link: Link, type: InternedString, defaultChoice: number): Stream {
+    return this.choices.stream(label, this.scopeOf(link.from, link.to, type), defaultChoice);
   }
 
   private scopeOf(from: Endpoint, to: Endpoint, type: InternedString): string {
@@ -237,10 +237,14 @@ export class Links {
   }
 
   /** Returns the current state of a link. Rules limited to certain message types apply only if `type` matches. */
-  look(from: Endpoint, to: Endpoint, type?: string): Pick<Link, 'cut' | 'connection'> & { readonly rule: LinkRule } {
-    const cut = this.cuts.find((one) => from !== to && one.blocks(from, to)) ?? null;
+  look(
+    from: Endpoint,
+    to: Endpoint,
+    type?: string,
+  ): Pick<Link, 'partition' | 'connection'> & { readonly rule: LinkRule } {
+    const partition = this.partitions.find((one) => from !== to && one.blocks(from, to)) ?? null;
     const connection = this.all[from]?.get(to)?.connection ?? null;
-    return { cut, connection, rule: this.ruleFor({ from, to }, type) };
+    return { partition, connection, rule: this.ruleFor({ from, to }, type) };
   }
 
   private find(from: Endpoint, to: Endpoint): Link {
@@ -254,7 +258,7 @@ export class Links {
         to,
         routes: [],
         version: 0,
-        cut: null,
+        partition: null,
         busyUntil: 0,
         lastArrival: 0,
         held: 0,
@@ -280,9 +284,9 @@ export class Links {
   private resolve(link: Link, type: InternedString): Route {
     const known = link.routes[type];
     const route = known?.rulesVersion === this.rulesVersion ? known : this.applyRules(link, type);
-    const isCut = this.cutOn(link) !== null;
+    const isBlocked = this.partitionOn(link) !== null;
     route.version = this.version;
-    route.plain = hasOnlyLatency(route) && !route.sampler.constant && !isCut && link.connection === null;
+    route.plain = hasOnlyLatency(route) && !route.sampler.constant && !isBlocked && link.connection === null;
     return route;
   }
 

@@ -33,7 +33,7 @@ export class MessageReceiver {
     const { pending, nodes, network } = this.kernel;
     const to = pending.nodeOf(entry);
     const nothingInTheWay =
-      to < nodes.count && nodes.isFree(to) && pending.epochOf(entry) === 0 && network.links.cuts.length === 0;
+      to < nodes.count && nodes.isFree(to) && pending.epochOf(entry) === 0 && network.links.partitions.length === 0;
     if (nothingInTheWay) this.handle(entry, to);
     else this.arriveSlowPath(entry, to);
   }

@@ -78,7 +78,7 @@ export class Network {
     this.secondArrival = -1;
     this.damage = -1;
     this.epoch = 0;
-    if (link.cut !== null) return link.cut.name;
+    if (link.partition !== null) return link.partition.name;
     const connection = link.connection;
     if (connection !== null) {
       if (!this.links.connections.canSend(connection, link.from)) return 'not connected';
@@ -127,11 +127,11 @@ export class Network {
    */
   verdictAtDelivery(from: Endpoint, to: Endpoint, epoch: number): string | null {
     const { links } = this;
-    if (links.cuts.length === 0 && epoch === 0) return null;
+    if (links.partitions.length === 0 && epoch === 0) return null;
     if (from === to) return null;
     const link = links.link(from, to);
-    const cut = links.cutOn(link);
-    if (cut !== null) return cut.name;
+    const partition = links.partitionOn(link);
+    if (partition !== null) return partition.name;
     if (epoch !== 0 && link.connection !== null && link.connection.epoch !== epoch) return 'connection reset';
     return null;
   }

@@ -1,10 +1,31 @@
-import { DEFAULT_CHOICE, toInteger } from '../random/choices.js';
-import type { PartitionShape, Whom } from '../faults/fault.js';
-import type { Cut } from './links.js';
-import { resolveWhom, type WhomContext } from '../faults/resolve-target.js';
+import type { NodeSelector } from '../faults/node-selector.js';
+import type { Endpoint } from '../kernel/numbers.js';
+import { DEFAULT_CHOICE, toInteger, type Choices } from '../random/choices.js';
+import type { ActivePartition } from './links.js';
 
-/** An active partition, with a description for the trace and groups for the visualizer. */
-export interface Partition extends Cut {
+/** The shape of a network partition. */
+export type PartitionShape =
+  /** Nodes can communicate only within their group. Nodes in no group can reach everyone. */
+  | { readonly groups: readonly NodeSelector[] }
+  /** A one-way partition: messages from `from` to `to` are dropped, and the reverse direction works. */
+  | { readonly from: NodeSelector; readonly to: NodeSelector }
+  /** Separates the selected nodes from all others. */
+  | { readonly isolate: NodeSelector }
+  /** Two random halves. The nodes in `with`, if given, are in the larger half. */
+  | { readonly halves: true; readonly with?: NodeSelector }
+  /** Overlapping majorities: every node can reach a majority, and no two nodes reach the same majority. */
+  | { readonly ring: 'majorities' }
+  /** Two halves that are connected only through the selected node. */
+  | { readonly bridge: NodeSelector }
+  /** `hub` can reach every node, and all other links are down (the quorum-loss scenario). */
+  | { readonly hub: NodeSelector }
+  /** `hub` can reach every node, and `leader` can reach only `hub` (the constrained-election scenario). */
+  | { readonly constrained: { readonly leader: NodeSelector; readonly hub: NodeSelector } }
+  /** Each node can reach only its neighbours in node order. */
+  | { readonly chain: true };
+
+/** A partition with a description for the trace and groups for the visualizer. */
+export interface Partition extends ActivePartition {
   /** Sets of endpoints that can reach each other. An endpoint may be in several groups (a bridge) or in none. */
   readonly groups: readonly (readonly number[])[];
   /** For example, `{n1 n2} | {n3 n4 n5}`. */
@@ -15,39 +36,49 @@ export interface Partition extends Cut {
 
 type NameOf = (index: number) => string;
 
+/** Resolves the selectors of one injection. */
+export interface InjectionContext {
+  /** Returns the endpoints that a selector matches now, in ascending order. */
+  readonly select: (target: NodeSelector) => readonly Endpoint[];
+  readonly nameOf: NameOf;
+  readonly choices: Choices;
+  /** The scope of the injection's random choices. */
+  readonly scope: string;
+}
+
 /** Builds a partition by resolving the shape's selectors now. */
-export function makePartition(shape: PartitionShape, name: string, context: WhomContext, nameOf: NameOf): Partition {
-  const who = (whom: Whom): readonly number[] => resolveWhom(whom, context);
-  const all = who('all');
+export function makePartition(shape: PartitionShape, name: string, context: InjectionContext): Partition {
+  const { select, nameOf } = context;
+  const all = select('all');
   const others = (inside: readonly number[]): number[] => all.filter((index) => !inside.includes(index));
   const groups = (...sides: (readonly number[])[]): Partition => groupPartition(sides, name, nameOf);
 
-  if ('groups' in shape) return groups(...shape.groups.map(who));
-  if ('from' in shape) return oneWay(who(shape.from), who(shape.to), name, nameOf);
+  if ('groups' in shape) return groups(...shape.groups.map(select));
+  if ('from' in shape) return oneWay(select(shape.from), select(shape.to), name, nameOf);
   if ('isolate' in shape) {
-    const isolated = who(shape.isolate);
+    const isolated = select(shape.isolate);
     return groups(isolated, others(isolated));
   }
   if ('halves' in shape) {
     const order = shuffled(all, context);
-    const first = shape.with === undefined ? [] : who(shape.with);
+    const first = shape.with === undefined ? [] : select(shape.with);
     const larger = [...new Set([...first, ...order])].slice(0, Math.max(first.length, Math.floor(all.length / 2) + 1));
     return groups(sorted(larger), others(larger));
   }
   if ('ring' in shape) return ring(all, name, nameOf);
   if ('bridge' in shape) {
-    const bridge = who(shape.bridge);
+    const bridge = select(shape.bridge);
     const rest = others(bridge);
     const half = Math.ceil(rest.length / 2);
     return groups(sorted([...rest.slice(0, half), ...bridge]), sorted([...rest.slice(half), ...bridge]));
   }
   if ('hub' in shape) {
-    const hub = who(shape.hub);
+    const hub = select(shape.hub);
     return groups(...others(hub).map((index) => sorted([index, ...hub])));
   }
   if ('constrained' in shape) {
-    const leader = who(shape.constrained.leader);
-    const hub = who(shape.constrained.hub);
+    const leader = select(shape.constrained.leader);
+    const hub = select(shape.constrained.hub);
     return groups(sorted([...leader, ...hub]), others(leader));
   }
   return groups(...all.slice(1).map((index, i) => [all[i]!, index]));
@@ -97,7 +128,7 @@ function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
   // A ring of three nodes would be fully connected, so use a line instead: each end node sees two nodes (including
   // itself), and the middle node sees all three.
   const closed = count > 3;
-  const place = new Map(all.map((index, i) => [index, i]));
+  const positions = new Map(all.map((index, i) => [index, i]));
   const near = (a: number, b: number): boolean => {
     const distance = Math.abs(a - b);
     return (closed ? Math.min(distance, count - distance) : distance) <= reach;
@@ -108,14 +139,14 @@ function ring(all: readonly number[], name: string, nameOf: NameOf): Partition {
     sentence: `majorities ring of ${all.map(nameOf).join(' ')}`,
     shape: { ring: 'majorities' },
     blocks(from, to) {
-      const a = place.get(from);
-      const b = place.get(to);
+      const a = positions.get(from);
+      const b = positions.get(to);
       return a !== undefined && b !== undefined && !near(a, b);
     },
   };
 }
 
-function shuffled(items: readonly number[], context: WhomContext): number[] {
+function shuffled(items: readonly number[], context: InjectionContext): number[] {
   const stream = context.choices.sharedStream('fault.halves', context.scope, DEFAULT_CHOICE.last);
   const order = [...items];
   for (let i = order.length - 1; i > 0; i--) {

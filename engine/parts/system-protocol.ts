@@ -1,5 +1,5 @@
 import type { FaultModel } from '../faults/fault-model.js';
-import { FAULT_FAMILIES } from '../faults/fault.js';
+import { FAULT_FAMILIES } from '../faults/fault-model.js';
 import type { Programs } from '../programs/operating-system.js';
 import { defineProtocol, type AnyProtocol, type PlantedBug } from '../protocol/protocol.js';
 import { qualified, splitQualified, type Part, type SystemLayout } from '../protocol/system-layout.js';

@@ -126,7 +126,7 @@ export interface PlantedBug {
 }
 
 /**
- * A node's current role in the protocol, such as `leader`. Roles are used by fault selectors (`whom: leader`), reports
+ * A node's current role in the protocol, such as `leader`. Roles are used by fault selectors (`target: leader`), reports
  * and the visualizer.
  */
 export interface Role {

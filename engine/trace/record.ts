@@ -64,21 +64,6 @@ export type TraceKind =
   /** The property `name` is violated. The message `why` is not part of the digest. */
   | 'violation';
 
-/** The body of a `fault` event. The visualizer uses it to draw the fault's extent. */
-export interface FaultNote {
-  /**
-   * The sequence number of this fault injection. The events for the beginning and the end of the fault have the same
-   * number.
-   */
-  readonly fault: number;
-  readonly family: string;
-  readonly nodes: readonly string[];
-  /** For a partition: the groups of nodes that can still communicate internally. */
-  readonly groups?: readonly (readonly string[])[];
-  /** For a named partition: the name by which a later fault can heal it. */
-  readonly name?: string;
-}
-
 /** The event kinds passed to observers. Frequent low-level events, such as messages and timers, are excluded. */
 export const OBSERVED_KINDS = [
   'start',

@@ -143,7 +143,7 @@ class Monitor {
   }
 
   private whyNoDeadlockCheck(): string | null {
-    const hasFaults = this.faults > 0 || this.simulation.system.faults.struckFaults.length > 0;
+    const hasFaults = this.faults > 0 || this.simulation.system.faults.injectedFaults.length > 0;
     return this.declared.unchecked?.[DEADLOCK] ?? (hasFaults ? 'after a fault, a request may time out' : null);
   }
 

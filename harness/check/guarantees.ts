@@ -25,8 +25,8 @@ export function guaranteeOf(part: SystemPart, scenario: Scenario, { struckFaults
       let { protocol } = part;
       let options = { ...shared, ...scenario.nodeOptions?.[node] };
       const given = [protocol.guarantee!(options, members)];
-      for (const { whom, version, options: changed } of upgrades) {
-        if (![whom].flat().includes(node)) continue;
+      for (const { whom: target, version, options: changed } of upgrades) {
+        if (![target].flat().includes(node)) continue;
         if (version !== undefined) protocol = scenario.versions[version] ?? protocol;
         options = { ...(protocol.options as object), ...options, ...changed };
         given.push(protocol.guarantee?.(options, members));

@@ -1,3 +1,4 @@
+import { isEndless } from '../../engine/faults/fault.js';
 import {
   formatDuration,
   type Fault,
@@ -132,14 +133,4 @@ function endlessFaults(faults: readonly Fault[], { strikes }: RunResult): string
     strikes[i]! > 0 && isEndless(fault) ? [`fault ${i + 1} (${fault.do})`] : [],
   );
   return named.length === 0 ? '' : `; still active because "for" is not set: ${named.join(', ')}`;
-}
-
-export function isEndless(fault: Fault): boolean {
-  return fault.for === undefined && !isInstantaneous(fault);
-}
-
-function isInstantaneous(fault: Fault): boolean {
-  if (fault.do === 'clock') return fault.driftPpm === undefined;
-  if (fault.do === 'disk') return fault.how !== 'full' && fault.how !== 'slow';
-  return ['restart', 'resume', 'start', 'upgrade', 'heal'].includes(fault.do);
 }

@@ -1,7 +1,7 @@
+import { isEndless } from '../../engine/faults/fault.js';
 import { formatDuration, seconds, type Micros, type PartResult, type RunResult } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { behind, type SystemPart } from './part-graph.js';
-import { isEndless } from './progress.js';
 import { ServiceRecord, type RecoveryPeriod } from './service-record.js';
 
 /** A kind of request, or a part, that was not working at the end of a run although the faults had ended. */

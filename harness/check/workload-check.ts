@@ -1,8 +1,8 @@
 import type { Judgement } from '../../checkers/index.js';
 import { checkWorkload } from '../../checkers/verdict/check.js';
 import { workloadNamed } from '../../checkers/workloads/registry.js';
+import { isEndless } from '../../engine/faults/fault.js';
 import type { History, Micros, RunResult } from '../../engine/index.js';
-import { isEndless } from './progress.js';
 
 /** Applies a scenario's `check: { workload }` to the history of a run. */
 export function judgeWorkload(

@@ -23,7 +23,7 @@ export function notesOf(result: RunResult, faultCount = Infinity): string[] {
 }
 
 /** Explains why a fault was never injected. `number` is the fault's zero-based index in the plan. */
-export function whyNeverStruck(number: number, fault: Fault, result: RunResult): string {
+export function whyNeverInjected(number: number, fault: Fault, result: RunResult): string {
   const idle = result.idleFaults.find((one) => one.number === number);
   if (idle !== undefined) return whyIdle(idle, result);
   return fault.when === undefined && (fault.at ?? 0) + (fault.after ?? 0) > result.virtualTime

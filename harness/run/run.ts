@@ -6,6 +6,7 @@ import {
   type LinearizabilityResult,
   type TransactionsResult,
 } from '../../checkers/index.js';
+import { isEndless } from '../../engine/faults/fault.js';
 import {
   Simulation,
   UsageError,
@@ -29,7 +30,7 @@ import { coverageOf, type CheckCoverage } from '../check/coverage.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
 import { recoveryStart } from '../check/quiescence.js';
-import { isEndless, checkProgress, whyNoMajority, type Progress } from '../check/progress.js';
+import { checkProgress, whyNoMajority, type Progress } from '../check/progress.js';
 import { checkProperties, type JudgedProperty } from '../check/properties.js';
 import { findStalls, type Stall } from '../check/stalls.js';
 import { whyUnchecked, whyUnfinished } from '../check/undecided.js';

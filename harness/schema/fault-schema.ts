@@ -1,21 +1,23 @@
 import { z } from 'zod';
-import type { PartitionShape } from '../../engine/index.js';
-import { withWhomKey } from './fault-target.js';
-import { count, distribution, duration, linkRule, name, plain, signedDuration, types, whom } from './schema-parts.js';
+import type { FaultField, FieldType } from '../../engine/faults/fault-kind.js';
+import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
+import { withWhomKey } from '../../engine/faults/target-key.js';
+import type { Action, LinkRule, PartitionShape } from '../../engine/index.js';
+import { count, distribution, duration, linkRule, name, plain, selector, signedDuration } from './schema-parts.js';
 
 export const clientName = z.string().regex(/^c[1-9]\d*$/, 'expected a client name such as c1 or c2');
 
 const shape: z.ZodType<PartitionShape> = z.union([
-  z.strictObject({ groups: z.array(whom).describe('The groups of nodes that can still communicate internally') }),
-  z.strictObject({ from: whom, to: whom }),
-  z.strictObject({ isolate: whom }),
-  z.strictObject({ halves: z.literal(true), with: whom.optional() }),
+  z.strictObject({ groups: z.array(selector).describe('The groups of nodes that can still communicate internally') }),
+  z.strictObject({ from: selector, to: selector }),
+  z.strictObject({ isolate: selector }),
+  z.strictObject({ halves: z.literal(true), with: selector.optional() }),
   z.strictObject({ ring: z.literal('majorities') }),
-  z.strictObject({ bridge: whom }),
-  z.strictObject({ hub: whom }),
+  z.strictObject({ bridge: selector }),
+  z.strictObject({ hub: selector }),
   z.strictObject({
     constrained: z
-      .strictObject({ leader: whom, hub: whom })
+      .strictObject({ leader: selector, hub: selector })
       .describe('The hub can reach every node; the leader can reach only the hub'),
   }),
   z.strictObject({ chain: z.literal(true) }),
@@ -25,8 +27,8 @@ const trigger = z.strictObject({
   mark: name.optional().describe('Triggers when protocol code emits this mark; * matches any mark'),
   sent: name.optional().describe('Triggers when a message of this type is sent'),
   delivered: name.optional().describe('Triggers when a message of this type is handled'),
-  node: whom.optional(),
-  peer: whom.optional(),
+  node: selector.optional(),
+  peer: selector.optional(),
   nth: count.optional().describe('Triggers on the nth matching event, counting from 1. Default: 1'),
   from: duration.optional(),
   until: duration.optional(),
@@ -41,17 +43,14 @@ const timing = {
   every: duration.optional(),
 };
 
-/**
- * The two field names for a fault's node selector, `target` and `whom`. The TypeScript type describes the parser's
- * output, which always uses `whom`. `ScenarioInput` adds `target` to the input type.
- */
+/** The two keys for a fault's node selector. The parser's output always uses `whom`. */
 const target = {
-  target: whom.optional().describe('The nodes that the fault applies to'),
-  whom: whom.optional().describe('An older name for target'),
-} as unknown as { whom: typeof whom };
+  target: selector.optional().describe('The nodes that the fault applies to'),
+  whom: selector.optional().describe('An older name for target'),
+};
 
 /** A fault that applies to nodes. Exactly one of `target` and `whom` must be given. */
-function nodeFault<Shape extends z.ZodRawShape>(fields: Shape) {
+function nodeFault(fields: z.ZodRawShape): z.ZodType {
   const given = (fault: object): number =>
     Object.entries(fault).filter(([key, value]) => key in target && value !== undefined).length;
   // These two checks also run if other fields are invalid, so that all problems are reported together.
@@ -72,76 +71,60 @@ function nodeFault<Shape extends z.ZodRawShape>(fields: Shape) {
     .meta({ oneOf: [{ required: ['target'] }, { required: ['whom'] }] });
 }
 
+const rule = z.strictObject(linkRule);
+
+const FIELD_TYPES: Readonly<Record<FieldType, z.ZodType>> = {
+  boolean: z.boolean(),
+  name,
+  count,
+  duration,
+  signedDuration,
+  distribution,
+  selector,
+  messageTypes: z.array(name),
+  options: z.record(name, plain),
+  linkRule: rule,
+  partitionShape: shape,
+};
+
+function fieldSchema({ type, required, description }: FaultField): z.ZodType {
+  const value =
+    typeof type === 'string'
+      ? FIELD_TYPES[type]
+      : 'min' in type
+        ? z.number().min(type.min).max(type.max)
+        : z.enum(type);
+  const field = required === true ? value : value.optional();
+  return description === undefined ? field : field.describe(description);
+}
+
+/** A field as it is written. A duration (a branded number) may be a string, and recursive schemas accept anything. */
+type Written<Value> = Value extends number
+  ? Value | (keyof Value extends keyof number ? never : string)
+  : Value extends string | boolean | readonly string[] | undefined
+    ? Value
+    : LinkRule extends Value
+      ? z.input<typeof rule>
+      : unknown;
+type WrittenAction<One = Action> = {
+  -readonly [Key in keyof One]: Written<One[Key]> | (undefined extends One[Key] ? undefined : never);
+};
+
+type ActionSchema<Common extends z.ZodRawShape> = z.ZodType<
+  Action & z.output<z.ZodObject<Common>>,
+  WrittenAction & z.input<z.ZodObject<Common>>
+> &
+  z.core.$ZodTypeDiscriminable;
+
 /** The schema of each kind of fault, extended with the `common` fields that say when and how often it is injected. */
-const actions = <T extends z.ZodRawShape>(common: T) =>
-  [
-    nodeFault({
-      do: z.literal('crash'),
-      disk: z.enum(['kept', 'wiped']).optional().describe('Whether the disk contents survive the crash. Default: kept'),
-      scope: z
-        .enum(['process', 'machine'])
-        .optional()
-        .describe(
-          'Whether only the process is killed, which keeps unsynced writes, or the machine is lost. Default: machine; for programs, a random choice',
-        ),
-      ...target,
-      ...common,
-    }),
-    nodeFault({ do: z.literal('restart'), ...target, ...common }),
-    nodeFault({ do: z.literal('pause'), ...target, ...common }),
-    nodeFault({ do: z.literal('resume'), ...target, ...common }),
-    nodeFault({ do: z.literal('slow'), processing: distribution, ...target, ...common }),
-    nodeFault({ do: z.literal('stop'), ...target, ...common }),
-    nodeFault({ do: z.literal('start'), ...target, ...common }),
-    nodeFault({
-      do: z.literal('upgrade'),
-      options: z.record(name, plain).optional().describe('The protocol options to restart with'),
-      version: name.optional().describe("The protocol version to restart with, from the scenario's versions"),
-      ...target,
-      ...common,
-    }),
-    z.strictObject({
-      do: z.literal('partition'),
-      shape: shape.describe('The shape of the partition'),
-      name: name.optional().describe('A name that a heal fault can refer to'),
-      ...common,
-    }),
-    z.strictObject({
-      do: z.literal('heal'),
-      name: name.optional().describe('The name of the partition to heal. Default: all partitions'),
-      ...common,
-    }),
-    z.strictObject({
-      do: z.literal('link'),
-      from: whom.optional(),
-      to: whom.optional(),
-      types,
-      rule: z.strictObject(linkRule).describe('The behaviour of the selected links while the fault is active'),
-      bothWays: z.boolean().optional().describe('Applies the rule in both directions'),
-      ...common,
-    }),
-    nodeFault({
-      do: z.literal('clock'),
-      driftPpm: z
-        .number()
-        .min(-900_000)
-        .max(900_000)
-        .optional()
-        .describe('Clock drift in parts per million; positive values run fast'),
-      jump: signedDuration.optional(),
-      ...target,
-      ...common,
-    }),
-    nodeFault({
-      do: z.literal('disk'),
-      how: z.enum(['corrupt', 'misdirected', 'unreadable', 'full', 'slow']).describe('The kind of disk fault'),
-      field: name.optional().describe('The field of the durable state to damage. Default: a random field'),
-      noticed: z.boolean().optional().describe("Whether the node's checksum detects the damage. Default: true"),
-      syncLatency: distribution.optional(),
-      ...target,
-      ...common,
-    }),
-  ] as const;
+function actions<Common extends z.ZodRawShape>(common: Common): [ActionSchema<Common>, ...ActionSchema<Common>[]] {
+  return FAULT_KIND_NAMES.map((kindName) => {
+    const kind = kindOf({ do: kindName });
+    const fields = Object.entries(kind.fields).map(([key, field]) => [key, fieldSchema(field)] as const);
+    const own = { do: z.literal(kindName), ...Object.fromEntries(fields) };
+    return 'begin' in kind ? nodeFault({ ...own, ...target, ...common }) : z.strictObject({ ...own, ...common });
+  }) as never;
+}
 
 /** The schema of one fault in a scenario. */
 export const fault = z.discriminatedUnion('do', actions(timing));

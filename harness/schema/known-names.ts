@@ -1,4 +1,5 @@
-import type { AnyProtocol, TargetPolicy, Whom } from '../../engine/index.js';
+import { kindOf } from '../../engine/faults/fault.js';
+import type { AnyProtocol, TargetPolicy, NodeSelector } from '../../engine/index.js';
 import { isReachedOnlyBySockets } from '../../engine/parts/lay-out.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { qualified, splitQualified, zonesOfParts } from '../../engine/protocol/system-layout.js';
@@ -57,8 +58,8 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
     if (protocols[0]!.system !== undefined) return unknownSelector(role, path, protocols[0]!, data);
     return open ? [] : unknownName(role, path, all);
   };
-  const inWhom = (whom: Whom | undefined, path: Path): Problem[] =>
-    whom === undefined ? [] : rolesIn(whom, path, data).flatMap(({ role, at }) => inRole(role, at));
+  const inSelector = (selector: NodeSelector | undefined, path: Path): Problem[] =>
+    selector === undefined ? [] : rolesIn(selector, path, data).flatMap(({ role, at }) => inRole(role, at));
 
   const faults = (data.faults ?? []).flatMap((fault, i) => {
     const path = ['faults', i];
@@ -69,19 +70,21 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
         : [
             ...inType(when.sent, [...path, 'when', 'sent']),
             ...inType(when.delivered, [...path, 'when', 'delivered']),
-            ...inWhom(when.node, [...path, 'when', 'node']),
-            ...inWhom(when.peer, [...path, 'when', 'peer']),
+            ...inSelector(when.node, [...path, 'when', 'node']),
+            ...inSelector(when.peer, [...path, 'when', 'peer']),
           ];
-    if (fault.do === 'link') {
-      const ends = [...inWhom(fault.from, [...path, 'from']), ...inWhom(fault.to, [...path, 'to'])];
-      return [...trigger, ...ends, ...inTypes(fault.types, [...path, 'types'])];
-    }
-    if (fault.do === 'partition') return [...trigger, ...inShape(fault.shape, [...path, 'shape'], inWhom)];
-    return fault.do === 'heal' ? trigger : [...trigger, ...inWhom(fault.whom, [...path, 'whom'])];
+    const { fields } = kindOf(fault);
+    const own = Object.entries(fault).flatMap(([key, value]) => {
+      const type = key === 'whom' ? 'selector' : fields[key]?.type;
+      if (type === 'selector') return inSelector(value as NodeSelector, [...path, key]);
+      if (type === 'partitionShape') return inShape(value as object, [...path, key], inSelector);
+      return type === 'messageTypes' ? inTypes(value as string[], [...path, key]) : [];
+    });
+    return [...trigger, ...own];
   });
   const links = (data.network?.links ?? []).flatMap((link, i) => inTypes(link.types, ['network', 'links', i, 'types']));
   const inTarget = (target: TargetPolicy | undefined, path: Path): Problem[] =>
-    typeof target === 'object' ? inWhom(target.nodes, ['clients', ...path, 'target', 'nodes']) : [];
+    typeof target === 'object' ? inSelector(target.nodes, ['clients', ...path, 'target', 'nodes']) : [];
   const targets = [...inTarget(data.clients?.target, []), ...inTarget(data.clients?.opening?.target, ['opening'])];
   return [...faults, ...links, ...targets];
 }
@@ -106,28 +109,31 @@ function messageTypes(protocol: AnyProtocol): string[] {
   return [...Object.keys(protocol.onMessage), ...requests, 'reply:ok', 'reply:fail', 'reply:unknown', 'reply:redirect'];
 }
 
-function inShape(shape: object, path: Path, inWhom: (whom: Whom, path: Path) => Problem[]): Problem[] {
+function inShape(shape: object, path: Path, inSelector: (selector: NodeSelector, path: Path) => Problem[]): Problem[] {
   return Object.entries(shape).flatMap(([key, value]: [string, unknown]): Problem[] => {
-    if (key === 'groups') return (value as readonly Whom[]).flatMap((group, i) => inWhom(group, [...path, key, i]));
-    if (key === 'constrained') return inShape(value as object, [...path, key], inWhom);
+    if (key === 'groups')
+      return (value as readonly NodeSelector[]).flatMap((group, i) => inSelector(group, [...path, key, i]));
+    if (key === 'constrained') return inShape(value as object, [...path, key], inSelector);
     // `halves: true`, `ring: 'majorities'` and `chain: true` contain no selector.
-    return key === 'halves' || key === 'ring' || key === 'chain' ? [] : inWhom(value as Whom, [...path, key]);
+    return key === 'halves' || key === 'ring' || key === 'chain'
+      ? []
+      : inSelector(value as NodeSelector, [...path, key]);
   });
 }
 
 const SELECTOR_KEYWORDS = ['all', 'clients', 'subject', 'peer'];
 
 /** Returns the names in a selector that must be roles, because they are not nodes, clients, zones or keywords. */
-function rolesIn(whom: Whom, path: Path, data: ScenarioData): { role: string; at: Path }[] {
-  if (typeof whom === 'string') return isRole(whom, data) ? [{ role: whom, at: path }] : [];
-  if (isList(whom)) return whom.flatMap((part, i) => rolesIn(part, [...path, i], data));
-  if ('role' in whom) return [{ role: whom.role, at: [...path, 'role'] }];
-  if ('not' in whom) return rolesIn(whom.not, [...path, 'not'], data);
-  return 'of' in whom && whom.of !== undefined ? rolesIn(whom.of, [...path, 'of'], data) : [];
+function rolesIn(selector: NodeSelector, path: Path, data: ScenarioData): { role: string; at: Path }[] {
+  if (typeof selector === 'string') return isRole(selector, data) ? [{ role: selector, at: path }] : [];
+  if (isList(selector)) return selector.flatMap((part, i) => rolesIn(part, [...path, i], data));
+  if ('role' in selector) return [{ role: selector.role, at: [...path, 'role'] }];
+  if ('not' in selector) return rolesIn(selector.not, [...path, 'not'], data);
+  return 'of' in selector && selector.of !== undefined ? rolesIn(selector.of, [...path, 'of'], data) : [];
 }
 
-function isList(whom: Exclude<Whom, string>): whom is readonly Whom[] {
-  return Array.isArray(whom);
+function isList(selector: Exclude<NodeSelector, string>): selector is readonly NodeSelector[] {
+  return Array.isArray(selector);
 }
 
 function isRole(name: string, { nodes, zones }: ScenarioData): boolean {

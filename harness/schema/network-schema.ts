@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import { nearestName } from '../../checkers/values.js';
 import { isRegion, linksBetween, regionNames } from './regions.js';
-import { duration, linkRule, name, types, whom } from './schema-parts.js';
+import { duration, linkRule, name, types, selector } from './schema-parts.js';
 
 const networkFields = z.strictObject({
   ...linkRule,
   links: z
-    .array(z.strictObject({ from: whom.optional(), to: whom.optional(), types, ...linkRule }))
+    .array(z.strictObject({ from: selector.optional(), to: selector.optional(), types, ...linkRule }))
     .optional()
     .describe('Overrides for specific links; the last matching entry wins'),
   regions: z

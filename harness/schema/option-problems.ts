@@ -1,5 +1,5 @@
 import { nearestName } from '../../checkers/values.js';
-import type { AnyProtocol, Whom } from '../../engine/index.js';
+import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { describeRule, isValueList, optionRuleOf, satisfiesRule } from '../../engine/protocol/valid-options.js';
@@ -45,10 +45,10 @@ export function scenarioOptionProblems(
 }
 
 /** Returns the protocols that the selected nodes may start with. */
-function protocolsOf(whom: Whom, protocol: AnyProtocol): AnyProtocol[] {
+function protocolsOf(target: NodeSelector, protocol: AnyProtocol): AnyProtocol[] {
   if (protocol.system === undefined) return [protocol];
   const { parts, partByNode } = protocol.system;
-  const name = typeof whom === 'string' ? (splitQualified(whom)[0] ?? whom) : '';
+  const name = typeof target === 'string' ? (splitQualified(target)[0] ?? target) : '';
   const named =
     partByNode.get(name) ?? parts.find((part) => part.name === name || part.copies.some((copy) => copy.name === name));
   return (named === undefined ? parts : [named]).map((part) => part.protocol);

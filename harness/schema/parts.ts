@@ -6,7 +6,8 @@ import { ANY_PORT } from '../../engine/programs/operating-system.js';
 import { unknownName } from './known-names.js';
 import { optionProblems } from './option-problems.js';
 import type { Problem } from './problems.js';
-import { NODES_MAX, type PartData, type ScenarioData } from './schema.js';
+import { NODES_MAX } from './schema-parts.js';
+import type { PartData, ScenarioData } from './schema.js';
 
 type Configs = Readonly<Record<string, PartConfig>>;
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
+import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 
 const file = z.string().min(1);
 const names = z.array(z.string().min(1));

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { fault, intervention } from './fault-schema.js';
-import type { WithTarget } from './fault-target.js';
-import { plain } from './schema-parts.js';
+import type { WithTarget } from '../../engine/faults/target-key.js';
+import { nodeCount, plain } from './schema-parts.js';
 import { network } from './network-schema.js';
-import { clients, clocks, disk, nodeCount, planSchema, scripted, type PlanSize, type ScenarioInput } from './schema.js';
+import { clients, clocks, disk, planSchema, scripted, type PlanSize, type ScenarioInput } from './schema.js';
 import { RECOVERY_SEED } from '../recovery-seed.js';
 
 /** The value of `format` in a repro file. */

@@ -1,9 +1,9 @@
 import { plainEquals, UsageError, type AnyProtocol, type Plain } from '../../engine/index.js';
-import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
+import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
 import { workloadNamed, workloads } from '../../checkers/workloads/registry.js';
-import { withWhomKey } from './fault-target.js';
+import { withWhomKey } from '../../engine/faults/target-key.js';
 import { unknownNames, unknownName, unknownRequest } from './known-names.js';
 import { missingNodes } from './missing-nodes.js';
 import { scenarioOptionProblems } from './option-problems.js';

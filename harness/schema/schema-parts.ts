@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseDuration, type Distribution, type Micros, type Plain, type Whom } from '../../engine/index.js';
+import { parseDuration, type Distribution, type Micros, type Plain, type NodeSelector } from '../../engine/index.js';
 import { DURATION_UNITS } from '../../engine/time.js';
 
 /*
@@ -32,6 +32,9 @@ export const duration = signedDuration
 
 export const probability = z.number().min(0).max(1);
 export const count = z.int().min(1);
+/** Far more than one process can simulate in a reasonable time. The limit stops a typo from exhausting memory. */
+export const NODES_MAX = 10_000;
+export const nodeCount = count.max(NODES_MAX);
 export const name = z.string().min(1).max(100);
 
 export const plain: z.ZodType<Plain> = z
@@ -109,22 +112,22 @@ export const distribution: z.ZodType<Distribution> = z
     description: 'A constant duration, or a distribution of durations',
   }) as unknown as z.ZodType<Distribution>;
 
-export const whom: z.ZodType<Whom> = z
+export const selector: z.ZodType<NodeSelector> = z
   .lazy(() =>
     z.union([
       name,
-      z.array(whom),
+      z.array(selector),
       z.strictObject({ role: name.describe('All nodes that currently have this role') }),
       z.strictObject({ zone: name.describe('All nodes in this zone') }),
-      z.strictObject({ random: count.describe('The number of nodes to pick at random'), of: whom.optional() }),
-      z.strictObject({ not: whom }),
+      z.strictObject({ random: count.describe('The number of nodes to pick at random'), of: selector.optional() }),
+      z.strictObject({ not: selector }),
     ]),
   )
   .meta({
     id: 'whom',
     description:
       'A node selector: a name (n2, c1), a role (leader), a zone, all, clients, subject, peer, a list of selectors, or a random choice',
-  }) as unknown as z.ZodType<Whom>;
+  }) as unknown as z.ZodType<NodeSelector>;
 
 export const linkRule = {
   latency: distribution.optional(),

@@ -11,30 +11,35 @@ import type {
   ClockConfig,
   DiskConfig,
   Fault,
-  FaultFamily,
   Micros,
   NetworkConfig,
   ScriptedOperation,
 } from '../../engine/index.js';
-import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
+import type { WithTarget } from '../../engine/faults/target-key.js';
 import { clientName, fault } from './fault-schema.js';
-import type { WithTarget } from './fault-target.js';
 import { network } from './network-schema.js';
 import { propertySchema } from './property-schema.js';
 import { published } from './published-schema.js';
-import { count, distribution, duration, name, plain, probability, signedDuration, whom } from './schema-parts.js';
+import {
+  count,
+  distribution,
+  duration,
+  name,
+  nodeCount,
+  plain,
+  probability,
+  selector,
+  signedDuration,
+} from './schema-parts.js';
+import { swarm } from './swarm-schema.js';
 
 /*
  * The scenario schema, used for both TypeScript and YAML. Durations are strings such as `'150ms'` or integer
  * microseconds, and are parsed to microseconds. All objects are strict: an unknown key is an error.
  */
 
-// These limits are far more than one process can simulate in a reasonable time. They exist to stop a typo from
-// exhausting memory.
-export const NODES_MAX = 10_000;
+/** Like `NODES_MAX`, this limit only stops a typo from exhausting memory. */
 const CLIENTS_MAX = 100_000;
-
-export const nodeCount = count.max(NODES_MAX);
 
 export const clocks = z.strictObject({
   offsetMax: duration.optional(),
@@ -98,7 +103,7 @@ const request = {
 
 const keys = count.optional().describe('The number of distinct keys. Default: 1');
 const target = z
-  .union([z.enum(['leader', 'random', 'sticky', 'pinned']), z.strictObject({ nodes: whom })])
+  .union([z.enum(['leader', 'random', 'sticky', 'pinned']), z.strictObject({ nodes: selector })])
   .optional()
   .describe('How clients choose the node to send a request to');
 
@@ -278,72 +283,6 @@ const expectation = z.union([
   z.literal('ok'),
   z.strictObject({ violation: name.describe('The property that this scenario is expected to violate') }),
 ]);
-
-const swarm = z
-  .strictObject({
-    planner: z
-      .literal([1, 2, 3])
-      .optional()
-      .describe('The version of the planner that turns a seed into faults. Default: 3'),
-    families: z.array(z.enum(FAULT_FAMILIES)).optional(),
-    faultsMax: count.optional(),
-    duplicates: z.boolean().optional(),
-    disk: z
-      .boolean()
-      .optional()
-      .describe(
-        'Allows delayed syncs, so that crashes can lose or tear writes. Default: crashes lose but do not tear writes, unless families is set. Ignored if the scenario sets disk',
-      ),
-    permanent: z
-      .boolean()
-      .optional()
-      .describe(
-        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number",
-      ),
-    late: z
-      .boolean()
-      .optional()
-      .describe('Allows a few messages to be delayed by 0.3 to 1.5 s while nodes restart. Default: false'),
-    requests: z
-      .array(z.strictObject({ request: name, args: plain.optional() }))
-      .optional()
-      .describe('Administrative requests to send while faults are injected, such as membership changes or elections'),
-    powerCutsAfter: z
-      .array(name)
-      .optional()
-      .describe(
-        'A list of marks. The power may fail a few milliseconds after any of them, tearing the last disk write',
-      ),
-    nodesMin: nodeCount
-      .optional()
-      .describe("Each seed picks a node count between this and the scenario's nodes. Default: the count does not vary"),
-    options: z
-      .union([z.boolean(), z.record(name, z.array(plain).min(1))])
-      .optional()
-      .describe(
-        "Varies protocol options per seed. Give candidate values for each option, or true to use the protocol's optionsToTry for all options that the scenario does not set. Default: false",
-      ),
-  })
-  .superRefine((profile, context) => {
-    const families = swarmFamilies(profile);
-    const need = (key: 'late' | 'powerCutsAfter', message: string): void =>
-      context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
-    if (profile.late === true && !families.includes('link'))
-      need('late', 'this setting requires link in swarm.families');
-    if (profile.powerCutsAfter !== undefined && !families.includes('crash'))
-      need('powerCutsAfter', 'this setting requires crash in swarm.families');
-    if (profile.powerCutsAfter !== undefined && profile.disk === false)
-      need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
-  });
-
-/** Returns the fault families that the fuzzer may enable for a scenario. */
-export function swarmFamilies({
-  families,
-}: {
-  readonly families?: readonly FaultFamily[] | undefined;
-}): readonly FaultFamily[] {
-  return families ?? FAULT_FAMILIES.filter((family) => family !== 'disk' && family !== 'membership');
-}
 
 /** The serializable fields of a scenario. */
 export const scenarioSchema = z.strictObject({

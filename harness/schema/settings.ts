@@ -1,6 +1,6 @@
 import { isDraftable } from 'immer';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { withTargetKey, withWhomKey } from './fault-target.js';
+import { withTargetKey, withWhomKey } from '../../engine/faults/target-key.js';
 import { produce } from './immutable.js';
 import type { PartProtocols } from './parts.js';
 import { isProgramField, withChangedFields } from './program-settings.js';

@@ -1,7 +1,8 @@
+import { kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import { swarmFamilies } from '../schema/schema.js';
+import { swarmFamilies } from '../schema/swarm-schema.js';
 import { plannerOf } from './planner-version.js';
 import { namedBy } from './time-scales.js';
 
@@ -24,6 +25,7 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
   // A scenario that asks for these additions allows their families, whatever the protocol's model says.
   if (swarm.late === true) families.add('link');
   if (swarm.powerCutsAfter !== undefined) families.add('crash');
+  for (const name of swarm.kinds ?? []) families.add(kindOf({ do: name }).family);
   return {
     families: swarm.families ?? [...families],
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
@@ -74,7 +76,8 @@ export function needsMajority(scenario: Scenario, faults: readonly Fault[]): boo
   if (!nodesOf(scenario).some(isLimited)) return false;
   const unlimited = new Set(nodesOf(scenario).filter((node) => !isLimited(node)));
   return faults.some((fault) => {
-    if (fault.do !== 'crash' && fault.do !== 'restart' && fault.do !== 'disk') return false;
+    const { family } = kindOf(fault);
+    if (!('whom' in fault) || (family !== 'crash' && family !== 'disk')) return false;
     const names = namedBy(scenario, fault.whom === 'subject' ? (fault.when?.node ?? 'all') : fault.whom);
     return names === null || [...names].some((name) => !unlimited.has(name));
   });

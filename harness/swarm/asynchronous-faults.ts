@@ -54,10 +54,12 @@ export function asynchronousFaults(frame: PlanFrame): Fault[] {
 /** Restarts some nodes so often that most late messages cross a restart. Their periods differ, so their order varies. */
 function periodicRestarts({ random, nodes, begin, end, roundTrip }: PlanFrame, delayMax: Micros): Fault[] {
   const downtime = Math.ceil(roundTrip / 100);
-  return random.sample(nodes, random.integer(1, Math.min(nodes.length, FEW_NODES))).flatMap((whom): Fault[] => {
+  return random.sample(nodes, random.integer(1, Math.min(nodes.length, FEW_NODES))).flatMap((target): Fault[] => {
     const every = random.logUniform(delayMax / 5, 2 * delayMax);
     const times = Math.min(PERIODS_MAX, Math.floor((end - begin - downtime) / every));
-    return times < 1 ? [] : [{ do: 'crash', whom, at: begin + random.integer(1, every), for: downtime, every, times }];
+    return times < 1
+      ? []
+      : [{ do: 'crash', whom: target, at: begin + random.integer(1, every), for: downtime, every, times }];
   });
 }
 

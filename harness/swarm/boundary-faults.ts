@@ -1,4 +1,4 @@
-import type { Action, Fault, FaultFamily, LinkRule, Trigger, Whom } from '../../engine/index.js';
+import type { Action, Fault, FaultFamily, LinkRule, Trigger, NodeSelector } from '../../engine/index.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { drawDuration, singleFault, type Disturbance } from './disturbances.js';
@@ -102,17 +102,17 @@ class CallRules implements RuleSource {
   }
 
   /** Selects nodes on each side: the ends of the triggering call, a random node, a copy or a whole part. */
-  private ends({ random }: PlanFrame, when: Trigger | null): readonly [caller: Whom, callee: Whom] {
+  private ends({ random }: PlanFrame, when: Trigger | null): readonly [caller: NodeSelector, callee: NodeSelector] {
     const { caller, callee, copies } = this.boundary;
     const [calling, called] = when?.node === this.caller ? ['subject', 'peer'] : ['peer', 'subject'];
     const ofEvent = when === null ? 0 : 4;
     return [
-      random.weighted<Whom>([
+      random.weighted<NodeSelector>([
         [ofEvent, calling],
         [2, caller === null ? { random: 1, of: 'clients' } : random.pick(caller.nodes)],
         [1.5, this.caller],
       ]),
-      random.weighted<Whom>([
+      random.weighted<NodeSelector>([
         [ofEvent, called],
         [1.5, random.pick(callee.nodes)],
         [1.5, random.pick(copies)],

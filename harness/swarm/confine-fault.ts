@@ -1,4 +1,4 @@
-import type { Fault, PartitionShape, Whom } from '../../engine/index.js';
+import type { Fault, PartitionShape, NodeSelector } from '../../engine/index.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { PlanFrame } from './plan-frame.js';
 
@@ -12,14 +12,15 @@ import type { PlanFrame } from './plan-frame.js';
 export function confinedTo(frame: PlanFrame, copy: string, hasPeers: boolean, fault: Fault): Fault {
   const scope = new CopyScope(frame, copy);
   const when = fault.when && { when: { ...fault.when, node: copy } };
-  if ('whom' in fault) return { ...fault, ...when, whom: scope.whom(fault.whom) };
+  if ('whom' in fault) return { ...fault, ...when, whom: scope.confined(fault.whom) };
   if (fault.do === 'partition')
     return { ...fault, ...when, shape: hasPeers ? scope.inside(fault.shape) : scope.fromOthers(fault.shape) };
   if (fault.do !== 'link') return fault;
   const { from, to } = fault;
   if ((from ?? to) === undefined) return { ...fault, ...when, from: copy, to: copy };
   // An end that is left open also matches the callers, as it matches the clients of a cluster alone.
-  const end = (whom: Whom): Whom => (hasPeers || whom !== 'all' ? scope.whom(whom) : scope.others());
+  const end = (target: NodeSelector): NodeSelector =>
+    hasPeers || target !== 'all' ? scope.confined(target) : scope.others();
   return {
     ...fault,
     ...when,
@@ -35,32 +36,32 @@ class CopyScope {
   ) {}
 
   /** Random nodes are chosen now, because a partition must name the same nodes on one side and omit them on the other. */
-  whom(whom: Whom): Whom {
+  confined(target: NodeSelector): NodeSelector {
     const { random, nodes, scenario } = this.frame;
-    if (typeof whom === 'string') return whom === 'all' ? this.copy : whom;
-    if ('not' in whom) return this.except(this.whom(whom.not));
-    if (Array.isArray(whom)) return whom.map((one: Whom) => this.whom(one));
-    if (!('random' in whom)) return whom;
-    if (whom.random === 1 && scenario.protocol.roles?.includes('leader') === true && random.chance(0.25))
+    if (typeof target === 'string') return target === 'all' ? this.copy : target;
+    if ('not' in target) return this.except(this.confined(target.not));
+    if (Array.isArray(target)) return target.map((one: NodeSelector) => this.confined(one));
+    if (!('random' in target)) return target;
+    if (target.random === 1 && scenario.protocol.roles?.includes('leader') === true && random.chance(0.25))
       return qualified(this.copy, 'leader');
-    const excluded = typeof whom.of === 'object' && 'not' in whom.of ? whom.of.not : undefined;
+    const excluded = typeof target.of === 'object' && 'not' in target.of ? target.of.not : undefined;
     const others = nodes.filter((node) => node !== excluded);
-    const chosen = random.sample(others.length > 0 ? others : nodes, whom.random);
+    const chosen = random.sample(others.length > 0 ? others : nodes, target.random);
     return chosen.length === 1 ? chosen[0]! : chosen;
   }
 
   /** Selects the nodes of all other parts and copies. */
-  others(): Whom {
+  others(): NodeSelector {
     return { not: this.copy };
   }
 
   /** Partitions the copy. Callers usually still reach both sides, so they can ask a deposed leader. */
   inside(shape: PartitionShape): PartitionShape {
     const { random, nodes } = this.frame;
-    if ('groups' in shape) return { groups: shape.groups.map((group) => this.whom(group)) };
-    if ('from' in shape) return { from: this.whom(shape.from), to: this.whom(shape.to) };
+    if ('groups' in shape) return { groups: shape.groups.map((group) => this.confined(group)) };
+    if ('from' in shape) return { from: this.confined(shape.from), to: this.confined(shape.to) };
     if ('isolate' in shape) {
-      const isolated = this.whom(shape.isolate);
+      const isolated = this.confined(shape.isolate);
       return random.chance(0.15) ? { isolate: isolated } : { groups: [isolated, this.except(isolated)] };
     }
     // The engine builds the other shapes from all nodes of the system, so their groups are listed here.
@@ -73,18 +74,18 @@ class CopyScope {
 
   /** Cuts nodes of the copy off from the other parts, in one direction or both. */
   fromOthers(shape: PartitionShape): PartitionShape {
-    if ('isolate' in shape) return { isolate: this.whom(shape.isolate) };
+    if ('isolate' in shape) return { isolate: this.confined(shape.isolate) };
     if (!('from' in shape)) return { isolate: this.copy };
     return shape.from === 'all'
-      ? { from: this.others(), to: this.whom(shape.to) }
-      : { from: this.whom(shape.from), to: this.others() };
+      ? { from: this.others(), to: this.confined(shape.to) }
+      : { from: this.confined(shape.from), to: this.others() };
   }
 
-  private except(whom: Whom): Whom {
+  private except(target: NodeSelector): NodeSelector {
     const { nodes } = this.frame;
-    const names = [whom].flat();
+    const names = [target].flat();
     return names.every((name) => typeof name === 'string' && nodes.includes(name))
       ? nodes.filter((node) => !names.includes(node))
-      : { not: [whom, this.others()] };
+      : { not: [target, this.others()] };
   }
 }

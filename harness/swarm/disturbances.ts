@@ -1,5 +1,6 @@
-import type { Action, Micros, PartitionShape, Trigger, Whom } from '../../engine/index.js';
-import { US_PER_MS } from '../../engine/time.js';
+import { kindOf, type FaultKindName } from '../../engine/faults/fault.js';
+import { ANY_NODE } from '../../engine/faults/node-selector.js';
+import type { Action, Micros, PartitionShape, Trigger, NodeSelector } from '../../engine/index.js';
 import { ifAllowed, type PlanFrame } from './plan-frame.js';
 
 /** One of the faults that make up a disturbance. Its times are relative to the start of the disturbance. */
@@ -17,8 +18,6 @@ export interface Disturbance {
   parts(lasts: Micros): readonly DisturbanceFault[];
 }
 
-const ONE: Whom = { random: 1 };
-
 /**
  * Draws a disturbance from the allowed families. It usually aims at the node where the trigger event happened. This
  * finds a protocol's important nodes without knowing its roles: the node that sends `AppendEntries` is a leader.
@@ -27,33 +26,39 @@ const ONE: Whom = { random: 1 };
  */
 export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: string): Disturbance {
   const { random, roundTrip, isDatagram, scenario } = frame;
-  const whom = when === null ? timedTarget(frame, victim) : triggeredTarget(frame, when, victim);
-  const orAll = (probability: number): Whom => (random.chance(probability) ? 'all' : whom);
+  const target = when === null ? timedTarget(frame, victim) : triggeredTarget(frame, when, victim);
+  const orAll = (probability: number) => (): NodeSelector => (random.chance(probability) ? 'all' : target);
   const duration = drawDuration(frame);
-  const lasting = (action: Action, typical = duration): Disturbance => singleFault(action, typical);
   // A random selector is resolved again for each part, so a disturbance with several parts needs a definite node.
-  const node = typeof whom === 'string' ? whom : victim;
+  const node = typeof target === 'string' ? target : victim;
   const instant = random.logUniform(roundTrip / 20, roundTrip);
   const mayStraggle = isDatagram && scenario.swarm?.late !== false;
   // Few protocols depend on clocks for their safety, but ordinary programs often trust `Date.now()`.
   const clockWeight = scenario.protocol.programs === undefined ? 0.3 : 2;
+  const ofKind = (name: FaultKindName, weight: number, aim = () => target, typical = duration) =>
+    [
+      ifAllowed(frame, kindOf({ do: name }).family, weight),
+      () => singleFault(drawAction(frame, name, aim()), typical),
+    ] as const;
+  // Stored seeds refer to this list, so it must not change. Other kinds come last, and only if the scenario asks.
   return random.weighted<() => Disturbance>([
     // The node is back while its messages, and the replies to them, are still in flight.
-    [ifAllowed(frame, 'crash', 3), () => lasting({ do: 'crash', whom: orAll(0.12) }, instant)],
+    ofKind('crash', 3, orAll(0.12), instant),
     [
       ifAllowed(frame, 'crash', ifAllowed(frame, 'partition', 2)),
       () => restartIntoPartition(frame, node, instant, duration),
     ],
     [ifAllowed(frame, 'link', mayStraggle ? 2.5 : 0), () => stragglers(frame, node)],
-    [ifAllowed(frame, 'crash', 1.5), () => lasting({ do: 'crash', whom: orAll(0.1) })],
-    [ifAllowed(frame, 'partition', 3), () => lasting({ do: 'partition', shape: drawShape(frame, whom) })],
-    [ifAllowed(frame, 'link', 2), () => lasting(linkAction(frame, whom))],
+    ofKind('crash', 1.5, orAll(0.1)),
+    ofKind('partition', 3),
+    ofKind('link', 2),
     // After a pause of all nodes, their overdue timers fire together, so several of them start an election at once.
-    [ifAllowed(frame, 'pause', 0.9), () => lasting({ do: 'pause', whom: orAll(0.3) })],
-    [ifAllowed(frame, 'pause', 0.1), () => lasting(slowAction(frame, whom))],
-    [ifAllowed(frame, 'clock', clockWeight), () => lasting(clockAction(frame, whom))],
-    [ifAllowed(frame, 'disk', 1), () => lasting({ do: 'disk', whom, how: random.pick(DISK_FAULTS) })],
-    [ifAllowed(frame, 'membership', 1), () => lasting({ do: 'restart', whom })],
+    ofKind('pause', 0.9, orAll(0.3)),
+    ofKind('slow', 0.1),
+    ofKind('clock', clockWeight),
+    ofKind('disk', 1),
+    [ifAllowed(frame, 'membership', 1), () => singleFault({ do: 'restart', whom: target }, duration)],
+    ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),
   ])();
 }
 
@@ -67,25 +72,28 @@ export function singleFault(action: Action, duration: Micros): Disturbance {
   return { duration, parts: (lasts) => [{ action, offset: 0, lasts }] };
 }
 
-/** The kinds of damage in the `disk` family. */
-export const DISK_FAULTS = ['slow', 'corrupt', 'full', 'unreadable', 'misdirected'] as const;
+function drawAction({ random, types, workTime }: PlanFrame, name: FaultKindName, target: NodeSelector): Action {
+  const kind = kindOf({ do: name });
+  const fields = kind.draw!({ random, target, types, workTime });
+  return { do: name, ...('begin' in kind && { whom: target }), ...fields } as Action;
+}
 
-function timedTarget({ random }: PlanFrame, victim: string): Whom {
-  return random.weighted<Whom>([
-    [4, ONE],
+function timedTarget({ random }: PlanFrame, victim: string): NodeSelector {
+  return random.weighted<NodeSelector>([
+    [4, ANY_NODE],
     [2, victim],
     [1.5, { random: 2 }],
   ]);
 }
 
-function triggeredTarget({ random, types }: PlanFrame, { sent, delivered }: Trigger, victim: string): Whom {
+function triggeredTarget({ random, types }: PlanFrame, { sent, delivered }: Trigger, victim: string): NodeSelector {
   const hasPeer = types.some((type) => type === sent || type === delivered);
-  return random.weighted<Whom>([
+  return random.weighted<NodeSelector>([
     [8, 'subject'],
     [hasPeer ? 2 : 0, 'peer'],
     [1.5, ['subject', { random: 1, of: { not: 'subject' } }]],
     [0.7, { not: 'subject' }],
-    [1, ONE],
+    [1, ANY_NODE],
     [0.7, victim],
     [0.7, { random: 2 }],
   ]);
@@ -93,7 +101,7 @@ function triggeredTarget({ random, types }: PlanFrame, { sent, delivered }: Trig
 
 /** Restarts a node and cuts it off from one other node, so that it rebuilds its state from an incomplete view. */
 function restartIntoPartition({ random }: PlanFrame, node: string, downtime: Micros, duration: Micros): Disturbance {
-  const other: Whom = { random: 1, of: { not: node } };
+  const other: NodeSelector = { random: 1, of: { not: node } };
   const shape: PartitionShape = random.chance(0.5) ? { groups: [node, other] } : { isolate: other };
   return {
     duration,
@@ -137,45 +145,4 @@ function stragglers({ random, roundTrip, longest }: PlanFrame, node: string): Di
         : [late];
     },
   };
-}
-
-function drawShape({ random }: PlanFrame, whom: Whom): PartitionShape {
-  return random.weighted<PartitionShape>([
-    [6, { isolate: whom }],
-    [1.5, { from: whom, to: 'all' }],
-    [1, { from: 'all', to: whom }],
-    [1, { halves: true }],
-    [1, { bridge: ONE }],
-    [0.25, { hub: whom }],
-    [0.25, { ring: 'majorities' }],
-    [0.25, { chain: true }],
-  ]);
-}
-
-function linkAction({ random, types }: PlanFrame, whom: Whom): Action {
-  const scope = random.weighted<Pick<Extract<Action, { do: 'link' }>, 'from' | 'to' | 'bothWays'>>([
-    // This includes the clients' links. When held messages are released, a new request can overtake old news.
-    [2, { from: whom, bothWays: true }],
-    [2, { from: whom, to: 'all' }],
-    [2, { to: whom }],
-    [1, { from: whom, to: ONE }],
-    [1, { from: ONE, to: whom }],
-    [1, { from: whom, to: ONE, bothWays: true }],
-  ]);
-  return {
-    do: 'link',
-    ...scope,
-    ...(types.length > 0 && random.chance(0.2) && { types: [random.pick(types)] }),
-    rule: random.chance(0.7) ? { hold: true } : { loss: 1 },
-  };
-}
-
-function slowAction({ random, workTime }: PlanFrame, whom: Whom): Action {
-  return { do: 'slow', whom, processing: { exponential: { mean: random.logUniform(workTime / 10, 2 * workTime) } } };
-}
-
-function clockAction({ random }: PlanFrame, whom: Whom): Action {
-  return random.chance(0.4)
-    ? { do: 'clock', whom, jump: random.integer(-5_000, 5_000) * US_PER_MS }
-    : { do: 'clock', whom, driftPpm: random.integer(-200_000, 200_000) };
 }

@@ -1,3 +1,4 @@
+import { familyOf } from '../../engine/faults/fault.js';
 import type { Fault, Micros, Trigger } from '../../engine/index.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
@@ -85,7 +86,7 @@ function drawRule(frame: PlanFrame, source: RuleSource, victim: string): Rule {
   );
   const duration = Math.max(...disturbances.map((one) => one.duration));
   // Damage to a disk accumulates, and no protocol survives it on every node.
-  const isRare = disturbances.some((one) => one.parts(1).some(({ action }) => action.do === 'disk'));
+  const isRare = disturbances.some((one) => one.parts(1).some(({ action }) => familyOf(action) === 'disk'));
   const gap = Math.max(
     duration * (0.7 + 2 * random.unit()),
     random.logUniform(longest / 50, longest / 4),

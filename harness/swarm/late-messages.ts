@@ -1,4 +1,4 @@
-import type { Distribution, Fault, FaultFamily, Micros, Whom } from '../../engine/index.js';
+import type { Distribution, Fault, FaultFamily, Micros, NodeSelector } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from './seeded-draws.js';
@@ -81,6 +81,8 @@ function disturbance(dice: Dice, at: Micros, lasts: Micros, allowed: readonly Fa
     const away = 0.4 + 0.3 * dice.unit('cut off for');
     return [{ do: 'partition', shape: { isolate: 'leader' }, for: Math.floor(every * away), ...recurring }];
   }
-  const whom: Whom = dice.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
-  return [{ do: 'crash', whom, for: Math.floor(every * dice.pick('restarts after', [0.01, 0.5])), ...recurring }];
+  const target: NodeSelector = dice.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
+  return [
+    { do: 'crash', whom: target, for: Math.floor(every * dice.pick('restarts after', [0.01, 0.5])), ...recurring },
+  ];
 }

@@ -1,4 +1,4 @@
-import type { DiskConfig, Fault, Micros, Whom } from '../../engine/index.js';
+import type { DiskConfig, Fault, Micros, NodeSelector } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { Dice } from './seeded-draws.js';
 
@@ -15,10 +15,10 @@ const SOON_MS_MAX = 10;
  */
 export function powerCuts(dice: Dice, marks: readonly string[], until: Micros): readonly Fault[] {
   const wanted = marks.filter((mark) => dice.chance(`power ${mark}`, 0.5));
-  const whom: readonly Whom[] = ['subject', 'all', { random: 1, of: { not: 'subject' } }];
+  const targets: readonly NodeSelector[] = ['subject', 'all', { random: 1, of: { not: 'subject' } }];
   return wanted.map((mark) => ({
     do: 'crash',
-    whom: dice.pick(`power of ${mark}`, whom),
+    whom: dice.pick(`power of ${mark}`, targets),
     when: { mark, from: Math.floor(dice.unit(`power from ${mark}`) * 0.4 * until) },
     after: dice.integer(`power after ${mark}`, 0, SOON_MS_MAX) * US_PER_MS,
     for: dice.pick(`power for ${mark}`, [5, 50, 300]) * US_PER_MS,

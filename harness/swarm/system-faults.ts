@@ -1,5 +1,5 @@
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
-import { FAULT_FAMILIES } from '../../engine/faults/fault.js';
+import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import type { Backend } from '../../engine/protocol/ports.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';

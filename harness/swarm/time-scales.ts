@@ -1,4 +1,4 @@
-import type { Distribution, Micros, Whom } from '../../engine/index.js';
+import type { Distribution, Micros, NodeSelector } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { zonesOfParts } from '../../engine/protocol/system-layout.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
@@ -19,7 +19,7 @@ export function roundTripsAmong(scenario: Scenario, nodes: readonly string[]): M
   let latencies = [usual];
   for (const { from = 'all', to = 'all', types, latency } of links) {
     if (latency === undefined) continue;
-    const ends = [from, to].map((whom) => namedBy(scenario, whom));
+    const ends = [from, to].map((target) => namedBy(scenario, target));
     if (!ends.every((end) => end === null || nodes.some((node) => end.has(node)))) continue;
     const replacesAll = types === undefined && ends.every((end) => nodes.every((node) => end?.has(node)));
     latencies = [...(replacesAll ? [] : latencies), latency];
@@ -41,21 +41,21 @@ function roundTripOf(latency: Distribution): Micros {
 }
 
 /** Returns the names that a selector matches, or null if only a run can tell. */
-export function namedBy(scenario: Scenario, whom: Whom): ReadonlySet<string> | null {
+export function namedBy(scenario: Scenario, target: NodeSelector): ReadonlySet<string> | null {
   const { zones, protocol } = scenario;
-  if (whom === 'all') return new Set(nodesOf(scenario));
-  if (typeof whom === 'string') {
+  if (target === 'all') return new Set(nodesOf(scenario));
+  if (typeof target === 'string') {
     const groups = { ...(protocol.system && zonesOfParts(protocol.system)), ...zones };
-    return Object.hasOwn(groups, whom) && !groups[whom]!.includes(whom)
-      ? namedBy(scenario, groups[whom]!)
-      : new Set([whom]);
+    return Object.hasOwn(groups, target) && !groups[target]!.includes(target)
+      ? namedBy(scenario, groups[target]!)
+      : new Set([target]);
   }
-  if ('zone' in whom) return namedBy(scenario, whom.zone);
-  if ('not' in whom) {
-    const excluded = namedBy(scenario, whom.not);
+  if ('zone' in target) return namedBy(scenario, target.zone);
+  if ('not' in target) {
+    const excluded = namedBy(scenario, target.not);
     return excluded && new Set(nodesOf(scenario).filter((node) => !excluded.has(node)));
   }
-  if (!Array.isArray(whom)) return null;
-  const each = whom.map((one: Whom) => namedBy(scenario, one));
+  if (!Array.isArray(target)) return null;
+  const each = target.map((one: NodeSelector) => namedBy(scenario, one));
   return each.includes(null) ? null : new Set(each.flatMap((names) => [...names!]));
 }

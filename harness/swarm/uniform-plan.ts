@@ -5,13 +5,13 @@ import type {
   Micros,
   NetworkConfig,
   PartitionShape,
-  Whom,
+  NodeSelector,
 } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
+import { DISK_FAULTS } from '../../engine/faults/kinds/disk.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { addedBy } from '../run/added.js';
 import { Dice } from './seeded-draws.js';
-import { DISK_FAULTS } from './disturbances.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -64,31 +64,31 @@ class Planner {
   fault(family: FaultFamily, number: number): Fault {
     const at = (label: string): string => `${label} ${number}`;
     const times = this.times(number);
-    const whom = this.whom(number);
+    const target = this.target(number);
     switch (family) {
       case 'crash':
-        return { do: 'crash', whom, ...times };
+        return { do: 'crash', whom: target, ...times };
       case 'pause':
         return this.dice.chance(at('slow'), 0.3)
           ? {
               do: 'slow',
-              whom,
+              whom: target,
               processing: { exponential: { mean: this.dice.integer(at('processing'), 1, 20) * US_PER_MS } },
               ...times,
             }
-          : { do: 'pause', whom, ...times };
+          : { do: 'pause', whom: target, ...times };
       case 'partition':
         return { do: 'partition', shape: this.shape(number), ...times };
       case 'link':
         return { do: 'link', ...this.linkScope(number), rule: this.linkRule(number), ...times };
       case 'clock':
         return this.dice.chance(at('jump'), 0.4)
-          ? { do: 'clock', whom, jump: this.dice.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
-          : { do: 'clock', whom, driftPpm: this.dice.integer(at('drift'), -200_000, 200_000), ...times };
+          ? { do: 'clock', whom: target, jump: this.dice.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
+          : { do: 'clock', whom: target, driftPpm: this.dice.integer(at('drift'), -200_000, 200_000), ...times };
       case 'disk':
-        return this.diskFault(number, whom, times);
+        return this.diskFault(number, target, times);
       case 'membership':
-        return { do: 'restart', whom, ...withoutFor(times) };
+        return { do: 'restart', whom: target, ...withoutFor(times) };
     }
   }
 
@@ -119,7 +119,7 @@ class Planner {
     return { at, for: lasts };
   }
 
-  private whom(number: number): Whom {
+  private target(number: number): NodeSelector {
     return this.dice.chance(`leader ${number}`, 0.4)
       ? 'leader'
       : { random: this.dice.chance(`two ${number}`, 0.25) ? 2 : 1 };
@@ -142,7 +142,7 @@ class Planner {
     return this.dice.pick(`shape ${number}`, shapes);
   }
 
-  private linkScope(number: number): { from?: Whom; bothWays?: boolean } {
+  private linkScope(number: number): { from?: NodeSelector; bothWays?: boolean } {
     return this.dice.chance(`everywhere ${number}`, 0.4)
       ? {}
       : { from: { random: 1 }, bothWays: this.dice.chance(`both ${number}`, 0.5) };
@@ -162,9 +162,9 @@ class Planner {
     }
   }
 
-  private diskFault(number: number, whom: Whom, times: Pick<Fault, 'at' | 'for'>): Fault {
+  private diskFault(number: number, target: NodeSelector, times: Pick<Fault, 'at' | 'for'>): Fault {
     const how = this.dice.pick(`disk ${number}`, DISK_FAULTS);
-    return { do: 'disk', whom, how, ...times };
+    return { do: 'disk', whom: target, how, ...times };
   }
 }
 

@@ -4,7 +4,7 @@ import { formatDuration, type Micros } from '../../engine/time.js';
 import { onOneLine } from '../../report/text/record-screen.js';
 import type { Experiment, Scenario, ScenarioInput } from '../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
-import { withTargetKey } from '../../harness/schema/fault-target.js';
+import { withTargetKey } from '../../engine/faults/target-key.js';
 
 /** @throws UsageError if there is no such scenario in the catalogue, or it is an experiment */
 export function baseScenario(name: string): Scenario {

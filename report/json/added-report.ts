@@ -1,7 +1,6 @@
-import { familyOf } from '../../engine/faults/fault.js';
+import { familyOf, isEndless } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { isLateMessages } from '../../harness/swarm/late-messages.js';
-import { isEndless } from '../../harness/check/progress.js';
 import type { Added } from '../../harness/index.js';
 import type { AddedReport } from './reports.js';
 

@@ -1,5 +1,7 @@
+import { kindOf } from '../../engine/faults/fault.js';
+import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { listed, subject } from '../../protocols/parts/narration.js';
-import { faultEventInWords } from '../../search/explain/partition-in-words.js';
+import { blockedLinksInWords, sidesInWords } from '../../search/explain/partition-in-words.js';
 import type { Draft } from './caption.js';
 import { activeAt, type FaultBand } from './faults.js';
 import type { RunModel } from './run-model.js';
@@ -17,7 +19,8 @@ export function lifecycleCaption(model: RunModel, at: number): Draft | null {
   const role = nodes.length === 1 ? model.states.at(at).get(nodes[0]!)?.role : undefined;
   const title = role && model.roles.get(role.name)?.leads === true ? `The ${role.name} ` : '';
   const cause = model.events[model.positionOf(event.cause) ?? -1];
-  const loss = cause?.why?.endsWith('disk wiped') === true ? ', losing everything on disk' : '';
+  const action = cause?.kind === 'fault' ? faultNoteOf(cause).action : undefined;
+  const loss = action?.do === 'crash' && action.disk === 'wiped' ? ', losing everything on disk' : '';
   if (kind === 'crash') return fault(`${title}${subject(nodes, 'crashes', 'crash')}${loss}`, nodes);
   if (kind === 'pause') return fault(`${title}${subject(nodes, 'freezes', 'freeze')}`, nodes);
   if (kind === 'resume') return fault(`${subject(nodes, 'wakes', 'wake')} up, unaware of the pause`, nodes);
@@ -39,63 +42,30 @@ function together({ events }: RunModel, at: number, direction: 1 | -1): string[]
 export function faultCaption(model: RunModel, at: number): Draft | null {
   const event = model.events[at]!;
   if (event.name === 'skipped') return null;
-  const says = faultEventInWords(event);
-  if (/^(crash|pause|restart|resume|stop|start|upgrade) /.test(says)) return null;
   const isEnd = event.name === 'end';
   const band = model.faults.find(({ beginsAt, endsAt }) => (isEnd ? endsAt : beginsAt) === at);
   if (band === undefined) return null;
-  if (band.family !== 'partition') return fault(otherFaultText(band, isEnd), band.nodes);
-  if (!isEnd && band.groups.length > 0) return fault(partitionText(model, band), band.nodes);
+  const { action, manual, says, nodes } = band;
+  if (action?.do !== 'partition' && action?.do !== 'heal') {
+    const caption = action && kindOf(action).caption;
+    if (caption === null) return null;
+    const text = manual?.replace(/^the /, 'The ') ?? (isEnd ? `A fault ends: ${says}` : says);
+    return fault(caption?.(action!, { nodes, isEnd, listed }) ?? text, nodes);
+  }
+  if (!isEnd && band.groups.length > 0) return fault(partitionText(model, band), nodes);
   const remains = activeAt(model.faults, at).some(({ groups }) => groups.length > 0);
-  return fault(remains ? 'One partition heals, but another remains' : 'The network heals', band.nodes);
+  return fault(remains ? 'One partition heals, but another remains' : 'The network heals', nodes);
 }
 
-function partitionText({ nodes }: RunModel, { groups, says }: FaultBand): string {
+function partitionText({ nodes }: RunModel, { action, groups, says }: FaultBand): string {
   const members = groups.flat();
-  if (new Set(members).size < members.length || !/^partition \{[^→]*$/.test(says)) {
-    return `Some links fail: ${says.replace(/^partition that cuts/, 'the partition cuts')}`;
-  }
+  if (action?.do !== 'partition' || !('groups' in action.shape)) return `Some links fail: ${says}`;
+  if (new Set(members).size < members.length)
+    return `Some links fail: ${sidesInWords(groups) === null ? `the partition cuts ${blockedLinksInWords(groups)}` : says}`;
   const [smallest = [], ...others] = groups.toSorted((a, b) => a.length - b.length);
   if (others.length > 1) return `The network splits into ${groups.length} groups: ${groups.map(listed).join('; ')}`;
   const isRest = others[0]!.length > 4 && nodes.every((node) => members.includes(node));
   return `The network splits: ${subject(smallest, 'is', 'are')} cut off from ${isRest ? 'the rest' : listed(others[0]!)}`;
-}
-
-/** Rewords the trace's description of a fault, which is terse and cannot change because the digest covers it. */
-function otherFaultText({ says, nodes }: FaultBand, isEnd: boolean): string {
-  const names = listed(nodes);
-  const link = /^links (.+?) ([→↔]) (all|\{.*?\})(?: \((.*?)\))?: (.*)$/.exec(says);
-  if (link !== null) {
-    const [, from = '', arrow, to = '', types, rule = ''] = link;
-    const route = arrow === '↔' ? ` between ${endText(from)} and ${endText(to)}` : routeText(from, to);
-    const messages = `${types === undefined ? 'Messages' : `${listed(types.split(', '))} messages`}${route}`;
-    return `${messages} ${isEnd || rule === '' ? 'travel normally again' : listed(rule.split(', ').map(ruleText))}`;
-  }
-  if (says.startsWith('slow '))
-    return isEnd ? `${subject(nodes, 'runs', 'run')} at full speed again` : `${subject(nodes, 'slows', 'slow')} down`;
-  const clock = /^clock of .*? ((?:drifts|jumps) .*)$/.exec(says);
-  if (clock !== null) return `The clock of ${names} ${isEnd ? 'runs normally again' : clock[1]}`;
-  const disk = /^disk of .*? (\S+)(?: \(unnoticed\))?$/.exec(says);
-  if (disk !== null) return `The disk of ${names} ${isEnd ? 'works again' : `has a fault (${disk[1]})`}`;
-  const text = says.replace(/^by hand: /, '').replace(/^the /, 'The ');
-  return isEnd ? `A fault ends: ${text}` : text;
-}
-
-function routeText(from: string, to: string): string {
-  return `${from === 'all' ? '' : ` from ${endText(from)}`}${to === 'all' ? '' : ` to ${endText(to)}`}`;
-}
-
-function endText(end: string): string {
-  return end === 'all' ? 'any node' : listed(end.slice(1, -1).split(' '));
-}
-
-function ruleText(rule: string): string {
-  if (rule === 'held') return 'are held back';
-  if (rule === 'other latency') return 'now have a different latency';
-  const [, effect = '', percent] = /^(loss|duplication|corruption) (.*) %$/.exec(rule) ?? [];
-  const verb = { loss: 'lost', duplication: 'duplicated', corruption: 'corrupted' }[effect];
-  if (verb === undefined) return `are limited to ${rule}`;
-  return percent === '100' ? `are now ${verb}` : `are now ${verb} ${percent}% of the time`;
 }
 
 function fault(text: string, nodes: readonly string[]): Draft {

@@ -1,16 +1,12 @@
-import type { TraceEvent } from '../../engine/index.js';
+import { isEndless, kindOf } from '../../engine/faults/fault.js';
+import type { FaultNote, TraceEvent } from '../../engine/index.js';
+import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { faultEventInWords } from '../../search/explain/partition-in-words.js';
-import { isObject, isStrings } from './json-object.js';
 
 /** The period during which a fault is active, as a range of positions in the trace. */
-export interface FaultBand {
-  readonly fault: number;
-  readonly family: string;
-  /** The fault's description from the trace. */
+export interface FaultBand extends FaultNote {
+  /** The fault's description, for display only. */
   readonly says: string;
-  readonly nodes: readonly string[];
-  /** The name of a partition, which a later `heal` fault can refer to. */
-  readonly name: string | null;
   /** For a partition, the groups of nodes that can still communicate; otherwise empty. */
   readonly groups: readonly (readonly string[])[];
   readonly beginsAt: number;
@@ -29,7 +25,8 @@ type Band = { -readonly [K in keyof FaultBand]: FaultBand[K] };
  * instantaneous.
  */
 export function findFaults(events: readonly TraceEvent[]): readonly FaultBand[] {
-  const ended = new Set(events.flatMap((event) => (isFault(event, 'end') ? [faultNumber(event)] : [])));
+  const ends = events.filter(({ kind, name }) => kind === 'fault' && name === 'end');
+  const ended = new Set(ends.map((event) => faultNoteOf(event).fault));
   const bands: Band[] = [];
   const open = new Map<number, Band>();
   const close = (at: number, which: (band: Band) => boolean): void => {
@@ -45,61 +42,25 @@ export function findFaults(events: readonly TraceEvent[]): readonly FaultBand[] 
       close(at, (band) => band.family === family && !ended.has(band.fault) && band.nodes.includes(event.node ?? ''));
     }
     if (event.kind !== 'fault' || event.name === 'skipped') continue;
-    const number = faultNumber(event) ?? -1 - at;
-    if (event.name === 'end') close(at, (band) => band.fault === number);
+    const note = faultNoteOf(event);
+    if (event.name === 'end') close(at, (band) => band.fault === note.fault);
     else {
-      const band = readBand(event, number, at, events.length);
+      const band: Band = { groups: [], ...note, says: faultEventInWords(event), beginsAt: at, endsAt: events.length };
       bands.push(band);
-      if (isHeal(band)) close(at, (other) => healedBy(other, band));
-      if (ended.has(number) || lasts(band)) open.set(number, band);
+      close(at, (other) => undoes(note, other));
+      if (ended.has(note.fault) || (note.action !== undefined && isEndless(note.action))) open.set(note.fault, band);
       else band.endsAt = at + 1;
     }
   }
   return bands;
 }
 
-function isFault(event: TraceEvent, phase: string): boolean {
-  return event.kind === 'fault' && event.name === phase;
-}
-
-function faultNumber(event: TraceEvent): number | undefined {
-  const number = isObject(event.body) ? event.body['fault'] : undefined;
-  return typeof number === 'number' ? number : undefined;
-}
-
-function readBand(event: TraceEvent, fault: number, at: number, end: number): Band {
-  const note = isObject(event.body) ? event.body : {};
-  return {
-    fault,
-    family: typeof note['family'] === 'string' ? note['family'] : 'fault',
-    says: faultEventInWords(event),
-    name: typeof note['name'] === 'string' ? note['name'] : null,
-    nodes: isStrings(note['nodes']) ? note['nodes'] : [],
-    groups: Array.isArray(note['groups']) ? note['groups'].filter(isStrings) : [],
-    beginsAt: at,
-    endsAt: end,
-  };
-}
-
-function isHeal(band: FaultBand): boolean {
-  return band.family === 'partition' && band.groups.length === 0 && band.says.includes('heal');
-}
-
-/**
- * True if `heal` ends the partition that `band` represents. The description of a heal is either `all partitions heal`
- * or `partition NAME heals`.
- */
-function healedBy(band: FaultBand, heal: FaultBand): boolean {
-  if (band.family !== 'partition') return false;
-  const name = /^partition (.+) heals$/.exec(heal.says)?.[1];
-  return name === undefined || name === (band.name ?? 'partition');
-}
-
-function lasts(band: FaultBand): boolean {
-  // Manual changes to a message or a clock are instantaneous.
-  if (isHeal(band) || band.says.startsWith('by hand: ')) return false;
-  if (band.family === 'partition' || band.family === 'link') return true;
-  return /^(crash|pause|slow|stop) /.test(band.says) || band.says.includes(' drifts ');
+function undoes({ action, nodes }: FaultNote, earlier: FaultNote): boolean {
+  if (action === undefined || earlier.action === undefined) return false;
+  const kind = kindOf(action);
+  // A kind without a caption takes effect at the node's own event, which follows.
+  if (kind.caption === null || kind.undoes?.(action, earlier.action) !== true) return false;
+  return nodes.length === 0 || earlier.nodes.every((node) => nodes.includes(node));
 }
 
 export function activeAt(bands: readonly FaultBand[], at: number): readonly FaultBand[] {

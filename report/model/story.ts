@@ -26,7 +26,7 @@ export interface StoryItem {
   readonly times: number;
 }
 
-const FAULT_KINDS: ReadonlySet<string> = new Set(['fault', 'crash', 'halt', 'pause', 'resume', 'disk', 'connection']);
+const FAULT_EVENTS: ReadonlySet<string> = new Set(['fault', 'crash', 'halt', 'pause', 'resume', 'disk', 'connection']);
 
 /**
  * Yields a story item for each fault, mark, violation and line of console output, together with its event.
@@ -41,7 +41,7 @@ function* storyEntries(
   for (const event of events) {
     at++;
     for (const text of outputLines(event)) yield [{ kind: 'output', at, text, node: event.node, times: 1 }, event];
-    const isFault = FAULT_KINDS.has(event.kind) || (event.kind === 'start' && event.why !== 'first');
+    const isFault = FAULT_EVENTS.has(event.kind) || (event.kind === 'start' && event.why !== 'first');
     const kind = isFault ? 'fault' : event.kind;
     if (kind !== 'fault' && kind !== 'mark' && kind !== 'violation') continue;
     const text = describe(event);

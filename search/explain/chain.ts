@@ -1,4 +1,5 @@
 import type { Micros, TraceEvent, TraceLog } from '../../engine/index.js';
+import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
@@ -115,8 +116,8 @@ function linksOf(run: ScenarioRun, selected: readonly number[], options: Narrato
  * True if the event ends a crash fault. Such an event needs no entry in the chain, because each node's restart is
  * already listed.
  */
-function endsCrash({ kind, name, why = '' }: TraceEvent): boolean {
-  return kind === 'fault' && name === 'end' && why.startsWith('crash ');
+function endsCrash(event: TraceEvent): boolean {
+  return event.kind === 'fault' && event.name === 'end' && faultNoteOf(event).action?.do === 'crash';
 }
 
 /**

@@ -1,3 +1,5 @@
+import type { FaultField } from '../../engine/faults/fault-kind.js';
+import { kindOf } from '../../engine/faults/fault.js';
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type {
   Distribution,
@@ -9,7 +11,7 @@ import type {
   Plain,
   ScriptedOperation,
   Trigger,
-  Whom,
+  NodeSelector,
 } from '../../engine/index.js';
 import { meanOf } from '../../engine/random/distribution-mean.js';
 import type { DiskConfig } from '../../engine/nodes/disk.js';
@@ -59,7 +61,7 @@ export function operationInWords({ client, request, args, target, at }: Scripted
 function triggerInWords({ mark, sent, delivered, node, nth = 1, from = 0 }: Trigger): string {
   const event =
     mark === ANY_MARK ? 'mark' : (mark ?? (sent === undefined ? `delivery of ${delivered}` : `send of ${sent}`));
-  const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${whomInWords(node)}`;
+  const where = node === undefined ? '' : ` ${mark === undefined ? 'at' : 'of'} ${selectorInWords(node)}`;
   const since = from === 0 ? '' : ` since ${formatDuration(from)}`;
   return `the ${nth === 1 ? 'first' : ordinal(String(nth))} ${event}${where}${since}`;
 }
@@ -134,42 +136,50 @@ function happeningInWords(fault: Fault): string {
     case 'heal':
       return 'partitions heal';
     case 'link': {
-      const between = [fault.from && `from ${whomInWords(fault.from)}`, fault.to && `to ${whomInWords(fault.to)}`];
+      const between = [
+        fault.from && `from ${selectorInWords(fault.from)}`,
+        fault.to && `to ${selectorInWords(fault.to)}`,
+      ];
       const what = [fault.types?.join(', ') ?? 'messages', ...between].filter((part) => part !== undefined);
       return `${what.join(' ')}: ${ruleInWords(fault.rule)}`;
     }
     default: {
-      const details = Object.entries(fault).filter(([name]) => !COMMON_FIELDS.has(name));
-      const shown = details.map(([name, value]) => [name, detailInWords(name, value)] as const);
-      return inWords(`${fault.do} ${whomInWords(fault.whom)}`, Object.fromEntries(shown));
+      const { fields } = kindOf(fault);
+      const own = Object.entries(fault).filter(([name]) => name in fields);
+      const shown = own.map(([name, value]) => [name, fieldInWords(fields[name]!, value)] as const);
+      const nodes = 'whom' in fault ? ` ${selectorInWords(fault.whom)}` : '';
+      return inWords(fault.do + nodes, Object.fromEntries(shown));
     }
   }
 }
 
-const COMMON_FIELDS: ReadonlySet<string> = new Set(['do', 'whom', 'at', 'when', 'after', 'for', 'times', 'every']);
-
-function detailInWords(name: string, value: unknown): Plain {
-  if (name === 'processing' || name === 'syncLatency') return durationsInWords(value as Distribution);
-  if (name !== 'jump') return value as Plain;
-  return `${formatDuration(Math.abs(value as number))} ${(value as number) < 0 ? 'back' : 'ahead'}`;
+function fieldInWords({ type }: FaultField, value: unknown): Plain {
+  if (type === 'distribution') return durationsInWords(value as Distribution);
+  if (type === 'selector') return selectorInWords(value as NodeSelector);
+  if (type === 'duration') return formatDuration(value as Micros);
+  if (type !== 'signedDuration') return value as Plain;
+  return `${formatDuration(Math.abs(value as Micros))} ${(value as Micros) < 0 ? 'back' : 'ahead'}`;
 }
 
 function shapeInWords(shape: PartitionShape): string {
   if ('groups' in shape) return groupsInWords(shape.groups.map(membersInWords));
-  if ('from' in shape) return `from ${whomInWords(shape.from)} to ${whomInWords(shape.to)}`;
+  if ('from' in shape) return `from ${selectorInWords(shape.from)} to ${selectorInWords(shape.to)}`;
   return byFields(shape);
 }
 
-function membersInWords(group: Whom, index: number): string[] {
-  const members: readonly Whom[] = Array.isArray(group) ? group : [group];
+function membersInWords(group: NodeSelector, index: number): string[] {
+  const members: readonly NodeSelector[] = Array.isArray(group) ? group : [group];
   // Two groups that each select `any 2 nodes` are not known to overlap, so keep their descriptions distinct.
-  return members.map((one) => (typeof one === 'string' ? whomInWords(one) : `${whomInWords(one)} (${index + 1})`));
+  return members.map((one) =>
+    typeof one === 'string' ? selectorInWords(one) : `${selectorInWords(one)} (${index + 1})`,
+  );
 }
 
-function whomInWords(whom: Whom): string {
-  if (typeof whom === 'string') return whom === 'subject' ? 'the triggering node' : whom;
-  if ('random' in whom && whom.of === undefined) return whom.random === 1 ? 'any node' : `any ${whom.random} nodes`;
-  return Array.isArray(whom) ? whom.map(whomInWords).join(' ') : byFields(whom);
+function selectorInWords(target: NodeSelector): string {
+  if (typeof target === 'string') return target === 'subject' ? 'the triggering node' : target;
+  if ('random' in target && target.of === undefined)
+    return target.random === 1 ? 'any node' : `any ${target.random} nodes`;
+  return Array.isArray(target) ? target.map(selectorInWords).join(' ') : byFields(target);
 }
 
 function byFields(value: object): string {

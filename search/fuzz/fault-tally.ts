@@ -2,7 +2,7 @@ import type { FaultFamily, RunResult } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import type { Scenario } from '../../harness/index.js';
 import type { Swarm } from '../../harness/swarm/swarm-plan.js';
-import { whyNeverStruck } from '../../harness/run/notes.js';
+import { whyNeverInjected } from '../../harness/run/notes.js';
 import { whyNoPacketMatched } from '../../harness/run/program-notes.js';
 
 /** The number of faults that were injected for one seed. */
@@ -42,7 +42,7 @@ export function faultOutcome(scenario: Scenario, swarm: Swarm, result: RunResult
     const family = familyOf(fault);
     const unmatched = whyNoPacketMatched(fault, result);
     if (unmatched !== null) return { family, struck: 0, why: unmatched };
-    return struck > 0 ? { family, struck } : { family, struck, why: whyNeverStruck(number, fault, result) };
+    return struck > 0 ? { family, struck } : { family, struck, why: whyNeverInjected(number, fault, result) };
   });
   const counts: Partial<Record<FaultFamily, FamilyCount>> = {};
   for (const family of swarm.allowed) counts[family] = { planned: 0, struck: 0 };

@@ -7,17 +7,17 @@ const EVENTS = { deliver: 'delivered', send: 'sent', mark: 'mark' } as const;
  * fault at a fixed time. This way, a crash that is triggered by a disk write still interrupts that write, even if all
  * event times have shifted because operations were removed.
  *
- * @param struck the injected faults, in time order
+ * @param injected the injected faults, in time order
  * @returns null if no fault was triggered by an event
  */
 export function withOriginalTriggers(
   asked: readonly Fault[],
-  struck: readonly Fault[],
+  injected: readonly Fault[],
   trace: TraceLog,
 ): Fault[] | null {
   const causes = triggerEvents(trace);
-  if (causes.length !== struck.length || causes.every((cause) => cause === 0)) return null;
-  return [...struck.filter((_, i) => causes[i] === 0), ...asked.filter(({ when }) => when !== undefined)];
+  if (causes.length !== injected.length || causes.every((cause) => cause === 0)) return null;
+  return [...injected.filter((_, i) => causes[i] === 0), ...asked.filter(({ when }) => when !== undefined)];
 }
 
 /**
@@ -25,10 +25,10 @@ export function withOriginalTriggers(
  * fixed time runs before all other events with the same timestamp, so without the delay, the fault would come before
  * the event that originally triggered it.
  */
-export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog): Fault[] {
+export function delayedAfterTriggers(injected: readonly Fault[], trace: TraceLog): Fault[] {
   const causes = triggerEvents(trace);
-  const isLater = (i: number): boolean => causes.length !== struck.length || causes[i] !== 0;
-  return struck.map((fault, i) => (isLater(i) ? { ...fault, at: (fault.at ?? 0) + 1 } : fault));
+  const isLater = (i: number): boolean => causes.length !== injected.length || causes[i] !== 0;
+  return injected.map((fault, i) => (isLater(i) ? { ...fault, at: (fault.at ?? 0) + 1 } : fault));
 }
 
 /**
@@ -37,21 +37,21 @@ export function delayedAfterTriggers(struck: readonly Fault[], trace: TraceLog):
  * read and the following write. Pausing the node after its first read has the same effect, and makes the other four
  * reads unnecessary.
  *
- * @param struck the injected faults, each with its time
+ * @param injected the injected faults, each with its time
  */
-export function triggeredByFirstEvents(struck: readonly Fault[], trace: TraceLog): Fault[] {
+export function triggeredByFirstEvents(injected: readonly Fault[], trace: TraceLog): Fault[] {
   const happened = Object.entries(EVENTS).map(([kind, trigger]) => ({
     trigger,
     events: [...trace.events([kind as keyof typeof EVENTS])],
   }));
-  return struck.flatMap((fault) => {
+  return injected.flatMap((fault) => {
     if (!('whom' in fault) || typeof fault.whom !== 'string' || fault.at === undefined) return [];
-    const { at, whom, ...rest } = fault;
+    const { at, whom: target, ...rest } = fault;
     return happened.flatMap(({ trigger, events }) => {
-      const last = events.findLast(({ node, time }) => node === whom && time < at);
+      const last = events.findLast(({ node, time }) => node === target && time < at);
       if (last?.name === undefined) return [];
-      const when = { [trigger]: last.name, node: whom };
-      return [{ ...rest, whom, when, after: at - last.time } as Fault];
+      const when = { [trigger]: last.name, node: target };
+      return [{ ...rest, whom: target, when, after: at - last.time } as Fault];
     });
   });
 }

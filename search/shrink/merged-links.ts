@@ -1,4 +1,4 @@
-import type { Fault, LinkRule, Whom } from '../../engine/index.js';
+import type { Fault, LinkRule, NodeSelector } from '../../engine/index.js';
 import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 
@@ -67,9 +67,11 @@ function endOf(fault: Fault): number {
 }
 
 /** Returns the union of two node selections. Undefined means all nodes. */
-function both(one: Whom | undefined, other: Whom | undefined): Whom | undefined {
+function both(one: NodeSelector | undefined, other: NodeSelector | undefined): NodeSelector | undefined {
   if (one === undefined || other === undefined) return undefined;
-  const names = [one, other].flatMap((whom) => (Array.isArray(whom) ? (whom as readonly Whom[]) : [whom]));
+  const names = [one, other].flatMap((target) =>
+    Array.isArray(target) ? (target as readonly NodeSelector[]) : [target],
+  );
   const different = names.filter(
     (name, i) => names.findIndex((same) => JSON.stringify(same) === JSON.stringify(name)) === i,
   );

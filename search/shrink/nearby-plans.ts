@@ -114,10 +114,10 @@ function oneRetargeted(plan: RunPlan, dice: Dice, constraints: Constraints): Run
  * earlier events have changed.
  */
 function oneTriggered(plan: RunPlan, dice: Dice, { uponFirstEvents }: Constraints): RunPlan {
-  const whomOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
+  const targetOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
   const pairs = (plan.faults ?? []).flatMap((fault) =>
     uponFirstEvents
-      .filter((one) => one.do === fault.do && whomOf(one) === whomOf(fault))
+      .filter((one) => one.do === fault.do && targetOf(one) === targetOf(fault))
       .map((one) => [fault, one] as const),
   );
   if (pairs.length === 0) return plan;

@@ -1,4 +1,5 @@
-import type { Fault, ScriptedOperation, Whom } from '../../engine/index.js';
+import { kindOf } from '../../engine/faults/fault.js';
+import type { Fault, ScriptedOperation, NodeSelector } from '../../engine/index.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../harness/index.js';
 import { smallerParts } from './smaller-parts.js';
@@ -31,26 +32,28 @@ export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[]
  * operation that is left without a target.
  */
 export function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
-  const list = (names: readonly Whom[]): Whom[] => names.flatMap((name) => whom(name) ?? []);
-  const whom = (named: Whom): Whom | null => {
+  const list = (names: readonly NodeSelector[]): NodeSelector[] => names.flatMap((name) => renamedIn(name) ?? []);
+  const renamedIn = (named: NodeSelector): NodeSelector | null => {
     if (typeof named === 'string') return nameOf(named);
     if (!Array.isArray(named)) return named;
-    const left = list(named as readonly Whom[]);
+    const left = list(named as readonly NodeSelector[]);
     return left.length === 0 ? null : left.length === 1 ? left[0]! : left;
   };
   const faults = plan.faults?.flatMap((fault): Fault[] => {
     if (fault.do === 'partition') {
       const { shape } = fault;
       if ('groups' in shape) {
-        const groups = shape.groups.map(whom).filter((group) => group !== null);
+        const groups = shape.groups.map(renamedIn).filter((group) => group !== null);
         return groups.length < 2 ? [] : [{ ...fault, shape: { groups } }];
       }
       if (!('from' in shape)) return [fault];
-      const [from, to] = [whom(shape.from), whom(shape.to)];
+      const [from, to] = [renamedIn(shape.from), renamedIn(shape.to)];
       return from === null || to === null ? [] : [{ ...fault, shape: { from, to } }];
     }
     const ends = Object.entries(fault).map(([field, value]) =>
-      ['whom', 'from', 'to'].includes(field) ? [field, whom(value as Whom)] : [field, value],
+      field === 'whom' || kindOf(fault).fields[field]?.type === 'selector'
+        ? [field, renamedIn(value as NodeSelector)]
+        : [field, value],
     );
     return ends.some(([, value]) => value === null) ? [] : [Object.fromEntries(ends) as Fault];
   });

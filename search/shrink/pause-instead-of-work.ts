@@ -22,10 +22,15 @@ export function pauseInsteadOfWork(at: Micros): (plan: RunPlan) => readonly RunP
     if (script.length < OPERATIONS_MIN || few.length > script.length / 2) return [];
     return nodeGroupsOf(plan)
       .flat()
-      .flatMap((whom) =>
+      .flatMap((target) =>
         FROM.flatMap((from) =>
           TO.map((to) => {
-            const pause = { do: 'pause', whom, at: Math.round(at * from), for: Math.round(at * (to - from)) } as const;
+            const pause = {
+              do: 'pause',
+              whom: target,
+              at: Math.round(at * from),
+              for: Math.round(at * (to - from)),
+            } as const;
             return { ...plan, script: few, faults: [...faults, pause], until: Math.max(plan.until, 2 * at) };
           }),
         ),

@@ -1,10 +1,9 @@
+import { kindOf } from '../../engine/faults/fault.js';
 import type { Fault } from '../../engine/index.js';
 import type { RunPlan } from '../../harness/index.js';
 import { ddmin } from './ddmin.js';
 import { hasRandomWorkload, planEntries, withEntries, type PlanEntry } from './plan-entries.js';
 import type { ShrinkSearch } from './search.js';
-
-const ENDS: ReadonlySet<Fault['do']> = new Set(['heal', 'restart', 'resume', 'start']);
 
 interface Removal {
   /** The plan to remove entries from. Default: the best plan so far. */
@@ -21,7 +20,7 @@ export async function removeEntries(search: ShrinkSearch, removal: Removal = {})
   const faults = plan.faults ?? [];
   // For a liveness violation, keep the entries that end a fault, such as a heal or a restart. Without them, the fault
   // would last forever.
-  const needed = search.outcome.isMissing ? faults.filter((fault) => ENDS.has(fault.do)) : [];
+  const needed = search.outcome.isMissing ? faults.filter(endsAnother) : [];
   const all = planEntries(plan).filter((one) => !needed.includes(one as Fault));
   await search.checkingLast(() => {
     let hasGivenUp = false;
@@ -34,6 +33,11 @@ export async function removeEntries(search: ShrinkSearch, removal: Removal = {})
     };
     return ddmin(all, first, Math.max(1, Math.ceil(all.length / parts)));
   });
+}
+
+function endsAnother(fault: Fault): boolean {
+  const kind = kindOf(fault);
+  return kind.repairs === true || kind.undoes !== undefined;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { kindOf } from '../../engine/faults/fault.js';
 import type { ClientsConfig, Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import type { RunPlan } from '../../harness/index.js';
@@ -44,15 +45,9 @@ export const COSMETIC_SIMPLIFICATIONS: readonly Simplification[] = [
   simpleKeys,
   roundTimes,
   roundOperations,
-  roundFaults,
+  simplerFaults,
   smallValues,
 ];
-
-const UNDOES: Readonly<Partial<Record<Fault['do'], Fault['do']>>> = {
-  restart: 'crash',
-  resume: 'pause',
-  heal: 'partition',
-};
 
 /**
  * Replaces a pair of faults, such as a crash and a restart, with a single fault that has a duration. This prevents the
@@ -62,9 +57,7 @@ export function withDurations(plan: RunPlan): RunPlan[] {
   const { faults: before = [] } = plan;
   const faults: Fault[] = [...before];
   for (const end of before) {
-    const open = faults.filter(
-      (one) => one.do === UNDOES[end.do] && one.for === undefined && one.at! < end.at! && isEndedBy(one, end),
-    );
+    const open = faults.filter((one) => one.for === undefined && one.at! < end.at! && isEndedBy(one, end));
     if (open.length !== 1) continue;
     faults[faults.indexOf(open[0]!)] = { ...open[0]!, for: end.at! - open[0]!.at! };
     faults.splice(faults.indexOf(end), 1);
@@ -73,8 +66,8 @@ export function withDurations(plan: RunPlan): RunPlan[] {
 }
 
 function isEndedBy(fault: Fault, end: Fault): boolean {
-  if (end.do === 'heal') return fault.do === 'partition' && (end.name === undefined || end.name === fault.name);
-  return 'whom' in fault && 'whom' in end && JSON.stringify(fault.whom) === JSON.stringify(end.whom);
+  const targetOf = (one: Fault): string => JSON.stringify('whom' in one && one.whom);
+  return kindOf(end).undoes?.(end, fault) === true && targetOf(fault) === targetOf(end);
 }
 
 /**
@@ -226,16 +219,14 @@ function roundOperations(plan: RunPlan): RunPlan[] {
   );
 }
 
-function roundFaults(plan: RunPlan): RunPlan[] {
+function simplerFaults(plan: RunPlan): RunPlan[] {
   return (plan.faults ?? []).flatMap((fault, i) => {
     const set = (fields: object): RunPlan => edit(plan, (draft) => Object.assign(draft.faults![i]!, fields));
-    const rule = fault.do === 'link' ? fault.rule : {};
-    const latency = rule.latency !== undefined && 'constant' in rule.latency ? rule.latency.constant : 0;
     return [
       ...rounderTimes(fault.for ?? 0).flatMap((time) => (time > 0 ? set({ for: time }) : [])),
       ...rounderTimes(fault.at ?? 0).map((at) => set({ at })),
       ...rounderTimes(fault.after ?? 0).map((after) => set({ after: after === 0 ? undefined : after })),
-      ...rounderTimes(latency).map((constant) => set({ rule: { ...rule, latency: { constant } } })),
+      ...(kindOf(fault).simplify?.(fault, rounderTimes) ?? []).map(set),
     ];
   });
 }

@@ -1,5 +1,5 @@
 import { lexer, type Token, type Tokens } from 'marked';
-import { withWhomKey } from '../../harness/schema/fault-target.js';
+import { withWhomKey } from '../../engine/faults/target-key.js';
 import { UsageError } from '../../engine/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';

@@ -9,7 +9,7 @@ import {
   type ScenarioInput,
 } from '../../harness/index.js';
 import { withPlan } from '../../harness/run/plan.js';
-import { withTargetKey } from '../../harness/schema/fault-target.js';
+import { withTargetKey } from '../../engine/faults/target-key.js';
 import { reproSchema } from '../../harness/schema/repro-schema.js';
 
 const base = { name: 'mine', summary: 'One crash.', nodes: 3, until: '500ms' };

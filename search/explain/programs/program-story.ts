@@ -1,4 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
 import { outcomeOf } from '../../shrink/outcome.js';
@@ -23,7 +24,7 @@ const INTEREST = { effect: 1, unusualMessage: 1, ownCode: 0.8, payload: 0.6, oth
 /** The labels of the commands with which Redis clients set up a connection, and of their replies. */
 const REDIS_HANDSHAKE = /^(HELLO|AUTH|CLIENT|INFO|SELECT)( reply)?$/;
 
-const FAULT_KINDS = ['fault', 'crash', 'halt', 'start'] as const;
+const FAULT_EVENTS = ['fault', 'crash', 'halt', 'start'] as const;
 const OTHER_KINDS = ['deliver', 'timer', 'invoke', 'ok', 'fail', 'info', 'drop'] as const;
 
 /**
@@ -43,10 +44,10 @@ export function programStory(
   const last = outcomeOf(run).isMissing ? trace.length : (failingStep(run) ?? lastMarkingStep(run) ?? trace.length);
   const relevance = relevanceOf(run, last);
   const positions = codePositions(scenario, repro, last, options);
-  const events = [...trace.events([...FAULT_KINDS, ...OTHER_KINDS])].filter(
+  const events = [...trace.events([...FAULT_EVENTS, ...OTHER_KINDS])].filter(
     (event) => event.id <= last && (event.id === last || isNoteworthy(event, trace, positions.has(event.id))),
   );
-  const isFault = (id: number): boolean => FAULT_KINDS.some((kind) => kind === trace.event(id).kind);
+  const isFault = (id: number): boolean => FAULT_EVENTS.some((kind) => kind === trace.event(id).kind);
   const ids = events.map(({ id }) => id).filter((id) => events.length <= CHAIN_MAX || relevance.has(id) || isFault(id));
   const narrator = new Narrator(trace, new Set(ids), {
     ownCode: new Set([...positions.keys(), last]),
@@ -116,8 +117,10 @@ function isNoteworthy(event: TraceEvent, trace: TraceLog, ranOwnCode: boolean): 
 }
 
 /** The crash and the restart of each node are listed, so the fault that caused them needs no entry. */
-function isCrashFault({ kind, why = '' }: TraceEvent): boolean {
-  return kind === 'fault' && /^(crash|restart) /.test(why);
+function isCrashFault(event: TraceEvent): boolean {
+  if (event.kind !== 'fault') return false;
+  const { action, nodes } = faultNoteOf(event);
+  return nodes.length > 0 && (action?.do === 'crash' || action?.do === 'restart');
 }
 
 /** True for the internal steps of a part that runs a protocol, such as Raft's replication, unless that part is at fault. */

@@ -159,11 +159,13 @@ describe('partitions in the trace', () => {
   it('list their sides in the description and in the fault note', () => {
     const { result } = hearing(3, [cut({ isolate: 'n2' }, { for: ms(5) })]);
     const faults = eventsOf(result, 'fault').map(({ name, why, body, time }) => ({ name, why, body, time }));
+    const groups = [['n2'], ['n1', 'n3']];
+    const action = { do: 'partition', shape: { groups } };
     expect(faults[0]).toEqual({
       name: 'begin',
       why: 'partition {n2} | {n1 n3}',
       time: ms(15),
-      body: { fault: 1, family: 'partition', nodes: ['n1', 'n2', 'n3'], groups: [['n2'], ['n1', 'n3']] },
+      body: { fault: 1, family: 'partition', nodes: ['n1', 'n2', 'n3'], groups, action },
     });
     expect(faults[1]).toMatchObject({ name: 'end', time: ms(20) });
   });

@@ -46,14 +46,14 @@ export function connectivityOf(
   return { sides: sides.length > 1 ? sides : [], blocked: blocked.length > BLOCKED_MAX ? [] : blocked };
 }
 
-/** The meaning of `groups` depends on the shape of the partition, which a trace records only in its description. */
-function ruleOf({ groups, says }: FaultBand): Blocks {
+/** The meaning of `groups` depends on the shape of the partition. */
+function ruleOf({ action, groups, nodes }: FaultBand): Blocks {
   const sets = groups.map((group) => new Set(group));
-  if (says.includes('the way back open')) return (from, to) => sets[0]!.has(from) && sets[1]?.has(to) === true;
-  const ring = /majorities ring of (.*)/.exec(says)?.[1]?.split(' ');
-  if (ring !== undefined) {
+  const shape = action?.do === 'partition' ? action.shape : {};
+  if ('from' in shape) return (from, to) => sets[0]!.has(from) && sets[1]?.has(to) === true;
+  if ('ring' in shape) {
     // Each group is the neighbourhood of one node.
-    const reach = new Map(sets.map((set, i) => [ring[i], set]));
+    const reach = new Map(sets.map((set, i) => [nodes[i], set]));
     return (from, to) => reach.has(to) && reach.get(from)?.has(to) === false;
   }
   const setsOf = new Map(groups.flat().map((name) => [name, sets.filter((set) => set.has(name))]));

@@ -1,0 +1,77 @@
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { Links } from '../network/links.js';
+import type { Clocks } from '../nodes/clock.js';
+import type { CrashScope } from '../programs/operating-system.js';
+import type { StartReason } from '../protocol/node.js';
+import type { Runtime } from '../protocol/runtime.js';
+import type { Distribution } from '../random/distribution.js';
+
+/** A function that ends an injected fault, or null if there is nothing to undo. */
+export type EndFault = ((event: EventId) => void) | null;
+
+/**
+ * Everything that a fault can change in a run. The kinds cannot import the kernel instead, because the type of the
+ * kernel's configuration is derived from them.
+ */
+export interface FaultControls {
+  readonly lifecycle: LifecycleControls;
+  readonly nodes: { isUp(node: Endpoint): boolean; readonly incarnation: ArrayLike<number> };
+  readonly clocks: Pick<Clocks, 'jump' | 'driftOf'>;
+  readonly links: Links;
+  readonly layers: FaultLayers;
+  /** The protocol versions that a node can be upgraded to. */
+  readonly versions: Readonly<Record<string, Runtime>>;
+  /** Sets the drift of a node's clock, and reschedules its timers. */
+  readonly setDrift: (node: Endpoint, ppm: number) => void;
+  /** Sends the held messages that no rule holds any more. */
+  readonly releaseHeld: () => void;
+  /** Records that a node has lost durable data, so that a `survivable` plan counts it as failed. */
+  readonly noteDataLoss: (node: Endpoint) => void;
+}
+
+/** The methods of `Lifecycle` that faults call. */
+interface LifecycleControls {
+  start(node: Endpoint, reason: StartReason, cause: EventId): void;
+  crash(node: Endpoint, cause: EventId, kind: 'crash' | 'halt', reason?: string, scope?: CrashScope): void;
+  join(node: Endpoint, cause: EventId): void;
+  leave(node: Endpoint, cause: EventId): void;
+  upgrade(node: Endpoint, runtime: Runtime | null, options: object | null, cause: EventId): void;
+  pause(node: Endpoint, cause: EventId): void;
+  resume(node: Endpoint, cause: EventId): void;
+  setProcessing(node: Endpoint, distribution: Distribution | null): void;
+  wipe(node: Endpoint, cause: EventId): void;
+  spoil(node: Endpoint, how: DiskDamage, noticed: boolean, cause: EventId, field?: string): boolean;
+  setFull(node: Endpoint, full: boolean, cause: EventId): void;
+  setSlowSync(node: Endpoint, distribution: Distribution | null): void;
+  connectionsChanged(cause: EventId): void;
+}
+
+export type DiskDamage = 'corrupt' | 'misdirected' | 'unreadable';
+
+/** Stacks overlapping faults on the same target, such as two drifts of one clock. The most recent one is in effect. */
+export class FaultLayers {
+  private readonly stacks = new Map<string, unknown[]>();
+
+  /** @param apply called when the fault ends, with the value now in effect, or undefined if none remains */
+  add<T>(key: string, value: T, apply: (top: T | undefined, event: EventId) => void): EndFault {
+    const stack = (this.stacks.get(key) ?? []) as { readonly value: T }[];
+    this.stacks.set(key, stack);
+    const own = { value };
+    stack.push(own);
+    return (event) => {
+      const at = this.stacks.get(key) === stack ? stack.indexOf(own) : -1;
+      if (at < 0) return;
+      stack.splice(at, 1);
+      apply(stack.at(-1)?.value, event);
+    };
+  }
+
+  has(key: string): boolean {
+    return this.stacks.has(key);
+  }
+
+  /** Forgets the faults on a target, so that their ends do nothing. */
+  clear(key: string): void {
+    this.stacks.delete(key);
+  }
+}

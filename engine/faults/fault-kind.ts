@@ -1,0 +1,112 @@
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { Partition, InjectionContext } from '../network/partition.js';
+import type { Micros } from '../time.js';
+import type { EndFault, FaultControls } from './fault-controls.js';
+import type { FaultFamily } from './fault-model.js';
+import type { NodeSelector } from './node-selector.js';
+
+/**
+ * A kind of fault. Each file in `kinds/` exports one, and the file's name is the value of the fault's `do` key.
+ * `Fields` are the kind's own keys, without `do`, `target` and the keys that say when the fault is injected.
+ */
+export type FaultKind<Fields = object> = NodeFaultKind<Fields> | NetworkFaultKind<Fields>;
+
+/** A kind that applies to each node that the fault's `target` selects. */
+export interface NodeFaultKind<Fields = object> extends CommonKind<Fields> {
+  /** Describes the fault in the trace. Stored traces are compared with it. Default: the kind's name, then the nodes. */
+  sentence?(fault: Fields, nodes: string): string;
+  /** True if the node stops serving, so that a `survivable` plan counts it as failed. */
+  disables?(fault: Fields): boolean;
+  /** Set if the node restarts at once, without its volatile state. */
+  readonly restarts?: true;
+  begin(fault: Fields, node: Endpoint, event: EventId, run: FaultControls): EndFault;
+}
+
+/** A kind that has no `target`, and resolves its own selectors. */
+export interface NetworkFaultKind<Fields = object> extends CommonKind<Fields> {
+  /** Resolves the fault's selectors, and changes nothing yet: the driver may still skip the fault. */
+  prepare(fault: Fields, context: InjectionContext): PreparedFault;
+}
+
+export interface PreparedFault {
+  /** Describes the fault in the trace. Stored traces are compared with it. */
+  readonly sentence: string;
+  readonly endpoints: readonly Endpoint[];
+  /** The fields that hold selectors, with names in place of them. */
+  readonly resolved: object;
+  /** If a selector matches nothing, the sentence with which the fault is skipped. */
+  readonly unmatched?: string | false;
+  readonly partition?: Partition;
+  begin(event: EventId, run: FaultControls): EndFault;
+}
+
+interface CommonKind<Fields> {
+  readonly family: FaultFamily;
+  /** The scenario schema is built from these, in this order. */
+  readonly fields: Readonly<Record<keyof Fields, FaultField> & Record<string, FaultField>>;
+  /** True if a fault without `for` stays in effect. By default a fault is instantaneous. */
+  lasts?(fault: Fields): boolean;
+  /** True if the fault ends an earlier one on the same target, as that one's `for` would. */
+  undoes?(fault: Fields, earlier: { readonly do: string; readonly name?: string }): boolean;
+  /** Set if the kind only brings nodes or links into service, so that it does not count as a fault. */
+  readonly repairs?: true;
+  /**
+   * Narrates the fault in the visualizer, with its selectors resolved. Default: the sentence. Null if the nodes record
+   * events of their own, such as `crash`, which are narrated instead.
+   */
+  readonly caption?: ((fault: Fields, context: CaptionContext) => string) | null;
+  /**
+   * Draws the fields for the fuzzer. The planners' own kinds must keep their draws, because stored seeds refer to them.
+   * Any other kind is drawn only if the scenario lists it in `swarm.kinds`.
+   */
+  draw?(context: DrawContext): Fields;
+  /**
+   * Returns changes for the shrinker to try, simplest first. Each must be strictly simpler, or shrinking would not end.
+   * @param rounder returns nearby times with fewer significant digits
+   */
+  simplify?(fault: Fields, rounder: (us: Micros) => Micros[]): Partial<Fields>[];
+}
+
+export interface FaultField {
+  /** A named type, a list of the valid strings, or a range of numbers. */
+  readonly type: FieldType | readonly string[] | { readonly min: number; readonly max: number };
+  readonly required?: true;
+  /** The text that editors show for the field. */
+  readonly description?: string;
+}
+
+export type FieldType =
+  | 'boolean'
+  | 'name'
+  | 'count'
+  | 'duration'
+  | 'signedDuration'
+  | 'distribution'
+  | 'selector'
+  | 'messageTypes'
+  | 'options'
+  | 'linkRule'
+  | 'partitionShape';
+
+export interface CaptionContext {
+  readonly nodes: readonly string[];
+  readonly isEnd: boolean;
+  /** Lists names in prose: `n1, n2 and n3`. */
+  readonly listed: (names: readonly string[]) => string;
+}
+
+export interface DrawContext {
+  readonly random: {
+    chance(probability: number): boolean;
+    integer(min: number, max: number): number;
+    logUniform(min: number, max: number): number;
+    pick<T>(items: readonly T[]): T;
+    weighted<T>(items: readonly (readonly [weight: number, item: T])[]): T;
+  };
+  /** The nodes that the fault aims at. */
+  readonly target: NodeSelector;
+  /** The types of the messages between nodes. */
+  readonly types: readonly string[];
+  /** The time scale of a node's own work, such as a disk sync. */
+  readonly workTime: Micros;
+}

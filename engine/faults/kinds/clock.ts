@@ -1,0 +1,39 @@
+import { DRIFT_PPM_LIMIT } from '../../nodes/clock.js';
+import { formatDuration, US_PER_MS, type Micros } from '../../time.js';
+import type { NodeFaultKind } from '../fault-kind.js';
+
+type ClockFault = { readonly driftPpm?: number; readonly jump?: Micros };
+
+/** Makes the node's clock drift, or makes its wall clock jump. */
+export const clock: NodeFaultKind<ClockFault> = {
+  family: 'clock',
+  fields: {
+    driftPpm: {
+      type: { min: -DRIFT_PPM_LIMIT, max: DRIFT_PPM_LIMIT },
+      description: 'Clock drift in parts per million; positive values run fast',
+    },
+    jump: { type: 'signedDuration' },
+  },
+  sentence: (fault, nodes) => `clock of ${nodes}${changesOf(fault)}`,
+  caption: (fault, { nodes, isEnd, listed }) =>
+    `The clock of ${listed(nodes)}${isEnd ? ' runs normally again' : changesOf(fault)}`,
+  lasts: ({ driftPpm }) => driftPpm !== undefined,
+  draw: ({ random }) =>
+    random.chance(0.4)
+      ? { jump: random.integer(-5_000, 5_000) * US_PER_MS }
+      : { driftPpm: random.integer(-200_000, 200_000) },
+  begin({ driftPpm, jump }, node, _, { clocks, layers, setDrift }) {
+    if (jump !== undefined) clocks.jump(node, jump);
+    if (driftPpm === undefined) return null;
+    const key = `drift ${node}`;
+    // The bottom layer is the clock's own drift, and never ends.
+    if (!layers.has(key)) layers.add(key, clocks.driftOf(node), () => undefined);
+    setDrift(node, driftPpm);
+    return layers.add(key, driftPpm, (before) => setDrift(node, before!));
+  },
+};
+
+function changesOf({ driftPpm, jump }: ClockFault): string {
+  const drifts = driftPpm === undefined ? '' : ` drifts ${driftPpm} ppm`;
+  return jump === undefined ? drifts : `${drifts} jumps ${formatDuration(jump)}`;
+}

@@ -1,0 +1,80 @@
+import { z } from 'zod';
+import { FAULT_FAMILIES, type FaultFamily } from '../../engine/faults/fault-model.js';
+import { FAULT_KIND_NAMES, kindOf } from '../../engine/faults/fault.js';
+import { count, name, nodeCount, plain } from './schema-parts.js';
+
+/** The schema of a scenario's `swarm` field, which says what the fuzzer may add. */
+export const swarm = z
+  .strictObject({
+    planner: z
+      .literal([1, 2, 3])
+      .optional()
+      .describe('The version of the planner that turns a seed into faults. Default: 3'),
+    families: z.array(z.enum(FAULT_FAMILIES)).optional(),
+    kinds: z
+      .array(z.enum(FAULT_KIND_NAMES.filter((kind) => kindOf({ do: kind }).draw !== undefined)))
+      .optional()
+      .describe("Kinds of fault to draw in addition to the planner's own. Listing one of those makes it more frequent"),
+    faultsMax: count.optional(),
+    duplicates: z.boolean().optional(),
+    disk: z
+      .boolean()
+      .optional()
+      .describe(
+        'Allows delayed syncs, so that crashes can lose or tear writes. Default: crashes lose but do not tear writes, unless families is set. Ignored if the scenario sets disk',
+      ),
+    permanent: z
+      .boolean()
+      .optional()
+      .describe(
+        "Allows a minority of the nodes to stay down for good, and still requires progress. Default: the protocol's fault model, or else true if nodes is a number",
+      ),
+    late: z
+      .boolean()
+      .optional()
+      .describe('Allows a few messages to be delayed by 0.3 to 1.5 s while nodes restart. Default: false'),
+    requests: z
+      .array(z.strictObject({ request: name, args: plain.optional() }))
+      .optional()
+      .describe('Administrative requests to send while faults are injected, such as membership changes or elections'),
+    powerCutsAfter: z
+      .array(name)
+      .optional()
+      .describe(
+        'A list of marks. The power may fail a few milliseconds after any of them, tearing the last disk write',
+      ),
+    nodesMin: nodeCount
+      .optional()
+      .describe("Each seed picks a node count between this and the scenario's nodes. Default: the count does not vary"),
+    options: z
+      .union([z.boolean(), z.record(name, z.array(plain).min(1))])
+      .optional()
+      .describe(
+        "Varies protocol options per seed. Give candidate values for each option, or true to use the protocol's optionsToTry for all options that the scenario does not set. Default: false",
+      ),
+  })
+  .superRefine((profile, context) => {
+    const families = swarmFamilies(profile);
+    const need = (key: 'late' | 'powerCutsAfter' | 'kinds', message: string): void =>
+      context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
+    for (const kind of profile.kinds ?? []) {
+      const { family } = kindOf({ do: kind });
+      if (profile.families?.includes(family) === false) need('kinds', `${kind} requires ${family} in swarm.families`);
+    }
+    if (profile.kinds !== undefined && profile.planner === 1) need('kinds', 'this setting requires planner 2 or later');
+    if (profile.late === true && !families.includes('link'))
+      need('late', 'this setting requires link in swarm.families');
+    if (profile.powerCutsAfter !== undefined && !families.includes('crash'))
+      need('powerCutsAfter', 'this setting requires crash in swarm.families');
+    if (profile.powerCutsAfter !== undefined && profile.disk === false)
+      need('powerCutsAfter', 'power cuts require disks with delayed syncs, which disk: false turns off');
+  });
+
+/** Returns the fault families that the fuzzer may enable for a scenario. */
+export function swarmFamilies({
+  families,
+}: {
+  readonly families?: readonly FaultFamily[] | undefined;
+}): readonly FaultFamily[] {
+  return families ?? FAULT_FAMILIES.filter((family) => family !== 'disk' && family !== 'membership');
+}

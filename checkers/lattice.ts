@@ -1,4 +1,5 @@
 import { CheckError } from './check-error.js';
+import { getOrInsert } from './maps.js';
 import { nearestName } from './values.js';
 
 /** Maps each level to the levels that it directly implies. */
@@ -28,11 +29,11 @@ export class Lattice<Level extends string> {
   }
 
   private below(level: Level): ReadonlySet<Level> {
-    const known = this.weaker.get(level);
-    if (known !== undefined) return known;
-    const found = new Set(this.implies[level].flatMap((weaker) => [weaker, ...this.below(weaker)]));
-    this.weaker.set(level, found);
-    return found;
+    return getOrInsert(
+      this.weaker,
+      level,
+      () => new Set(this.implies[level].flatMap((weaker) => [weaker, ...this.below(weaker)])),
+    );
   }
 }
 

@@ -1,6 +1,7 @@
 import type { BudgetMeter, Exhausted } from '../budget.js';
 import { EdgeList, PROCESS, WR } from '../graph/edges.js';
 import type { Operation } from '../history/operation.js';
+import { append } from '../maps.js';
 import { canonical } from '../values.js';
 import { findCycle, type Finding, type FindingResult } from './finding.js';
 import { lastBelow, type ClientHistory } from './client-history.js';
@@ -77,9 +78,7 @@ export function causalOrder(
       while (at < end && done[sources[at] as number] === 1) at++;
       if (at < end) {
         const source = sources[at] as number;
-        const list = waiting.get(source);
-        if (list === undefined) waiting.set(source, [s]);
-        else list.push(s);
+        append(waiting, source, s);
         break;
       }
       const own = i * k;

@@ -3,6 +3,7 @@ import type { Operation } from '../history/operation.js';
 import type { BudgetMeter, Budget, Exhausted } from '../budget.js';
 import { linearizable } from '../linearizability/linearizable.js';
 import type { LinearizabilityResult } from '../linearizability/verdict.js';
+import { append } from '../maps.js';
 import type { AnyModel } from '../models/model.js';
 import { causalConsistency, causalConvergence } from './registers/causal.js';
 import { causalOrder, chargeForOrder, thinAirRead, type CausalOrder } from './causal-order.js';
@@ -268,9 +269,7 @@ export class LevelChecker {
         const to = graph.to[at] as number;
         if (part.session[from] === part.session[to]) continue;
         const id = part.operations[to]!.id;
-        const list = after.get(id);
-        if (list === undefined) after.set(id, [part.operations[from]!.id]);
-        else list.push(part.operations[from]!.id);
+        append(after, id, part.operations[from]!.id);
       }
     }
     const outcome = sequentialOrder(this.model, part.operations, { meter, after });

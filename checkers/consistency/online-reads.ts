@@ -2,6 +2,7 @@ import type { HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import type { Micros } from '../../engine/time.js';
 import { completed, invoked, type Operation } from '../history/operation.js';
 import type { OnlineAnswer } from '../linearizability/online.js';
+import { getOrInsert } from '../maps.js';
 import { isPure, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import type { ConsistencyLevel } from './levels.js';
@@ -83,11 +84,7 @@ export class OnlineReads {
   }
 
   private objectOf(key: Value | undefined): OnlineRegister {
-    const known = this.objects.get(key);
-    if (known !== undefined) return known;
-    const object = new OnlineRegister(this.model, key, this.level, this.bound);
-    this.objects.set(key, object);
-    return object;
+    return getOrInsert(this.objects, key, () => new OnlineRegister(this.model, key, this.level, this.bound));
   }
 }
 

@@ -1,4 +1,5 @@
 import type { HistoryEvent, ProcessId, Value } from '../../engine/history.js';
+import { append } from '../maps.js';
 import { isRecord, nearestName, showValue } from '../values.js';
 import type { LocatedEvent } from './event-shape.js';
 import { NS_PER_US } from './jepsen.js';
@@ -94,9 +95,7 @@ class Clients {
   }
 
   end(client: unknown, process: ProcessId): void {
-    const free = this.free.get(client);
-    if (free === undefined) this.free.set(client, [process]);
-    else free.push(process);
+    append(this.free, client, process);
   }
 }
 

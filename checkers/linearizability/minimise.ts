@@ -1,4 +1,5 @@
 import type { Operation } from '../history/operation.js';
+import { getOrInsert } from '../maps.js';
 import { isBlind, isPure, type AnyModel, type MonitorVerdict } from '../models/model.js';
 import { projected, omittableOperations } from '../models/omittable.js';
 import { MemoryShare, type BudgetMeter } from '../budget.js';
@@ -120,9 +121,7 @@ export class Trial {
   }
 
   private free(operation: Operation): Operation {
-    const known = this.freed.get(operation) ?? unanswered(operation);
-    this.freed.set(operation, known);
-    return known;
+    return getOrInsert(this.freed, operation, () => unanswered(operation));
   }
 }
 

@@ -1,5 +1,6 @@
 import type { HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import { invoked, completed, type Operation } from '../history/operation.js';
+import { getOrInsert } from '../maps.js';
 import { counts, isPure, type AnyModel } from '../models/model.js';
 import { ValueMap } from '../value-map.js';
 import { canonical } from '../values.js';
@@ -77,11 +78,11 @@ export class OnlineLinearizability {
   }
 
   private objectOf(key: Value | undefined): OnlineObject {
-    const known = this.objects.get(key);
-    if (known !== undefined) return known;
-    const object = new OnlineObject(this.model, key, this.options.configurationsMax ?? 2_000);
-    this.objects.set(key, object);
-    return object;
+    return getOrInsert(
+      this.objects,
+      key,
+      () => new OnlineObject(this.model, key, this.options.configurationsMax ?? 2_000),
+    );
   }
 }
 

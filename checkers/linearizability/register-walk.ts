@@ -1,5 +1,6 @@
 import type { Operation } from '../history/operation.js';
 import type { MemoryBudget } from '../budget.js';
+import { getOrInsert } from '../maps.js';
 import { ValueMap } from '../value-map.js';
 import type { Problem } from './problem.js';
 import type { PartialOrder } from './search.js';
@@ -76,11 +77,7 @@ export class RegisterWalk {
     const { model, operations, return: returns, kind, kinds, slots } = problem;
     const ids = new ValueMap<number>();
     let known = 0;
-    const idOf = (value: unknown): number => {
-      const id = ids.get(value) ?? known++;
-      ids.set(value, id);
-      return id;
-    };
+    const idOf = (value: unknown): number => getOrInsert(ids, value, () => known++);
     this.initial = idOf(model.init(operations[0]?.key));
     const ofKind = kinds.map((one) => {
       const rule = model.rule(one.f);

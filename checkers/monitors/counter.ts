@@ -1,5 +1,6 @@
 import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
+import { append } from '../maps.js';
 import type { Monitor, MonitorVerdict } from '../models/model.js';
 import { MaximumTree } from './range-tree.js';
 import { MAX_PLACE, sortedBy } from './sorted-by.js';
@@ -113,11 +114,7 @@ class Count {
     const { operation, seen } = this.reads[i - this.adds.length] as Read;
     if (this.count > seen) return { verdict: 'violation', part: [...this.tooMany(seen, operation.call), operation] };
     if (this.count === seen) this.order.push(operation);
-    else {
-      const others = this.waiting.get(seen);
-      if (others === undefined) this.waiting.set(seen, [operation]);
-      else others.push(operation);
-    }
+    else append(this.waiting, seen, operation);
     return undefined;
   }
 

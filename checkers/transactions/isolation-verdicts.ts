@@ -1,4 +1,5 @@
 import type { Exhausted } from '../budget.js';
+import { getOrInsert } from '../maps.js';
 import { sizeOf, type Anomaly } from './anomaly.js';
 import type { CommitOrder } from './certificate/commit-order.js';
 import type { LevelOutcome } from './order/level-checker.js';
@@ -85,12 +86,10 @@ export class IsolationVerdicts {
    */
   private fitted(certificate: CommitOrder, level: IsolationLevel): CommitOrder {
     if (certificate.snapshots !== undefined || guaranteeOf(level).sees !== 'snapshot') return certificate;
-    let fitted = this.serial.get(certificate);
-    if (fitted === undefined) {
-      fitted = { order: certificate.order, snapshots: [...certificate.order.keys()] };
-      this.serial.set(certificate, fitted);
-    }
-    return fitted;
+    return getOrInsert(this.serial, certificate, () => ({
+      order: certificate.order,
+      snapshots: [...certificate.order.keys()],
+    }));
   }
 }
 

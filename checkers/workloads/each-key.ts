@@ -2,6 +2,7 @@ import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { DEFAULT_BUDGET, type Budget } from '../budget.js';
 import { pairingOf } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
+import { getOrInsert } from '../maps.js';
 import { ValueMap } from '../value-map.js';
 import { showValue } from '../values.js';
 import type { Workload, WorkloadResult } from './workload.js';
@@ -62,9 +63,7 @@ function partsOf(history: History): KeyEvents[] | undefined {
 
 function partOf(parts: ValueMap<KeyEvents>, key: Value | undefined): KeyEvents | undefined {
   if (key === undefined) return undefined;
-  const part = parts.get(key) ?? { key, events: [], places: [] };
-  parts.set(key, part);
-  return part;
+  return getOrInsert(parts, key, () => ({ key, events: [], places: [] }));
 }
 
 /** Runs a check on one key, translating the positions in any `HistoryError` to the whole history. */

@@ -1,5 +1,6 @@
 import type { Value } from '../../engine/history.js';
 import { HistoryError } from '../history/well-formed.js';
+import { append } from '../maps.js';
 import { transactionsOf, type Transaction } from '../transactions/transaction.js';
 import { canonical, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
@@ -35,9 +36,7 @@ export const longFork: Workload = eachKey({
       const keys = [...new Set(read.operations.map(({ key }) => canonical(key)))]
         .sort((a, b) => (a < b ? -1 : 1))
         .join();
-      const group = groups.get(keys);
-      if (group === undefined) groups.set(keys, [view]);
-      else group.push(view);
+      append(groups, keys, view);
     }
     for (const views of groups.values()) findForks(views, findings);
     const reads = [...groups.values()];

@@ -1,5 +1,6 @@
 import type { Value } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
+import { getOrInsert } from '../maps.js';
 import { ValueMap } from '../value-map.js';
 import { showValue } from '../values.js';
 import { eachKey } from './each-key.js';
@@ -28,11 +29,8 @@ export const totalQueue: Workload = eachKey({
     const operations = operationsNamed(operationsOf(history), ['enqueue', 'dequeue', 'drain'], 'total-queue');
     const findings = new WorkloadFindings(options);
     const elements = new ValueMap<Element>();
-    const elementOf = (value: Value): Element => {
-      const element = elements.get(value) ?? { value, enqueues: [], dequeues: [] };
-      elements.set(value, element);
-      return element;
-    };
+    const elementOf = (value: Value): Element =>
+      getOrInsert(elements, value, () => ({ value, enqueues: [], dequeues: [] }));
     for (const operation of operations) {
       const taken = takenBy(operation);
       const room = findings.take(1 + taken.length, 100 * (1 + taken.length));

@@ -181,8 +181,8 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'safe-disturbed-by-unanswered',
     'registers/staleness',
-    "if (operation.outcome === 'unknown') add(",
-    'if (false) add(',
+    "if (operation.outcome === 'unknown') append(",
+    'if (false) append(',
   ),
   mutant('bound-in-versions', 'registers/staleness', 'one.versions > versions || one.us > us', 'one.us > us'),
   mutant('bound-in-time', 'registers/staleness', 'one.versions > versions || one.us > us', 'one.versions > versions'),

@@ -48,6 +48,6 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('each-value-once', 'online-reads', '|| this.sources.get(written) !== undefined', ''),
   mutant('writes-only', 'online-reads', 'rule.reads?.(operation) === undefined', 'true'),
-  mutant('keys-apart', 'online-reads', 'this.objects.get(key)', 'this.objects.get(undefined)'),
+  mutant('keys-apart', 'online-reads', 'getOrInsert(this.objects, key,', 'getOrInsert(this.objects, undefined,'),
   mutant('a-violation-stays', 'online-reads', " || this.answer === 'violation'", ''),
 ];

@@ -5,7 +5,7 @@ const running = mutantsIn('harness/check', 'tests/search/online.test.ts', 'tests
 
 export const mutants: readonly Mutant[] = [
   mutant('no-order-left', 'online', "return done.size === 0 ? 'violation' : 'ok';", "return 'ok';"),
-  mutant('keys-apart', 'online', 'this.objects.get(key)', 'this.objects.get(undefined)'),
+  mutant('keys-apart', 'online', 'this.objects,\n      key,', 'this.objects,\n      undefined,'),
   mutant('a-violation-stays', 'online', " || this.answer === 'violation') return", ') return'),
   mutant('nemesis-is-no-client', 'online', "event.process === 'nemesis' || ", ''),
   mutant(

@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { MessageLeg } from '../../report/model/messages.js';
@@ -128,9 +129,7 @@ function drawMessages(
       if (leg.sentAt % lostStride === 0) lostLegs.push(leg);
     } else if (leg.sentAt % stride === 0) {
       const colour = messageColour(model, leg.type);
-      const group = byColour.get(colour);
-      if (group === undefined) byColour.set(colour, [leg]);
-      else group.push(leg);
+      append(byColour, colour, leg);
     }
   }
   const few = legs.length < 260;

@@ -1,5 +1,6 @@
 import type { Value } from '../../../engine/history.js';
 import type { Operation } from '../../history/operation.js';
+import { getOrInsert } from '../../maps.js';
 import type { Gathered } from '../../models/gathered.js';
 import type { AnyModel } from '../../models/model.js';
 import { ValueMap } from '../../value-map.js';
@@ -172,11 +173,8 @@ class Elements {
   private readonly keys = new ValueMap<ValueMap<Element>>();
 
   at(key: Value | undefined, value: Value): Element {
-    let values = this.keys.get(key);
-    if (values === undefined) this.keys.set(key, (values = new ValueMap()));
-    let element = values.get(value);
-    if (element === undefined) values.set(value, (element = { isSeen: false, first: -1, adds: 0 }));
-    return element;
+    const values = getOrInsert(this.keys, key, () => new ValueMap());
+    return getOrInsert(values, value, () => ({ isSeen: false, first: -1, adds: 0 }));
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Micros } from '../../../engine/time.js';
 import type { BudgetMeter } from '../../budget.js';
+import { append } from '../../maps.js';
 import type { CollectionHistory, Shown } from './collection-history.js';
 import { settledAt, type Settling } from '../consistency-options.js';
 import { orderOfLists } from './element-orders.js';
@@ -140,9 +141,7 @@ export function strongElements(history: CollectionHistory, meter: BudgetMeter): 
   for (let i = 0; i < history.size; i++) {
     if (history.writes[i] === 1) continue;
     const name = `${history.key[i] as number} ${history.operations[i]!.node ?? history.client(i)}`;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [i]);
-    else group.push(i);
+    append(groups, name, i);
   }
   const shown = new ShownUpdates(history);
   for (const reads of groups.values()) {

@@ -1,6 +1,7 @@
 import type { Micros } from '../../../engine/time.js';
 import type { BudgetMeter } from '../../budget.js';
 import { EdgeList, WW } from '../../graph/edges.js';
+import { append } from '../../maps.js';
 import { settledAt, type Settling } from '../consistency-options.js';
 import { findCycle, type Finding, type FindingResult } from '../finding.js';
 import { INITIAL, type RegisterHistory } from './register-history.js';
@@ -134,9 +135,7 @@ export function strongConvergence(history: RegisterHistory, meter: BudgetMeter):
   for (let i = 0; i < history.size; i++) {
     if (history.writes[i] === 1) continue;
     const name = `${history.operations[i]!.node ?? history.client(i)} ${history.key[i] as number}`;
-    const group = groups.get(name);
-    if (group === undefined) groups.set(name, [i]);
-    else group.push(i);
+    append(groups, name, i);
   }
   const edges = new EdgeList(meter.memory);
   const auxiliaryNode = (i: number): number => history.size + i;

@@ -1,5 +1,6 @@
 import type { BudgetMeter, Exhausted } from '../../budget.js';
 import { EdgeList, PROCESS, RW, WR, WW } from '../../graph/edges.js';
+import { append } from '../../maps.js';
 import { CLOCK_ENTRIES_PER_STEP, knownReads, type CausalOrder } from '../causal-order.js';
 import { findCycle, type Finding, type FindingResult } from '../finding.js';
 import { lastBelow } from '../client-history.js';
@@ -261,9 +262,7 @@ class Views {
       const lists = new Map<number, number[]>();
       for (const i of ops) {
         if (history.writes[i] === 1) continue;
-        const list = lists.get(history.key[i] as number);
-        if (list === undefined) lists.set(history.key[i] as number, [i]);
-        else list.push(i);
+        append(lists, history.key[i] as number, i);
       }
       return lists;
     });

@@ -1,5 +1,6 @@
 import type { Micros } from '../../../engine/time.js';
 import { formatMillis } from '../../format-time.js';
+import { append } from '../../maps.js';
 import { partitionPoint } from '../../partition-point.js';
 import { keyName, type ClientHistory } from '../client-history.js';
 import type { Finding, FindingResult } from '../finding.js';
@@ -195,13 +196,9 @@ export function safe(history: RegisterHistory): FindingResult {
 export function readsOverlappingWrites(history: ClientHistory): Set<number> {
   const spans = new Map<string, { call: number; return: number }[]>();
   const keyOf = (i: number): string => history.keys[history.key[i] as number] as string;
-  const add = (key: string, span: { call: number; return: number }): void => {
-    const list = spans.get(key);
-    if (list === undefined) spans.set(key, [span]);
-    else list.push(span);
-  };
-  for (let i = 0; i < history.size; i++) if (history.writes[i] === 1) add(keyOf(i), history.operations[i]!);
-  for (const operation of history.leftOut) if (operation.outcome === 'unknown') add(keyName(operation), operation);
+  for (let i = 0; i < history.size; i++) if (history.writes[i] === 1) append(spans, keyOf(i), history.operations[i]!);
+  for (const operation of history.leftOut)
+    if (operation.outcome === 'unknown') append(spans, keyName(operation), operation);
   const latest = new Map<string, { calls: number[]; ends: number[] }>();
   for (const [key, list] of spans) {
     list.sort((a, b) => a.call - b.call);

@@ -1,5 +1,6 @@
 import type { BudgetMeter } from '../../budget.js';
 import type { Operation } from '../../history/operation.js';
+import { groupBy } from '../../maps.js';
 import { counts, isPure, type AnyModel } from '../../models/model.js';
 import { canonical } from '../../values.js';
 import { SequentialSearch, type TotalOrderResult } from './sequential-search.js';
@@ -44,12 +45,5 @@ export function sequentialOrder(
 
 /** Groups the operations by key, smallest group first. */
 function groupByKey(all: readonly Operation[]): Operation[][] {
-  const parts = new Map<string, Operation[]>();
-  for (const operation of all) {
-    const key = canonical(operation.key);
-    const part = parts.get(key);
-    if (part === undefined) parts.set(key, [operation]);
-    else part.push(operation);
-  }
-  return [...parts.values()].sort((a, b) => a.length - b.length);
+  return [...groupBy(all, (operation) => canonical(operation.key)).values()].sort((a, b) => a.length - b.length);
 }

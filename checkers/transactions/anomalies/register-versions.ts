@@ -1,3 +1,4 @@
+import { append } from '../../maps.js';
 import { showValue } from '../../values.js';
 import type { CycleStep, Findings } from '../anomaly.js';
 import { BudgetMeter } from '../../budget.js';
@@ -48,11 +49,7 @@ export class RegisterVersions {
     if (this.olderThan !== undefined) return this.olderThan;
     const before = new Map<Write, Version[]>();
     for (const order of this.orders) {
-      for (const [from, to] of order) {
-        const known = before.get(to);
-        if (known === undefined) before.set(to, [from]);
-        else known.push(from);
-      }
+      for (const [from, to] of order) append(before, to, from);
     }
     return (this.olderThan = before);
   }
@@ -98,9 +95,7 @@ export class RegisterVersions {
     for (const read of this.table.key(key).reads) {
       if (!read.external || !this.isKnown(read)) continue;
       const version = this.versionRead(read);
-      const list = readers.get(version);
-      if (list === undefined) readers.set(version, [read]);
-      else list.push(read);
+      append(readers, version, read);
     }
     return readers;
   }

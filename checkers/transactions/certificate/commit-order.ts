@@ -1,4 +1,5 @@
 import type { History, Value } from '../../../engine/history.js';
+import { partitionPoint } from '../../partition-point.js';
 import { ValueMap } from '../../value-map.js';
 import { transactionsFrom } from '../initial-values.js';
 import { guaranteeOf, type Guarantee, type IsolationLevel } from '../levels.js';
@@ -185,11 +186,5 @@ function later(a: Transaction | undefined, b: Transaction | undefined): Transact
 
 /** Returns the last of the sorted `places` that is below `end`, or INITIAL if there is none. */
 function lastBelow(places: readonly number[], end: number): number {
-  let [low, high] = [0, places.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((places[middle] as number) < end) low = middle + 1;
-    else high = middle;
-  }
-  return places[low - 1] ?? INITIAL;
+  return places[partitionPoint(places, (place) => place < end) - 1] ?? INITIAL;
 }

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { groupBy } from '../../../checkers/maps.js';
 import { firstAbove } from '../../../report/model/interval-index.js';
 import { describeOperation, knownAt, type Operation } from '../../../report/model/operations.js';
 import { useRun } from '../../app/view-context.js';
 import { translate } from './layout/geometry.js';
-import { groupBy } from './layout/group-by.js';
 import { clip, textWidth, type StagePosition } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { selectable } from './selectable.js';

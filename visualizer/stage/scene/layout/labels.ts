@@ -1,9 +1,9 @@
+import { groupBy } from '../../../../checkers/maps.js';
 import { messageLabel } from '../../../../report/model/message-label.js';
 import type { MessageLeg } from '../../../../report/model/messages.js';
 import type { RunModel } from '../../../../report/model/run-model.js';
 import { reachOf, type Flight } from './flights.js';
 import { boxAround, contains, distance, inset, overlaps, type Box, type Size } from './geometry.js';
-import { groupBy } from './group-by.js';
 import { clip, textWidth } from './places.js';
 import { routeBetween } from './routes.js';
 import { obstaclesOf, type SceneLayout } from './scene-layout.js';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../../checkers/maps.js';
 import type { TracePart } from '../../../../engine/index.js';
 import { grid, inset, split, type Box, type Size } from './geometry.js';
-import { groupBy } from './group-by.js';
 import { placeGroup, type Figure } from './group-layout.js';
 import { nodeIn, nodeSize, placeClients, RADIUS, type StagePosition, type Placed, type Sizing } from './places.js';
 import { headingOf, placeTiers, type PartBox, type Wire } from './tier-layout.js';

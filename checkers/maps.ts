@@ -1,0 +1,24 @@
+/** The methods that `Map`, `WeakMap` and `ValueMap` have in common. */
+interface Lookup<Key, Item> {
+  get(key: Key): Item | undefined;
+  set(key: Key, item: Item): unknown;
+}
+
+/** Returns the item for a key. If there is none, it is first made and stored. */
+export function getOrInsert<Key, Item>(map: Lookup<Key, Item>, key: NoInfer<Key>, make: () => NoInfer<Item>): Item {
+  let item = map.get(key);
+  if (item === undefined) map.set(key, (item = make()));
+  return item;
+}
+
+/** Appends an item to the list for a key. */
+export function append<Key, Item>(lists: Lookup<Key, Item[]>, key: NoInfer<Key>, item: NoInfer<Item>): void {
+  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
+}
+
+/** Like `Map.groupBy`, which Node 20 lacks. Groups are in the order of their first items. */
+export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) append(groups, keyOf(item), item);
+  return groups;
+}

@@ -5,6 +5,8 @@ import type { ChartValue } from './chart.js';
 import {
   compare,
   type Comparison,
+  defineExperiment,
+  type Experiment,
   type ExperimentContext,
   type ExperimentReport,
   type ExperimentSetting,
@@ -20,11 +22,24 @@ export function isCustom({ parameters = {} }: ExperimentContext): boolean {
   return Object.keys(parameters).length > 0;
 }
 
+type Totals = Pick<ExperimentReport, 'digest' | 'runs' | 'events'>;
+
 /** Runs simulations, and accumulates the digest and totals for an experiment's report. */
 export class Bench {
   readonly digest = new Digest();
   runs = 0;
   events = 0;
+
+  constructor(private readonly progress: ExperimentContext['progress'] = () => undefined) {}
+
+  /** Measures each case, and reports the fraction of the cases that is done. */
+  map<Case, Row>(cases: readonly Case[], measure: (one: Case) => Row): Row[] {
+    return cases.map((one, i) => {
+      const row = measure(one);
+      this.progress((i + 1) / cases.length);
+      return row;
+    });
+  }
 
   run(config: SimulationConfig): { readonly result: RunResult; readonly simulation: Simulation } {
     const simulation = new Simulation(config);
@@ -44,9 +59,24 @@ export class Bench {
     this.events += events;
   }
 
-  totals(): Pick<ExperimentReport, 'digest' | 'runs' | 'events'> {
+  totals(): Totals {
     return { digest: this.digest.toString(), runs: this.runs, events: this.events };
   }
+}
+
+interface BenchExperiment extends Omit<Experiment, 'kind' | 'run'> {
+  run(context: ExperimentContext, bench: Bench): Omit<ExperimentReport, keyof Totals>;
+}
+
+/** Declares an experiment that runs all its simulations on one `Bench`, whose totals complete the report. */
+export function benchExperiment(experiment: BenchExperiment): Experiment {
+  return defineExperiment({
+    ...experiment,
+    run(context) {
+      const bench = new Bench(context.progress);
+      return { ...experiment.run(context, bench), ...bench.totals() };
+    },
+  });
 }
 
 /** A running mean and variance (Welford's algorithm) of a quantity that is never negative. */

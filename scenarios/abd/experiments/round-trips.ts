@@ -1,13 +1,8 @@
 import { ms, type ScriptedOperation, seconds } from '../../../engine/index.js';
 import { abd } from '../../../protocols/abd/protocol.js';
 import type { Chart, ChartValue } from '../../../harness/experiment/chart.js';
-import {
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, sampleSize } from '../../../harness/experiment/measure.js';
+import type { Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, exactly, sampleSize } from '../../../harness/experiment/measure.js';
 
 const SIZES = [3, 5, 7, 9];
 /** Every message takes exactly this long, so latency can be expressed as a number of message delays. */
@@ -115,40 +110,7 @@ function chartsOf(all: readonly Figures[]): Chart[] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const operations = settings['operations']!;
-  const bench = new Bench();
-  const all: Figures[] = [];
-  for (const n of SIZES) {
-    for (const writers of ['one', 'several'] as const) {
-      for (const kind of ['read', 'write'] as const) all.push(measure(bench, n, writers, kind, operations, seed));
-    }
-    progress(all.length / (4 * SIZES.length));
-  }
-  return {
-    tables: [
-      {
-        title: 'Cost of one operation without failures',
-        columns: ['n', 'operation', 'writers', 'messages', 'predicted', 'round trips', 'predicted'],
-        rows: all.map((figures) => {
-          const { n, kind, writers, messages, delays } = figures;
-          const rounds = roundTripsOf(figures);
-          return [n, kind, writers, messages, 2 * rounds * (n - 1), delays / 2 - 1, rounds];
-        }),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: all.flatMap(comparisonsOf),
-    notes: [
-      'Only messages between different nodes are counted. The paper also counts a node’s messages to itself, which gives 2n ' +
-        'per round trip and 4n for two.',
-      `Every message takes ${DELAY_MS} ms. The table counts round trips between nodes; the client’s request and reply add one more.`,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const roundTrips = defineExperiment({
+export const roundTrips = benchExperiment({
   name: 'abd/round-trips',
   summary: 'Messages and round trips per read and per write, with one or several writers and 3 to 9 nodes.',
   teaches:
@@ -157,5 +119,34 @@ export const roundTrips = defineExperiment({
   source:
     'Attiya, Bar-Noy, Dolev 1995; Lynch and Shvartsman 1997: two phases, each with one request and one reply per node',
   settings: { operations: sampleSize(50, 'Operations per measurement') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const operations = settings['operations']!;
+    const all: Figures[] = [];
+    for (const n of SIZES) {
+      for (const writers of ['one', 'several'] as const) {
+        for (const kind of ['read', 'write'] as const) all.push(measure(bench, n, writers, kind, operations, seed));
+      }
+      progress(all.length / (4 * SIZES.length));
+    }
+    return {
+      tables: [
+        {
+          title: 'Cost of one operation without failures',
+          columns: ['n', 'operation', 'writers', 'messages', 'predicted', 'round trips', 'predicted'],
+          rows: all.map((figures) => {
+            const { n, kind, writers, messages, delays } = figures;
+            const rounds = roundTripsOf(figures);
+            return [n, kind, writers, messages, 2 * rounds * (n - 1), delays / 2 - 1, rounds];
+          }),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: all.flatMap(comparisonsOf),
+      notes: [
+        'Only messages between different nodes are counted. The paper also counts a node’s messages to itself, which gives 2n ' +
+          'per round trip and 4n for two.',
+        `Every message takes ${DELAY_MS} ms. The table counts round trips between nodes; the client’s request and reply add one more.`,
+      ],
+    };
+  },
 });

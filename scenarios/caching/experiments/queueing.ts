@@ -2,14 +2,8 @@ import { ln, type Micros, ms, seconds } from '../../../engine/index.js';
 import { caching } from '../../../protocols/caching/protocol.js';
 import { quantile } from '../../../harness/statistics.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE } from '../../../harness/experiment/measure.js';
 import { StoreMeter } from './store-meter.js';
 
 /** The store's mean service time. */
@@ -143,36 +137,7 @@ function chartsOf(all: readonly { readonly one: Case; readonly measured: Measure
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const all = CASES.map((one, i) => {
-    const measured = measure(bench, one, settings['seconds']!, seed);
-    progress((i + 1) / CASES.length);
-    return { one, measured };
-  });
-  return {
-    tables: [
-      {
-        title: `A store with a mean service time of ${SERVICE_MS} ms`,
-        columns: ['queue', 'busy', 'mean time, ms', 'predicted', 'p99, ms', 'calls in store'],
-        rows: all.map(({ one, measured: { timeMs, p99Ms, inside } }) => [
-          ...[one.queue, `${one.load * 100} %`, timeMs.tell(), expectedMs(one).toFixed(2)],
-          ...[p99Ms.tell(1), inside.tell()],
-        ]),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured, settings['seconds']!)),
-    notes: [
-      'M/M/c means Poisson arrivals, exponential service times and c threads. M/D/1 has a constant service time.',
-      'The number of calls in the store is tracked after every step. Times are measured at the clients.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const queueing = defineExperiment({
+export const queueing = benchExperiment({
   name: 'caching/queueing',
   summary: 'Response times of a busy store, compared with queueing theory.',
   teaches:
@@ -183,5 +148,26 @@ export const queueing = defineExperiment({
   settings: {
     seconds: { default: 60, summary: 'Virtual duration of each of the five runs, in seconds', valid: { above: 0 } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const all = bench.map(CASES, (one) => ({ one, measured: measure(bench, one, settings['seconds']!, seed) }));
+    return {
+      tables: [
+        {
+          title: `A store with a mean service time of ${SERVICE_MS} ms`,
+          columns: ['queue', 'busy', 'mean time, ms', 'predicted', 'p99, ms', 'calls in store'],
+          rows: all.map(({ one, measured: { timeMs, p99Ms, inside } }) => [
+            ...[one.queue, `${one.load * 100} %`, timeMs.tell(), expectedMs(one).toFixed(2)],
+            ...[p99Ms.tell(1), inside.tell()],
+          ]),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured, settings['seconds']!)),
+      notes: [
+        'M/M/c means Poisson arrivals, exponential service times and c threads. M/D/1 has a constant service time.',
+        'The number of calls in the store is tracked after every step. Times are measured at the clients.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

@@ -2,13 +2,8 @@ import { ms, type NodeView, seconds, type SimulationConfig } from '../../../engi
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
 import { percent } from '../../../harness/experiment/binomial.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { bar, Bench } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { bar, type Bench, benchExperiment } from '../../../harness/experiment/measure.js';
 import { staleReads } from './stale-reads.js';
 
 type Options = Partial<Caching['options']>;
@@ -90,45 +85,7 @@ function chartsOf(all: readonly Figures[]): Chart[] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const all = DESIGNS.map(({ design, options }, i) => {
-    const figures = measure(bench, seed, design, options, settings['seconds']!);
-    progress((i + 1) / DESIGNS.length);
-    return figures;
-  });
-  const of = (design: string): Figures => all.find((one) => one.design === design)!;
-  const slowest = Math.max(...all.map(({ p99Ms }) => p99Ms));
-  return {
-    tables: [
-      {
-        title:
-          '1,100 requests per second (10% writes) on 1,000 Zipf-distributed keys; the store can handle 1,000 per second',
-        columns: ['design', 'hits', 'p50, ms', 'p99, ms', '', 'store calls/s', 'stale reads', 'unanswered'],
-        rows: all.map(({ design, hits, medianMs, p99Ms, callsPerSecond, stale, failed }) => [
-          ...[design, percent(hits, 0), medianMs.toFixed(1), p99Ms.toFixed(1), bar(p99Ms, slowest)],
-          ...[Math.round(callsPerSecond), percent(stale, 2), failed],
-        ]),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: [
-      ...['no cache', 'aside, leases', 'through', 'through, refresh-ahead'].map((design) =>
-        compare(`${design}: stale reads`, of(design).stale, 0, 0, 'of reads'),
-      ),
-      ...['write-back', 'write-around'].map((design) =>
-        compare(`${design}: has stale reads`, of(design).stale > 0 ? 1 : 0, 1, 0, ''),
-      ),
-    ],
-    notes: [
-      'The cache crashes halfway through the run and restarts empty. The hit rate covers only the time after the restart.',
-      'A read is stale if a newer write was acknowledged before the read started. With write-back, the crash loses writes. With write-around, entries stay stale until they expire.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const sideBySide = defineExperiment({
+export const sideBySide = benchExperiment({
   name: 'caching/side-by-side',
   summary: 'Compares the cost and staleness of seven caching strategies under the same load and the same crash.',
   teaches:
@@ -139,5 +96,37 @@ export const sideBySide = defineExperiment({
   settings: {
     seconds: { default: 10, summary: 'Virtual duration of each design’s run, in seconds', valid: { above: 0 } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const all = bench.map(DESIGNS, ({ design, options }) =>
+      measure(bench, seed, design, options, settings['seconds']!),
+    );
+    const of = (design: string): Figures => all.find((one) => one.design === design)!;
+    const slowest = Math.max(...all.map(({ p99Ms }) => p99Ms));
+    return {
+      tables: [
+        {
+          title:
+            '1,100 requests per second (10% writes) on 1,000 Zipf-distributed keys; the store can handle 1,000 per second',
+          columns: ['design', 'hits', 'p50, ms', 'p99, ms', '', 'store calls/s', 'stale reads', 'unanswered'],
+          rows: all.map(({ design, hits, medianMs, p99Ms, callsPerSecond, stale, failed }) => [
+            ...[design, percent(hits, 0), medianMs.toFixed(1), p99Ms.toFixed(1), bar(p99Ms, slowest)],
+            ...[Math.round(callsPerSecond), percent(stale, 2), failed],
+          ]),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: [
+        ...['no cache', 'aside, leases', 'through', 'through, refresh-ahead'].map((design) =>
+          compare(`${design}: stale reads`, of(design).stale, 0, 0, 'of reads'),
+        ),
+        ...['write-back', 'write-around'].map((design) =>
+          compare(`${design}: has stale reads`, of(design).stale > 0 ? 1 : 0, 1, 0, ''),
+        ),
+      ],
+      notes: [
+        'The cache crashes halfway through the run and restarts empty. The hit rate covers only the time after the restart.',
+        'A read is stale if a newer write was acknowledged before the read started. With write-back, the crash loses writes. With write-around, entries stay stale until they expire.',
+      ],
+    };
+  },
 });

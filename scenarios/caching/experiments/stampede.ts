@@ -1,13 +1,8 @@
 import { ms, seconds, type SimulationConfig } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment } from '../../../harness/experiment/measure.js';
 import { StoreMeter } from './store-meter.js';
 
 type Options = Partial<Caching['options']>;
@@ -77,52 +72,7 @@ function chartsOf(all: readonly { readonly one: Case; readonly figures: Figures 
   ];
 }
 
-function run({ seed, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const all = CASES.map((one, i) => {
-    const figures = measure(bench, seed, one);
-    progress((i + 1) / CASES.length);
-    return { one, figures };
-  });
-  const [withoutLeases, leases, refreshed, together, spread] = all.map(({ figures }) => figures) as [
-    Figures,
-    Figures,
-    Figures,
-    Figures,
-    Figures,
-  ];
-  return {
-    tables: [
-      {
-        title: 'Entries expire after two seconds; the store takes 10 ms per call and has four threads',
-        columns: ['load', 'cache', 'peak calls in store', 'worst p99, ms', 'longest, ms'],
-        rows: all.map(({ one, figures: { most, p99Ms, longestMs } }) => [
-          ...[one.load, one.what, most, p99Ms.toFixed(1), longestMs.toFixed(1)],
-        ]),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: [
-      compare('one key, leases: peak calls in store', leases.most, 1, 0, 'calls'),
-      compare('one key, no leases: more than 10 calls in store', withoutLeases.most > 10 ? 1 : 0, 1, 0, ''),
-      // A cache hit takes two round trips: client to server, and server to cache.
-      compare('one key, refresh-ahead: longest response time', refreshed.longestMs, 4, 0, 'ms'),
-      compare(
-        'many keys, jitter: less than half the peak without jitter',
-        spread.most * 2 < together.most ? 1 : 0,
-        1,
-        0,
-        '',
-      ),
-    ],
-    notes: [
-      'Measurement starts at 1.5 s to exclude the initial fetches. The table shows the worst of five 1.5 s windows.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const stampede = defineExperiment({
+export const stampede = benchExperiment({
   name: 'caching/stampede',
   summary: 'The load on the store when popular entries expire, with and without leases, refresh-ahead and jitter.',
   teaches:
@@ -131,5 +81,42 @@ export const stampede = defineExperiment({
   protocol: caching,
   source: 'Nishtala et al. 2013, section 3.2.1; Vattani et al. 2015',
   settings: {},
-  run,
+  run({ seed }, bench) {
+    const all = bench.map(CASES, (one) => ({ one, figures: measure(bench, seed, one) }));
+    const [withoutLeases, leases, refreshed, together, spread] = all.map(({ figures }) => figures) as [
+      Figures,
+      Figures,
+      Figures,
+      Figures,
+      Figures,
+    ];
+    return {
+      tables: [
+        {
+          title: 'Entries expire after two seconds; the store takes 10 ms per call and has four threads',
+          columns: ['load', 'cache', 'peak calls in store', 'worst p99, ms', 'longest, ms'],
+          rows: all.map(({ one, figures: { most, p99Ms, longestMs } }) => [
+            ...[one.load, one.what, most, p99Ms.toFixed(1), longestMs.toFixed(1)],
+          ]),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: [
+        compare('one key, leases: peak calls in store', leases.most, 1, 0, 'calls'),
+        compare('one key, no leases: more than 10 calls in store', withoutLeases.most > 10 ? 1 : 0, 1, 0, ''),
+        // A cache hit takes two round trips: client to server, and server to cache.
+        compare('one key, refresh-ahead: longest response time', refreshed.longestMs, 4, 0, 'ms'),
+        compare(
+          'many keys, jitter: less than half the peak without jitter',
+          spread.most * 2 < together.most ? 1 : 0,
+          1,
+          0,
+          '',
+        ),
+      ],
+      notes: [
+        'Measurement starts at 1.5 s to exclude the initial fetches. The table shows the worst of five 1.5 s windows.',
+      ],
+    };
+  },
 });

@@ -5,13 +5,8 @@ import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { staleReads } from '../../caching/experiments/stale-reads.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly } from '../../../harness/experiment/measure.js';
+import { compare, type ExperimentReport } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, exactly } from '../../../harness/experiment/measure.js';
 
 const EDGES = 2;
 const KEYS = 4;
@@ -125,54 +120,7 @@ function comparisonsOf({ design, ttl, load, stale }: Row, duration: number): Exp
   return [...loads, compare(`${name}: stale reads`, stale.measured, stale.expected, staleTolerance, '%')];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const duration = settings['seconds']!;
-  const cases = [SEPARATE, COALESCED, PURGED].flatMap((design) => TTLS.map((ttl) => ({ design, ttl })));
-  const rows = cases.map(({ design, ttl }, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, duration, design, ttl);
-  });
-  const chart = (title: string, label: string, metric: 'load' | 'stale') =>
-    lineChart(
-      title,
-      { x: { label: 'TTL, s' }, y: { label } },
-      rows,
-      ({ ttl }) => ttl,
-      seriesBy(
-        rows,
-        ({ design }) => design.name,
-        (row) => row[metric],
-      ),
-    );
-  return {
-    tables: [
-      {
-        title:
-          `${EDGES} edges, ${KEYS} keys, ${EDGES * KEYS * READ_RATE} reads and ` +
-          `${KEYS * WRITE_RATE} writes per second; a fetch takes ${FETCH_TIME * 1_000} ms`,
-        columns: ['design', 'TTL, s', 'origin reads/s', 'formula', 'stale reads, %', 'formula'],
-        rows: rows.map(({ design, ttl, load, stale }) => [
-          design.name,
-          ttl,
-          ...[load.measured, load.expected, stale.measured, stale.expected].map((value) => value?.toFixed(1) ?? ''),
-        ]),
-      },
-    ],
-    charts: [chart('Load on the origin', 'reads per second', 'load'), chart('Stale reads', 'reads, %', 'stale')],
-    comparisons: rows.flatMap((row) => comparisonsOf(row, duration)),
-    notes: [
-      'Reads of a key reach an edge at the rate λ, and the key is written at the rate μ. T is the TTL and D is the ' +
-        'time of a fetch. With coalescing, an edge fetches a key λ/(1 + λT) times per second. Without it, each expiry ' +
-        'causes 1 + λD fetches.',
-      'A read is stale if a newer write was acknowledged before the read began. With coalescing and no purges, the ' +
-        'stale fraction is (S − (1 − e^(−μS))/μ)/(T + 1/λ), where S = T − D.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const ttlTradeOff = defineExperiment({
+export const ttlTradeOff = benchExperiment({
   name: 'cdn/ttl',
   summary: 'Origin load and stale reads against the TTL, with and without request coalescing and purges.',
   teaches:
@@ -181,5 +129,45 @@ export const ttlTradeOff = defineExperiment({
   protocol: cdn,
   source: 'renewal theory; the formulas are derived in scenarios/cdn/experiments/ttl.ts',
   settings: { seconds: { default: 20, summary: 'the virtual time of each run, in seconds', valid: { min: 2 } } },
-  run,
+  run({ seed, settings }, bench) {
+    const duration = settings['seconds']!;
+    const cases = [SEPARATE, COALESCED, PURGED].flatMap((design) => TTLS.map((ttl) => ({ design, ttl })));
+    const rows = bench.map(cases, ({ design, ttl }) => measure(bench, seed, duration, design, ttl));
+    const chart = (title: string, label: string, metric: 'load' | 'stale') =>
+      lineChart(
+        title,
+        { x: { label: 'TTL, s' }, y: { label } },
+        rows,
+        ({ ttl }) => ttl,
+        seriesBy(
+          rows,
+          ({ design }) => design.name,
+          (row) => row[metric],
+        ),
+      );
+    return {
+      tables: [
+        {
+          title:
+            `${EDGES} edges, ${KEYS} keys, ${EDGES * KEYS * READ_RATE} reads and ` +
+            `${KEYS * WRITE_RATE} writes per second; a fetch takes ${FETCH_TIME * 1_000} ms`,
+          columns: ['design', 'TTL, s', 'origin reads/s', 'formula', 'stale reads, %', 'formula'],
+          rows: rows.map(({ design, ttl, load, stale }) => [
+            design.name,
+            ttl,
+            ...[load.measured, load.expected, stale.measured, stale.expected].map((value) => value?.toFixed(1) ?? ''),
+          ]),
+        },
+      ],
+      charts: [chart('Load on the origin', 'reads per second', 'load'), chart('Stale reads', 'reads, %', 'stale')],
+      comparisons: rows.flatMap((row) => comparisonsOf(row, duration)),
+      notes: [
+        'Reads of a key reach an edge at the rate λ, and the key is written at the rate μ. T is the TTL and D is the ' +
+          'time of a fetch. With coalescing, an edge fetches a key λ/(1 + λT) times per second. Without it, each expiry ' +
+          'causes 1 + λD fetches.',
+        'A read is stale if a newer write was acknowledged before the read began. With coalescing and no purges, the ' +
+          'stale fraction is (S − (1 − e^(−μS))/μ)/(T + 1/λ), where S = T − D.',
+      ],
+    };
+  },
 });

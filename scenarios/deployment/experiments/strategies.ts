@@ -6,13 +6,15 @@ import { countIn } from '../../../protocols/deployment/strategies.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
+import { compare, type ExperimentContext, type ExperimentReport } from '../../../harness/experiment/experiment.js';
 import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+  type Bench,
+  benchExperiment,
+  exactly,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 
 const INSTANCES = 4;
 /** Requests per second (λ), and the fraction of them that the bad version fails (e). */
@@ -146,45 +148,7 @@ function tablesOf(rows: readonly Row[]): ExperimentReport['tables'] {
   ];
 }
 
-function run(context: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = STRATEGIES.map((strategy, i) => {
-    const row = measure(bench, strategy, context);
-    context.progress((i + 1) / STRATEGIES.length);
-    return row;
-  });
-  const downtimeOf = ({ strategy }: Row): number => (strategy === 'recreate' ? RATE * STARTUP : 0);
-  // The counts are Poisson, so this allows four standard errors, and 4% for the requests in flight at each change.
-  const counted = (name: string, { mean, count }: Mean, expected: number) =>
-    compare(name, mean, expected, 4 * Math.sqrt(expected / count) + 0.04 * expected, 'requests');
-  return {
-    tables: tablesOf(rows),
-    charts: [
-      barChart('Requests that fail during a rollout', { label: 'requests' }, rows, ({ strategy }) => strategy, {
-        'bad version': ({ harmed, expected }) => ({ ...harmed.estimate(), expected }),
-        'good version': (row) => ({ ...row.failed.estimate(), expected: downtimeOf(row) }),
-      }),
-    ],
-    comparisons: [
-      ...rows.map((row) => counted(`${row.strategy}: harmed by a bad version`, row.harmed, row.expected)),
-      ...rows.map((row) => counted(`${row.strategy}: failed with a good version`, row.failed, downtimeOf(row))),
-      exactly('rollouts with the wrong outcome', rows.flatMap(({ wrong }) => wrong).length, 0, 'runs'),
-    ],
-    notes: [
-      `n = ${INSTANCES} instances serve λ = ${RATE} requests/s at 65% utilization, and start in S = ${STARTUP} s. ` +
-        `The analysis runs T = ${ANALYSIS} s after the first request can reach the new version, and then every T.`,
-      'A version with the error rate e harms λeT requests under blue-green, and the exposed fraction of that under ' +
-        `canary (${100 * CANARY}%) and A/B (${100 * COHORT}%). Recreate adds two outages, 2λS. Rolling harms ` +
-        'λek(T + S)/(n − 1), where k = ⌊T/S⌋ + 1 instances have been replaced when the analysis runs.',
-      'A smaller canary helps only while it gets samplesMin requests per analysis. Below that, detection takes longer.',
-      'Shadow harms nobody here because the versions share no state; see deployment/shadow-writes.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const strategies = defineExperiment({
+export const strategies = benchExperiment({
   name: 'deployment/strategies',
   summary: 'The requests that a bad version harms under each strategy, and the cost of rolling out a good one.',
   teaches:
@@ -194,5 +158,35 @@ export const strategies = defineExperiment({
   source:
     'Warner and Davidovič, Canarying Releases, The Site Reliability Workbook, 2018; the formulas are in the notes',
   settings: { runs: sampleSize(3, 'Runs per strategy and version') },
-  run,
+  run(context, bench) {
+    const rows = bench.map(STRATEGIES, (strategy) => measure(bench, strategy, context));
+    const downtimeOf = ({ strategy }: Row): number => (strategy === 'recreate' ? RATE * STARTUP : 0);
+    // The counts are Poisson, so this allows four standard errors, and 4% for the requests in flight at each change.
+    const counted = (name: string, { mean, count }: Mean, expected: number) =>
+      compare(name, mean, expected, 4 * Math.sqrt(expected / count) + 0.04 * expected, 'requests');
+    return {
+      tables: tablesOf(rows),
+      charts: [
+        barChart('Requests that fail during a rollout', { label: 'requests' }, rows, ({ strategy }) => strategy, {
+          'bad version': ({ harmed, expected }) => ({ ...harmed.estimate(), expected }),
+          'good version': (row) => ({ ...row.failed.estimate(), expected: downtimeOf(row) }),
+        }),
+      ],
+      comparisons: [
+        ...rows.map((row) => counted(`${row.strategy}: harmed by a bad version`, row.harmed, row.expected)),
+        ...rows.map((row) => counted(`${row.strategy}: failed with a good version`, row.failed, downtimeOf(row))),
+        exactly('rollouts with the wrong outcome', rows.flatMap(({ wrong }) => wrong).length, 0, 'runs'),
+      ],
+      notes: [
+        `n = ${INSTANCES} instances serve λ = ${RATE} requests/s at 65% utilization, and start in S = ${STARTUP} s. ` +
+          `The analysis runs T = ${ANALYSIS} s after the first request can reach the new version, and then every T.`,
+        'A version with the error rate e harms λeT requests under blue-green, and the exposed fraction of that under ' +
+          `canary (${100 * CANARY}%) and A/B (${100 * COHORT}%). Recreate adds two outages, 2λS. Rolling harms ` +
+          'λek(T + S)/(n − 1), where k = ⌊T/S⌋ + 1 instances have been replaced when the analysis runs.',
+        'A smaller canary helps only while it gets samplesMin requests per analysis. Below that, detection takes longer.',
+        'Shadow harms nobody here because the versions share no state; see deployment/shadow-writes.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

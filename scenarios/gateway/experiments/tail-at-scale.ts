@@ -5,12 +5,7 @@ import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { compareFrequency, percent, percentEstimate } from '../../../harness/experiment/binomial.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, sampleSize } from '../../../harness/experiment/measure.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 
 const SLOW_FRACTION = 0.01;
 const SLOW_MS = 1_000;
@@ -71,51 +66,7 @@ function measure(
   return { design, servers, slow: slow.length, expected, medianMs: latencies.all.p50! / ms(1) };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const requests = settings['requests']!;
-  const cases = Object.entries(DESIGNS).flatMap((design) =>
-    FAN_OUTS.filter((servers) => servers > design[1]).map((servers) => ({ design, servers })),
-  );
-  const rows = cases.map(({ design, servers }, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, requests, design, servers);
-  });
-  return {
-    tables: [
-      {
-        title: 'Each server takes 10 ms, but one second for 1% of its requests',
-        columns: ['gateway', 'servers', 'slow requests', 'formula', 'p50, ms'],
-        rows: rows.map(({ design, servers, slow, expected, medianMs }) => [
-          ...[design, servers, percent(slow / requests, 1), percent(expected, 1), medianMs.toFixed(0)],
-        ]),
-      },
-    ],
-    charts: [
-      lineChart(
-        'Requests that take a second',
-        { x: { label: 'servers per request' }, y: { label: 'slow requests, %', max: 100 } },
-        rows,
-        ({ servers }) => servers,
-        seriesBy(
-          rows,
-          ({ design }) => design,
-          ({ slow, expected }) => ({ ...percentEstimate(slow, requests), expected: 100 * expected }),
-        ),
-      ),
-    ],
-    comparisons: rows.map(({ design, servers, slow, expected }) =>
-      compareFrequency(`${design}, fan-out ${servers}: fraction of slow requests`, slow, requests, expected),
-    ),
-    notes: [
-      'A request that waits for all n servers is slow with probability 1 − 0.99ⁿ, which is 63.4% for 100 servers.',
-      'A request that leaves out two answers is slow only if three or more servers are, which is a binomial tail.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const tailAtScale = defineExperiment({
+export const tailAtScale = benchExperiment({
   name: 'gateway/tail-at-scale',
   summary: 'Measures how often a request is slow if it fans out to servers that are each slow once in 100 requests.',
   teaches:
@@ -124,5 +75,42 @@ export const tailAtScale = defineExperiment({
   protocol: gateway,
   source: 'Dean and Barroso, The Tail at Scale, 2013',
   settings: { requests: sampleSize(300, 'Requests for each design and number of servers') },
-  run,
+  run({ seed, settings }, bench) {
+    const requests = settings['requests']!;
+    const cases = Object.entries(DESIGNS).flatMap((design) =>
+      FAN_OUTS.filter((servers) => servers > design[1]).map((servers) => ({ design, servers })),
+    );
+    const rows = bench.map(cases, ({ design, servers }) => measure(bench, seed, requests, design, servers));
+    return {
+      tables: [
+        {
+          title: 'Each server takes 10 ms, but one second for 1% of its requests',
+          columns: ['gateway', 'servers', 'slow requests', 'formula', 'p50, ms'],
+          rows: rows.map(({ design, servers, slow, expected, medianMs }) => [
+            ...[design, servers, percent(slow / requests, 1), percent(expected, 1), medianMs.toFixed(0)],
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'Requests that take a second',
+          { x: { label: 'servers per request' }, y: { label: 'slow requests, %', max: 100 } },
+          rows,
+          ({ servers }) => servers,
+          seriesBy(
+            rows,
+            ({ design }) => design,
+            ({ slow, expected }) => ({ ...percentEstimate(slow, requests), expected: 100 * expected }),
+          ),
+        ),
+      ],
+      comparisons: rows.map(({ design, servers, slow, expected }) =>
+        compareFrequency(`${design}, fan-out ${servers}: fraction of slow requests`, slow, requests, expected),
+      ),
+      notes: [
+        'A request that waits for all n servers is slow with probability 1 − 0.99ⁿ, which is 63.4% for 100 servers.',
+        'A request that leaves out two answers is slow only if three or more servers are, which is a binomial tail.',
+      ],
+    };
+  },
 });

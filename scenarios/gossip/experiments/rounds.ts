@@ -2,13 +2,8 @@ import { ms, Simulation, TRUE_CLOCKS } from '../../../engine/index.js';
 import { gossip, type Gossip } from '../../../protocols/gossip/protocol.js';
 import { STYLES } from '../../../protocols/gossip/shape.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 import { NODES_MAX, sizesUpTo, SPREADING_ROUNDS } from './spreading.js';
 
 type Style = Gossip['options']['style'];
@@ -38,56 +33,7 @@ function spread(bench: Bench, seed: string, style: Style, nodes: number): { roun
   return { rounds: Math.floor(result.virtualTime / ms(ROUND_MS)), messages: result.statistics.sent / nodes };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const runs = settings['runs']!;
-  const cases = sizesUpTo(settings['nodesMax']!).flatMap((nodes) => STYLES.map((style) => ({ nodes, style })));
-  const rows = cases.map(({ nodes, style }, i) => {
-    progress(i / cases.length);
-    const samples = Array.from({ length: runs }, (_, sample) => spread(bench, `${seed}/${sample}`, style, nodes));
-    const rounds = Mean.of(samples.map((one) => one.rounds));
-    const messages = Mean.of(samples.map((one) => one.messages));
-    return { nodes, style, rounds, messages, expected: SPREADING_ROUNDS[style](nodes) };
-  });
-  const tolerance = CONSTANT_MAX + (3 * DEVIATION) / Math.sqrt(runs);
-  return {
-    tables: [
-      {
-        title: 'The spread of one write to all nodes',
-        columns: ['nodes', 'style', 'rounds', 'formula', 'messages per node'],
-        rows: rows.map(({ nodes, style, rounds, expected, messages }) => [
-          ...[nodes, style, rounds.tell(1)],
-          ...[expected, messages.mean].map((value) => value.toFixed(1)),
-        ]),
-      },
-    ],
-    charts: [
-      lineChart(
-        'Rounds until every node has the write',
-        { x: { label: 'nodes', log: true }, y: { label: 'rounds' } },
-        rows,
-        ({ nodes }) => nodes,
-        seriesBy(
-          rows,
-          ({ style }) => style,
-          ({ rounds, expected }) => ({ ...rounds.estimate(), expected }),
-        ),
-      ),
-    ],
-    comparisons: rows.map(({ nodes, style, rounds, expected }) =>
-      compare(`${style}, ${nodes} nodes`, rounds.mean, expected, tolerance, 'rounds'),
-    ),
-    notes: [
-      'The formulas are log₂ n + ln n for push, log₂ n + log₂ ln n for pull, and log₃ n + log₂ ln n for push–pull. ' +
-        `Each omits a constant, for which the comparisons allow ${CONSTANT_MAX} rounds.`,
-      'All nodes start their rounds together, as the formulas assume.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const rounds = defineExperiment({
+export const rounds = benchExperiment({
   name: 'gossip/rounds',
   summary: 'The rounds that push, pull and push–pull gossip need to reach every node, against the size of the cluster.',
   teaches:
@@ -96,5 +42,49 @@ export const rounds = defineExperiment({
   protocol: gossip,
   source: 'Pittel 1987; Karp, Schindelhauer, Shenker and Vöcking 2000; Doerr and Kostrygin 2017',
   settings: { nodesMax: NODES_MAX, runs: sampleSize(8, 'the number of runs for each style and size') },
-  run,
+  run({ seed, settings }, bench) {
+    const runs = settings['runs']!;
+    const cases = sizesUpTo(settings['nodesMax']!).flatMap((nodes) => STYLES.map((style) => ({ nodes, style })));
+    const rows = bench.map(cases, ({ nodes, style }) => {
+      const samples = Array.from({ length: runs }, (_, sample) => spread(bench, `${seed}/${sample}`, style, nodes));
+      const rounds = Mean.of(samples.map((one) => one.rounds));
+      const messages = Mean.of(samples.map((one) => one.messages));
+      return { nodes, style, rounds, messages, expected: SPREADING_ROUNDS[style](nodes) };
+    });
+    const tolerance = CONSTANT_MAX + (3 * DEVIATION) / Math.sqrt(runs);
+    return {
+      tables: [
+        {
+          title: 'The spread of one write to all nodes',
+          columns: ['nodes', 'style', 'rounds', 'formula', 'messages per node'],
+          rows: rows.map(({ nodes, style, rounds, expected, messages }) => [
+            ...[nodes, style, rounds.tell(1)],
+            ...[expected, messages.mean].map((value) => value.toFixed(1)),
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'Rounds until every node has the write',
+          { x: { label: 'nodes', log: true }, y: { label: 'rounds' } },
+          rows,
+          ({ nodes }) => nodes,
+          seriesBy(
+            rows,
+            ({ style }) => style,
+            ({ rounds, expected }) => ({ ...rounds.estimate(), expected }),
+          ),
+        ),
+      ],
+      comparisons: rows.map(({ nodes, style, rounds, expected }) =>
+        compare(`${style}, ${nodes} nodes`, rounds.mean, expected, tolerance, 'rounds'),
+      ),
+      notes: [
+        'The formulas are log₂ n + ln n for push, log₂ n + log₂ ln n for pull, and log₃ n + log₂ ln n for push–pull. ' +
+          `Each omits a constant, for which the comparisons allow ${CONSTANT_MAX} rounds.`,
+        'All nodes start their rounds together, as the formulas assume.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

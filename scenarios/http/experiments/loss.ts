@@ -4,14 +4,8 @@ import { http } from '../../../protocols/http/protocol.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type Comparison,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE } from '../../../harness/experiment/measure.js';
 import { http1Time, http2Time, http3Time, type Page } from './loss-formulas.js';
 
 const PAGE: Page = { requests: 12, packetsPerResponse: 4, connections: 6, timeout: 2 };
@@ -91,50 +85,7 @@ function comparisonOf({ name, percentage, time, expected }: Row): Comparison {
   return compare(`${name}, ${percentage}% loss: response time`, time.mean, expected, tolerance, 'ms');
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const cases = VERSIONS.flatMap((version) => LOSS_PERCENTAGES.map((percentage) => ({ version, percentage })));
-  const rows = cases.map(({ version, percentage }, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, settings['pages']!, version, percentage);
-  });
-  const times = seriesBy(
-    rows,
-    ({ name }) => name,
-    ({ time, expected }) => ({ ...time.estimate(), expected }),
-  );
-  const axes = { x: { label: 'packet loss, %' }, y: { label: 'mean response time, ms' } };
-  return {
-    tables: [
-      {
-        title:
-          `${PAGE.requests} requests per page, ${PAGE.packetsPerResponse} packets per response; a round trip takes ` +
-          `${ROUND_TRIP_MS} ms, and a lost packet is resent after ${TIMEOUT_MS} ms`,
-        columns: ['version', 'loss, %', 'response time, ms', 'formula', 'blocked by another response, %'],
-        rows: rows.map((row) => [
-          row.name,
-          row.percentage,
-          row.time.tell(1),
-          row.expected.toFixed(1),
-          row.blocked.toFixed(1),
-        ]),
-      },
-    ],
-    charts: [lineChart('Head-of-line blocking', axes, rows, ({ percentage }) => percentage, times)],
-    comparisons: rows.map(comparisonOf),
-    notes: [
-      'With the round trip R, the retransmission timeout T and the loss p, n packets have all arrived after ' +
-        'R + T Σ (1 − (1 − p^j)^n) on average, summed over j ≥ 1. If a response has k packets, then n = k in HTTP/3, ' +
-        'and n = ik for the i-th response in HTTP/2. HTTP/1.1 has n = k, plus the wait for a connection.',
-      'Only response packets are lost, and the connections are already open. Bandwidth and congestion control are ' +
-        'not simulated, so the differences come from ordering and queueing alone.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const lossExperiment = defineExperiment({
+export const lossExperiment = benchExperiment({
   name: 'http/loss',
   summary: 'The response times of HTTP/1.1, HTTP/2 and HTTP/3 during a page load, as packet loss rises to 10%.',
   teaches:
@@ -145,5 +96,43 @@ export const lossExperiment = defineExperiment({
   settings: {
     pages: { default: 50, summary: 'the page loads per version and loss rate', valid: { min: 2, integer: true } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const cases = VERSIONS.flatMap((version) => LOSS_PERCENTAGES.map((percentage) => ({ version, percentage })));
+    const rows = bench.map(cases, ({ version, percentage }) =>
+      measure(bench, seed, settings['pages']!, version, percentage),
+    );
+    const times = seriesBy(
+      rows,
+      ({ name }) => name,
+      ({ time, expected }) => ({ ...time.estimate(), expected }),
+    );
+    const axes = { x: { label: 'packet loss, %' }, y: { label: 'mean response time, ms' } };
+    return {
+      tables: [
+        {
+          title:
+            `${PAGE.requests} requests per page, ${PAGE.packetsPerResponse} packets per response; a round trip takes ` +
+            `${ROUND_TRIP_MS} ms, and a lost packet is resent after ${TIMEOUT_MS} ms`,
+          columns: ['version', 'loss, %', 'response time, ms', 'formula', 'blocked by another response, %'],
+          rows: rows.map((row) => [
+            row.name,
+            row.percentage,
+            row.time.tell(1),
+            row.expected.toFixed(1),
+            row.blocked.toFixed(1),
+          ]),
+        },
+      ],
+      charts: [lineChart('Head-of-line blocking', axes, rows, ({ percentage }) => percentage, times)],
+      comparisons: rows.map(comparisonOf),
+      notes: [
+        'With the round trip R, the retransmission timeout T and the loss p, n packets have all arrived after ' +
+          'R + T Σ (1 − (1 − p^j)^n) on average, summed over j ≥ 1. If a response has k packets, then n = k in HTTP/3, ' +
+          'and n = ik for the i-th response in HTTP/2. HTTP/1.1 has n = k, plus the wait for a connection.',
+        'Only response packets are lost, and the connections are already open. Bandwidth and congestion control are ' +
+          'not simulated, so the differences come from ordering and queueing alone.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

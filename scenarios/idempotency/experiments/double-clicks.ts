@@ -5,13 +5,8 @@ import { raft } from '../../../protocols/raft/protocol.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 
 const SERVERS = [1, 2, 4, 8] as const;
 const DESIGNS = ['per server', 'shared'] as const;
@@ -53,51 +48,46 @@ function chargedTwice(bench: Bench, seed: string, servers: number, isShared: boo
   return (100 * (charges - orders)) / orders;
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const orders = settings['orders']!;
-  const cases = DESIGNS.flatMap((design) => SERVERS.map((servers) => ({ design, servers })));
-  const rows = cases.map(({ design, servers }, i) => {
-    const measured = chargedTwice(bench, seed, servers, design === 'shared', orders);
-    progress((i + 1) / cases.length);
-    return { design, servers, measured, expected: design === 'shared' ? 0 : 100 * (1 - 1 / servers) };
-  });
-  const title = 'Double clicks that are charged twice';
-  const axes = { x: { label: 'servers' }, y: { label: 'charged twice, %', max: 100 } };
-  const series = seriesBy(
-    rows,
-    (row) => row.design,
-    ({ measured, expected }) => ({ measured, expected }),
-  );
-  return {
-    tables: [
-      {
-        title,
-        columns: ['keys', 'servers', 'charged twice, %', 'formula, %'],
-        rows: rows.map(({ design, servers, measured, expected }) => [
-          design,
-          servers,
-          measured.toFixed(1),
-          expected.toFixed(1),
-        ]),
-      },
-    ],
-    charts: [lineChart(title, axes, rows, (row) => row.servers, series)],
-    comparisons: rows.map(({ design, servers, measured, expected }) => {
-      const deviation = Math.sqrt((expected * (100 - expected)) / orders);
-      return compare(`keys ${design}, n = ${servers}`, measured, expected, 4 * deviation, '%');
-    }),
-    notes: ['With n servers, the second click reaches another server with probability 1 − 1/n.'],
-    ...bench.totals(),
-  };
-}
-
-export const doubleClicks = defineExperiment({
+export const doubleClicks = benchExperiment({
   name: 'idempotency/double-clicks',
   summary: 'The percentage of double clicks that are charged twice, with keys per server and in a shared store.',
   teaches: 'Keys in memory pass every test on one server, and miss half of the duplicates as soon as there are two.',
   protocol: idempotency,
   source: 'The probability that two random choices among n servers differ',
   settings: { orders: sampleSize(200, 'orders per configuration') },
-  run,
+  run({ seed, settings }, bench) {
+    const orders = settings['orders']!;
+    const cases = DESIGNS.flatMap((design) => SERVERS.map((servers) => ({ design, servers })));
+    const rows = bench.map(cases, ({ design, servers }) => {
+      const measured = chargedTwice(bench, seed, servers, design === 'shared', orders);
+      return { design, servers, measured, expected: design === 'shared' ? 0 : 100 * (1 - 1 / servers) };
+    });
+    const title = 'Double clicks that are charged twice';
+    const axes = { x: { label: 'servers' }, y: { label: 'charged twice, %', max: 100 } };
+    const series = seriesBy(
+      rows,
+      (row) => row.design,
+      ({ measured, expected }) => ({ measured, expected }),
+    );
+    return {
+      tables: [
+        {
+          title,
+          columns: ['keys', 'servers', 'charged twice, %', 'formula, %'],
+          rows: rows.map(({ design, servers, measured, expected }) => [
+            design,
+            servers,
+            measured.toFixed(1),
+            expected.toFixed(1),
+          ]),
+        },
+      ],
+      charts: [lineChart(title, axes, rows, (row) => row.servers, series)],
+      comparisons: rows.map(({ design, servers, measured, expected }) => {
+        const deviation = Math.sqrt((expected * (100 - expected)) / orders);
+        return compare(`keys ${design}, n = ${servers}`, measured, expected, 4 * deviation, '%');
+      }),
+      notes: ['With n servers, the second click reaches another server with probability 1 − 1/n.'],
+    };
+  },
 });

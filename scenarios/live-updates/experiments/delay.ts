@@ -4,14 +4,8 @@ import { liveUpdates, type LiveUpdates } from '../../../protocols/live-updates/p
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type Comparison,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean } from '../../../harness/experiment/measure.js';
 
 /** R: the round trip between the device and the server, in seconds. */
 const ROUND_TRIP = 0.1;
@@ -136,45 +130,7 @@ function chartsOf(rows: readonly Row[]): Chart[] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const cases = RATES.flatMap((rate): Case[] => [
-    ...(rate === MAIN.rate ? INTERVALS : [MAIN.interval]).map((interval) => ({
-      transport: 'polling' as const,
-      rate,
-      interval,
-    })),
-    { transport: 'long-polling', rate, interval: MAIN.interval },
-    { transport: 'websocket', rate, interval: MAIN.interval },
-  ]);
-  const rows = cases.map((one, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, settings['updates']!, one);
-  });
-  return {
-    tables: [
-      {
-        title: `One device, with a round trip of ${1_000 * ROUND_TRIP} ms`,
-        columns: ['updates/s', 'transport', 'delay, ms', 'formula', 'requests/s', 'formula'],
-        rows: rows.map((row) => [
-          ...[row.rate, nameOf(row), row.delay.mean.toFixed(1), row.expected.delayMs.toFixed(1)],
-          ...[row.requestsPerSecond.toFixed(3), row.expected.requestsPerSecond.toFixed(3)],
-        ]),
-      },
-    ],
-    charts: chartsOf(rows),
-    comparisons: rows.flatMap(comparisonsOf),
-    notes: [
-      'Updates are a Poisson process with the rate λ, and R is the round trip. Polling at the interval T has the ' +
-        'delay (R + T)/2, and makes 1/T requests per second. A WebSocket has the delay R/2, and makes one request.',
-      'Long polling with the hold time H makes one request per cycle of C = R + e^(−λR)(1 − e^(−λH))/λ. Its delay is ' +
-        '(R/2)(1 + R/C).',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const delayExperiment = defineExperiment({
+export const delayExperiment = benchExperiment({
   name: 'live-updates/delay',
   summary: 'The delay of an update against the number of requests, for polling, long polling and WebSocket.',
   teaches:
@@ -185,5 +141,36 @@ export const delayExperiment = defineExperiment({
   settings: {
     updates: { default: 1_000, summary: 'the expected number of updates per run', valid: { min: 100, integer: true } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const cases = RATES.flatMap((rate): Case[] => [
+      ...(rate === MAIN.rate ? INTERVALS : [MAIN.interval]).map((interval) => ({
+        transport: 'polling' as const,
+        rate,
+        interval,
+      })),
+      { transport: 'long-polling', rate, interval: MAIN.interval },
+      { transport: 'websocket', rate, interval: MAIN.interval },
+    ]);
+    const rows = bench.map(cases, (one) => measure(bench, seed, settings['updates']!, one));
+    return {
+      tables: [
+        {
+          title: `One device, with a round trip of ${1_000 * ROUND_TRIP} ms`,
+          columns: ['updates/s', 'transport', 'delay, ms', 'formula', 'requests/s', 'formula'],
+          rows: rows.map((row) => [
+            ...[row.rate, nameOf(row), row.delay.mean.toFixed(1), row.expected.delayMs.toFixed(1)],
+            ...[row.requestsPerSecond.toFixed(3), row.expected.requestsPerSecond.toFixed(3)],
+          ]),
+        },
+      ],
+      charts: chartsOf(rows),
+      comparisons: rows.flatMap(comparisonsOf),
+      notes: [
+        'Updates are a Poisson process with the rate λ, and R is the round trip. Polling at the interval T has the ' +
+          'delay (R + T)/2, and makes 1/T requests per second. A WebSocket has the delay R/2, and makes one request.',
+        'Long polling with the hold time H makes one request per cycle of C = R + e^(−λR)(1 − e^(−λH))/λ. Its delay is ' +
+          '(R/2)(1 + R/C).',
+      ],
+    };
+  },
 });

@@ -2,13 +2,15 @@ import { exp, ms, pow } from '../../../engine/index.js';
 import { loadBalancer } from '../../../protocols/load-balancer/protocol.js';
 import { POLICIES, type Policy } from '../../../protocols/parts/balancing.js';
 import { barChart } from '../../../harness/experiment/chart.js';
+import { compare, type ExperimentContext } from '../../../harness/experiment/experiment.js';
 import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { atMost, Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+  atMost,
+  type Bench,
+  benchExperiment,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 import { runPool, SERVICE_MS } from './pool.js';
 
 const SERVERS = 5;
@@ -54,46 +56,7 @@ function measure(bench: Bench, policy: Policy, { seed, settings }: ExperimentCon
   return { policy, p50, p99, expected: expectedP99Ms(policy) };
 }
 
-function run(context: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = POLICIES.map((policy, i) => {
-    const row = measure(bench, policy, context);
-    context.progress((i + 1) / POLICIES.length);
-    return row;
-  });
-  const tolerance = 18 / Math.sqrt(context.settings['requests']!);
-  const roundRobin = rows.find(({ policy }) => policy === 'round-robin')!;
-  return {
-    tables: [
-      {
-        title: `${SERVERS} servers at ${RATE} requests/s. One takes ${SLOW_MS} ms, and the others ${SERVICE_MS} ms`,
-        columns: ['policy', 'p50, ms', 'p99, ms', 'predicted p99, ms'],
-        rows: rows.map(({ policy, p50, p99, expected }) => [policy, p50.tell(1), p99.tell(0), expected ?? '–']),
-      },
-    ],
-    charts: [
-      barChart('Tail latency with one slow server', { label: 'p99, ms' }, rows, ({ policy }) => policy, {
-        p99: ({ p99, expected }) => ({ ...p99.estimate(), expected }),
-      }),
-    ],
-    comparisons: rows.flatMap(({ policy, p99, expected }) => {
-      if (expected !== undefined) return compare(`${policy}: p99`, p99.mean, expected, tolerance * expected, 'ms');
-      if (!ADAPTIVE.includes(policy)) return [];
-      return atMost(`${policy}: p99 is below that of round robin`, p99.mean, roundRobin.p99.mean, 'ms');
-    }),
-    notes: [
-      'Every policy gets the same arrivals. Each server has one thread and exponential service times.',
-      'Only the weighted policy is told which server is slow: that server has a fifth of the normal weight.',
-      'Under hash, the result depends on how many of the 1,000 keys the slow server owns.',
-      'The 100 clients take turns, so sticky matches round robin.',
-      'The predictions treat each server as an M/M/1 queue (random) or an Erlang/M/1 queue (round robin).',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const slowBackend = defineExperiment({
+export const slowBackend = benchExperiment({
   name: 'load-balancer/slow-backend',
   summary: 'The 99th percentile under each policy when one of five servers is five times slower.',
   teaches:
@@ -102,5 +65,36 @@ export const slowBackend = defineExperiment({
   protocol: loadBalancer,
   source: 'Kleinrock, Queueing Systems, volume 1, 1975, chapter 6 (the G/M/1 queue)',
   settings: { requests: sampleSize(2_000, 'Requests in each of the four runs per policy') },
-  run,
+  run(context, bench) {
+    const rows = bench.map(POLICIES, (policy) => measure(bench, policy, context));
+    const tolerance = 18 / Math.sqrt(context.settings['requests']!);
+    const roundRobin = rows.find(({ policy }) => policy === 'round-robin')!;
+    return {
+      tables: [
+        {
+          title: `${SERVERS} servers at ${RATE} requests/s. One takes ${SLOW_MS} ms, and the others ${SERVICE_MS} ms`,
+          columns: ['policy', 'p50, ms', 'p99, ms', 'predicted p99, ms'],
+          rows: rows.map(({ policy, p50, p99, expected }) => [policy, p50.tell(1), p99.tell(0), expected ?? '–']),
+        },
+      ],
+      charts: [
+        barChart('Tail latency with one slow server', { label: 'p99, ms' }, rows, ({ policy }) => policy, {
+          p99: ({ p99, expected }) => ({ ...p99.estimate(), expected }),
+        }),
+      ],
+      comparisons: rows.flatMap(({ policy, p99, expected }) => {
+        if (expected !== undefined) return compare(`${policy}: p99`, p99.mean, expected, tolerance * expected, 'ms');
+        if (!ADAPTIVE.includes(policy)) return [];
+        return atMost(`${policy}: p99 is below that of round robin`, p99.mean, roundRobin.p99.mean, 'ms');
+      }),
+      notes: [
+        'Every policy gets the same arrivals. Each server has one thread and exponential service times.',
+        'Only the weighted policy is told which server is slow: that server has a fifth of the normal weight.',
+        'Under hash, the result depends on how many of the 1,000 keys the slow server owns.',
+        'The 100 clients take turns, so sticky matches round robin.',
+        'The predictions treat each server as an M/M/1 queue (random) or an Erlang/M/1 queue (round robin).',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

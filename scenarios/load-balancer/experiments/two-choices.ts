@@ -1,12 +1,7 @@
 import { loadBalancer } from '../../../protocols/load-balancer/protocol.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare, type ExperimentContext } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 import { runPool, SERVICE_MS, WINDOWS } from './pool.js';
 
 const LOADS = [0.5, 0.7, 0.8, 0.9];
@@ -46,55 +41,7 @@ function measure(bench: Bench, one: (typeof CASES)[number], load: number, { seed
   return { policy, servers, load, measured, expected, tolerance };
 }
 
-function run(context: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = CASES.flatMap((one) =>
-    LOADS.map((load) => {
-      const row = measure(bench, one, load, context);
-      context.progress(bench.runs / (CASES.length * LOADS.length));
-      return row;
-    }),
-  );
-  return {
-    tables: [
-      {
-        title: 'Mean time in the system, in service times',
-        columns: ['policy', 'servers', 'load', 'measured', 'formula'],
-        rows: rows.map(({ policy, servers, load, measured, expected }) => [
-          policy,
-          servers,
-          load,
-          measured.toFixed(2),
-          expected.toFixed(2),
-        ]),
-      },
-    ],
-    charts: [
-      lineChart(
-        'One random choice against two',
-        { x: { label: 'load', zoom: true }, y: { label: 'mean time, service times' } },
-        rows,
-        ({ load }) => load,
-        seriesBy(
-          rows,
-          ({ policy }) => policy,
-          ({ measured, expected }) => ({ measured, expected }),
-        ),
-      ),
-    ],
-    comparisons: rows.map(({ policy, load, measured, expected, tolerance }) =>
-      compare(`${policy} at load ${load}`, measured, expected, tolerance, 'service times'),
-    ),
-    notes: [
-      'Each server is an M/M/1 queue, and the network has no latency. At load λ, random choice gives 1/(1 − λ).',
-      'Two choices give 1 + λ² + λ⁶ + λ¹⁴ + … in the limit of many servers. A finite pool is slightly slower.',
-      'The first fifth of each run is not measured. The tolerance is about four standard errors.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const twoChoices = defineExperiment({
+export const twoChoices = benchExperiment({
   name: 'load-balancer/two-choices',
   summary: 'Response times with one and with two random choices, compared with the supermarket model.',
   teaches:
@@ -105,5 +52,49 @@ export const twoChoices = defineExperiment({
   settings: {
     requests: sampleSize(4_000, 'Requests per policy at load 0.5; higher loads use up to five times as many'),
   },
-  run,
+  run(context, bench) {
+    const rows = CASES.flatMap((one) =>
+      LOADS.map((load) => {
+        const row = measure(bench, one, load, context);
+        context.progress(bench.runs / (CASES.length * LOADS.length));
+        return row;
+      }),
+    );
+    return {
+      tables: [
+        {
+          title: 'Mean time in the system, in service times',
+          columns: ['policy', 'servers', 'load', 'measured', 'formula'],
+          rows: rows.map(({ policy, servers, load, measured, expected }) => [
+            policy,
+            servers,
+            load,
+            measured.toFixed(2),
+            expected.toFixed(2),
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'One random choice against two',
+          { x: { label: 'load', zoom: true }, y: { label: 'mean time, service times' } },
+          rows,
+          ({ load }) => load,
+          seriesBy(
+            rows,
+            ({ policy }) => policy,
+            ({ measured, expected }) => ({ measured, expected }),
+          ),
+        ),
+      ],
+      comparisons: rows.map(({ policy, load, measured, expected, tolerance }) =>
+        compare(`${policy} at load ${load}`, measured, expected, tolerance, 'service times'),
+      ),
+      notes: [
+        'Each server is an M/M/1 queue, and the network has no latency. At load λ, random choice gives 1/(1 − λ).',
+        'Two choices give 1 + λ² + λ⁶ + λ¹⁴ + … in the limit of many servers. A finite pool is slightly slower.',
+        'The first fifth of each run is not measured. The tolerance is about four standard errors.',
+      ],
+    };
+  },
 });

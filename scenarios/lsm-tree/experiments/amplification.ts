@@ -5,13 +5,8 @@ import type { Counters } from '../../../protocols/lsm-tree/shape.js';
 import { totalSize } from '../../../protocols/lsm-tree/tables.js';
 import { hash32 } from '../../../protocols/parts/hash.js';
 import { lineChart, seriesBy, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 import { falsePositiveRate, leveled, sizeTiered, type Amplification } from './model.js';
 
 const KEYS = 512;
@@ -130,66 +125,7 @@ function amplificationChart(rows: readonly Row[], metric: keyof Amplification, t
   return lineChart(title, { x: { label: 'size ratio' }, y: { label } }, rows, ({ sizeRatio }) => sizeRatio, series);
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rounds = settings['rounds']!;
-  const ratios = SIZE_RATIOS.filter((ratio) => ratio <= settings['sizeRatioMax']!);
-  const cases = (['leveled', 'size-tiered'] as const).flatMap((name) => ratios.map((ratio) => ({ name, ratio })));
-  const rows = cases.map(({ name, ratio }, i) => {
-    progress(i / (cases.length + 1));
-    return measureTree(bench, seed, rounds, name, ratio);
-  });
-  const filters = BITS_PER_KEY.map((bits) => measureFilters(bench, seed, rounds, bits));
-  return {
-    tables: [
-      {
-        title: `Amplification with ${KEYS} keys, uniformly random overwrites and a memtable of ${MEMTABLE_SIZE}`,
-        columns: ['compaction', 'size ratio', ...METRICS.flatMap((metric) => [metric, 'model'])],
-        rows: rows.map(({ compaction, sizeRatio, measured, expected }) => [
-          compaction,
-          sizeRatio,
-          ...METRICS.flatMap((metric) => [measured[metric].toFixed(2), expected[metric].toFixed(2)]),
-        ]),
-      },
-      {
-        title: 'Bloom filters',
-        columns: ['bits per key', 'hash functions', 'false positives, %', 'formula'],
-        rows: filters.map((row) => [row.bloomBitsPerKey, row.hashes, row.measured.toFixed(2), row.expected.toFixed(2)]),
-      },
-    ],
-    charts: [
-      amplificationChart(rows, 'write', 'Write amplification', 'entries written per update'),
-      amplificationChart(rows, 'read', 'Read amplification without Bloom filters', 'tables read per absent key'),
-      amplificationChart(rows, 'space', 'Space amplification', 'entries stored per live key'),
-      lineChart(
-        'False positives of a Bloom filter',
-        { x: { label: 'bits per key' }, y: { label: 'false positives, %', log: true } },
-        filters,
-        ({ bloomBitsPerKey }) => bloomBitsPerKey,
-        { 'absent keys': ({ measured, expected }) => ({ measured, expected }) },
-      ),
-    ],
-    comparisons: [
-      ...rows.flatMap(({ compaction, sizeRatio, measured, expected }) =>
-        METRICS.map((m) =>
-          compare(`${compaction}, ratio ${sizeRatio}: ${m}`, measured[m], expected[m], TOLERANCE * expected[m], '×'),
-        ),
-      ),
-      ...filters.map(({ bloomBitsPerKey, measured, expected, tolerance }) =>
-        compare(`${bloomBitsPerKey} bits per key: false positives`, measured, expected, tolerance, '%'),
-      ),
-    ],
-    notes: [
-      'Write amplification counts the entries written to tables per update; the log adds one more. Read ' +
-        'amplification counts the tables read for an absent key without Bloom filters; filters multiply it by their ' +
-        'false-positive rate. Space amplification is the mean number of entries in tables per live key.',
-      'With m/n bits per key and k hash functions, the false-positive rate is (1 − e^(−kn/m))^k.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const amplification = defineExperiment({
+export const amplification = benchExperiment({
   name: 'lsm-tree/amplification',
   summary:
     'Write, read and space amplification of leveled and size-tiered compaction, and Bloom filter false positives.',
@@ -206,5 +142,65 @@ export const amplification = defineExperiment({
       valid: { min: 2, max: 8 },
     },
   },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const rounds = settings['rounds']!;
+    const ratios = SIZE_RATIOS.filter((ratio) => ratio <= settings['sizeRatioMax']!);
+    const cases = (['leveled', 'size-tiered'] as const).flatMap((name) => ratios.map((ratio) => ({ name, ratio })));
+    const rows = cases.map(({ name, ratio }, i) => {
+      progress(i / (cases.length + 1));
+      return measureTree(bench, seed, rounds, name, ratio);
+    });
+    const filters = BITS_PER_KEY.map((bits) => measureFilters(bench, seed, rounds, bits));
+    return {
+      tables: [
+        {
+          title: `Amplification with ${KEYS} keys, uniformly random overwrites and a memtable of ${MEMTABLE_SIZE}`,
+          columns: ['compaction', 'size ratio', ...METRICS.flatMap((metric) => [metric, 'model'])],
+          rows: rows.map(({ compaction, sizeRatio, measured, expected }) => [
+            compaction,
+            sizeRatio,
+            ...METRICS.flatMap((metric) => [measured[metric].toFixed(2), expected[metric].toFixed(2)]),
+          ]),
+        },
+        {
+          title: 'Bloom filters',
+          columns: ['bits per key', 'hash functions', 'false positives, %', 'formula'],
+          rows: filters.map((row) => [
+            row.bloomBitsPerKey,
+            row.hashes,
+            row.measured.toFixed(2),
+            row.expected.toFixed(2),
+          ]),
+        },
+      ],
+      charts: [
+        amplificationChart(rows, 'write', 'Write amplification', 'entries written per update'),
+        amplificationChart(rows, 'read', 'Read amplification without Bloom filters', 'tables read per absent key'),
+        amplificationChart(rows, 'space', 'Space amplification', 'entries stored per live key'),
+        lineChart(
+          'False positives of a Bloom filter',
+          { x: { label: 'bits per key' }, y: { label: 'false positives, %', log: true } },
+          filters,
+          ({ bloomBitsPerKey }) => bloomBitsPerKey,
+          { 'absent keys': ({ measured, expected }) => ({ measured, expected }) },
+        ),
+      ],
+      comparisons: [
+        ...rows.flatMap(({ compaction, sizeRatio, measured, expected }) =>
+          METRICS.map((m) =>
+            compare(`${compaction}, ratio ${sizeRatio}: ${m}`, measured[m], expected[m], TOLERANCE * expected[m], '×'),
+          ),
+        ),
+        ...filters.map(({ bloomBitsPerKey, measured, expected, tolerance }) =>
+          compare(`${bloomBitsPerKey} bits per key: false positives`, measured, expected, tolerance, '%'),
+        ),
+      ],
+      notes: [
+        'Write amplification counts the entries written to tables per update; the log adds one more. Read ' +
+          'amplification counts the tables read for an absent key without Bloom filters; filters multiply it by their ' +
+          'false-positive rate. Space amplification is the mean number of entries in tables per live key.',
+        'With m/n bits per key and k hash functions, the false-positive rate is (1 − e^(−kn/m))^k.',
+      ],
+    };
+  },
 });

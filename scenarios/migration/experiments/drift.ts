@@ -7,13 +7,15 @@ import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { staleReads } from '../../caching/experiments/stale-reads.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
+import { compare } from '../../../harness/experiment/experiment.js';
 import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+  type Bench,
+  benchExperiment,
+  exactly,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 
 type Strategy = Migration['options']['strategy'];
 
@@ -101,59 +103,7 @@ function measure(bench: Bench, strategy: Strategy, seed: string): Sample {
   return { differing, lost: stale };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const runs = settings['runs']!;
-  const [dual, feed] = (['dual-writes', 'change-feed'] as const).map((strategy, i) => {
-    const samples = Array.from({ length: runs }, (_, n) => {
-      progress((i + n / runs) / 2);
-      return measure(bench, strategy, `${seed}/${n}`);
-    });
-    const at = (time: number) => Mean.of(samples.map(({ differing }) => differing[TIMES.indexOf(time)]!));
-    return { strategy, at, lost: Mean.of(samples.map(({ lost }) => lost)) };
-  });
-  // The count is binomial, so this tolerance is more than three standard errors.
-  const near = (name: string, { mean }: Mean, time: number) =>
-    compare(name, mean, expectedDrift(time), 3.5 * Math.sqrt(expectedDrift(time) / runs), 'keys');
-  return {
-    tables: [
-      {
-        title:
-          `${KEYS.length} keys and ${KEYS.length * WRITE_RATE} writes per second until ${WRITES.to} s; ` +
-          `the new store is unreachable from ${OUTAGE.from} to ${OUTAGE.to} s`,
-        columns: ['strategy', `keys that differ at ${OUTAGE.to} s`, `at ${CUTOVER} s`, 'writes lost by the cutover'],
-        rows: [dual!, feed!].map(({ strategy, at, lost }) => [
-          strategy,
-          ...[at(OUTAGE.to), at(CUTOVER), lost].map((mean) => mean.tell(1)),
-        ]),
-      },
-    ],
-    charts: [
-      lineChart('Keys on which the stores differ', { x: { label: 'time, s' }, y: { label: 'keys' } }, TIMES, (t) => t, {
-        'dual writes': (time) => ({ ...dual!.at(time).estimate(), expected: expectedDrift(time) }),
-        'change feed': (time) => ({
-          ...feed!.at(time).estimate(),
-          expected: time > OUTAGE.to ? 0 : expectedDrift(time),
-        }),
-      }),
-    ],
-    comparisons: [
-      near('dual writes: keys that differ after the outage', dual!.at(OUTAGE.to), OUTAGE.to),
-      near('dual writes: writes lost by the cutover', dual!.lost, CUTOVER),
-      near('change feed: keys that differ after the outage', feed!.at(OUTAGE.to), OUTAGE.to),
-      exactly('change feed: keys that differ before the cutover', feed!.at(CUTOVER).mean, 0, 'keys'),
-      exactly('change feed: writes lost by the cutover', feed!.lost.mean, 0, 'keys'),
-    ],
-    notes: [
-      'Each of K keys is written at the rate μ, so an outage of length D leaves K(1 − e^(−μD)) keys out of date. With ' +
-        'dual writes, only the next write of a key repairs it: after a further time t, the fraction e^(−μt) remains.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const drift = defineExperiment({
+export const drift = benchExperiment({
   name: 'migration/drift',
   summary: 'The keys on which two stores differ during and after an outage, with dual writes and with a change feed.',
   teaches:
@@ -162,5 +112,59 @@ export const drift = defineExperiment({
   protocol: migration,
   source: 'Poisson arrivals; the formula is derived in scenarios/migration/experiments/drift.ts',
   settings: { runs: sampleSize(6, 'the number of runs of each strategy') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const runs = settings['runs']!;
+    const [dual, feed] = (['dual-writes', 'change-feed'] as const).map((strategy, i) => {
+      const samples = Array.from({ length: runs }, (_, n) => {
+        progress((i + n / runs) / 2);
+        return measure(bench, strategy, `${seed}/${n}`);
+      });
+      const at = (time: number) => Mean.of(samples.map(({ differing }) => differing[TIMES.indexOf(time)]!));
+      return { strategy, at, lost: Mean.of(samples.map(({ lost }) => lost)) };
+    });
+    // The count is binomial, so this tolerance is more than three standard errors.
+    const near = (name: string, { mean }: Mean, time: number) =>
+      compare(name, mean, expectedDrift(time), 3.5 * Math.sqrt(expectedDrift(time) / runs), 'keys');
+    return {
+      tables: [
+        {
+          title:
+            `${KEYS.length} keys and ${KEYS.length * WRITE_RATE} writes per second until ${WRITES.to} s; ` +
+            `the new store is unreachable from ${OUTAGE.from} to ${OUTAGE.to} s`,
+          columns: ['strategy', `keys that differ at ${OUTAGE.to} s`, `at ${CUTOVER} s`, 'writes lost by the cutover'],
+          rows: [dual!, feed!].map(({ strategy, at, lost }) => [
+            strategy,
+            ...[at(OUTAGE.to), at(CUTOVER), lost].map((mean) => mean.tell(1)),
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'Keys on which the stores differ',
+          { x: { label: 'time, s' }, y: { label: 'keys' } },
+          TIMES,
+          (t) => t,
+          {
+            'dual writes': (time) => ({ ...dual!.at(time).estimate(), expected: expectedDrift(time) }),
+            'change feed': (time) => ({
+              ...feed!.at(time).estimate(),
+              expected: time > OUTAGE.to ? 0 : expectedDrift(time),
+            }),
+          },
+        ),
+      ],
+      comparisons: [
+        near('dual writes: keys that differ after the outage', dual!.at(OUTAGE.to), OUTAGE.to),
+        near('dual writes: writes lost by the cutover', dual!.lost, CUTOVER),
+        near('change feed: keys that differ after the outage', feed!.at(OUTAGE.to), OUTAGE.to),
+        exactly('change feed: keys that differ before the cutover', feed!.at(CUTOVER).mean, 0, 'keys'),
+        exactly('change feed: writes lost by the cutover', feed!.lost.mean, 0, 'keys'),
+      ],
+      notes: [
+        'Each of K keys is written at the rate μ, so an outage of length D leaves K(1 − e^(−μD)) keys out of date. With ' +
+          'dual writes, only the next write of a key repairs it: after a further time t, the fraction e^(−μt) remains.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

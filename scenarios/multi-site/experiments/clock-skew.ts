@@ -3,13 +3,8 @@ import { multiSite, type MultiSite } from '../../../protocols/multi-site/protoco
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment } from '../../../harness/experiment/measure.js';
 
 /** λ: the increments per second at each of the two sites. */
 const RATE = 5;
@@ -64,55 +59,7 @@ function measure(bench: Bench, seed: string, increments: number, design: Design,
   return 100 * (1 - (history.at(-1)!.value as number) / acknowledged);
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const increments = settings['increments']!;
-  const cases = DESIGNS.flatMap((design) => SKEWS_MS.map((skewMs) => ({ design, skewMs })));
-  const rows = cases.map(({ design, skewMs }, i) => {
-    progress(i / cases.length);
-    const expected = 50 * (1 - exp((-RATE * design.windowMs(skewMs)) / 1_000));
-    return { name: design.name, skewMs, measured: measure(bench, seed, increments, design, skewMs), expected };
-  });
-  // Four binomial standard errors, because one increment at `fast` can erase several at `slow`.
-  const tolerance = (percent: number): number => 4 * Math.sqrt((percent * (100 - percent)) / increments);
-  return {
-    tables: [
-      {
-        title: `Two sites, ${DELAY_MS} ms apart, each increment one counter ${RATE} times per second`,
-        columns: ['design', 'clock skew, ms', 'increments lost, %', 'formula'],
-        rows: rows.map(({ name, skewMs, measured, expected }) => [
-          name,
-          skewMs,
-          measured.toFixed(1),
-          expected.toFixed(1),
-        ]),
-      },
-    ],
-    charts: [
-      lineChart(
-        'Acknowledged increments that are lost',
-        { x: { label: 'clock skew, ms' }, y: { label: 'increments lost, %' } },
-        rows,
-        ({ skewMs }) => skewMs,
-        seriesBy(
-          rows,
-          ({ name }) => name,
-          ({ measured, expected }) => ({ measured, expected }),
-        ),
-      ),
-    ],
-    comparisons: rows.map(({ name, skewMs, measured, expected }) =>
-      compare(`${name}, ${skewMs} ms`, measured, expected, tolerance(expected), '%'),
-    ),
-    notes: [
-      'Each site makes λ increments per second, a message takes the time d, and one clock is δ ahead. Last writer ' +
-        'wins loses the fraction (1 − e^(−λ(δ + d)))/2, or (1 − e^(−2λd))/2 with hybrid timestamps, provided that δ ≥ d.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const clockSkew = defineExperiment({
+export const clockSkew = benchExperiment({
   name: 'multi-site/clock-skew',
   summary: 'Lost increments against the clock skew between two active sites, with last writer wins and with a CRDT.',
   teaches:
@@ -123,5 +70,48 @@ export const clockSkew = defineExperiment({
   settings: {
     increments: { default: 3_000, summary: 'the increments in each run', valid: { min: 100, integer: true } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const increments = settings['increments']!;
+    const cases = DESIGNS.flatMap((design) => SKEWS_MS.map((skewMs) => ({ design, skewMs })));
+    const rows = bench.map(cases, ({ design, skewMs }) => {
+      const expected = 50 * (1 - exp((-RATE * design.windowMs(skewMs)) / 1_000));
+      return { name: design.name, skewMs, measured: measure(bench, seed, increments, design, skewMs), expected };
+    });
+    // Four binomial standard errors, because one increment at `fast` can erase several at `slow`.
+    const tolerance = (percent: number): number => 4 * Math.sqrt((percent * (100 - percent)) / increments);
+    return {
+      tables: [
+        {
+          title: `Two sites, ${DELAY_MS} ms apart, each increment one counter ${RATE} times per second`,
+          columns: ['design', 'clock skew, ms', 'increments lost, %', 'formula'],
+          rows: rows.map(({ name, skewMs, measured, expected }) => [
+            name,
+            skewMs,
+            measured.toFixed(1),
+            expected.toFixed(1),
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'Acknowledged increments that are lost',
+          { x: { label: 'clock skew, ms' }, y: { label: 'increments lost, %' } },
+          rows,
+          ({ skewMs }) => skewMs,
+          seriesBy(
+            rows,
+            ({ name }) => name,
+            ({ measured, expected }) => ({ measured, expected }),
+          ),
+        ),
+      ],
+      comparisons: rows.map(({ name, skewMs, measured, expected }) =>
+        compare(`${name}, ${skewMs} ms`, measured, expected, tolerance(expected), '%'),
+      ),
+      notes: [
+        'Each site makes λ increments per second, a message takes the time d, and one clock is δ ahead. Last writer ' +
+          'wins loses the fraction (1 − e^(−λ(δ + d)))/2, or (1 − e^(−2λd))/2 with hybrid timestamps, provided that δ ≥ d.',
+      ],
+    };
+  },
 });

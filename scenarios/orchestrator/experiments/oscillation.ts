@@ -4,13 +4,8 @@ import { cluster, work, WORKERS } from '../cluster.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { LineChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, exactly } from '../../../harness/experiment/measure.js';
 
 /** The period of the autoscaler. It is long enough for a decision to take full effect before the next one. */
 const ROUND_MS = 2_000;
@@ -101,49 +96,7 @@ function chartOf(rows: readonly Row[]): LineChart {
   };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = [FRESH, DELAYED, STABILISED].map((design, i, all) => {
-    progress(i / all.length);
-    return measure(bench, seed, settings['rounds']!, design);
-  });
-  const [fresh, delayed, stabilised] = rows as [Row, Row, Row];
-  return {
-    tables: [
-      {
-        title: `The load needs ${NEEDED.toFixed(1)} pods; a round lasts ${ROUND_MS} ms`,
-        columns: ['design', 'delay, rounds', 'window, rounds', 'peak', 'changes in the second half', 'first rounds'],
-        rows: rows.map((row) => [
-          row.design.name,
-          row.design.delayRounds,
-          row.design.windowRounds,
-          Math.max(...row.pods),
-          lateChanges(row),
-          row.pods.slice(0, 14).join(' '),
-        ]),
-      },
-    ],
-    charts: [chartOf(rows)],
-    comparisons: [
-      compare(`${DELAYED.name}: period of the oscillation`, period(delayed), 6, 0.5, 'rounds'),
-      ...[fresh, stabilised].flatMap((row) => [
-        exactly(`${row.design.name}: final size`, row.pods.at(-1)!, Math.ceil(NEEDED), 'pods'),
-        exactly(`${row.design.name}: changes in the second half`, lateChanges(row), 0, ''),
-      ]),
-    ],
-    notes: [
-      'If the load needs N pods and the metric is d rounds old, the rule gives n(t + 1) = n(t) · N / n(t − d). ' +
-        'With x = ln(n/N), that is x(t + 1) = x(t) − x(t − d). For d = 0, x is 0 after one round. For d = 1, x ' +
-        'repeats every six rounds and never decays. Rounding and the tolerance change the amplitude.',
-      'The window does not prevent the first overshoot. It keeps the autoscaler from scaling down on a metric that ' +
-        'was measured with more pods, so no second one follows.',
-      'The first measurement is too low, because the pods are still starting during part of it.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const oscillation = defineExperiment({
+export const oscillation = benchExperiment({
   name: 'orchestrator/oscillation',
   summary: 'The number of pods under constant load, with a fresh metric, a delayed one, and a stabilisation window.',
   teaches:
@@ -154,5 +107,40 @@ export const oscillation = defineExperiment({
   settings: {
     rounds: { default: 30, summary: 'the number of autoscaler periods in each run', valid: { min: 20, integer: true } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const rows = bench.map([FRESH, DELAYED, STABILISED], (design) => measure(bench, seed, settings['rounds']!, design));
+    const [fresh, delayed, stabilised] = rows as [Row, Row, Row];
+    return {
+      tables: [
+        {
+          title: `The load needs ${NEEDED.toFixed(1)} pods; a round lasts ${ROUND_MS} ms`,
+          columns: ['design', 'delay, rounds', 'window, rounds', 'peak', 'changes in the second half', 'first rounds'],
+          rows: rows.map((row) => [
+            row.design.name,
+            row.design.delayRounds,
+            row.design.windowRounds,
+            Math.max(...row.pods),
+            lateChanges(row),
+            row.pods.slice(0, 14).join(' '),
+          ]),
+        },
+      ],
+      charts: [chartOf(rows)],
+      comparisons: [
+        compare(`${DELAYED.name}: period of the oscillation`, period(delayed), 6, 0.5, 'rounds'),
+        ...[fresh, stabilised].flatMap((row) => [
+          exactly(`${row.design.name}: final size`, row.pods.at(-1)!, Math.ceil(NEEDED), 'pods'),
+          exactly(`${row.design.name}: changes in the second half`, lateChanges(row), 0, ''),
+        ]),
+      ],
+      notes: [
+        'If the load needs N pods and the metric is d rounds old, the rule gives n(t + 1) = n(t) · N / n(t − d). ' +
+          'With x = ln(n/N), that is x(t + 1) = x(t) − x(t − d). For d = 0, x is 0 after one round. For d = 1, x ' +
+          'repeats every six rounds and never decays. Rounding and the tolerance change the amplitude.',
+        'The window does not prevent the first overshoot. It keeps the autoscaler from scaling down on a metric that ' +
+          'was measured with more pods, so no second one follows.',
+        'The first measurement is too low, because the pods are still starting during part of it.',
+      ],
+    };
+  },
 });

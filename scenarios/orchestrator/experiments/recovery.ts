@@ -4,13 +4,15 @@ import { cluster } from '../cluster.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
+import { compare } from '../../../harness/experiment/experiment.js';
 import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+  type Bench,
+  benchExperiment,
+  exactly,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 
 /** T: the period of every control loop. */
 const SYNC_MS = 200;
@@ -44,59 +46,7 @@ function recoveryMs(bench: Bench, seed: string, missedHeartbeats: number): numbe
   return readyAt / ms(1) - CRASH_MS;
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const runs = settings['runs']!;
-  const rows = MISSES.map((misses, i) => {
-    progress(i / MISSES.length);
-    const times = Array.from({ length: runs }, (_, n) => recoveryMs(bench, `${seed}/${misses}/${n}`, misses));
-    const expected = (misses + TOLERATED + 1) * SYNC_MS + START_MS;
-    const outliers = times.filter((time) => Math.abs(time - expected) > 2 * SYNC_MS + CALLS_MS).length;
-    return { misses, times, mean: Mean.of(times), expected, outliers };
-  });
-  // The sum of four independent uniform waits has the standard deviation T/√3. Allow 3.5 standard errors.
-  const tolerance = (3.5 * SYNC_MS) / Math.sqrt(3 * runs) + CALLS_MS;
-  return {
-    tables: [
-      {
-        title: `Recovery time in ms, with a period of ${SYNC_MS} ms and pods that start in ${START_MS} ms`,
-        columns: ['missed heartbeats', 'mean', 'formula', 'shortest', 'longest', 'bounds'],
-        rows: rows.map(({ misses, times, mean, expected }) => [
-          misses,
-          mean.tell(0),
-          expected,
-          Math.round(Math.min(...times)),
-          Math.round(Math.max(...times)),
-          `${expected - 2 * SYNC_MS} to ${expected + 2 * SYNC_MS}`,
-        ]),
-      },
-    ],
-    charts: [
-      lineChart(
-        'Time until the replacement is ready',
-        { x: { label: 'missed heartbeats' }, y: { label: 'recovery time, ms' } },
-        rows,
-        ({ misses }) => misses,
-        { mean: ({ mean, expected }) => ({ ...mean.estimate(), expected }) },
-      ),
-    ],
-    comparisons: rows.flatMap(({ misses, mean, expected, outliers }) => [
-      compare(`${misses} missed heartbeats: mean recovery time`, mean.mean, expected, tolerance, 'ms'),
-      exactly(`${misses} missed heartbeats: runs outside the bounds`, outliers, 0, ''),
-    ]),
-    notes: [
-      'Every loop has the period T and a random phase. The last heartbeat precedes the crash by up to T. The ' +
-        'controller reads it up to T later, and then misses m heartbeats until the worker is lost, and ' +
-        `k = ${TOLERATED} more until it evicts the pod. The scheduler and the new worker each take up to T to notice ` +
-        'the replacement, which starts in the time S. The mean is (m + k + 1)T + S, and no run differs from it by ' +
-        'more than 2T.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const recovery = defineExperiment({
+export const recovery = benchExperiment({
   name: 'orchestrator/recovery',
   summary: 'The time from the death of a worker until its pod runs elsewhere, against the heartbeats that it may miss.',
   teaches:
@@ -105,5 +55,52 @@ export const recovery = defineExperiment({
   protocol: orchestrator,
   source: 'the sum of the waits for each control loop; the notes of the report give the derivation',
   settings: { runs: sampleSize(60, 'the number of crashes for each setting') },
-  run,
+  run({ seed, settings }, bench) {
+    const runs = settings['runs']!;
+    const rows = bench.map(MISSES, (misses) => {
+      const times = Array.from({ length: runs }, (_, n) => recoveryMs(bench, `${seed}/${misses}/${n}`, misses));
+      const expected = (misses + TOLERATED + 1) * SYNC_MS + START_MS;
+      const outliers = times.filter((time) => Math.abs(time - expected) > 2 * SYNC_MS + CALLS_MS).length;
+      return { misses, times, mean: Mean.of(times), expected, outliers };
+    });
+    // The sum of four independent uniform waits has the standard deviation T/√3. Allow 3.5 standard errors.
+    const tolerance = (3.5 * SYNC_MS) / Math.sqrt(3 * runs) + CALLS_MS;
+    return {
+      tables: [
+        {
+          title: `Recovery time in ms, with a period of ${SYNC_MS} ms and pods that start in ${START_MS} ms`,
+          columns: ['missed heartbeats', 'mean', 'formula', 'shortest', 'longest', 'bounds'],
+          rows: rows.map(({ misses, times, mean, expected }) => [
+            misses,
+            mean.tell(0),
+            expected,
+            Math.round(Math.min(...times)),
+            Math.round(Math.max(...times)),
+            `${expected - 2 * SYNC_MS} to ${expected + 2 * SYNC_MS}`,
+          ]),
+        },
+      ],
+      charts: [
+        lineChart(
+          'Time until the replacement is ready',
+          { x: { label: 'missed heartbeats' }, y: { label: 'recovery time, ms' } },
+          rows,
+          ({ misses }) => misses,
+          { mean: ({ mean, expected }) => ({ ...mean.estimate(), expected }) },
+        ),
+      ],
+      comparisons: rows.flatMap(({ misses, mean, expected, outliers }) => [
+        compare(`${misses} missed heartbeats: mean recovery time`, mean.mean, expected, tolerance, 'ms'),
+        exactly(`${misses} missed heartbeats: runs outside the bounds`, outliers, 0, ''),
+      ]),
+      notes: [
+        'Every loop has the period T and a random phase. The last heartbeat precedes the crash by up to T. The ' +
+          'controller reads it up to T later, and then misses m heartbeats until the worker is lost, and ' +
+          `k = ${TOLERATED} more until it evicts the pod. The scheduler and the new worker each take up to T to notice ` +
+          'the replacement, which starts in the time S. The mean is (m + k + 1)T + S, and no run differs from it by ' +
+          'more than 2T.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

@@ -2,13 +2,8 @@ import { ms, pow, TRUE_CLOCKS, type Fault, type Observer } from '../../../engine
 import { deviationsAt } from '../../../protocols/phi-accrual/arrivals.js';
 import { phiAccrual } from '../../../protocols/phi-accrual/protocol.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 
 const THRESHOLDS = [1, 2, 3, 8];
 const HEARTBEAT_MS = 200;
@@ -58,61 +53,7 @@ function detectionMs(bench: Bench, seed: string, threshold: number, crashes: num
   return times;
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const [heartbeats, crashes] = [settings['heartbeats']!, settings['crashes']!];
-  const rows = THRESHOLDS.map((threshold, i) => {
-    progress(i / THRESHOLDS.length);
-    return {
-      threshold,
-      mistakes: 100 * mistakeRate(bench, seed, threshold, heartbeats),
-      expected: 100 * pow(10, -threshold),
-      detection: detectionMs(bench, seed, threshold, crashes),
-      expectedMs: HEARTBEAT_MS / 2 + LATENCY_MS + deviationsAt(threshold) * INTERVAL_DEVIATION_MS,
-    };
-  });
-  const x = { label: 'threshold φ' };
-  return {
-    tables: [
-      {
-        title: `Heartbeats every ${HEARTBEAT_MS} ms, with a normal latency of ${LATENCY_MS} ± ${JITTER_MS} ms`,
-        columns: ['φ', 'mistakes, %', 'formula', 'detection, ms', 'formula'],
-        rows: rows.map(({ threshold, mistakes, expected, detection, expectedMs }) => [
-          ...[threshold, mistakes.toFixed(2), expected.toFixed(2)],
-          ...[detection.tell(0), expectedMs.toFixed(0)],
-        ]),
-      },
-    ],
-    charts: [
-      lineChart('Mistakes', { x, y: { label: 'heartbeats, %', log: true } }, rows, (row) => row.threshold, {
-        mistakes: ({ mistakes, expected }) => (mistakes === 0 ? null : { measured: mistakes, expected }),
-      }),
-      lineChart('Detection of a crash', { x, y: { label: 'time, ms' } }, rows, (row) => row.threshold, {
-        detection: ({ detection, expectedMs }) => ({ ...detection.estimate(), expected: expectedMs }),
-      }),
-    ],
-    // The tolerances are 3.5 standard errors, plus a little for the error of estimates from a finite window.
-    comparisons: rows.flatMap(({ threshold, mistakes, expected, detection, expectedMs }) => [
-      compare(
-        `φ = ${threshold}: mistakes`,
-        mistakes,
-        expected,
-        35 * Math.sqrt(expected / heartbeats) + expected / 10,
-        '%',
-      ),
-      compare(`φ = ${threshold}: detection`, detection.mean, expectedMs, 5 + 210 / Math.sqrt(crashes), 'ms'),
-    ]),
-    notes: [
-      'A heartbeat is late enough to cause a mistake with probability 10^−φ.',
-      'A crash is detected after T/2 + L + zσ on average, where T is the period, L the latency, σ the standard ' +
-        'deviation of the intervals, and z the normal quantile of 1 − 10^−φ.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const thresholds = defineExperiment({
+export const thresholds = benchExperiment({
   name: 'phi-accrual/thresholds',
   summary: 'The rate of mistakes and the detection time of the φ accrual detector, against its threshold.',
   teaches:
@@ -124,5 +65,52 @@ export const thresholds = defineExperiment({
     heartbeats: sampleSize(40_000, 'the number of heartbeats in which mistakes are counted'),
     crashes: sampleSize(200, 'the number of crashes for each threshold'),
   },
-  run,
+  run({ seed, settings }, bench) {
+    const [heartbeats, crashes] = [settings['heartbeats']!, settings['crashes']!];
+    const rows = bench.map(THRESHOLDS, (threshold) => ({
+      threshold,
+      mistakes: 100 * mistakeRate(bench, seed, threshold, heartbeats),
+      expected: 100 * pow(10, -threshold),
+      detection: detectionMs(bench, seed, threshold, crashes),
+      expectedMs: HEARTBEAT_MS / 2 + LATENCY_MS + deviationsAt(threshold) * INTERVAL_DEVIATION_MS,
+    }));
+    const x = { label: 'threshold φ' };
+    return {
+      tables: [
+        {
+          title: `Heartbeats every ${HEARTBEAT_MS} ms, with a normal latency of ${LATENCY_MS} ± ${JITTER_MS} ms`,
+          columns: ['φ', 'mistakes, %', 'formula', 'detection, ms', 'formula'],
+          rows: rows.map(({ threshold, mistakes, expected, detection, expectedMs }) => [
+            ...[threshold, mistakes.toFixed(2), expected.toFixed(2)],
+            ...[detection.tell(0), expectedMs.toFixed(0)],
+          ]),
+        },
+      ],
+      charts: [
+        lineChart('Mistakes', { x, y: { label: 'heartbeats, %', log: true } }, rows, (row) => row.threshold, {
+          mistakes: ({ mistakes, expected }) => (mistakes === 0 ? null : { measured: mistakes, expected }),
+        }),
+        lineChart('Detection of a crash', { x, y: { label: 'time, ms' } }, rows, (row) => row.threshold, {
+          detection: ({ detection, expectedMs }) => ({ ...detection.estimate(), expected: expectedMs }),
+        }),
+      ],
+      // The tolerances are 3.5 standard errors, plus a little for the error of estimates from a finite window.
+      comparisons: rows.flatMap(({ threshold, mistakes, expected, detection, expectedMs }) => [
+        compare(
+          `φ = ${threshold}: mistakes`,
+          mistakes,
+          expected,
+          35 * Math.sqrt(expected / heartbeats) + expected / 10,
+          '%',
+        ),
+        compare(`φ = ${threshold}: detection`, detection.mean, expectedMs, 5 + 210 / Math.sqrt(crashes), 'ms'),
+      ]),
+      notes: [
+        'A heartbeat is late enough to cause a mistake with probability 10^−φ.',
+        'A crash is detected after T/2 + L + zσ on average, where T is the period, L the latency, σ the standard ' +
+          'deviation of the intervals, and z the normal quantile of 1 − 10^−φ.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

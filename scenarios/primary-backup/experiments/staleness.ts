@@ -2,14 +2,8 @@ import { exp, type HistoryEvent, type Micros, ms, type ScriptedOperation, second
 import { primaryBackup } from '../../../protocols/primary-backup/protocol.js';
 import { compareFrequency, percent, percentEstimate, Z_9999 } from '../../../harness/experiment/binomial.js';
 import { type Chart, type ChartAxis, type ChartValue, lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** The link latency. The replica's total lag is this plus the replication delay. */
 const LINK_MS = 5;
@@ -125,43 +119,7 @@ function chartsOf(all: readonly { readonly one: Case; readonly measured: Stalene
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const reads = settings['reads']!;
-  const bench = new Bench();
-  const cases = WRITES_PER_SECOND.flatMap((writesPerSecond) =>
-    COPY_DELAYS_MS.map((copyDelayMs): Case => ({ copyDelayMs, writesPerSecond })),
-  );
-  const all = cases.map((one, i) => {
-    const measured = measure(bench, one, reads, seed);
-    progress((i + 1) / cases.length);
-    return { one, measured };
-  });
-  return {
-    tables: [
-      {
-        title: 'Reads of one key from a replica',
-        columns: ['writes/s', 'lag, ms', 'stale', '1 − e^−λL', 'versions missed', 'λL', 'staleness, ms', 'predicted'],
-        rows: all.map(({ one, measured: { versions, ageMs, stale } }) => {
-          const expected = predicted(one);
-          return [
-            ...[one.writesPerSecond, expected.lagMs, percent(stale / versions.count, 1), percent(expected.stale, 1)],
-            ...[versions.tell(), expected.versions.toFixed(2), ageMs.tell(), expected.ageMs.toFixed(2)],
-          ];
-        }),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured)),
-    notes: [
-      `${reads} reads per row. Every message takes ${LINK_MS} ms, so the lag L is the replication delay + ${LINK_MS} ms.`,
-      'Staleness is the time since the primary overwrote the value that the replica returned, or 0 if the value was current. The prediction is L − (1 − e^−λL)/λ.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const stalenessOfReplicas = defineExperiment({
+export const stalenessOfReplicas = benchExperiment({
   name: 'primary-backup/staleness',
   summary: 'The staleness of replica reads in milliseconds and versions, by replication lag and write rate.',
   teaches:
@@ -170,5 +128,33 @@ export const stalenessOfReplicas = defineExperiment({
   protocol: primaryBackup,
   source: 'Poisson arrivals',
   settings: { reads: sampleSize(1000, 'Reads per row') },
-  run,
+  run({ seed, settings }, bench) {
+    const reads = settings['reads']!;
+    const cases = WRITES_PER_SECOND.flatMap((writesPerSecond) =>
+      COPY_DELAYS_MS.map((copyDelayMs): Case => ({ copyDelayMs, writesPerSecond })),
+    );
+    const all = bench.map(cases, (one) => ({ one, measured: measure(bench, one, reads, seed) }));
+    return {
+      tables: [
+        {
+          title: 'Reads of one key from a replica',
+          columns: ['writes/s', 'lag, ms', 'stale', '1 − e^−λL', 'versions missed', 'λL', 'staleness, ms', 'predicted'],
+          rows: all.map(({ one, measured: { versions, ageMs, stale } }) => {
+            const expected = predicted(one);
+            return [
+              ...[one.writesPerSecond, expected.lagMs, percent(stale / versions.count, 1), percent(expected.stale, 1)],
+              ...[versions.tell(), expected.versions.toFixed(2), ageMs.tell(), expected.ageMs.toFixed(2)],
+            ];
+          }),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: all.flatMap(({ one, measured }) => comparisonsOf(one, measured)),
+      notes: [
+        `${reads} reads per row. Every message takes ${LINK_MS} ms, so the lag L is the replication delay + ${LINK_MS} ms.`,
+        'Staleness is the time since the primary overwrote the value that the replica returned, or 0 if the value was current. The prediction is L − (1 − e^−λL)/λ.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

@@ -10,14 +10,8 @@ import {
 import { primaryBackup, type PrimaryBackupOptions } from '../../../protocols/primary-backup/protocol.js';
 import { Z_9999 } from '../../../harness/experiment/binomial.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** A failover from the active site to the passive one. Times are in milliseconds. */
 interface Case {
@@ -152,52 +146,7 @@ function chartOf(witness: boolean, all: readonly { readonly one: Case; readonly 
   );
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const runs = settings['runs']!;
-  const bench = new Bench();
-  const all = CASES.map((one, i) => {
-    const gaps = measure(bench, one, runs, seed);
-    progress((i + 1) / CASES.length);
-    return { one, gaps };
-  });
-  return {
-    tables: [
-      {
-        title: 'Time from the primary’s crash until a new primary takes over, in ms',
-        columns: [
-          'witness',
-          'τ',
-          'δ',
-          'd',
-          'mean gap',
-          'predicted',
-          'longest',
-          'bound',
-          'under load',
-          'seen by clients',
-        ],
-        rows: all.map(({ one, gaps }) => [
-          one.witness ? 'yes' : 'no',
-          ...[one.heartbeatMs, one.boundMs, one.delayMs],
-          ...[gaps.idle.tell(1), expectedMs(one).toFixed(1), gaps.longestMs.toFixed(1), boundOf(one)],
-          ...[gaps.busy.tell(1), gaps.clients.tell(1)],
-        ]),
-      },
-    ],
-    charts: [false, true].map((witness) => chartOf(witness, all)),
-    comparisons: all.flatMap(({ one, gaps }) => comparisonsOf(one, gaps)),
-    notes: [
-      `${runs} crashes per case, at random times between two heartbeats. The backup suspects the primary after τ + δ of silence, and a message takes d.`,
-      'The predicted mean is d + δ + τ/2 and the bound is τ + 2δ. A witness adds 4d to both, for the vote and for recording the in-sync set.',
-      'Under load, replication messages also count as heartbeats, so the backup hears from the primary until the crash and failover ' +
-        'takes almost as long as the bound. Clients wait even longer, because they must time out and then find the new primary.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const switchOverGap = defineExperiment({
+export const switchOverGap = benchExperiment({
   name: 'primary-backup/switch-over-gap',
   summary:
     'Failover time when the active site fails, by heartbeat interval, delay bound and distance, with and without a witness.',
@@ -207,5 +156,42 @@ export const switchOverGap = defineExperiment({
   protocol: primaryBackup,
   source: 'Budhiraja, Marzullo, Schneider, Toueg 1993: the failover time of the simple protocol is τ + 2δ',
   settings: { runs: sampleSize(200, 'Crashes per case') },
-  run,
+  run({ seed, settings }, bench) {
+    const runs = settings['runs']!;
+    const all = bench.map(CASES, (one) => ({ one, gaps: measure(bench, one, runs, seed) }));
+    return {
+      tables: [
+        {
+          title: 'Time from the primary’s crash until a new primary takes over, in ms',
+          columns: [
+            'witness',
+            'τ',
+            'δ',
+            'd',
+            'mean gap',
+            'predicted',
+            'longest',
+            'bound',
+            'under load',
+            'seen by clients',
+          ],
+          rows: all.map(({ one, gaps }) => [
+            one.witness ? 'yes' : 'no',
+            ...[one.heartbeatMs, one.boundMs, one.delayMs],
+            ...[gaps.idle.tell(1), expectedMs(one).toFixed(1), gaps.longestMs.toFixed(1), boundOf(one)],
+            ...[gaps.busy.tell(1), gaps.clients.tell(1)],
+          ]),
+        },
+      ],
+      charts: [false, true].map((witness) => chartOf(witness, all)),
+      comparisons: all.flatMap(({ one, gaps }) => comparisonsOf(one, gaps)),
+      notes: [
+        `${runs} crashes per case, at random times between two heartbeats. The backup suspects the primary after τ + δ of silence, and a message takes d.`,
+        'The predicted mean is d + δ + τ/2 and the bound is τ + 2δ. A witness adds 4d to both, for the vote and for recording the in-sync set.',
+        'Under load, replication messages also count as heartbeats, so the backup hears from the primary until the crash and failover ' +
+          'takes almost as long as the bound. Clients wait even longer, because they must time out and then find the new primary.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

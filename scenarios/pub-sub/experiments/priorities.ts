@@ -6,13 +6,8 @@ import { series } from '../workload.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type Scenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** S: the interval between two messages at the provider's rate limit. */
 const SLOT_MS = 100;
@@ -124,47 +119,7 @@ function comparisonOf({ design, campaign, passwords, wait, expected }: Row) {
   return compare(`${design.name}, ${campaign} bulk messages`, wait.mean, expected, tolerance, 'ms');
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const cases = DESIGNS.flatMap((design) => SIZES.map((size) => ({ design, campaign: size * settings['campaign']! })));
-  const rows = cases.map(({ design, campaign }, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, settings['trials']!, design, campaign);
-  });
-  const waits = seriesBy(
-    rows,
-    ({ design }) => design.name,
-    ({ wait, expected }) => ({ ...wait.estimate(), expected }),
-  );
-  const axes = { x: { label: 'bulk messages' }, y: { label: 'mean wait, ms', log: true } };
-  return {
-    tables: [
-      {
-        title: `The provider sends ${1_000 / SLOT_MS} messages per second, and passwords use ${100 * PASSWORD_LOAD}% of that rate`,
-        columns: ['queue', 'bulk messages', 'passwords', 'mean wait, ms', 'formula'],
-        rows: rows.map(({ design, campaign, passwords, wait, expected }) => [
-          design.name,
-          campaign,
-          passwords,
-          wait.tell(0),
-          expected.toFixed(0),
-        ]),
-      },
-    ],
-    charts: [lineChart('Wait of a one-time password during a campaign', axes, rows, ({ campaign }) => campaign, waits)],
-    comparisons: rows.map(comparisonOf),
-    notes: [
-      'The provider is a leaky bucket that sends one message per interval S. A campaign of B messages is published at ' +
-        'once. Passwords then arrive at random for the time T = BS/2, and use the fraction ρ of the rate.',
-      'In a FIFO queue, a password waits about BS − (1 − ρ)T/2. With priority, it waits S/(2(1 − ρ)) at the broker, and ' +
-        'then PS behind the P prefetched messages, whatever the size of the campaign.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const priorities = defineExperiment({
+export const priorities = benchExperiment({
   name: 'pub-sub/priorities',
   summary: 'The wait of one-time passwords behind a bulk campaign at a rate-limited provider, FIFO against priority.',
   teaches:
@@ -181,5 +136,44 @@ export const priorities = defineExperiment({
       valid: { min: 40, max: 1_000, integer: true },
     },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const cases = DESIGNS.flatMap((design) =>
+      SIZES.map((size) => ({ design, campaign: size * settings['campaign']! })),
+    );
+    const rows = bench.map(cases, ({ design, campaign }) =>
+      measure(bench, seed, settings['trials']!, design, campaign),
+    );
+    const waits = seriesBy(
+      rows,
+      ({ design }) => design.name,
+      ({ wait, expected }) => ({ ...wait.estimate(), expected }),
+    );
+    const axes = { x: { label: 'bulk messages' }, y: { label: 'mean wait, ms', log: true } };
+    return {
+      tables: [
+        {
+          title: `The provider sends ${1_000 / SLOT_MS} messages per second, and passwords use ${100 * PASSWORD_LOAD}% of that rate`,
+          columns: ['queue', 'bulk messages', 'passwords', 'mean wait, ms', 'formula'],
+          rows: rows.map(({ design, campaign, passwords, wait, expected }) => [
+            design.name,
+            campaign,
+            passwords,
+            wait.tell(0),
+            expected.toFixed(0),
+          ]),
+        },
+      ],
+      charts: [
+        lineChart('Wait of a one-time password during a campaign', axes, rows, ({ campaign }) => campaign, waits),
+      ],
+      comparisons: rows.map(comparisonOf),
+      notes: [
+        'The provider is a leaky bucket that sends one message per interval S. A campaign of B messages is published at ' +
+          'once. Passwords then arrive at random for the time T = BS/2, and use the fraction ρ of the rate.',
+        'In a FIFO queue, a password waits about BS − (1 − ρ)T/2. With priority, it waits S/(2(1 − ρ)) at the broker, and ' +
+          'then PS behind the P prefetched messages, whatever the size of the campaign.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

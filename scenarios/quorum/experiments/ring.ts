@@ -3,14 +3,8 @@ import { hashRing, nodesFrom, positionOf, sharesOf } from '../../../protocols/pa
 import { quorum, type Quorum } from '../../../protocols/quorum/protocol.js';
 import { percent, Z_9999 } from '../../../harness/experiment/binomial.js';
 import { type Chart, type ChartValue, lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 
 /** The ring sizes before one more node joins. */
 const SIZES = [2, 4, 8, 16, 32];
@@ -230,59 +224,7 @@ function chartsOf(moves: readonly Moved[], spreads: readonly Spread[]): Chart[] 
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const rings = settings['rings']!;
-  const bench = new Bench();
-  const moves = SIZES.map((n) => measureMoves(n, rings, seed));
-  progress(0.4);
-  const spreads = SHARES.map(([n, v]) => measureShares(n, v, rings, seed));
-  progress(0.8);
-  const changes = CHANGES.map((one) => changeRing(bench, one, seed));
-  for (const { ring, modulo } of moves) bench.digest.text(`${ring.mean} ${modulo.mean}`);
-  for (const { squared } of spreads) bench.digest.text(`${squared.mean}`);
-  return {
-    tables: [
-      {
-        title: 'Keys that move when one node joins',
-        columns: ['n', 'ring', '1/(n + 1)', 'mod n', 'n/(n + 1)'],
-        rows: moves.map(({ n, ring, modulo }) => [
-          ...[n, percent(ring.mean), percent(1 / (n + 1))],
-          ...[percent(modulo.mean), percent(n / (n + 1))],
-        ]),
-      },
-      {
-        title: 'Imbalance of the nodes’ shares of the ring (coefficient of variation)',
-        columns: ['n', 'virtual nodes v', 'measured', '√((n − 1)/(nv + 1))'],
-        rows: spreads.map((one) => [
-          ...[one.n, one.v],
-          ...[Math.sqrt(one.squared.mean).toFixed(4), predictedCv(one).toFixed(4)],
-        ]),
-      },
-      {
-        title: 'Running the protocol: a node joins or leaves, and keys are handed off to their new owners',
-        columns: ['nodes', 'N', 'keys', 'handed off', '1/(n + 1)', 'handoff messages'],
-        rows: changes.map(({ change, moved, messages }) => [
-          ...[showChange(change), change.replicas, change.keys],
-          ...[percent(moved / (change.keys * change.replicas)), percent(1 / (change.n + 1)), messages],
-        ]),
-      },
-    ],
-    charts: chartsOf(moves, spreads),
-    comparisons: [
-      ...moves.flatMap(comparisonsOfMoves),
-      ...spreads.map(comparisonOfShares),
-      ...changes.flatMap(comparisonsOfChange),
-    ],
-    notes: [
-      `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_PER_RING} keys.`,
-      'Each expected value must be within the 99.99% confidence interval of the mean over the rings.',
-      'If each of n nodes has v random positions on the ring, the fraction of the ring that one node owns follows the distribution Beta(v, nv − v).',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const ring = defineExperiment({
+export const ring = benchExperiment({
   name: 'quorum/ring',
   summary: 'Consistent hashing: how many keys move when a node joins, and how evenly keys are distributed.',
   teaches:
@@ -291,5 +233,53 @@ export const ring = defineExperiment({
   protocol: quorum,
   source: 'Karger et al., STOC 1997; DeCandia et al., 2007, section 4.2; a node’s share follows Beta(v, nv − v)',
   settings: { rings: sampleSize(200, 'Rings per table row') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const rings = settings['rings']!;
+    const moves = SIZES.map((n) => measureMoves(n, rings, seed));
+    progress(0.4);
+    const spreads = SHARES.map(([n, v]) => measureShares(n, v, rings, seed));
+    progress(0.8);
+    const changes = CHANGES.map((one) => changeRing(bench, one, seed));
+    for (const { ring, modulo } of moves) bench.digest.text(`${ring.mean} ${modulo.mean}`);
+    for (const { squared } of spreads) bench.digest.text(`${squared.mean}`);
+    return {
+      tables: [
+        {
+          title: 'Keys that move when one node joins',
+          columns: ['n', 'ring', '1/(n + 1)', 'mod n', 'n/(n + 1)'],
+          rows: moves.map(({ n, ring, modulo }) => [
+            ...[n, percent(ring.mean), percent(1 / (n + 1))],
+            ...[percent(modulo.mean), percent(n / (n + 1))],
+          ]),
+        },
+        {
+          title: 'Imbalance of the nodes’ shares of the ring (coefficient of variation)',
+          columns: ['n', 'virtual nodes v', 'measured', '√((n − 1)/(nv + 1))'],
+          rows: spreads.map((one) => [
+            ...[one.n, one.v],
+            ...[Math.sqrt(one.squared.mean).toFixed(4), predictedCv(one).toFixed(4)],
+          ]),
+        },
+        {
+          title: 'Running the protocol: a node joins or leaves, and keys are handed off to their new owners',
+          columns: ['nodes', 'N', 'keys', 'handed off', '1/(n + 1)', 'handoff messages'],
+          rows: changes.map(({ change, moved, messages }) => [
+            ...[showChange(change), change.replicas, change.keys],
+            ...[percent(moved / (change.keys * change.replicas)), percent(1 / (change.n + 1)), messages],
+          ]),
+        },
+      ],
+      charts: chartsOf(moves, spreads),
+      comparisons: [
+        ...moves.flatMap(comparisonsOfMoves),
+        ...spreads.map(comparisonOfShares),
+        ...changes.flatMap(comparisonsOfChange),
+      ],
+      notes: [
+        `${rings} rings per row, each with different node names and therefore different positions. Rings have ${VIRTUAL_NODES} virtual nodes per node unless stated otherwise, and ${KEYS_PER_RING} keys.`,
+        'Each expected value must be within the 99.99% confidence interval of the mean over the rings.',
+        'If each of n nodes has v random positions on the ring, the fraction of the ring that one node owns follows the distribution Beta(v, nv − v).',
+      ],
+    };
+  },
 });

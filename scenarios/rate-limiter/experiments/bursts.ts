@@ -5,12 +5,7 @@ import { rateLimiter } from '../../../protocols/rate-limiter/protocol.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
-import {
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, sampleSize } from '../../../harness/experiment/measure.js';
+import { type Bench, benchExperiment, exactly, sampleSize } from '../../../harness/experiment/measure.js';
 
 const LIMIT = 20;
 const WINDOW_MS = 1_000;
@@ -62,58 +57,7 @@ function worstBurst(times: readonly Micros[], span: Micros): number {
   return Math.max(...times.map((from) => times.filter((time) => time >= from && time < from + span).length));
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const floods = settings['floods']!;
-  // The first flood uses up the limit just before a window ends. The others start at even steps through a window.
-  const starts = Array.from(
-    { length: floods },
-    (_, i) => WINDOW_MS - LIMIT * GAP_MS + Math.floor((i * WINDOW_MS) / floods),
-  );
-  const rows = ALGORITHMS.map((algorithm, i) => {
-    const runs = starts.map((start) => admissions(bench, seed, algorithm, start));
-    progress((i + 1) / ALGORITHMS.length);
-    const bursts = SPANS_MS.map((spanMs) => ({
-      spanMs,
-      measured: Math.max(...runs.map((times) => worstBurst(times, ms(spanMs)))),
-      expected: boundOf(algorithm, spanMs),
-    }));
-    return { algorithm, bursts };
-  });
-  const title = `Worst burst at the backend, with a limit of ${LIMIT} requests per second`;
-  const series = SPANS_MS.map((spanMs, i) => {
-    const valueOf = ({ bursts }: (typeof rows)[number]) => ({
-      measured: bursts[i]!.measured,
-      expected: bursts[i]!.expected,
-    });
-    return [`in ${spanMs} ms`, valueOf] as const;
-  });
-  return {
-    tables: [
-      {
-        title,
-        columns: ['algorithm', ...SPANS_MS.flatMap((spanMs) => [`in ${spanMs} ms`, 'bound'])],
-        rows: rows.map(({ algorithm, bursts }) => [
-          algorithm,
-          ...bursts.flatMap((one) => [one.measured, one.expected]),
-        ]),
-      },
-    ],
-    charts: [barChart(title, { label: 'requests' }, rows, (row) => row.algorithm, Object.fromEntries(series))],
-    comparisons: rows.flatMap(({ algorithm, bursts }) =>
-      bursts.map(({ spanMs, measured, expected }) =>
-        exactly(`${algorithm} in ${spanMs} ms`, measured, expected, 'requests'),
-      ),
-    ),
-    notes: [
-      `Each flood sends a request every ${GAP_MS} ms for ${FLOOD_MS} ms, from a different point in a window.`,
-      'The token bucket holds as many tokens as the limit. Intervals include their start but not their end.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const bursts = defineExperiment({
+export const bursts = benchExperiment({
   name: 'rate-limiter/bursts',
   summary: 'The worst burst that each of the five algorithms lets through, compared with its bound.',
   teaches:
@@ -122,5 +66,51 @@ export const bursts = defineExperiment({
   protocol: rateLimiter,
   source: 'The bounds derived in protocols/rate-limiter/README.md',
   settings: { floods: sampleSize(3, 'floods per algorithm') },
-  run,
+  run({ seed, settings }, bench) {
+    const floods = settings['floods']!;
+    // The first flood uses up the limit just before a window ends. The others start at even steps through a window.
+    const starts = Array.from(
+      { length: floods },
+      (_, i) => WINDOW_MS - LIMIT * GAP_MS + Math.floor((i * WINDOW_MS) / floods),
+    );
+    const rows = bench.map(ALGORITHMS, (algorithm) => {
+      const runs = starts.map((start) => admissions(bench, seed, algorithm, start));
+      const bursts = SPANS_MS.map((spanMs) => ({
+        spanMs,
+        measured: Math.max(...runs.map((times) => worstBurst(times, ms(spanMs)))),
+        expected: boundOf(algorithm, spanMs),
+      }));
+      return { algorithm, bursts };
+    });
+    const title = `Worst burst at the backend, with a limit of ${LIMIT} requests per second`;
+    const series = SPANS_MS.map((spanMs, i) => {
+      const valueOf = ({ bursts }: (typeof rows)[number]) => ({
+        measured: bursts[i]!.measured,
+        expected: bursts[i]!.expected,
+      });
+      return [`in ${spanMs} ms`, valueOf] as const;
+    });
+    return {
+      tables: [
+        {
+          title,
+          columns: ['algorithm', ...SPANS_MS.flatMap((spanMs) => [`in ${spanMs} ms`, 'bound'])],
+          rows: rows.map(({ algorithm, bursts }) => [
+            algorithm,
+            ...bursts.flatMap((one) => [one.measured, one.expected]),
+          ]),
+        },
+      ],
+      charts: [barChart(title, { label: 'requests' }, rows, (row) => row.algorithm, Object.fromEntries(series))],
+      comparisons: rows.flatMap(({ algorithm, bursts }) =>
+        bursts.map(({ spanMs, measured, expected }) =>
+          exactly(`${algorithm} in ${spanMs} ms`, measured, expected, 'requests'),
+        ),
+      ),
+      notes: [
+        `Each flood sends a request every ${GAP_MS} ms for ${FLOOD_MS} ms, from a different point in a window.`,
+        'The token bucket holds as many tokens as the limit. Intervals include their start but not their end.',
+      ],
+    };
+  },
 });

@@ -4,13 +4,8 @@ import { pausedServer, RATE } from '../overload.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import type { Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 import { amplification } from './amplification.js';
 
 const SECONDS = 14;
@@ -86,51 +81,7 @@ function goodputChart(title: string, rows: readonly Row[]): Chart {
   };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const runs = settings['runs']!;
-  const rows = DESIGNS.map((design, i) => {
-    progress(i / (DESIGNS.length + 1));
-    return measure(bench, seed, runs, design);
-  });
-  const formulas = amplification(bench, seed, settings['requests']!);
-  // Four standard deviations of the mean rate of Poisson arrivals.
-  const tolerance = 4 * Math.sqrt(RATE / (LAST_SECONDS * runs));
-  return {
-    tables: [
-      {
-        title: `${RATE} requests/s, capacity ${CAPACITY}/s; the server pauses from 2 s to 3.5 s; rates in the last ${LAST_SECONDS} s of ${SECONDS}`,
-        columns: ['policy', 'calls/s', 'throughput', 'goodput', 'requests not served', 'p99 of the served, ms'],
-        rows: rows.map(({ name, finalOffered, finalThroughput, finalGoodput, lost, p99Ms }) => [
-          name,
-          ...[finalOffered, finalThroughput, finalGoodput, lost, p99Ms].map(Math.round),
-        ]),
-      },
-      ...formulas.tables,
-    ],
-    charts: [
-      goodputChart('Retries and hedges sustain the overload', rows.slice(0, 4)),
-      goodputChart('Policies that end the retry storm', rows.slice(4)),
-      ...formulas.charts,
-    ],
-    comparisons: [
-      ...rows.map(({ name, finalGoodput, recovers }) =>
-        compare(`${name}: final goodput`, finalGoodput, recovers ? RATE : 0, recovers ? tolerance : 1, '/s'),
-      ),
-      compare('3 retries: final calls are 4 times the requests', rows[0]!.finalOffered, 4 * RATE, 4 * tolerance, '/s'),
-      ...formulas.comparisons,
-    ],
-    notes: [
-      'Every policy gets the same seeds. Unless its name says otherwise, it is added to three immediate retries with a 400 ms timeout.',
-      'Throughput counts the replies that the server sends, and goodput those that reach a client. Load shedding is the bulkhead with a limit of 100 ms on waiting.',
-      'Backoff delays the retries, but open-loop clients keep arriving, so the server still gets four calls per request.',
-      'With N retries, x^(N+1) of the requests fail, and each makes (1 − x^(N+1)) / (1 − x) calls. A budget b limits the calls to 1 / (1 − b (1 − x)), apart from its initial tokens.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const policies = defineExperiment({
+export const policies = benchExperiment({
   name: 'resilience/policies',
   summary: 'Compares eight retry policies after the same short outage, and measures how retries multiply load.',
   teaches:
@@ -143,5 +94,51 @@ export const policies = defineExperiment({
     runs: sampleSize(2, 'Runs of the outage for each policy'),
     requests: sampleSize(1_000, 'Requests for each point of the formulas'),
   },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const runs = settings['runs']!;
+    const rows = DESIGNS.map((design, i) => {
+      progress(i / (DESIGNS.length + 1));
+      return measure(bench, seed, runs, design);
+    });
+    const formulas = amplification(bench, seed, settings['requests']!);
+    // Four standard deviations of the mean rate of Poisson arrivals.
+    const tolerance = 4 * Math.sqrt(RATE / (LAST_SECONDS * runs));
+    return {
+      tables: [
+        {
+          title: `${RATE} requests/s, capacity ${CAPACITY}/s; the server pauses from 2 s to 3.5 s; rates in the last ${LAST_SECONDS} s of ${SECONDS}`,
+          columns: ['policy', 'calls/s', 'throughput', 'goodput', 'requests not served', 'p99 of the served, ms'],
+          rows: rows.map(({ name, finalOffered, finalThroughput, finalGoodput, lost, p99Ms }) => [
+            name,
+            ...[finalOffered, finalThroughput, finalGoodput, lost, p99Ms].map(Math.round),
+          ]),
+        },
+        ...formulas.tables,
+      ],
+      charts: [
+        goodputChart('Retries and hedges sustain the overload', rows.slice(0, 4)),
+        goodputChart('Policies that end the retry storm', rows.slice(4)),
+        ...formulas.charts,
+      ],
+      comparisons: [
+        ...rows.map(({ name, finalGoodput, recovers }) =>
+          compare(`${name}: final goodput`, finalGoodput, recovers ? RATE : 0, recovers ? tolerance : 1, '/s'),
+        ),
+        compare(
+          '3 retries: final calls are 4 times the requests',
+          rows[0]!.finalOffered,
+          4 * RATE,
+          4 * tolerance,
+          '/s',
+        ),
+        ...formulas.comparisons,
+      ],
+      notes: [
+        'Every policy gets the same seeds. Unless its name says otherwise, it is added to three immediate retries with a 400 ms timeout.',
+        'Throughput counts the replies that the server sends, and goodput those that reach a client. Load shedding is the bulkhead with a limit of 100 ms on waiting.',
+        'Backoff delays the retries, but open-loop clients keep arriving, so the server still gets four calls per request.',
+        'With N retries, x^(N+1) of the requests fail, and each makes (1 − x^(N+1)) / (1 − x) calls. A budget b limits the calls to 1 / (1 − b (1 − x)), apart from its initial tokens.',
+      ],
+    };
+  },
 });

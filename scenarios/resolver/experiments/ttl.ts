@@ -6,13 +6,8 @@ import { discoverySystem } from '../../shared/discovery-system.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
 
 const TTLS_MS = [0, 400, 1_000, 2_000, 4_000] as const;
 const { leaseMs, probeMs } = serviceRegistry.options;
@@ -53,43 +48,7 @@ function failures(bench: Bench, seed: string, ttlMs: number): number {
   return failed + unknown;
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const crashes = settings['crashes']!;
-  const rows = TTLS_MS.map((ttlMs, i) => {
-    const failed = Mean.of(Array.from({ length: crashes }, (_, n) => failures(bench, `${seed}/${n}`, ttlMs)));
-    progress((i + 1) / TTLS_MS.length);
-    return { ttlMs, failed, expected: expectedFailures(ttlMs) };
-  });
-  const title = 'Requests sent to a crashed server';
-  const axes = { x: { label: 'TTL, ms' }, y: { label: 'failed requests per crash' } };
-  return {
-    tables: [
-      {
-        title,
-        columns: ['TTL, ms', 'failed requests', 'formula'],
-        rows: rows.map(({ ttlMs, failed, expected }) => [ttlMs, failed.tell(1), expected.toFixed(1)]),
-      },
-    ],
-    charts: [
-      lineChart(title, axes, rows, (row) => row.ttlMs, {
-        'failed requests': ({ failed, expected }) => ({ ...failed.estimate(), expected }),
-      }),
-    ],
-    comparisons: rows.map(({ ttlMs, failed, expected }) => {
-      const tolerance = (4 * deviationOfFailures(ttlMs)) / Math.sqrt(crashes);
-      return compare(`TTL ${ttlMs} ms`, failed.mean, expected, tolerance, 'requests');
-    }),
-    notes: [
-      `The formula is λ/n × (L − P/2 + T/2), for λ = ${clients.rate} requests per second, ` +
-        `n = ${parts.app.nodes} servers, a lease of L = ${leaseMs} ms, a probe every P = ${probeMs} ms and a TTL of T.`,
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const ttl = defineExperiment({
+export const ttl = benchExperiment({
   name: 'resolver/ttl',
   summary: 'The requests that are sent to a crashed server, for several TTLs, compared with a formula.',
   teaches:
@@ -97,5 +56,36 @@ export const ttl = defineExperiment({
   protocol: resolver,
   source: 'The formula derived in protocols/resolver/README.md',
   settings: { crashes: sampleSize(40, 'crashes per TTL') },
-  run,
+  run({ seed, settings }, bench) {
+    const crashes = settings['crashes']!;
+    const rows = bench.map(TTLS_MS, (ttlMs) => {
+      const failed = Mean.of(Array.from({ length: crashes }, (_, n) => failures(bench, `${seed}/${n}`, ttlMs)));
+      return { ttlMs, failed, expected: expectedFailures(ttlMs) };
+    });
+    const title = 'Requests sent to a crashed server';
+    const axes = { x: { label: 'TTL, ms' }, y: { label: 'failed requests per crash' } };
+    return {
+      tables: [
+        {
+          title,
+          columns: ['TTL, ms', 'failed requests', 'formula'],
+          rows: rows.map(({ ttlMs, failed, expected }) => [ttlMs, failed.tell(1), expected.toFixed(1)]),
+        },
+      ],
+      charts: [
+        lineChart(title, axes, rows, (row) => row.ttlMs, {
+          'failed requests': ({ failed, expected }) => ({ ...failed.estimate(), expected }),
+        }),
+      ],
+      comparisons: rows.map(({ ttlMs, failed, expected }) => {
+        const tolerance = (4 * deviationOfFailures(ttlMs)) / Math.sqrt(crashes);
+        return compare(`TTL ${ttlMs} ms`, failed.mean, expected, tolerance, 'requests');
+      }),
+      notes: [
+        `The formula is λ/n × (L − P/2 + T/2), for λ = ${clients.rate} requests per second, ` +
+          `n = ${parts.app.nodes} servers, a lease of L = ${leaseMs} ms, a probe every P = ${probeMs} ms and a TTL of T.`,
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

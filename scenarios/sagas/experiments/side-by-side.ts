@@ -2,13 +2,8 @@ import { type AnyProtocol, ms, type RunResult, seconds, type SimulationConfig } 
 import { sagas } from '../../../protocols/sagas/protocol.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { atMost, bar, Bench } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { atMost, bar, type Bench, benchExperiment } from '../../../harness/experiment/measure.js';
 import { HalfDone, locksOfTransactions, partsOfSagas } from './half-done.js';
 
 const DELAY = ms(2);
@@ -128,57 +123,7 @@ function chartsOf(all: readonly Figures[]): Chart[] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const all = DESIGNS.map((design, i) => {
-    const figures = measure(bench, seed, design, settings['seconds']!);
-    progress((i + 1) / DESIGNS.length);
-    return figures;
-  });
-  const [orchestrated, choreographed, locking] = all as [Figures, Figures, Figures];
-  const longest = Math.max(...all.map(({ halfDoneMs }) => halfDoneMs));
-  const slowest = Math.max(...all.map(({ medianMs }) => medianMs));
-  const away = DOWNTIME / ms(1);
-  return {
-    tables: [
-      {
-        title: '300 orders per second; the orders service crashes every two seconds and restarts after 500 ms',
-        columns: ['design', 'p50, ms', '', 'p99, ms', 'replies/s', 'refused', 'unanswered'],
-        rows: all.map(({ design, medianMs, p99Ms, perSecond, refused, noAnswer }) => [
-          ...[design, medianMs.toFixed(1), bar(medianMs, slowest), p99Ms.toFixed(1), Math.round(perSecond)],
-          ...[`${(refused * 100).toFixed(0)} %`, noAnswer],
-        ]),
-      },
-      {
-        title: 'Resources that payment and stock hold for unfinished orders, and the effect on other orders',
-        columns: ['design', 'longest hold, ms', '', 'others', 'compensated', 'longest until compensated, ms'],
-        rows: all.map(({ design, halfDoneMs, givenBack, givenBackMs }) => [
-          ...[design, halfDoneMs.toFixed(0), bar(halfDoneMs, longest), design === locking.design ? 'wait' : 'see it'],
-          ...[givenBack, givenBack === 0 ? '' : givenBackMs.toFixed(0)],
-        ]),
-      },
-    ],
-    charts: chartsOf(all),
-    comparisons: [
-      ...all.map(({ design, medianMs, delays, syncs }) =>
-        compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
-      ),
-      // A participant asks the coordinator for the decision every 100 ms. The first one or two queries may arrive while
-      // the coordinator is still down or restarting.
-      compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
-      compare('orchestrated: refunds wait for the orchestrator', orchestrated.givenBackMs, away, 50, 'ms'),
-      atMost('choreographed: refunds do not wait', choreographed.givenBackMs, 50, 'ms'),
-    ],
-    notes: [
-      'Each message takes 2 ms and each disk sync takes 1 ms. Orders that arrive during a sync wait for the next one.',
-      'The built-in two-phase commit stores no data, so a participant counts as locked from its Yes vote until it learns the decision. Payment and stock each vote No with ' +
-        'probability 0.1. The sagas reject the same fraction of payments, as well as items that are out of stock.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const sideBySide = defineExperiment({
+export const sideBySide = benchExperiment({
   name: 'sagas/side-by-side',
   summary:
     'Compares orchestrated sagas, choreographed sagas and two-phase commit under the same load and coordinator crashes.',
@@ -190,5 +135,47 @@ export const sideBySide = defineExperiment({
   settings: {
     seconds: { default: 10, summary: 'Virtual duration of each design’s run, in seconds', valid: { above: 0 } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const all = bench.map(DESIGNS, (design) => measure(bench, seed, design, settings['seconds']!));
+    const [orchestrated, choreographed, locking] = all as [Figures, Figures, Figures];
+    const longest = Math.max(...all.map(({ halfDoneMs }) => halfDoneMs));
+    const slowest = Math.max(...all.map(({ medianMs }) => medianMs));
+    const away = DOWNTIME / ms(1);
+    return {
+      tables: [
+        {
+          title: '300 orders per second; the orders service crashes every two seconds and restarts after 500 ms',
+          columns: ['design', 'p50, ms', '', 'p99, ms', 'replies/s', 'refused', 'unanswered'],
+          rows: all.map(({ design, medianMs, p99Ms, perSecond, refused, noAnswer }) => [
+            ...[design, medianMs.toFixed(1), bar(medianMs, slowest), p99Ms.toFixed(1), Math.round(perSecond)],
+            ...[`${(refused * 100).toFixed(0)} %`, noAnswer],
+          ]),
+        },
+        {
+          title: 'Resources that payment and stock hold for unfinished orders, and the effect on other orders',
+          columns: ['design', 'longest hold, ms', '', 'others', 'compensated', 'longest until compensated, ms'],
+          rows: all.map(({ design, halfDoneMs, givenBack, givenBackMs }) => [
+            ...[design, halfDoneMs.toFixed(0), bar(halfDoneMs, longest), design === locking.design ? 'wait' : 'see it'],
+            ...[givenBack, givenBack === 0 ? '' : givenBackMs.toFixed(0)],
+          ]),
+        },
+      ],
+      charts: chartsOf(all),
+      comparisons: [
+        ...all.map(({ design, medianMs, delays, syncs }) =>
+          compare(`${design}: p50 is ${delays} delays and ${syncs} syncs`, medianMs, delays * 2 + syncs, 1, 'ms'),
+        ),
+        // A participant asks the coordinator for the decision every 100 ms. The first one or two queries may arrive while
+        // the coordinator is still down or restarting.
+        compare('two-phase commit: locks are held throughout the crash', locking.halfDoneMs, away + 150, 150, 'ms'),
+        compare('orchestrated: refunds wait for the orchestrator', orchestrated.givenBackMs, away, 50, 'ms'),
+        atMost('choreographed: refunds do not wait', choreographed.givenBackMs, 50, 'ms'),
+      ],
+      notes: [
+        'Each message takes 2 ms and each disk sync takes 1 ms. Orders that arrive during a sync wait for the next one.',
+        'The built-in two-phase commit stores no data, so a participant counts as locked from its Yes vote until it learns the decision. Payment and stock each vote No with ' +
+          'probability 0.1. The sagas reject the same fraction of payments, as well as items that are out of stock.',
+      ],
+    };
+  },
 });

@@ -5,13 +5,8 @@ import { sessionRouter, type SessionRouter } from '../../../protocols/session-ro
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type Scenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 
 /* Times are in milliseconds. The client, the router and the replica share a region, and the primary is in another. */
 
@@ -114,56 +109,7 @@ function measure(bench: Bench, seed: string, rounds: number, design: Design, lag
   };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rounds = settings['posts']!;
-  const rows = DESIGNS.flatMap((design, i) => {
-    progress(i / DESIGNS.length);
-    return LAGS.map((lag) => measure(bench, seed, rounds, design, lag));
-  });
-  const chart = (title: string, label: string, metric: 'latency' | 'missing'): Chart => {
-    const series = seriesBy(
-      rows,
-      ({ name }) => name,
-      (row) => row[metric],
-    );
-    return lineChart(title, { x: { label: 'replication lag, ms' }, y: { label } }, rows, ({ lag }) => lag, series);
-  };
-  return {
-    tables: [
-      {
-        title: `A reload 0 to ${PAUSE_MAX} ms after a post; the replica is ${NEAR} ms away, and the primary ${FAR} ms`,
-        columns: ['reads go to', 'lag, ms', 'latency, ms', 'formula', 'post missing, %', 'formula'],
-        rows: rows.map(({ name, lag, latency, missing }) => [
-          name,
-          lag,
-          ...[latency.measured, latency.expected, missing.measured, missing.expected].map((value) => value.toFixed(1)),
-        ]),
-      },
-    ],
-    charts: [chart('Latency of a reload', 'mean, ms', 'latency'), chart('Missing posts', 'reloads, %', 'missing')],
-    // With one pause per interval, a mean is off by at most the range of its values divided by the number of posts.
-    comparisons: rows.flatMap(({ name, lag, latency, missing }) => [
-      compare(`${name}, lag ${lag} ms: latency`, latency.measured, latency.expected, 1 + (lag + FAR) / rounds, 'ms'),
-      compare(
-        `${name}, lag ${lag} ms: missing`,
-        missing.measured,
-        missing.expected,
-        missing.expected && 200 / rounds,
-        '%',
-      ),
-    ]),
-    notes: [
-      'L is the lag, d and D are the delays to the replica and to the primary, and the pause is uniform up to G. A ' +
-        'replica misses the post with probability (L − D − 3d)/G, whether it is sticky or chosen at random.',
-      'A read with a token takes 6d + (a/G)(a + p)/2 on average, where a = L + D − 3d and p is the polling interval. ' +
-        'Here it always waits for its replica; waitMs would limit that wait, at the cost of load on the primary.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const readLatency = defineExperiment({
+export const readLatency = benchExperiment({
   name: 'session-router/read-latency',
   summary: 'The latency that each fix for read-your-writes costs, and the posts that it still misses, against the lag.',
   teaches:
@@ -172,5 +118,52 @@ export const readLatency = defineExperiment({
   protocol: sessionRouter,
   source: 'the formulas are derived in scenarios/session-router/experiments/read-latency.ts',
   settings: { posts: sampleSize(100, 'the number of posts for each policy and lag') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const rounds = settings['posts']!;
+    const rows = DESIGNS.flatMap((design, i) => {
+      progress(i / DESIGNS.length);
+      return LAGS.map((lag) => measure(bench, seed, rounds, design, lag));
+    });
+    const chart = (title: string, label: string, metric: 'latency' | 'missing'): Chart => {
+      const series = seriesBy(
+        rows,
+        ({ name }) => name,
+        (row) => row[metric],
+      );
+      return lineChart(title, { x: { label: 'replication lag, ms' }, y: { label } }, rows, ({ lag }) => lag, series);
+    };
+    return {
+      tables: [
+        {
+          title: `A reload 0 to ${PAUSE_MAX} ms after a post; the replica is ${NEAR} ms away, and the primary ${FAR} ms`,
+          columns: ['reads go to', 'lag, ms', 'latency, ms', 'formula', 'post missing, %', 'formula'],
+          rows: rows.map(({ name, lag, latency, missing }) => [
+            name,
+            lag,
+            ...[latency.measured, latency.expected, missing.measured, missing.expected].map((value) =>
+              value.toFixed(1),
+            ),
+          ]),
+        },
+      ],
+      charts: [chart('Latency of a reload', 'mean, ms', 'latency'), chart('Missing posts', 'reloads, %', 'missing')],
+      // With one pause per interval, a mean is off by at most the range of its values divided by the number of posts.
+      comparisons: rows.flatMap(({ name, lag, latency, missing }) => [
+        compare(`${name}, lag ${lag} ms: latency`, latency.measured, latency.expected, 1 + (lag + FAR) / rounds, 'ms'),
+        compare(
+          `${name}, lag ${lag} ms: missing`,
+          missing.measured,
+          missing.expected,
+          missing.expected && 200 / rounds,
+          '%',
+        ),
+      ]),
+      notes: [
+        'L is the lag, d and D are the delays to the replica and to the primary, and the pause is uniform up to G. A ' +
+          'replica misses the post with probability (L − D − 3d)/G, whether it is sticky or chosen at random.',
+        'A read with a token takes 6d + (a/G)(a + p)/2 on average, where a = L + D − 3d and p is the polling interval. ' +
+          'Here it always waits for its replica; waitMs would limit that wait, at the cost of load on the primary.',
+      ],
+    };
+  },
 });

@@ -10,13 +10,8 @@ import {
 } from '../../../protocols/shard-router/placement.js';
 import { shardRouter } from '../../../protocols/shard-router/protocol.js';
 import { barChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 
 const SHARDS = 4;
 const KEYS = 400;
@@ -145,55 +140,7 @@ function movedShare(design: Design): { measured: number; expected: number } {
 /** Returns four standard errors of a percentage that is estimated from this many samples. */
 const margin = (percent: number, samples: number): number => 4 * Math.sqrt((percent * (100 - percent)) / samples);
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const requests = settings['requests']!;
-  const loads = loadsOf(requests);
-  const rows = designsOf(balancedDirectory()).map((design, i, all) => {
-    const shares = loads.map((load) => hottestShare(bench, seed, design, load, requests));
-    progress((i + 1) / all.length);
-    return { name: design.options.placement, formula: design.moves[1], shares, moved: movedShare(design) };
-  });
-  type Row = (typeof rows)[number];
-  const both = ({ measured, expected }: Row['moved']): string => `${measured.toFixed(1)} (${expected.toFixed(1)})`;
-  const byLoad = Object.fromEntries(loads.map(({ name }, i) => [name, ({ shares }: Row) => shares[i]!]));
-  const [hottest, moving] = ['Load on the hottest of four shards', 'Keys that move when a fifth shard is added'];
-  return {
-    tables: [
-      {
-        title: `${hottest}, in %: measured (derived)`,
-        columns: ['placement', ...loads.map(({ name }) => name)],
-        rows: rows.map(({ name, shares }) => [name, ...shares.map(both)]),
-      },
-      {
-        title: `${moving}, in %: counted (derived)`,
-        columns: ['placement', 'keys moved', 'formula for n shards'],
-        rows: rows.map(({ name, moved, formula }) => [name, both(moved), formula]),
-      },
-    ],
-    charts: [
-      barChart(hottest, { label: 'requests, %', max: 100 }, rows, ({ name }) => name, byLoad),
-      barChart(moving, { label: 'keys, %', max: 100 }, rows, ({ name }) => name, { moved: ({ moved }) => moved }),
-    ],
-    comparisons: rows.flatMap(({ name, shares, moved }) => [
-      ...shares.map(({ load, measured, expected }) =>
-        compare(`${name}, ${load} keys: hottest shard`, measured, expected, margin(expected, requests), '%'),
-      ),
-      compare(`${name}: keys moved`, moved.measured, moved.expected, margin(moved.expected, KEYS), '%'),
-    ]),
-    notes: [
-      `A perfect spread is 25%. The skewed load is a Zipf distribution over ${KEYS} keys, in which key k has the ` +
-        'weight 1/k. The sequential load inserts new keys in ascending order.',
-      'The derived load of a shard is the total weight of its keys. For ranges under skew, that is H(100)/H(400), ' +
-        'where H is the harmonic number. For hashed keys, it depends on where the popular keys happen to land.',
-      'The directory was balanced for the skewed load, and hashes new keys. The regions hold 40, 30, 20 and 10% of ' +
-        'the keys.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const placements = defineExperiment({
+export const placements = benchExperiment({
   name: 'shard-router/placements',
   summary: 'The load on the hottest shard under five placements, and the keys that move when a shard is added.',
   teaches:
@@ -202,5 +149,48 @@ export const placements = defineExperiment({
   protocol: shardRouter,
   source: 'Karger et al., STOC 1997',
   settings: { requests: sampleSize(2_000, 'the number of requests for each placement and load') },
-  run,
+  run({ seed, settings }, bench) {
+    const requests = settings['requests']!;
+    const loads = loadsOf(requests);
+    const rows = bench.map(designsOf(balancedDirectory()), (design) => {
+      const shares = loads.map((load) => hottestShare(bench, seed, design, load, requests));
+      return { name: design.options.placement, formula: design.moves[1], shares, moved: movedShare(design) };
+    });
+    type Row = (typeof rows)[number];
+    const both = ({ measured, expected }: Row['moved']): string => `${measured.toFixed(1)} (${expected.toFixed(1)})`;
+    const byLoad = Object.fromEntries(loads.map(({ name }, i) => [name, ({ shares }: Row) => shares[i]!]));
+    const [hottest, moving] = ['Load on the hottest of four shards', 'Keys that move when a fifth shard is added'];
+    return {
+      tables: [
+        {
+          title: `${hottest}, in %: measured (derived)`,
+          columns: ['placement', ...loads.map(({ name }) => name)],
+          rows: rows.map(({ name, shares }) => [name, ...shares.map(both)]),
+        },
+        {
+          title: `${moving}, in %: counted (derived)`,
+          columns: ['placement', 'keys moved', 'formula for n shards'],
+          rows: rows.map(({ name, moved, formula }) => [name, both(moved), formula]),
+        },
+      ],
+      charts: [
+        barChart(hottest, { label: 'requests, %', max: 100 }, rows, ({ name }) => name, byLoad),
+        barChart(moving, { label: 'keys, %', max: 100 }, rows, ({ name }) => name, { moved: ({ moved }) => moved }),
+      ],
+      comparisons: rows.flatMap(({ name, shares, moved }) => [
+        ...shares.map(({ load, measured, expected }) =>
+          compare(`${name}, ${load} keys: hottest shard`, measured, expected, margin(expected, requests), '%'),
+        ),
+        compare(`${name}: keys moved`, moved.measured, moved.expected, margin(moved.expected, KEYS), '%'),
+      ]),
+      notes: [
+        `A perfect spread is 25%. The skewed load is a Zipf distribution over ${KEYS} keys, in which key k has the ` +
+          'weight 1/k. The sequential load inserts new keys in ascending order.',
+        'The derived load of a shard is the total weight of its keys. For ranges under skew, that is H(100)/H(400), ' +
+          'where H is the harmonic number. For hashed keys, it depends on where the popular keys happen to land.',
+        'The directory was balanced for the skewed load, and hashes new keys. The regions hold 40, 30, 20 and 10% of ' +
+          'the keys.',
+      ],
+    };
+  },
 });

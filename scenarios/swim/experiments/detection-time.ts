@@ -2,14 +2,16 @@ import { ms, pow, Simulation, TRUE_CLOCKS, type Micros } from '../../../engine/i
 import { swim, type Swim } from '../../../protocols/swim/protocol.js';
 import { logScale } from '../../../protocols/swim/shape.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
+import { compare, type ExperimentReport } from '../../../harness/experiment/experiment.js';
 import { NODES_MAX, sizesUpTo, SPREADING_ROUNDS } from '../../gossip/experiments/spreading.js';
-import { atMost, Bench, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+import {
+  atMost,
+  type Bench,
+  benchExperiment,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 
 const PERIOD = ms(swim.options.periodMs);
 
@@ -106,57 +108,7 @@ function comparisonsOf(row: Row): ExperimentReport['comparisons'] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const sizes = [3, ...sizesUpTo(settings['nodesMax']!)];
-  const rows = sizes.map((nodes, i) => {
-    progress(i / sizes.length);
-    return measure(bench, seed, nodes, settings['crashes']!, settings['removals']!);
-  });
-  const axes = { x: { label: 'nodes', log: true }, y: { label: 'protocol periods' } };
-  const first = lineChart('Time until the first suspicion', axes, rows, ({ nodes }) => nodes, {
-    'random probes': ({ random, expected }) => ({ ...random.estimate(), expected }),
-    'round-robin': ({ roundRobin }) => roundRobin.estimate(),
-  });
-  return {
-    tables: [
-      {
-        title: 'Protocol periods from a crash to the first suspicion, and from then to the removal at every node',
-        columns: ['nodes', 'random probes', 'formula', 'round-robin', 'longest', 'removal', 'upper estimate'],
-        rows: rows.map((row) => [
-          ...[row.nodes, row.random.tell(), row.expected.toFixed(2), row.roundRobin.tell(), row.longest],
-          ...[row.removal.mean, row.expectedRemoval].map((value) => value.toFixed(1)),
-        ]),
-      },
-    ],
-    charts: [
-      // Lines are predictions, and round-robin probing has none.
-      { ...first, series: [first.series[0]!, { ...first.series[1]!, style: 'markers' }] },
-      lineChart(
-        'Time from the first suspicion until every node has removed the member',
-        axes,
-        rows,
-        (row) => row.nodes,
-        {
-          removal: ({ removal, expectedRemoval }) => ({ measured: removal.mean, expected: expectedRemoval }),
-        },
-      ),
-    ],
-    comparisons: rows.flatMap(comparisonsOf),
-    notes: [
-      'With random probes, the first suspicion is expected after 1/(1 − (1 − 1/(n − 1))^r) periods, where r nodes are ' +
-        'running. One node in a hundred crashes, rounded up. For a single crash, the limit is e/(e − 1) ≈ 1.58.',
-      'Removal takes the suspicion timeout of 3⌈ln(n + 1)⌉ periods, plus the time for the news to spread. A Ping and ' +
-        'its Ack are a round of push–pull gossip, which takes log₃ n + log₂ ln n rounds. Several nodes detect the ' +
-        'crash independently, so this is an upper estimate.',
-      'All nodes start their periods together, and the crashes happen just before a period.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const detectionTime = defineExperiment({
+export const detectionTime = benchExperiment({
   name: 'swim/detection-time',
   summary:
     'The time until a crash is first suspected, and until every node knows of it, against the size of the cluster.',
@@ -170,5 +122,48 @@ export const detectionTime = defineExperiment({
     crashes: sampleSize(100, 'the number of first suspicions for each size and kind of probing'),
     removals: sampleSize(2, 'the number of removals for each size'),
   },
-  run,
+  run({ seed, settings }, bench) {
+    const sizes = [3, ...sizesUpTo(settings['nodesMax']!)];
+    const rows = bench.map(sizes, (nodes) => measure(bench, seed, nodes, settings['crashes']!, settings['removals']!));
+    const axes = { x: { label: 'nodes', log: true }, y: { label: 'protocol periods' } };
+    const first = lineChart('Time until the first suspicion', axes, rows, ({ nodes }) => nodes, {
+      'random probes': ({ random, expected }) => ({ ...random.estimate(), expected }),
+      'round-robin': ({ roundRobin }) => roundRobin.estimate(),
+    });
+    return {
+      tables: [
+        {
+          title: 'Protocol periods from a crash to the first suspicion, and from then to the removal at every node',
+          columns: ['nodes', 'random probes', 'formula', 'round-robin', 'longest', 'removal', 'upper estimate'],
+          rows: rows.map((row) => [
+            ...[row.nodes, row.random.tell(), row.expected.toFixed(2), row.roundRobin.tell(), row.longest],
+            ...[row.removal.mean, row.expectedRemoval].map((value) => value.toFixed(1)),
+          ]),
+        },
+      ],
+      charts: [
+        // Lines are predictions, and round-robin probing has none.
+        { ...first, series: [first.series[0]!, { ...first.series[1]!, style: 'markers' }] },
+        lineChart(
+          'Time from the first suspicion until every node has removed the member',
+          axes,
+          rows,
+          (row) => row.nodes,
+          {
+            removal: ({ removal, expectedRemoval }) => ({ measured: removal.mean, expected: expectedRemoval }),
+          },
+        ),
+      ],
+      comparisons: rows.flatMap(comparisonsOf),
+      notes: [
+        'With random probes, the first suspicion is expected after 1/(1 − (1 − 1/(n − 1))^r) periods, where r nodes are ' +
+          'running. One node in a hundred crashes, rounded up. For a single crash, the limit is e/(e − 1) ≈ 1.58.',
+        'Removal takes the suspicion timeout of 3⌈ln(n + 1)⌉ periods, plus the time for the news to spread. A Ping and ' +
+          'its Ack are a round of push–pull gossip, which takes log₃ n + log₂ ln n rounds. Several nodes detect the ' +
+          'crash independently, so this is an upper estimate.',
+        'All nodes start their periods together, and the crashes happen just before a period.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

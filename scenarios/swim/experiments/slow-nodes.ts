@@ -2,12 +2,8 @@ import { ms, seconds, type AnyProtocol } from '../../../engine/index.js';
 import { phiAccrual } from '../../../protocols/phi-accrual/protocol.js';
 import { swim } from '../../../protocols/swim/protocol.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { atMost, Bench, exactly } from '../../../harness/experiment/measure.js';
+import type { ExperimentReport } from '../../../harness/experiment/experiment.js';
+import { atMost, type Bench, benchExperiment, exactly } from '../../../harness/experiment/measure.js';
 
 const NODES = 6;
 const SLOW = ['n1', 'n2'];
@@ -77,54 +73,7 @@ function comparisonsOf(rows: readonly Row[]): ExperimentReport['comparisons'] {
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const cases = DETECTORS.flatMap((detector) => PROCESSING_MS.map((processingMs) => ({ detector, processingMs })));
-  const rows = cases.map(({ detector, processingMs }, i) => {
-    progress(i / cases.length);
-    return measure(bench, seed, settings['seconds']!, detector, processingMs);
-  });
-  const chart = (title: string, label: string, metric: 'total' | 'detectionMs') =>
-    lineChart(
-      title,
-      { x: { label: 'processing time of the slow nodes, ms' }, y: { label } },
-      rows,
-      ({ processingMs }) => processingMs,
-      seriesBy(
-        rows,
-        ({ detector }) => detector.name,
-        (row) => ({ measured: row[metric] }),
-      ),
-    );
-  return {
-    tables: [
-      {
-        title: `False removals per minute among ${NODES} running nodes, of which ${SLOW.length} are slow`,
-        columns: ['detector', 'processing, ms', 'of slow nodes', 'of healthy nodes', 'detection, ms', 'messages/s'],
-        rows: rows.map(({ detector, processingMs, ofSlow, ofHealthy, detectionMs, messagesPerSecond }) => [
-          ...[detector.name, processingMs],
-          ...[ofSlow, ofHealthy, detectionMs, messagesPerSecond].map((value) => value.toFixed(0)),
-        ]),
-      },
-    ],
-    charts: [
-      chart('False positives', 'removals per minute', 'total'),
-      chart('Detection of a real crash', 'time, ms', 'detectionMs'),
-    ],
-    comparisons: comparisonsOf(rows),
-    notes: [
-      'A slow node handles one message or timer at a time, and each takes an exponentially distributed time. Probes ' +
-        'and heartbeats are sent every 200 ms. A removal is counted at every node that makes it.',
-      'Detection is the time from one crash of a healthy node until the other healthy nodes have removed it. ' +
-        'Messages are per node.',
-      'There is no formula for these rates. The comparisons require only that each remedy prevents a quarter of the ' +
-        'mistakes.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const slowNodes = defineExperiment({
+export const slowNodes = benchExperiment({
   name: 'swim/slow-nodes',
   summary: 'False positives of SWIM and of the φ accrual detector when two of six nodes are slow.',
   teaches:
@@ -136,5 +85,47 @@ export const slowNodes = defineExperiment({
   settings: {
     seconds: { default: 120, summary: 'the virtual time in which mistakes are counted', valid: { min: 10 } },
   },
-  run,
+  run({ seed, settings }, bench) {
+    const cases = DETECTORS.flatMap((detector) => PROCESSING_MS.map((processingMs) => ({ detector, processingMs })));
+    const rows = bench.map(cases, ({ detector, processingMs }) =>
+      measure(bench, seed, settings['seconds']!, detector, processingMs),
+    );
+    const chart = (title: string, label: string, metric: 'total' | 'detectionMs') =>
+      lineChart(
+        title,
+        { x: { label: 'processing time of the slow nodes, ms' }, y: { label } },
+        rows,
+        ({ processingMs }) => processingMs,
+        seriesBy(
+          rows,
+          ({ detector }) => detector.name,
+          (row) => ({ measured: row[metric] }),
+        ),
+      );
+    return {
+      tables: [
+        {
+          title: `False removals per minute among ${NODES} running nodes, of which ${SLOW.length} are slow`,
+          columns: ['detector', 'processing, ms', 'of slow nodes', 'of healthy nodes', 'detection, ms', 'messages/s'],
+          rows: rows.map(({ detector, processingMs, ofSlow, ofHealthy, detectionMs, messagesPerSecond }) => [
+            ...[detector.name, processingMs],
+            ...[ofSlow, ofHealthy, detectionMs, messagesPerSecond].map((value) => value.toFixed(0)),
+          ]),
+        },
+      ],
+      charts: [
+        chart('False positives', 'removals per minute', 'total'),
+        chart('Detection of a real crash', 'time, ms', 'detectionMs'),
+      ],
+      comparisons: comparisonsOf(rows),
+      notes: [
+        'A slow node handles one message or timer at a time, and each takes an exponentially distributed time. Probes ' +
+          'and heartbeats are sent every 200 ms. A removal is counted at every node that makes it.',
+        'Detection is the time from one crash of a healthy node until the other healthy nodes have removed it. ' +
+          'Messages are per node.',
+        'There is no formula for these rates. The comparisons require only that each remedy prevents a quarter of the ' +
+          'mistakes.',
+      ],
+    };
+  },
 });

@@ -3,14 +3,8 @@ import { twoGenerals } from '../../../protocols/two-generals/protocol.js';
 import { compareFrequency, percent, percentEstimate } from '../../../harness/experiment/binomial.js';
 import { wilson, Z_95 } from '../../../harness/statistics.js';
 import { type Chart, lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-  type Table,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, sampleSize } from '../../../harness/experiment/measure.js';
+import type { Comparison, Table } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, sampleSize } from '../../../harness/experiment/measure.js';
 
 const LOSSES = [0.1, 0.3, 0.5];
 const MESSENGERS = [1, 2, 3];
@@ -28,7 +22,7 @@ interface Counts {
 }
 
 /** Runs the protocol many times for each combination of loss rate, messengers and acknowledgements. */
-export const lossAgainstConfidence = defineExperiment({
+export const lossAgainstConfidence = benchExperiment({
   name: 'two-generals/loss-against-confidence',
   summary:
     'Measures how the loss rate and the number of messengers and acknowledgements affect the chance that one general attacks alone.',
@@ -38,39 +32,35 @@ export const lossAgainstConfidence = defineExperiment({
   protocol: twoGenerals,
   source: 'Akkoyunlu, Ekanadham, Huber 1975; Gray 1978; independent losses: p^k',
   settings: { runs: sampleSize(2000, 'Runs per combination') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const runs = settings['runs']!;
+    const cells = ACKNOWLEDGEMENTS.flatMap((acknowledgements) =>
+      LOSSES.flatMap((loss) => MESSENGERS.map((messengers): Cell => ({ loss, messengers, acknowledgements }))),
+    );
+    const arrivals: (string | number)[][] = [];
+    const attacks: (string | number)[][] = [];
+    const comparisons: Comparison[] = [];
+    const measured: (Cell & Counts)[] = [];
+    for (const [i, cell] of cells.entries()) {
+      const counts = simulate(cell, runs, seed, bench);
+      measured.push({ ...cell, ...counts });
+      (cell.acknowledgements === 0 ? arrivals : attacks).push(rowOf(cell, counts, runs));
+      comparisons.push(...comparisonsOf(cell, counts, runs));
+      progress((i + 1) / cells.length);
+    }
+    return {
+      tables: tablesOf(arrivals, attacks),
+      charts: ACKNOWLEDGEMENTS.map((acknowledgements) => chartOf(acknowledgements, measured, runs)),
+      comparisons,
+      notes: [
+        `Each measured frequency must be within the 99.99% interval for ${runs} runs at the formula’s probability. The tables show 95% Wilson intervals.`,
+        'Losses are independent here. If losses are correlated, sending more messengers along the same road helps less.',
+        'A general attacks if the last message addressed to him arrives. With q = 1 − p^k and r acknowledgements, both attack with probability ' +
+          'q^(r+1), and one attacks alone with probability q^r · (1 − q).',
+      ],
+    };
+  },
 });
-
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const runs = settings['runs']!;
-  const cells = ACKNOWLEDGEMENTS.flatMap((acknowledgements) =>
-    LOSSES.flatMap((loss) => MESSENGERS.map((messengers): Cell => ({ loss, messengers, acknowledgements }))),
-  );
-  const bench = new Bench();
-  const arrivals: (string | number)[][] = [];
-  const attacks: (string | number)[][] = [];
-  const comparisons: Comparison[] = [];
-  const measured: (Cell & Counts)[] = [];
-  for (const [i, cell] of cells.entries()) {
-    const counts = simulate(cell, runs, seed, bench);
-    measured.push({ ...cell, ...counts });
-    (cell.acknowledgements === 0 ? arrivals : attacks).push(rowOf(cell, counts, runs));
-    comparisons.push(...comparisonsOf(cell, counts, runs));
-    progress((i + 1) / cells.length);
-  }
-  return {
-    tables: tablesOf(arrivals, attacks),
-    charts: ACKNOWLEDGEMENTS.map((acknowledgements) => chartOf(acknowledgements, measured, runs)),
-    comparisons,
-    notes: [
-      `Each measured frequency must be within the 99.99% interval for ${runs} runs at the formula’s probability. The tables show 95% Wilson intervals.`,
-      'Losses are independent here. If losses are correlated, sending more messengers along the same road helps less.',
-      'A general attacks if the last message addressed to him arrives. With q = 1 − p^k and r acknowledgements, both attack with probability ' +
-        'q^(r+1), and one attacks alone with probability q^r · (1 − q).',
-    ],
-    ...bench.totals(),
-  };
-}
 
 function simulate(cell: Cell, runs: number, seed: string, bench: Bench): Counts {
   const { loss, messengers, acknowledgements } = cell;

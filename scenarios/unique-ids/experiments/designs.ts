@@ -4,13 +4,8 @@ import { uniqueIds, type UniqueIds } from '../../../protocols/unique-ids/protoco
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario, type SystemDefinition } from '../../../harness/schema/scenario.js';
 import { barChart } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly } from '../../../harness/experiment/measure.js';
+import { compare, type ExperimentReport } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, exactly } from '../../../harness/experiment/measure.js';
 
 const RATE = 300;
 const ROUND_TRIP_MS = 1;
@@ -118,47 +113,7 @@ function comparisonsOf({ design, ids, medianMs, writes, served }: Row): Experime
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = DESIGNS.map((design, i) => {
-    progress(i / DESIGNS.length);
-    return measure(bench, seed, settings['seconds']!, design);
-  });
-  const chart = (title: string, label: string, metric: 'writes' | 'outOfOrder' | 'served') =>
-    barChart(title, { label }, rows, ({ design }) => design.name, { measured: (row) => ({ measured: row[metric] }) });
-  return {
-    tables: [
-      {
-        title: `${RATE} requests per second; a round trip takes ${ROUND_TRIP_MS} ms, and a disk sync ${SYNC_MS} ms`,
-        columns: ['design', 'servers', 'median, ms', 'syncs per 1,000 ids', 'out of order, %', 'served, one down, %'],
-        rows: rows.map((row) => [
-          row.design.name,
-          row.design.servers,
-          ...[row.medianMs, row.writes, row.outOfOrder, row.served].map((value) => value.toFixed(1)),
-        ]),
-      },
-    ],
-    charts: [
-      chart('Cost', 'disk syncs per 1,000 ids', 'writes'),
-      chart('Ids out of order', 'ids, %', 'outOfOrder'),
-      chart('Requests served while one server is down', 'requests, %', 'served'),
-    ],
-    comparisons: [
-      ...rows.flatMap(comparisonsOf),
-      exactly('ticket server: ids out of order', rows[0]!.outOfOrder, 0, '%'),
-    ],
-    notes: [
-      `A ticket server syncs once per id, and the store once per range of ${RANGE_SIZE} ids. A Snowflake server that ` +
-        `receives λ requests per second syncs once per 1 + λR ids, where R is the reserved time of ${RESERVE_MS} ms.`,
-      'An id is out of order if a higher id had been returned before it was requested. Snowflake ids are out of order ' +
-        `only within the difference between two clocks, each of which is up to ${CLOCK_OFFSET_MS} ms off.`,
-      'Clients pick a random server and do not retry. Tickets that wait for the disk together share a sync.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const designs = defineExperiment({
+export const designs = benchExperiment({
   name: 'unique-ids/designs',
   summary: 'A ticket server, leased ranges and Snowflake under the same load: latency, syncs, order and availability.',
   teaches:
@@ -167,5 +122,38 @@ export const designs = defineExperiment({
   protocol: uniqueIds,
   source: 'the number of ids that each durable write covers; the notes of the report give the formulas',
   settings: { seconds: { default: 20, summary: 'the virtual time of each run, in seconds', valid: { min: 2 } } },
-  run,
+  run({ seed, settings }, bench) {
+    const rows = bench.map(DESIGNS, (design) => measure(bench, seed, settings['seconds']!, design));
+    const chart = (title: string, label: string, metric: 'writes' | 'outOfOrder' | 'served') =>
+      barChart(title, { label }, rows, ({ design }) => design.name, { measured: (row) => ({ measured: row[metric] }) });
+    return {
+      tables: [
+        {
+          title: `${RATE} requests per second; a round trip takes ${ROUND_TRIP_MS} ms, and a disk sync ${SYNC_MS} ms`,
+          columns: ['design', 'servers', 'median, ms', 'syncs per 1,000 ids', 'out of order, %', 'served, one down, %'],
+          rows: rows.map((row) => [
+            row.design.name,
+            row.design.servers,
+            ...[row.medianMs, row.writes, row.outOfOrder, row.served].map((value) => value.toFixed(1)),
+          ]),
+        },
+      ],
+      charts: [
+        chart('Cost', 'disk syncs per 1,000 ids', 'writes'),
+        chart('Ids out of order', 'ids, %', 'outOfOrder'),
+        chart('Requests served while one server is down', 'requests, %', 'served'),
+      ],
+      comparisons: [
+        ...rows.flatMap(comparisonsOf),
+        exactly('ticket server: ids out of order', rows[0]!.outOfOrder, 0, '%'),
+      ],
+      notes: [
+        `A ticket server syncs once per id, and the store once per range of ${RANGE_SIZE} ids. A Snowflake server that ` +
+          `receives λ requests per second syncs once per 1 + λR ids, where R is the reserved time of ${RESERVE_MS} ms.`,
+        'An id is out of order if a higher id had been returned before it was requested. Snowflake ids are out of order ' +
+          `only within the difference between two clocks, each of which is up to ${CLOCK_OFFSET_MS} ms off.`,
+        'Clients pick a random server and do not retry. Tickets that wait for the disk together share a sync.',
+      ],
+    };
+  },
 });

@@ -4,14 +4,8 @@ import { upload } from '../../../protocols/upload/protocol.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import { defineScenario } from '../../../harness/schema/scenario.js';
 import { lineChart, seriesBy } from '../../../harness/experiment/chart.js';
-import {
-  compare,
-  defineExperiment,
-  type Comparison,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
+import { type Bench, benchExperiment, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 
 /* Sizes are in megabytes. The uplink sends one megabyte, which is one chunk, in CHUNK_MS. */
 const MB = 1_000_000;
@@ -66,44 +60,6 @@ function measure(bench: Bench, seed: string, part: number, received: number): Ro
   return { part, received, resent, expected: (received % part) + Math.min(WASTED, FILE - received) };
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const breaks = Math.min(settings['breaks']!, FILE - 1);
-  const positions = Array.from({ length: breaks }, (_, i) => Math.round((FILE * (i + 1)) / (breaks + 1)));
-  const designs = PARTS.map((part, i) => {
-    progress(i / PARTS.length);
-    const rows = positions.map((received) => measure(bench, seed, part, received));
-    const [resent, expected] = [rows.map((row) => row.resent), rows.map((row) => row.expected)];
-    return { name: nameOf(part), rows, resent, expected };
-  });
-  const rows = designs.flatMap((design) => design.rows);
-  const series = seriesBy(
-    rows,
-    ({ part }) => nameOf(part),
-    ({ resent, expected }) => ({ measured: resent, expected }),
-  );
-  const axes = { x: { label: 'received before the break, MB', max: FILE }, y: { label: 'resent, MB' } };
-  const summary = (values: number[]) => [Mean.of(values).mean.toFixed(1), Math.max(...values).toFixed(1)];
-  return {
-    tables: [
-      {
-        title: `A ${FILE} MB file at ${1_000 / CHUNK_MS} MB/s, with one break at each of ${breaks} positions`,
-        columns: ['design', 'mean resent, MB', 'most resent, MB', 'formula, mean', 'formula, most'],
-        rows: designs.map(({ name, resent, expected }) => [name, ...summary(resent), ...summary(expected)]),
-      },
-    ],
-    charts: [lineChart('Data resent after a broken connection', axes, rows, ({ received }) => received, series)],
-    comparisons: designs.map(({ name, rows: own }) => worstOf(name, own)),
-    notes: [
-      'If the connection breaks after x bytes have arrived, and parts have P bytes, then (x mod P) + W bytes are sent ' +
-        `again. W is the data that is sent before the device notices the break, here ${WASTED} MB. The mean over all ` +
-        'positions is about P/2 + W, where a restart has P equal to the size of the file.',
-      'Each comparison shows the position at which the measurement is furthest from the formula.',
-    ],
-    ...bench.totals(),
-  };
-}
-
 /** The simulation sends whole chunks, so the tolerance is half of a chunk. */
 function worstOf(name: string, rows: readonly Row[]): Comparison {
   const error = ({ resent, expected }: Row): number => (Number.isNaN(resent) ? Infinity : Math.abs(resent - expected));
@@ -111,7 +67,7 @@ function worstOf(name: string, rows: readonly Row[]): Comparison {
   return compare(`${name}: resent after ${received} MB`, resent, expected, 0.5, 'MB');
 }
 
-export const resentBytesExperiment = defineExperiment({
+export const resentBytesExperiment = benchExperiment({
   name: 'upload/resent-bytes',
   summary: 'The bytes resent after a broken connection, with resumable parts and with a restart from the beginning.',
   teaches:
@@ -122,5 +78,38 @@ export const resentBytesExperiment = defineExperiment({
   settings: {
     breaks: sampleSize(49, 'the number of evenly spaced positions at which the connection breaks, up to 99'),
   },
-  run,
+  run({ seed, settings }, bench) {
+    const breaks = Math.min(settings['breaks']!, FILE - 1);
+    const positions = Array.from({ length: breaks }, (_, i) => Math.round((FILE * (i + 1)) / (breaks + 1)));
+    const designs = bench.map(PARTS, (part) => {
+      const rows = positions.map((received) => measure(bench, seed, part, received));
+      const [resent, expected] = [rows.map((row) => row.resent), rows.map((row) => row.expected)];
+      return { name: nameOf(part), rows, resent, expected };
+    });
+    const rows = designs.flatMap((design) => design.rows);
+    const series = seriesBy(
+      rows,
+      ({ part }) => nameOf(part),
+      ({ resent, expected }) => ({ measured: resent, expected }),
+    );
+    const axes = { x: { label: 'received before the break, MB', max: FILE }, y: { label: 'resent, MB' } };
+    const summary = (values: number[]) => [Mean.of(values).mean.toFixed(1), Math.max(...values).toFixed(1)];
+    return {
+      tables: [
+        {
+          title: `A ${FILE} MB file at ${1_000 / CHUNK_MS} MB/s, with one break at each of ${breaks} positions`,
+          columns: ['design', 'mean resent, MB', 'most resent, MB', 'formula, mean', 'formula, most'],
+          rows: designs.map(({ name, resent, expected }) => [name, ...summary(resent), ...summary(expected)]),
+        },
+      ],
+      charts: [lineChart('Data resent after a broken connection', axes, rows, ({ received }) => received, series)],
+      comparisons: designs.map(({ name, rows: own }) => worstOf(name, own)),
+      notes: [
+        'If the connection breaks after x bytes have arrived, and parts have P bytes, then (x mod P) + W bytes are sent ' +
+          `again. W is the data that is sent before the device notices the break, here ${WASTED} MB. The mean over all ` +
+          'positions is about P/2 + W, where a restart has P equal to the size of the file.',
+        'Each comparison shows the position at which the measurement is furthest from the formula.',
+      ],
+    };
+  },
 });

@@ -1,8 +1,8 @@
 import { abd } from '../../protocols/abd/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
-import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
-import { evenNetwork, readersAndWriters } from './workload.js';
+import { read, write } from '../shared/scripted-workload.js';
+import { evenNetwork, readersAndWriters, threeScriptedNodes } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: abd,
@@ -102,23 +102,19 @@ export const repeatedWrite: ScenarioDefinition = {
 };
 
 export const wipedDisk: ScenarioDefinition = {
-  protocol: abd,
+  ...threeScriptedNodes,
   name: 'abd/wiped-disk',
   summary:
     'n1 and n2 store a write. n2 restarts with an empty disk and forms a majority with n3, so the write is lost.',
   teaches:
     'Quorums work only if their members keep their state. A node that has lost its disk must not reply as if it had ' +
     'never stored anything. Here it does, and a read misses an acknowledged write.',
-  nodes: 3,
-  network: fixedSchedule.network,
-  until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '50ms', for: '200ms' },
     { do: 'crash', whom: 'n2', disk: 'wiped', at: '200ms', for: '50ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '260ms' },
   ],
-  check: fixedSchedule.check,
   expects: { violation: 'linearizable' },
 };
 
@@ -141,16 +137,12 @@ export const unsyncedDisk: ScenarioDefinition = {
 };
 
 export const bugForgottenRegister: ScenarioDefinition = {
-  protocol: abd,
+  ...threeScriptedNodes,
   name: 'abd/bug-forgotten-register',
   summary: 'n1 and n2 store a write. Then n2 restarts, n1 is isolated, and a client reads through n3.',
   teaches:
     'A replica must keep every write that it has acknowledged. With --bug forgets-registers, n2 restarts empty and ' +
     'forms a majority with n3 in which neither node has the write.',
-  nodes: 3,
-  network: fixedSchedule.network,
-  check: fixedSchedule.check,
-  until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '50ms', for: '200ms' },

@@ -2,21 +2,17 @@ import { abd } from '../../protocols/abd/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
-import { evenNetwork } from './workload.js';
+import { evenNetwork, threeScriptedNodes } from './workload.js';
 
 /** The write of 2 reaches only n1. A read through n2 finds it there. A later read through n3 contacts n2 but not n1. */
 export const bugNewOldInversion: ScenarioDefinition = {
-  protocol: abd,
+  ...threeScriptedNodes,
   name: 'abd/bug-new-old-inversion',
   summary:
     'A write in progress has reached only one node. One client reads the new value, and then another client reads.',
   teaches:
     'A read must write its value back to a majority before returning it. With --bug reads-without-write-back, the ' +
     'second read returns the old value after the first returned the new one (a new/old inversion).',
-  nodes: 3,
-  network: fixedSchedule.network,
-  check: fixedSchedule.check,
-  until: '1s',
   script: [
     write('100ms', 'c1', 'n1', 1),
     write('220ms', 'c2', 'n1', 2),
@@ -32,16 +28,12 @@ export const bugNewOldInversion: ScenarioDefinition = {
 
 /** n3 misses both of n1's writes, so a tag derived from n3's local replica is too low. */
 export const bugForgottenQuery: ScenarioDefinition = {
-  protocol: abd,
+  ...threeScriptedNodes,
   name: 'abd/bug-forgotten-query',
   summary: 'One node writes twice. Then a node that missed both writes performs a third write.',
   teaches:
     'Only a single writer can know the highest tag without a query. With --bug writes-without-query, the second ' +
     'writer picks a tag that is too low, so its write is acknowledged but never read.',
-  nodes: 3,
-  network: fixedSchedule.network,
-  check: fixedSchedule.check,
-  until: '1s',
   script: [
     write('100ms', 'c1', 'n1', 1),
     write('200ms', 'c1', 'n1', 2),
@@ -94,16 +86,12 @@ export const bugDuplicatedReply: ScenarioDefinition = {
 
 /** n2's reply to n1's first query is held in the network. n1 restarts and queries again after 2 has been written. */
 export const bugLateReply: ScenarioDefinition = {
-  protocol: abd,
+  ...threeScriptedNodes,
   name: 'abd/bug-late-reply',
   summary: 'A node sends a query, crashes and restarts. The reply to the old query arrives during a new query.',
   teaches:
     'A node may count only replies to its current query. With --bug counts-replies-of-earlier-lives, it accepts ' +
     'a reply to a query from before the crash, and a read misses a write that completed before the read began.',
-  nodes: 3,
-  network: fixedSchedule.network,
-  check: fixedSchedule.check,
-  until: '1s',
   script: [
     write('20ms', 'c1', 'n3', 1),
     read('120ms', 'c2', 'n1'),

@@ -1,4 +1,7 @@
+import { abd } from '../../protocols/abd/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { fixedSchedule } from '../shared/scripted-workload.js';
 
 /** Clients that contact random nodes and never retry, because a retried write would be a second write. */
 export const readersAndWriters = {
@@ -15,3 +18,12 @@ export const readersAndWriters = {
 
 /** A network with constant latency, so that the timing of a scripted scenario can be calculated exactly. */
 export const evenNetwork = { latency: '5ms' } as const satisfies ScenarioInput['network'];
+
+/** Shared settings for scripted scenarios with three nodes. */
+export const threeScriptedNodes = {
+  protocol: abd,
+  nodes: 3,
+  network: fixedSchedule.network,
+  until: '1s',
+  check: fixedSchedule.check,
+} as const satisfies Partial<ScenarioDefinition>;

@@ -1,10 +1,8 @@
-import { messageQueue } from '../../protocols/message-queue/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { baseScenario, crashesAfterEffect, crashesAtWork, producers } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/happy-path',
   summary: 'Three producers, a queue and two consumers, with no faults. Each message takes effect exactly once.',
   teaches:
@@ -23,7 +21,6 @@ export const happyPath: ScenarioDefinition = {
 
 export const consumerCrash: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/consumer-crash',
   summary:
     'Consumers crash while processing messages. Those messages are redelivered after the visibility timeout and ' +
@@ -37,7 +34,6 @@ export const consumerCrash: ScenarioDefinition = {
 
 export const atMostOnce: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/at-most-once',
   summary: 'The queue deletes each message on delivery. Consumers crash, and no message is processed twice.',
   teaches:
@@ -49,7 +45,6 @@ export const atMostOnce: ScenarioDefinition = {
 
 export const atMostOnceLoses: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/at-most-once-loses',
   summary: 'The queue deletes each message on delivery, so messages are lost when a consumer crashes.',
   teaches:
@@ -59,7 +54,7 @@ export const atMostOnceLoses: ScenarioDefinition = {
   expects: { violation: 'no message is lost' },
 };
 
-const lost = { ...baseScenario, protocol: messageQueue, faults: crashesAfterEffect } as const;
+const lost = { ...baseScenario, faults: crashesAfterEffect } as const;
 
 export const lostAcknowledgement: ScenarioDefinition = {
   ...lost,
@@ -94,7 +89,6 @@ export const atLeastOnce: ScenarioDefinition = {
 
 export const slowConsumer: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/slow-consumer',
   summary:
     'Consumers pause for longer than the visibility timeout, so a message is redelivered before its first delivery ' +
@@ -107,7 +101,6 @@ export const slowConsumer: ScenarioDefinition = {
 
 export const slowWork: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/slow-work',
   summary:
     'Processing takes 400 ms but the visibility timeout is 300 ms, so every acknowledgement arrives after a ' +
@@ -122,7 +115,6 @@ export const slowWork: ScenarioDefinition = {
 
 export const twoMemories: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/two-memories',
   summary:
     'Any consumer may receive any message, but consumers do not share their deduplication state, so two of them ' +
@@ -139,7 +131,6 @@ export const twoMemories: ScenarioDefinition = {
 
 export const queueCrash: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/queue-crash',
   summary: 'The queue crashes repeatedly and forgets which messages are being processed.',
   teaches:
@@ -152,7 +143,6 @@ export const queueCrash: ScenarioDefinition = {
 
 export const lostReplies: ScenarioDefinition = {
   ...baseScenario,
-  protocol: messageQueue,
   name: 'message-queue/lost-replies',
   summary: 'Replies to producers are lost, so producers retry. The queue stores each message only once.',
   teaches:

@@ -1,34 +1,21 @@
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import {
-  atLeastOnce,
-  atMostOnce,
-  atMostOnceLoses,
-  carelessConsumer,
-  consumerCrash,
-  happyPath,
-  lostAcknowledgement,
-  lostReplies,
-  queueCrash,
-  slowConsumer,
-  slowWork,
-  twoMemories,
-} from './deliveries.js';
-import { stormy, stormyAtMostOnce } from './stormy.js';
+import * as deliveries from './deliveries.js';
+import * as stormy from './stormy.js';
 
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  happyPath,
-  consumerCrash,
-  lostAcknowledgement,
-  carelessConsumer,
-  atLeastOnce,
-  atMostOnce,
-  atMostOnceLoses,
-  slowConsumer,
-  slowWork,
-  twoMemories,
-  queueCrash,
-  lostReplies,
-  stormy,
-  stormyAtMostOnce,
+  deliveries.happyPath,
+  deliveries.consumerCrash,
+  deliveries.lostAcknowledgement,
+  deliveries.carelessConsumer,
+  deliveries.atLeastOnce,
+  deliveries.atMostOnce,
+  deliveries.atMostOnceLoses,
+  deliveries.slowConsumer,
+  deliveries.slowWork,
+  deliveries.twoMemories,
+  deliveries.queueCrash,
+  deliveries.lostReplies,
+  stormy.stormy,
+  stormy.stormyAtMostOnce,
 ];

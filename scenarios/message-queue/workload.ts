@@ -1,3 +1,5 @@
+import { messageQueue } from '../../protocols/message-queue/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 export const CLUSTER = ['queue', 'a', 'b'];
@@ -14,10 +16,11 @@ export const producers = {
 
 /** The timeline of most scenarios: four seconds of traffic, then four seconds to drain the queue. */
 export const baseScenario = {
+  protocol: messageQueue,
   nodes: CLUSTER,
   until: '8s',
   clients: { ...producers, stop: '4s' },
-} as const satisfies Partial<ScenarioInput>;
+} as const satisfies Partial<ScenarioDefinition>;
 
 /** Crashes consumers while they are processing a message. */
 export const crashesAtWork: NonNullable<ScenarioInput['faults']> = [

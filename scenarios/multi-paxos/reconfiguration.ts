@@ -4,8 +4,17 @@ import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
 import { administer, linearizableWithAdministration } from './administration.js';
 
-export const grow: ScenarioDefinition = {
+/** Shared settings for scenarios in which the configuration changes while clients keep working. */
+const underAdministration = {
   protocol: multiPaxos,
+  network: dataCentre,
+  check: linearizableWithAdministration,
+  progress: '1500ms',
+  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
+} as const satisfies Partial<ScenarioDefinition>;
+
+export const grow: ScenarioDefinition = {
+  ...underAdministration,
   name: 'multi-paxos/grow',
   summary: 'The cluster grows from three acceptors to five under client load. The new acceptors start with no state.',
   teaches:
@@ -16,7 +25,6 @@ export const grow: ScenarioDefinition = {
   standby: ['n4', 'n5'],
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
   until: '6s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '5500ms' },
   script: [administer('2s', ['n1', 'n2', 'n3', 'n4', 'n5'])],
   faults: [
@@ -24,13 +32,10 @@ export const grow: ScenarioDefinition = {
     // Crash two of the old acceptors, so that no majority can form without the new ones.
     { do: 'crash', whom: ['n1', 'n2'], at: '3500ms', for: '1s' },
   ],
-  check: linearizableWithAdministration,
-  progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const shrink: ScenarioDefinition = {
-  protocol: multiPaxos,
+  ...underAdministration,
   name: 'multi-paxos/shrink',
   summary:
     'The cluster shrinks from five acceptors to three. The removed nodes, which may include the leader, are shut ' +
@@ -41,17 +46,13 @@ export const shrink: ScenarioDefinition = {
   nodes: 5,
   options: { alpha: 10, snapshotAfter: 30 },
   until: '6s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '5500ms' },
   script: [administer('2s', ['n3', 'n4', 'n5'])],
   faults: [{ do: 'stop', whom: 'subject', when: { mark: 'retired' }, times: 2 }],
-  check: linearizableWithAdministration,
-  progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const replaceOneByOne: ScenarioDefinition = {
-  protocol: multiPaxos,
+  ...underAdministration,
   name: 'multi-paxos/replace-one-by-one',
   summary: 'All three acceptors are replaced one at a time under client load, and each is shut down as it retires.',
   teaches:
@@ -61,7 +62,6 @@ export const replaceOneByOne: ScenarioDefinition = {
   standby: ['n4', 'n5', 'n6'],
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
   until: '8s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
   script: [
     administer('2s', ['n2', 'n3', 'n4']),
@@ -72,13 +72,10 @@ export const replaceOneByOne: ScenarioDefinition = {
     { do: 'start', whom: ['n4', 'n5', 'n6'], at: '1500ms' },
     { do: 'stop', whom: 'subject', when: { mark: 'retired' }, times: 3 },
   ],
-  check: linearizableWithAdministration,
-  progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const reconfigurationLeaderCrash: ScenarioDefinition = {
-  protocol: multiPaxos,
+  ...underAdministration,
   name: 'multi-paxos/reconfiguration-leader-crash',
   summary: 'Three acceptors hand over to three new ones, and the leader crashes as soon as it has executed the change.',
   teaches:
@@ -87,16 +84,12 @@ export const reconfigurationLeaderCrash: ScenarioDefinition = {
   nodes: 6,
   options: { configuration: ['n1', 'n2', 'n3'], alpha: 10, snapshotAfter: 30 },
   until: '7s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '6500ms' },
   script: [administer('2s', ['n4', 'n5', 'n6']), administer('4s', ['n1', 'n2', 'n3'])],
   faults: [
     { do: 'crash', whom: 'subject', when: { mark: 'placed-configuration', from: '1s' }, for: '1s', times: 1 },
     { do: 'crash', whom: 'leader', when: { mark: 'placed-configuration', from: '3900ms' }, for: '1s', times: 1 },
   ],
-  check: linearizableWithAdministration,
-  progress: '1500ms',
-  swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
 export const laggingReconfiguration: ScenarioDefinition = {

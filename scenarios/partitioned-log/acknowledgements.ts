@@ -34,7 +34,6 @@ export const lostAnswers: ScenarioDefinition = {
 
 export const leaderCrash: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/leader-crash',
   summary: 'The leader crashes. When its session times out, the controller elects another in-sync replica.',
   teaches:
@@ -61,7 +60,6 @@ export const leaderAcknowledges: ScenarioDefinition = {
 
 export const noAcknowledgement: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/acks-none',
   summary: 'With acks=0, a record is acknowledged before it is on any disk. The leader crashes and the record is lost.',
   teaches:
@@ -78,7 +76,6 @@ export const noAcknowledgement: ScenarioDefinition = {
 /** n2 and n3 miss a record. n1, which has the only copy, then crashes permanently. */
 const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   options: { ...scriptedSetup.options, minInSync: 1 },
   until: '3s',
   script: [
@@ -127,7 +124,6 @@ export const tooFewInSync: ScenarioDefinition = {
 
 export const oneCopy: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/one-copy',
   summary:
     'The leader accepts a record just after both followers have crashed. It does not commit the record until a ' +

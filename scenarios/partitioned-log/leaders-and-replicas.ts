@@ -1,10 +1,8 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { acknowledges, afterSend, never, scriptedSetup, producers, send } from './workload.js';
 
 export const laggingFollower: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/lagging-follower',
   summary:
     'A follower is partitioned from its leader and falls out of sync. It catches up, and takes over when the leader ' +
@@ -35,7 +33,6 @@ export const laggingFollower: ScenarioDefinition = {
 
 export const distantFollower: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/distant-follower',
   summary:
     'A steady stream of new records keeps a distant follower behind the end of the log, but it still counts as in ' +
@@ -52,7 +49,6 @@ export const distantFollower: ScenarioDefinition = {
 
 export const followerAhead: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/follower-ahead',
   summary:
     'A follower has an uncommitted record that the next leader lacks. It truncates that record before it fetches.',
@@ -69,7 +65,6 @@ export const followerAhead: ScenarioDefinition = {
 
 export const deposedLeader: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/deposed-leader',
   summary:
     'While a producer waits, its leader is deposed and re-elected. The record is replaced by another, and the ' +
@@ -92,7 +87,6 @@ export const deposedLeader: ScenarioDefinition = {
 
 export const controllerOutage: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/controller-outage',
   summary:
     'A leader is still elected after a partition isolates the controller, and after the controller and the leader ' +
@@ -113,7 +107,6 @@ export const controllerOutage: ScenarioDefinition = {
 
 export const damagedDisk: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/damaged-disk',
   summary: 'A follower finds its disk damaged when it restarts, and halts. The other two replicas continue.',
   teaches:
@@ -130,7 +123,6 @@ export const damagedDisk: ScenarioDefinition = {
 
 export const highWatermark: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/bug-high-watermark',
   summary:
     'A follower restarts while it has a committed record above its own high watermark, and is then elected leader.',
@@ -150,7 +142,6 @@ export const highWatermark: ScenarioDefinition = {
 
 export const fastLeaderChanges: ScenarioDefinition = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   name: 'partitioned-log/bug-fast-leader-changes',
   summary:
     'Leadership changes twice so quickly that the first leader is re-elected before it has fetched from the second.',
@@ -175,7 +166,6 @@ export const fastLeaderChanges: ScenarioDefinition = {
 
 const alone = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   options: { ...scriptedSetup.options, minInSync: 1 },
 } as const;
 

@@ -1,4 +1,3 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, send } from './workload.js';
 
@@ -7,7 +6,6 @@ import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, send } from 
 /** `lagMs` is as long as the whole run, so lagging followers are never removed from the in-sync set. */
 const scripted = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   options: { ...scriptedSetup.options, lagMs: 2_000 },
   until: '2s',
 } as const;

@@ -1,4 +1,3 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { acknowledges, afterSend, consumes, never, scriptedSetup, send } from './workload.js';
 
@@ -6,7 +5,6 @@ import { acknowledges, afterSend, consumes, never, scriptedSetup, send } from '.
 
 const unclean = {
   ...scriptedSetup,
-  protocol: partitionedLog,
   options: { partitions: 1, brokers: 2, minInSync: 1, uncleanElection: true, keepsAcknowledged: false },
 } as const;
 

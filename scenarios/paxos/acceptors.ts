@@ -21,7 +21,6 @@ export const lossyDisks: ScenarioDefinition = {
 
 export const wipedDisk: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/wiped-disk',
   summary:
     'Two acceptors choose a value. One restarts with an empty disk and chooses another value with the third ' +
@@ -41,7 +40,6 @@ export const wipedDisk: ScenarioDefinition = {
 
 export const bugForgottenPromise: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-forgotten-promise',
   summary: 'An acceptor makes a promise, restarts, and is then asked to vote in a lower ballot.',
   teaches:
@@ -62,7 +60,6 @@ export const bugForgottenPromise: ScenarioDefinition = {
 
 export const bugLateAccept: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-late-accept',
   summary: 'The Phase 2a message of an old ballot arrives after a newer ballot has chosen its value.',
   teaches:

@@ -1,36 +1,26 @@
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { bugForgottenPromise, bugLateAccept, lossyDisks, wipedDisk } from './acceptors.js';
+import * as acceptors from './acceptors.js';
 import { intro } from './intro.js';
-import {
-  bugDuplicatedPromise,
-  bugLastPromise,
-  bugOwnValue,
-  bugReusedBallot,
-  distinguishedProposer,
-  duellingProposers,
-  happyPath,
-  noMajority,
-  randomBackOff,
-} from './proposers.js';
-import { stormy, stormyOptions } from './stormy.js';
+import * as proposers from './proposers.js';
+import * as stormy from './stormy.js';
 
 /** Ordered from basic to advanced. `intro` is last, because tools take the first scenario as a typical workload. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  happyPath,
-  duellingProposers,
-  randomBackOff,
-  distinguishedProposer,
-  noMajority,
-  lossyDisks,
-  wipedDisk,
-  stormy,
-  stormyOptions,
-  bugLastPromise,
-  bugForgottenPromise,
-  bugOwnValue,
-  bugLateAccept,
-  bugDuplicatedPromise,
-  bugReusedBallot,
+  proposers.happyPath,
+  proposers.duellingProposers,
+  proposers.randomBackOff,
+  proposers.distinguishedProposer,
+  proposers.noMajority,
+  acceptors.lossyDisks,
+  acceptors.wipedDisk,
+  stormy.stormy,
+  stormy.stormyOptions,
+  proposers.bugLastPromise,
+  acceptors.bugForgottenPromise,
+  proposers.bugOwnValue,
+  acceptors.bugLateAccept,
+  proposers.bugDuplicatedPromise,
+  proposers.bugReusedBallot,
   intro,
 ];

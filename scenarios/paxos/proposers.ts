@@ -87,7 +87,6 @@ export const noMajority: ScenarioDefinition = {
 
 export const bugLastPromise: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-last-promise',
   summary:
     'A proposer receives two votes for different values: an older vote for a failed proposal, and a vote for the ' +
@@ -110,7 +109,6 @@ export const bugLastPromise: ScenarioDefinition = {
 
 export const bugOwnValue: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-own-value',
   summary:
     'A value is chosen, but the only node that knows this is isolated. Another node then proposes a different value.',
@@ -127,7 +125,6 @@ export const bugOwnValue: ScenarioDefinition = {
 
 export const bugDuplicatedPromise: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-duplicated-promise',
   summary: 'Two of five acceptors promise, and one of the promises is duplicated.',
   teaches:
@@ -148,7 +145,6 @@ export const bugDuplicatedPromise: ScenarioDefinition = {
 
 export const bugReusedBallot: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: paxos,
   name: 'paxos/bug-reused-ballot',
   summary: 'A proposer crashes after sending Phase 2a, restarts, and proposes a different value.',
   teaches:

@@ -64,7 +64,6 @@ export const staleReplicas: ScenarioDefinition = {
 
 export const bugEarlyAnswer: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-early-answer',
   summary: 'A client writes to the primary just after a partition has cut the primary off from the other nodes.',
   teaches:
@@ -100,7 +99,6 @@ export const bugOvertakenCopy: ScenarioDefinition = {
 
 export const bugStaleRead: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-stale-read',
   summary: 'A client reads from a partitioned primary, which does not know that it has been replaced.',
   teaches:

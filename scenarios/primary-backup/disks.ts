@@ -5,7 +5,6 @@ import { twoAndAWitness } from './configurations.js';
 
 export const wipedDisk: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/wiped-disk',
   summary: 'A backup that is recorded as in sync restarts with an empty disk, and then the primary crashes.',
   teaches:

@@ -94,7 +94,6 @@ export const manualFailoverOutOfSync: ScenarioDefinition = {
 
 export const manualFailoverWitness: ScenarioDefinition = {
   ...droppedBackup,
-  protocol: primaryBackup,
   name: 'primary-backup/manual-failover-witness',
   summary:
     'The operator promotes an out-of-date backup. The backup learns from a witness that it is not in sync, and ' +
@@ -131,7 +130,6 @@ export const wrongOperator: ScenarioDefinition = {
 
 export const twoSites: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/two-sites',
   summary:
     'An active site, a standby site 40 ms away, and a witness at a third site. The active site fails for three ' +
@@ -160,7 +158,6 @@ export const twoSites: ScenarioDefinition = {
 
 export const lastCopy: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/last-copy',
   summary:
     'The primary continues without its partitioned backup and then crashes permanently. The backup must not take over.',
@@ -181,7 +178,6 @@ export const lastCopy: ScenarioDefinition = {
 
 export const bugLaggingBackup: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-lagging-backup',
   summary: 'The primary continues without a partitioned backup, and crashes just as the backup reconnects.',
   teaches:
@@ -225,7 +221,6 @@ export const bugForgottenVote: ScenarioDefinition = {
 
 export const bugEarlyJoin: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-early-join',
   summary: 'A node rejoins as a backup, its state transfer is lost, and the primary crashes.',
   teaches:

@@ -3,76 +3,48 @@ import { lostWrites } from './experiments/lost-writes.js';
 import { stalenessOfReplicas } from './experiments/staleness.js';
 import { switchOverGap } from './experiments/switch-over-gap.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import {
-  bugEarlyAnswer,
-  bugLateConfirmation,
-  bugOvertakenCopy,
-  bugStaleRead,
-  lostAcknowledgedWrites,
-  semiSynchronous,
-  staleReplicas,
-} from './copies-and-reads.js';
-import { unsyncedDisk, wipedDisk } from './disks.js';
-import {
-  bugEarlyJoin,
-  bugForgottenVote,
-  bugLaggingBackup,
-  happyPath,
-  lastCopy,
-  manualFailover,
-  manualFailoverOutOfSync,
-  manualFailoverWitness,
-  primaryCrash,
-  twoSites,
-  wrongOperator,
-} from './failover.js';
-import {
-  bugEarlyDrop,
-  bugStalePrimary,
-  falseSuspicion,
-  pairFailStop,
-  splitBrain,
-  splitBrainEpochs,
-  splitBrainWitness,
-} from './split-brain.js';
+import * as copiesAndReads from './copies-and-reads.js';
+import * as disks from './disks.js';
+import * as failover from './failover.js';
+import * as splitBrain from './split-brain.js';
 import { fleet } from './fleet.js';
-import { stormy, stormyLocal, stormyReplica, stormySmall } from './stormy.js';
+import * as stormy from './stormy.js';
 
 /** Ordered from introductory to advanced. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  happyPath,
-  primaryCrash,
-  semiSynchronous,
-  pairFailStop,
-  falseSuspicion,
-  splitBrain,
-  splitBrainEpochs,
-  splitBrainWitness,
-  manualFailover,
-  manualFailoverOutOfSync,
-  manualFailoverWitness,
-  wrongOperator,
-  twoSites,
-  lastCopy,
+  failover.happyPath,
+  failover.primaryCrash,
+  copiesAndReads.semiSynchronous,
+  splitBrain.pairFailStop,
+  splitBrain.falseSuspicion,
+  splitBrain.splitBrain,
+  splitBrain.splitBrainEpochs,
+  splitBrain.splitBrainWitness,
+  failover.manualFailover,
+  failover.manualFailoverOutOfSync,
+  failover.manualFailoverWitness,
+  failover.wrongOperator,
+  failover.twoSites,
+  failover.lastCopy,
   fleet,
-  lostAcknowledgedWrites,
-  staleReplicas,
-  wipedDisk,
-  unsyncedDisk,
-  stormy,
-  stormyLocal,
-  stormyReplica,
-  stormySmall,
+  copiesAndReads.lostAcknowledgedWrites,
+  copiesAndReads.staleReplicas,
+  disks.wipedDisk,
+  disks.unsyncedDisk,
+  stormy.stormy,
+  stormy.stormyLocal,
+  stormy.stormyReplica,
+  stormy.stormySmall,
   switchOverGap,
   lostWrites,
   stalenessOfReplicas,
-  bugEarlyAnswer,
-  bugOvertakenCopy,
-  bugStalePrimary,
-  bugLaggingBackup,
-  bugForgottenVote,
-  bugEarlyDrop,
-  bugEarlyJoin,
-  bugStaleRead,
-  bugLateConfirmation,
+  copiesAndReads.bugEarlyAnswer,
+  copiesAndReads.bugOvertakenCopy,
+  splitBrain.bugStalePrimary,
+  failover.bugLaggingBackup,
+  failover.bugForgottenVote,
+  splitBrain.bugEarlyDrop,
+  failover.bugEarlyJoin,
+  copiesAndReads.bugStaleRead,
+  copiesAndReads.bugLateConfirmation,
 ];

@@ -6,7 +6,6 @@ import { pair, takingOverAfter, throughBoth, twoAndAWitness } from './configurat
 
 export const pairFailStop: ScenarioDefinition = {
   ...pair,
-  protocol: primaryBackup,
   name: 'primary-backup/pair-fail-stop',
   summary:
     'Two nodes without epochs or a witness. The primary crashes permanently, and the backup detects this and takes ' +
@@ -15,51 +14,36 @@ export const pairFailStop: ScenarioDefinition = {
     'If silence always means a crash and crashed nodes never return (fail-stop), two nodes are enough, whereas a ' +
     'majority-based log needs more. primary-backup/false-suspicion and primary-backup/split-brain break this ' +
     'assumption.',
-  until: '4s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '3500ms' },
   faults: [{ do: 'crash', whom: 'n1', at: '1s' }],
-  check: linearizableStore,
   progress: '1s',
 };
 
 export const falseSuspicion: ScenarioDefinition = {
   ...pair,
-  protocol: primaryBackup,
   name: 'primary-backup/false-suspicion',
   summary: 'In a two-node cluster, the primary pauses, is presumed dead, and resumes while still acting as primary.',
   teaches:
     'A timeout-based failure detector cannot distinguish a slow node from a dead one. Each node presumes that the ' +
     'other has crashed and serves clients alone, so there are now two independent stores.',
-  until: '4s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '3500ms' },
   script: throughBoth('1400ms', '1600ms'),
   faults: [{ do: 'pause', whom: 'n1', at: '1s', for: '250ms' }],
-  check: linearizableStore,
   expects: { violation: 'linearizable' },
 };
 
 export const splitBrain: ScenarioDefinition = {
   ...pair,
-  protocol: primaryBackup,
   name: 'primary-backup/split-brain',
   summary: 'Two nodes with automatic failover are partitioned from each other, and both act as primary.',
   teaches:
     'Synchronous replication does not help: the primary presumes that the backup has crashed and continues alone, ' +
     'while the backup takes over. Two nodes cannot distinguish a partition from a crash.',
-  until: '4s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '3500ms' },
   script: throughBoth('1400ms', '1600ms'),
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '1s' }],
-  check: linearizableStore,
   expects: { violation: 'linearizable' },
 };
 
 export const splitBrainEpochs: ScenarioDefinition = {
-  ...pair,
-  protocol: primaryBackup,
+  ...splitBrain,
   name: 'primary-backup/split-brain-epochs',
   summary:
     'A split brain with epochs: when the partition heals, the old primary steps down and its recent writes are lost.',
@@ -67,18 +51,10 @@ export const splitBrainEpochs: ScenarioDefinition = {
     'If a new primary picks its own epoch, the split brain ends when the partition heals, but is not prevented. The ' +
     'old primary can keep serving alone, so it learns of the new epoch only after the partition has healed.',
   options: { ...pair.options, fencing: 'epochs' },
-  until: '4s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '3500ms' },
-  script: throughBoth('1400ms', '1600ms'),
-  faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '1s' }],
-  check: linearizableStore,
-  expects: { violation: 'linearizable' },
 };
 
 export const splitBrainWitness: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/split-brain-witness',
   summary:
     'The primary is partitioned from its backup and a witness, so it can neither drop the backup nor accept writes.',
@@ -127,7 +103,6 @@ export const bugStalePrimary: ScenarioDefinition = {
 
 export const bugEarlyDrop: ScenarioDefinition = {
   ...twoAndAWitness,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-early-drop',
   summary: 'An isolated primary tries to continue without its backup, which has taken over in the meantime.',
   teaches:

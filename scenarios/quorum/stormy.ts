@@ -10,6 +10,7 @@ import { contextualWorkload, registerWorkload, regularStore } from './workload.j
  * runs lose one message in five, so anti-entropy may need many attempts.
  */
 const storm = {
+  protocol: quorum,
   nodes: 5,
   until: '30s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
@@ -21,13 +22,12 @@ const storm = {
   // In a test of 10,000 seeds, one run with 20% message loss went 2.6 s without a successful request.
   progress: '4s',
   properties: succeedAtAll('4s', 'get', 'put'),
-} satisfies Partial<ScenarioInput>;
+} satisfies Partial<ScenarioDefinition>;
 
 const inStorm = { antiEntropyMs: 200, handoffMs: 200, graceMs: 22_000, settledAfterMs: 24_000 };
 
 export const stormy: ScenarioDefinition = {
   ...storm,
-  protocol: quorum,
   name: 'quorum/stormy',
   summary:
     'No write is lost despite frequent restarts, concurrent writes and deletes, and delayed, duplicated or lost ' +
@@ -43,7 +43,6 @@ export const stormy: ScenarioDefinition = {
 
 export const alwaysWriteable: ScenarioDefinition = {
   ...storm,
-  protocol: quorum,
   name: 'quorum/always-writeable',
   summary:
     'The same faults as quorum/stormy, with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write ' +
@@ -58,7 +57,6 @@ export const alwaysWriteable: ScenarioDefinition = {
 
 export const stormyMembers: ScenarioDefinition = {
   ...storm,
-  protocol: quorum,
   name: 'quorum/stormy-members',
   summary:
     'The same faults as quorum/stormy, plus nodes that join and leave the ring and power failures during key ' +
@@ -82,7 +80,6 @@ export const stormyMembers: ScenarioDefinition = {
 /** Each key acts as a register. There are no siblings, because timestamps order the writes. */
 const registers = {
   ...storm,
-  protocol: quorum,
   clocks: 'true',
   clients: { ...registerWorkload, stop: '22s' },
   check: regularStore,

@@ -1,8 +1,8 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
-import { fixedSchedule, read, standingAfter, write } from '../shared/scripted-workload.js';
-import { never } from './workload.js';
+import { read, standingAfter, write } from '../shared/scripted-workload.js';
+import { never, threeScriptedServers } from './workload.js';
 
 const updates = {
   protocol: raft,
@@ -65,8 +65,7 @@ export const lockedUpdate: ScenarioDefinition = {
 };
 
 export const overload: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/overload',
   summary:
     'A partitioned leader accepts two writes and two reads and rejects further requests. It completes the accepted ' +
@@ -74,7 +73,6 @@ export const overload: ScenarioDefinition = {
   teaches:
     'A leader without a majority cannot complete any request. `pendingMax` bounds its log and its read queue in the ' +
     'meantime, and a rejected client knows immediately that its write had no effect.',
-  nodes: 3,
   options: { pendingMax: 2, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150 }),
   until: '3s',

@@ -1,11 +1,18 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
-import { fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
-import { blackouts, busyWriters, manyBlackouts, slowDisk } from './workload.js';
+import { standingAfter, write } from '../shared/scripted-workload.js';
+import {
+  blackouts,
+  busyWriters,
+  manyBlackouts,
+  slowDisk,
+  storeInDataCentre,
+  threeScriptedServers,
+} from './workload.js';
 
 export const unsyncedDisk: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/unsynced-disk',
   summary: 'Crashes lose or tear unsynced writes, but servers wait for the sync before sending messages.',
   teaches:
@@ -13,11 +20,9 @@ export const unsyncedDisk: ScenarioDefinition = {
     'crashes lose nothing that another server relies on.',
   nodes: 3,
   until: '8s',
-  network: dataCentre,
   disk: slowDisk,
   clients: busyWriters,
   faults: blackouts,
-  check: linearizableStore,
   progress: '2s',
   swarm: { planner: 2 },
 };
@@ -40,23 +45,17 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
 };
 
 export const lyingDisk: ScenarioDefinition = {
-  protocol: raft,
+  ...unsyncedDiskCareless,
   name: 'raft/lying-disk',
   summary: 'The disks report nearly every sync as complete without performing it, and then the power fails.',
   teaches:
     'Raft relies on its disks. A disk that lies about a sync can lose entries that a majority has acknowledged, and ' +
     'no server can detect it. This fault is outside Raft’s model.',
-  ...manyBlackouts,
-  nodes: 3,
-  network: dataCentre,
   disk: { ...slowDisk, lyingSync: 0.95 },
-  check: linearizableStore,
-  expects: { violation: 'Leader Completeness' },
 };
 
 export const bugCorruptTail: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-corrupt-tail',
   summary:
     'Two of three servers store an entry. One of the two restarts with its copy corrupted, just as the other is ' +
@@ -65,7 +64,6 @@ export const bugCorruptTail: ScenarioDefinition = {
     'A torn entry at the end of a log was never acknowledged and can be dropped. A corrupt entry may be committed, ' +
     'so the server must stay down, even if that leaves the cluster without a majority. With --bug ' +
     'truncates-corrupt-tail, a committed write is lost.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '2s',
   disk: {},

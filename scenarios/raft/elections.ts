@@ -1,11 +1,17 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
-import { invariantsOnly, fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
-import { administer, linearizableWithAdministration } from './workload.js';
+import { mixedWorkload } from '../shared/key-value-workload.js';
+import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
+import {
+  administer,
+  fiveBusyServers,
+  linearizableWithAdministration,
+  storeInDataCentre,
+  threeScriptedServers,
+} from './workload.js';
 
 export const leadershipTransfer: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/leadership-transfer',
   summary: 'Leadership is transferred from server to server. One of the transfers targets a server that is isolated.',
   teaches:
@@ -13,15 +19,10 @@ export const leadershipTransfer: ScenarioDefinition = {
     'immediately. This takes a round trip instead of an election timeout. The other servers grant their votes ' +
     'despite having a leader, because the leader requested the election. If the successor does not take over within ' +
     'an election timeout, the old leader resumes.',
-  nodes: 5,
   options: { preVote: true, checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   script: ['n1', 'n2', 'n3', 'n4', 'n5'].map((to, i) => administer(`${i + 1}s`, 'transferLeadership', { to })),
   faults: [{ do: 'partition', shape: { isolate: 'n4' }, at: '3900ms', for: '800ms' }],
   check: linearizableWithAdministration,
-  progress: '1500ms',
   swarm: { planner: 2 },
 };
 
@@ -127,15 +128,13 @@ export const bugDelayedVoteRequest: ScenarioDefinition = {
 
 /** n3 falls behind n1 and n2. Then n1 crashes, and n3 asks n2 for its vote. */
 export const bugStaleCandidate: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-stale-candidate',
   summary: 'A server that missed two writes during a partition starts an election.',
   teaches:
     'Only a server with all committed entries may become leader, so voters reject a candidate whose log is behind ' +
     'theirs. With --bug skips-log-check (or refuses-only-if-both-higher), n3 wins and two acknowledged writes are ' +
     'lost.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n3: 300 }),
   until: '1500ms',
   script: [write('300ms', 'c1', 'n1', 1), write('350ms', 'c1', 'n1', 2)],
@@ -150,8 +149,7 @@ export const bugStaleCandidate: ScenarioDefinition = {
  * log.
  */
 export const bugLongStaleLog: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-long-stale-log',
   summary:
     'A partitioned old leader appends entries that no other server has. Its log is the longest but is not up to ' +
@@ -159,7 +157,6 @@ export const bugLongStaleLog: ScenarioDefinition = {
   teaches:
     'The log whose last entry has the higher term is more up to date; length matters only if the terms are equal. ' +
     'With --bug compares-length-only, a candidate with five uncommitted entries wins and a committed entry is lost.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '2500ms',
   script: [
@@ -177,7 +174,7 @@ export const bugLongStaleLog: ScenarioDefinition = {
  * leader could still reach it.
  */
 export const bugFormerLeader: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/bug-former-leader',
   summary: 'One of three servers is down. The leader is briefly partitioned, steps down, and starts a new election.',
   teaches:
@@ -188,12 +185,10 @@ export const bugFormerLeader: ScenarioDefinition = {
   options: { preVote: true, checkQuorum: true },
   nodeOptions: standingAfter(3, { n1: 150 }),
   until: '5s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '4500ms' },
   faults: [
     { do: 'crash', whom: 'n3', at: '800ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '400ms' },
   ],
-  check: linearizableStore,
   progress: '2s',
 };

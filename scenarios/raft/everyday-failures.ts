@@ -1,7 +1,7 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
-import { theLeaderStays } from './workload.js';
+import { fiveBusyServers, storeInDataCentre, theLeaderStays } from './workload.js';
 
 export const happyPath: ScenarioDefinition = {
   protocol: raft,
@@ -67,7 +67,7 @@ export const leaderCrash: ScenarioDefinition = {
 };
 
 export const minorityPartition: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/minority-partition',
   summary:
     'Two of five servers, both followers, are partitioned for two seconds. The other three continue without a pause.',
@@ -76,16 +76,14 @@ export const minorityPartition: ScenarioDefinition = {
     'higher term forces the leader to step down unnecessarily. raft/pre-vote shows the remedy.',
   nodes: 5,
   until: '6s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '5500ms' },
   faults: [{ do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '1500ms', for: '2s' }],
-  check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
 };
 
 export const majorityPartition: ScenarioDefinition = {
-  protocol: raft,
+  ...minorityPartition,
   name: 'raft/majority-partition',
   summary:
     'The leader and one follower are partitioned. The other three elect a new leader, while the old one believes ' +
@@ -94,10 +92,6 @@ export const majorityPartition: ScenarioDefinition = {
     'Two servers may both believe that they are the leader, but only one has a majority, so the old leader cannot ' +
     'acknowledge any write. When the partition heals, it learns of its successor and its uncommitted entries are ' +
     'overwritten.',
-  nodes: 5,
-  until: '6s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '5500ms' },
   faults: [
     {
       do: 'partition',
@@ -106,48 +100,35 @@ export const majorityPartition: ScenarioDefinition = {
       for: '2s',
     },
   ],
-  check: linearizableStore,
-  progress: '1500ms',
-  swarm: { planner: 2 },
 };
 
 export const pausedLeader: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/paused-leader',
   summary:
     'The leader pauses for a second, as in a long garbage collection, and resumes believing that it still leads.',
   teaches:
     'A paused server does not know that time has passed. When it resumes, the others reply with a higher term and it ' +
     'steps down. Until then it cannot serve clients, because every reply needs confirmation from a majority.',
-  nodes: 5,
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: [{ do: 'pause', whom: 'leader', at: '1500ms', for: '1s', times: 3, every: '1500ms' }],
   check: linearizableStore,
-  progress: '1500ms',
   swarm: { planner: 2 },
 };
 
 export const slowLeader: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/slow-leader',
   summary:
     'The leader takes 20 ms to process each message. It remains the leader, and all clients have to wait for it.',
   teaches:
     'Raft replaces a dead leader but not a slow one: as long as heartbeats arrive, no other server starts an ' +
     'election. Compare request latency before, during and after the fault.',
-  nodes: 5,
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: [{ do: 'slow', whom: 'leader', processing: { uniform: ['15ms', '25ms'] }, at: '2s', for: '3s' }],
   check: linearizableStore,
-  progress: '1500ms',
 };
 
 export const quorumLoss: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/quorum-loss',
   summary:
     'Links fail until only one follower can reach all other servers. The leader must step down so that this follower ' +
@@ -156,18 +137,13 @@ export const quorumLoss: ScenarioDefinition = {
     'A partition need not have two sides. Here no server is fully isolated, but only one is connected to a ' +
     'majority. The leader must detect that it has lost its majority (checkQuorum), or the others would wait for it ' +
     'forever.',
-  nodes: 5,
   options: { preVote: true, checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: [{ do: 'partition', shape: { hub: { random: 1, of: { not: 'leader' } } }, at: '1500ms', for: '4s' }],
   check: linearizableStore,
-  progress: '1500ms',
 };
 
 export const quorumLossStuck: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/quorum-loss-stuck',
   summary:
     'The link failures of raft/quorum-loss, with pre-vote but no checkQuorum. The leader has no majority but ' +
@@ -180,10 +156,8 @@ export const quorumLossStuck: ScenarioDefinition = {
   nodes: 5,
   options: { preVote: true, checkQuorum: false },
   until: '6s',
-  network: dataCentre,
   clients: { ...mixedWorkload, start: '1600ms', stop: '5500ms' },
   faults: [{ do: 'partition', shape: { hub: { random: 1, of: { not: 'leader' } } }, at: '1500ms' }],
-  check: linearizableStore,
   progress: '3500ms',
   expects: { violation: 'progress' },
 };
@@ -200,7 +174,7 @@ export const quorumLossForGood: ScenarioDefinition = {
 };
 
 export const restartAll: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/restart-all',
   summary: 'All servers crash at the same time and restart. The log survives.',
   teaches:
@@ -208,25 +182,19 @@ export const restartAll: ScenarioDefinition = {
     'leader and reapply the log from the beginning or from the latest snapshot.',
   nodes: 5,
   until: '7s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '6500ms' },
   faults: [{ do: 'crash', whom: 'all', at: '2s', for: '500ms', times: 2, every: '2s' }],
-  check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
 };
 
 export const rollingUpgrade: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/rolling-upgrade',
   summary: 'Servers are restarted one at a time to turn on pre-vote and checkQuorum, while clients keep working.',
   teaches:
     'A cluster is upgraded one server at a time, so that a majority is always up. Old and new servers must ' +
     'interoperate during the upgrade. Clients notice only the restart of the leader.',
-  nodes: 5,
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: ['n1', 'n2', 'n3', 'n4', 'n5'].map((whom, i) => ({
     do: 'upgrade' as const,
     whom,
@@ -234,12 +202,11 @@ export const rollingUpgrade: ScenarioDefinition = {
     at: `${i + 1}s`,
   })),
   check: linearizableStore,
-  progress: '1500ms',
   swarm: { planner: 1, families: ['partition', 'link', 'pause'], disk: true },
 };
 
 export const bugOldVote: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/bug-old-vote',
   summary: 'The leader crashes permanently, and the other servers elect a new one.',
   teaches:
@@ -249,9 +216,7 @@ export const bugOldVote: ScenarioDefinition = {
   // Make every server vote for n1 first.
   nodeOptions: { n1: { electionTimeoutMsMin: 100, electionTimeoutMsMax: 110 } },
   until: '5s',
-  network: dataCentre,
   clients: { ...mixedWorkload, start: '1600ms', stop: '4500ms' },
   faults: [{ do: 'crash', whom: 'n1', at: '1500ms' }],
-  check: linearizableStore,
   progress: '2500ms',
 };

@@ -1,6 +1,7 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { invariantsOnly, fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
+import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
+import { threeScriptedServers } from './workload.js';
 
 /** Figure 8 of the Raft paper, (a) to (d): S1 is n1, S5 is n5. */
 export const bugFigure8: ScenarioDefinition = {
@@ -52,15 +53,13 @@ export const bugFigure8: ScenarioDefinition = {
  * partitioned.
  */
 export const bugLateAppend: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-late-append',
   summary: 'An entry overtakes an earlier heartbeat, which arrives after the entry has been stored.',
   teaches:
     'A follower deletes entries only if they conflict with the leader’s. A message that omits later entries is no ' +
     'reason to truncate, because it may have been delayed. With --bug truncates-unconditionally, n2 drops an entry ' +
     'that it has acknowledged.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   until: '1500ms',
   script: [write('320ms', 'c1', 'n1', 1)],
@@ -108,15 +107,13 @@ export const bugMinorityCommit: ScenarioDefinition = {
  * then gives n1 their commit index.
  */
 export const bugDivergentSuffix: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-divergent-suffix',
   summary: 'An old leader rejoins with uncommitted entries at indexes where the others have committed different ones.',
   teaches:
     'A follower may apply entries up to the leader’s commit index, but only if the same AppendEntries message has ' +
     'confirmed that they match the leader’s log. With --bug commits-past-new-entries, n1 applies its stale entries ' +
     'because the commit index is beyond them.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',
   script: [write('300ms', 'c1', 'n1', 1), write('310ms', 'c2', 'n1', 2), write('700ms', 'c3', 'n2', 3)],

@@ -1,11 +1,18 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
-import { invariantsOnly, fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
-import { administer, n1LeadsFirst, linearizableWithAdministration, theLeaderStays } from './workload.js';
+import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
+import {
+  administer,
+  fiveBusyServers,
+  linearizableWithAdministration,
+  n1LeadsFirst,
+  theLeaderStays,
+  threeScriptedServers,
+} from './workload.js';
 
 export const membershipChange: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/membership-change',
   summary:
     'The cluster grows from three servers to five and shrinks back to three, one server at a time, under client ' +
@@ -14,12 +21,8 @@ export const membershipChange: ScenarioDefinition = {
     'A new server catches up before it becomes a voter, and a configuration takes effect as soon as it is in the ' +
     'log. Majorities of two configurations that differ by one server overlap, so a term never has two leaders. n1, ' +
     'often the leader, is also removed; it steps down once the configuration without it is committed.',
-  nodes: 5,
   standby: ['n4', 'n5'],
   options: { voters: ['n1', 'n2', 'n3'], preVote: true, checkQuorum: true, snapshotAfter: 50 },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   script: [
     administer('1500ms', 'addServer', { server: 'n4' }),
     administer('2200ms', 'addServer', { server: 'n5' }),
@@ -32,7 +35,6 @@ export const membershipChange: ScenarioDefinition = {
     { do: 'stop', whom: ['n1', 'n2'], at: '5s' },
   ],
   check: linearizableWithAdministration,
-  progress: '1500ms',
   swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
 };
 
@@ -57,7 +59,7 @@ export const jointConsensus: ScenarioDefinition = {
 };
 
 export const removedServer: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/removed-server',
   summary: 'Two servers never learn that they were removed and keep starting elections, but the leader stays in place.',
   teaches:
@@ -65,11 +67,7 @@ export const removedServer: ScenarioDefinition = {
     'server then times out and requests votes, which the others deny because they have a leader (thesis, 4.2.3). ' +
     'Without this rule, every such request deposes the leader: try --set options.checkQuorum=false and compare the ' +
     'number of elections.',
-  nodes: 5,
   options: { checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   script: [
     administer('1s', 'transferLeadership', { to: 'n1' }),
     administer('2s', 'removeServer', { server: 'n4' }),
@@ -77,7 +75,6 @@ export const removedServer: ScenarioDefinition = {
   ],
   check: linearizableWithAdministration,
   properties: [theLeaderStays('1500ms')],
-  progress: '1500ms',
 };
 
 export const removedLeaderIsNeeded: ScenarioDefinition = {
@@ -161,8 +158,7 @@ function ask(at: number, client: string, target: string, request: string, args: 
 }
 
 export const soleVoter: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/sole-voter',
   summary: 'Two successive leaders are partitioned, and each is asked to make itself the only voter.',
   teaches:
@@ -170,7 +166,6 @@ export const soleVoter: ScenarioDefinition = {
     'only voter, either leader would be a majority by itself while the other two servers elect their own leader. ' +
     'Each step must therefore commit before the next one starts, and the first step needs a majority of the old ' +
     'members.',
-  nodes: 3,
   options: { snapshotAfter: 1 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
   network: { latency: '5ms' },

@@ -1,66 +1,50 @@
-import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
+import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { write } from '../shared/scripted-workload.js';
-import { n1LeadsFirst, flapping, chainPartition } from './workload.js';
+import { chainPartition, fiveBusyServers, flapping, n1LeadsFirst, storeInDataCentre } from './workload.js';
 
 export const deafLeader: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/deaf-leader',
   summary: 'The leader can send but not receive messages. It notices the missing replies and steps down.',
   teaches:
     'The leader cannot commit anything, yet its heartbeats stop the other servers from starting an election. A ' +
     'leader must therefore check that a majority is replying. With --set options.checkQuorum=false, no write ' +
     'succeeds until the link heals.',
-  nodes: 5,
   options: { preVote: true, checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: [{ do: 'partition', shape: { from: { not: 'leader' }, to: 'leader' }, at: '2s', for: '3s' }],
   check: linearizableStore,
-  progress: '1500ms',
   swarm: { planner: 2 },
 };
 
 export const flappingLink: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/flapping-link',
   summary: 'The link between the leader and one follower fails and recovers twice a second.',
   teaches:
     'One bad link disrupts all five servers: the follower misses heartbeats, starts an election, and deposes a ' +
     'leader that the others can still reach. No write is lost, but compare the number of elections with ' +
     'raft/pre-vote.',
-  nodes: 5,
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: flapping,
   check: linearizableStore,
-  progress: '1500ms',
 };
 
 export const preVote: ScenarioDefinition = {
-  protocol: raft,
+  ...fiveBusyServers,
   name: 'raft/pre-vote',
   summary: 'The flapping link from raft/flapping-link, but with pre-vote enabled, so the leader stays in place.',
   teaches:
     'Before incrementing its term, a server asks the others whether they would vote for it. They decline because ' +
     'they have a leader, so the term does not change and the leader stays. Try --set options.preVote=false.',
-  nodes: 5,
   options: { preVote: true, checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
   faults: flapping,
   check: linearizableStore,
-  progress: '1500ms',
   swarm: { planner: 2 },
 };
 
 /** The constrained-election scenario from Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023). */
 export const constrainedElection: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/constrained-election',
   summary:
     'The leader is isolated, and the only server that can reach a majority lacks the latest entries, so no leader is ' +
@@ -73,7 +57,6 @@ export const constrainedElection: ScenarioDefinition = {
   options: { preVote: true, checkQuorum: true },
   nodeOptions: { n1: { electionTimeoutMsMin: 100, electionTimeoutMsMax: 120 } },
   until: '6s',
-  network: dataCentre,
   clients: { ...mixedWorkload, start: '1600ms', stop: '5500ms' },
   script: [write('1100ms', 'c11', 'n1', 1), write('1200ms', 'c11', 'n1', 2)],
   faults: [
@@ -83,13 +66,12 @@ export const constrainedElection: ScenarioDefinition = {
     // The leader, n1, is isolated. n2, n4 and n5 can reach only n3.
     { do: 'partition', shape: { groups: [['n3', 'n2'], ['n3', 'n4'], ['n3', 'n5'], ['n1']] }, at: '1500ms' },
   ],
-  check: linearizableStore,
   progress: '3500ms',
   expects: { violation: 'progress' },
 };
 
 export const chained: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/chained',
   summary:
     'Three servers form a chain. The two at the ends cannot communicate and keep deposing each other until the ' +
@@ -101,14 +83,12 @@ export const chained: ScenarioDefinition = {
   nodes: 3,
   nodeOptions: n1LeadsFirst,
   until: '8s',
-  network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
   faults: chainPartition,
-  check: linearizableStore,
 };
 
 export const chainedPreVote: ScenarioDefinition = {
-  protocol: raft,
+  ...chained,
   name: 'raft/chained-pre-vote',
   summary:
     'The servers form a chain as in raft/chained, but pre-vote and checkQuorum are enabled, so the leader stays in ' +
@@ -117,14 +97,7 @@ export const chainedPreVote: ScenarioDefinition = {
     'The middle server hears from the leader, so it denies the pre-vote from the far end. The term does not change ' +
     'and the leader stays. The server at the far end still receives no entries, because the middle server does not ' +
     'forward them.',
-  nodes: 3,
-  nodeOptions: n1LeadsFirst,
   options: { preVote: true, checkQuorum: true },
-  until: '8s',
-  network: dataCentre,
-  clients: { ...mixedWorkload, stop: '7500ms' },
-  faults: chainPartition,
-  check: linearizableStore,
   properties: [
     {
       name: 'the leader stays',

@@ -9,7 +9,7 @@ import {
   lateSnapshot,
   leadingByTurns,
 } from './leading-by-turns.js';
-import { administer, linearizableWithAdministration, never } from './workload.js';
+import { administer, linearizableWithAdministration, never, threeScriptedServers } from './workload.js';
 
 export const lateAnswer: ScenarioDefinition = {
   ...leadingByTurns,
@@ -191,14 +191,12 @@ export const lateTransfer: ScenarioDefinition = {
 };
 
 export const bugStaleRead: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-stale-read',
   summary: 'A partitioned leader that does not know it has been replaced receives a read.',
   teaches:
     'A leader may have been replaced without knowing it, so it must confirm its leadership with a majority before ' +
     'serving a read. With --bug reads-local, n1 returns a value that was overwritten before the read began.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',
   script: [write('600ms', 'c1', 'n2', 1), read('700ms', 'c2', 'n1')],
@@ -210,15 +208,13 @@ export const bugStaleRead: ScenarioDefinition = {
  * lost.
  */
 export const bugEarlyReadIndex: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-early-read-index',
   summary: 'A new leader receives a read before it knows what its predecessor committed.',
   teaches:
     'A new leader has every committed entry in its log, but does not yet know which entries are committed. It serves ' +
     'reads only after committing an entry from its own term. With --bug reads-before-own-term-commit, the read ' +
     'misses an acknowledged write.',
-  nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '1500ms',
   script: [write('250ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n2')],

@@ -1,12 +1,18 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
-import { fixedSchedule, read, standingAfter, write } from '../shared/scripted-workload.js';
+import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
+import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { fourteenWrites, lateSnapshot, leadingByTurns } from './leading-by-turns.js';
-import { administer, busyWriters, linearizableWithAdministration } from './workload.js';
+import {
+  administer,
+  busyWriters,
+  linearizableWithAdministration,
+  storeInDataCentre,
+  threeScriptedServers,
+} from './workload.js';
 
 export const logCompaction: ScenarioDefinition = {
-  protocol: raft,
+  ...storeInDataCentre,
   name: 'raft/log-compaction',
   summary: 'Snapshots replace old entries, so a follower that was down for two seconds must be sent a full snapshot.',
   teaches:
@@ -15,13 +21,11 @@ export const logCompaction: ScenarioDefinition = {
   nodes: 3,
   options: { snapshotAfter: 30 },
   until: '8s',
-  network: dataCentre,
   clients: { ...mixedWorkload, think: { exponential: { mean: '20ms' } }, stop: '7500ms' },
   faults: [
     { do: 'crash', whom: { random: 1, of: { not: 'leader' } }, at: '1s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '4s', for: '2s' },
   ],
-  check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
 };
@@ -32,15 +36,13 @@ function entriesAreLost(to: string, at: string): NonNullable<ScenarioDefinition[
 }
 
 export const snapshotBehindLog: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/snapshot-behind-log',
   summary: 'A follower acknowledges entries 2 and 3, and then receives a snapshot that ends at entry 2.',
   teaches:
     'n3’s replies are delayed, so n1 believes that n3 lacks both entries, and it has already compacted entry 2. n3 ' +
     'must keep the entries after the snapshot (Figure 13, step 6), because its delayed reply commits entry 3. n2 ' +
     'never received entry 3, so if n3 dropped it, the entry would be lost when n1 crashes.',
-  nodes: 3,
   options: { checkQuorum: false, snapshotAfter: 1, pipelineMax: 2 },
   nodeOptions: standingAfter(3, { n1: 150, n2: 400, n3: 600 }),
   network: { latency: '5ms' },
@@ -64,15 +66,13 @@ const clientNames = (from: number, count: number): string[] => Array.from({ leng
 
 /** n1, the old leader, has a conflicting entry at the snapshot's last index. */
 export const bugConflictingSnapshot: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-conflicting-snapshot',
   summary:
     'An old leader rejoins with uncommitted entries and is sent a snapshot that covers only some of their indexes.',
   teaches:
     'If a follower has a conflicting entry at the snapshot’s last index, it must discard its log (Figure 13, step ' +
     '7). With --bug keeps-conflicting-entry, it keeps that entry and rejects every entry after the snapshot forever.',
-  nodes: 3,
   options: { snapshotAfter: 5, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '4s',
@@ -91,8 +91,7 @@ export const bugConflictingSnapshot: ScenarioDefinition = {
 };
 
 export const bugNewerSnapshot: ScenarioDefinition = {
-  ...fixedSchedule,
-  protocol: raft,
+  ...threeScriptedServers,
   name: 'raft/bug-newer-snapshot',
   summary:
     'A partitioned follower needs entries that the others have compacted. The leader crashes as the follower ' +
@@ -101,7 +100,6 @@ export const bugNewerSnapshot: ScenarioDefinition = {
     'A follower must accept a snapshot that extends beyond the end of its log, because the entries in between have ' +
     'been compacted. With --bug refuses-newer-snapshot, the follower never catches up, which goes unnoticed until ' +
     'the next leader needs it for a majority.',
-  nodes: 3,
   options: { snapshotAfter: 5, checkQuorum: false },
   nodeOptions: standingAfter(3, { n1: 150, n2: 300 }),
   until: '4s',

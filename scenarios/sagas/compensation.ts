@@ -1,4 +1,3 @@
-import { sagas } from '../../protocols/sagas/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { allAreAnswered, baseScenario, customers, shopIsOpen } from './workload.js';
@@ -10,7 +9,6 @@ import { allAreAnswered, baseScenario, customers, shopIsOpen } from './workload.
 
 export const happyPath: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/happy-path',
   summary:
     'The orders service calls the payment service and then the stock service, and confirms each order when both ' +
@@ -28,7 +26,6 @@ export const happyPath: ScenarioDefinition = {
 
 export const choreographed: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/choreographed',
   summary:
     'With no orchestrator, the payment and stock services receive each order concurrently and notify each other of ' +
@@ -41,7 +38,6 @@ export const choreographed: ScenarioDefinition = {
 
 export const soldOut: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/sold-out',
   summary: 'The stock runs out after customers have paid, so they are refunded.',
   teaches:
@@ -51,7 +47,6 @@ export const soldOut: ScenarioDefinition = {
 
 export const repeatedRefund: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/repeated-refund',
   summary: 'The acknowledgement of a refund is lost, so the refund is requested again. It is paid only once.',
   teaches:
@@ -65,7 +60,6 @@ export const repeatedRefund: ScenarioDefinition = {
 
 export const earlyCompensation: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/early-compensation',
   summary: 'The payment service learns that an order is out of stock before it receives the order itself.',
   teaches:
@@ -77,7 +71,6 @@ export const earlyCompensation: ScenarioDefinition = {
 
 export const repeatedOrder: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/repeated-order',
   summary: 'Replies to customers are lost, so they retry their orders. Each retry is recognised as the same order.',
   teaches:
@@ -89,7 +82,6 @@ export const repeatedOrder: ScenarioDefinition = {
 
 export const lostAnswer: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/lost-answer',
   summary: 'One customer retries an order that is still open, and another retries an order whose reply was lost.',
   teaches:
@@ -113,7 +105,6 @@ export const lostAnswer: ScenarioDefinition = {
 
 export const reservedGoods: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/reserved-goods',
   summary: 'The last item is reserved for an order whose payment is delayed. A second order is refused immediately.',
   teaches:
@@ -142,7 +133,6 @@ export const reservedGoods: ScenarioDefinition = {
 /** Stock is scarce, and many payments are refused after a delay. */
 const crowded = {
   ...baseScenario,
-  protocol: sagas,
   clients: { ...customers, count: 8, stop: '3s' },
   options: { style: 'choreographed', stock: 3, deliveryMs: 200, refusedPayments: 0.4, isolated: true },
   network: { links: [{ from: 'payment', latency: '40ms' }] } as ScenarioInput['network'],

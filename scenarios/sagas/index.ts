@@ -1,39 +1,28 @@
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import { sideBySide } from './experiments/side-by-side.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import {
-  choreographed,
-  earlyCompensation,
-  happyPath,
-  lostAnswer,
-  noIsolation,
-  repeatedOrder,
-  repeatedRefund,
-  reservedGoods,
-  semanticLock,
-  soldOut,
-} from './compensation.js';
-import { dualWrite, outbox, publishedTooEarly, replay, viewBehind } from './publishing.js';
-import { recovery, stormy, stormyChoreographed } from './stormy.js';
+import * as compensation from './compensation.js';
+import * as publishing from './publishing.js';
+import * as stormy from './stormy.js';
 
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  happyPath,
-  choreographed,
-  soldOut,
-  repeatedRefund,
-  earlyCompensation,
-  repeatedOrder,
-  lostAnswer,
-  reservedGoods,
-  noIsolation,
-  semanticLock,
-  dualWrite,
-  outbox,
-  publishedTooEarly,
-  replay,
-  viewBehind,
-  stormy,
-  stormyChoreographed,
-  recovery,
+  compensation.happyPath,
+  compensation.choreographed,
+  compensation.soldOut,
+  compensation.repeatedRefund,
+  compensation.earlyCompensation,
+  compensation.repeatedOrder,
+  compensation.lostAnswer,
+  compensation.reservedGoods,
+  compensation.noIsolation,
+  compensation.semanticLock,
+  publishing.dualWrite,
+  publishing.outbox,
+  publishing.publishedTooEarly,
+  publishing.replay,
+  publishing.viewBehind,
+  stormy.stormy,
+  stormy.stormyChoreographed,
+  stormy.recovery,
   sideBySide,
 ];

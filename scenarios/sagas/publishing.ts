@@ -1,4 +1,3 @@
-import { sagas } from '../../protocols/sagas/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { allAreAnswered, baseScenario, customers } from './workload.js';
@@ -7,7 +6,6 @@ import { allAreAnswered, baseScenario, customers } from './workload.js';
 
 const crashes = {
   ...baseScenario,
-  protocol: sagas,
   faults: [
     { do: 'crash', whom: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4, every: '400ms' },
   ] as ScenarioInput['faults'],
@@ -39,7 +37,6 @@ export const outbox: ScenarioDefinition = {
 
 export const publishedTooEarly: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/published-too-early',
   summary:
     'Services publish before syncing their disks. The payment service crashes and forgets charges for orders that ' +
@@ -58,7 +55,6 @@ export const publishedTooEarly: ScenarioDefinition = {
 
 export const replay: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/replay',
   summary: 'The read-only view of all orders is kept only in memory. After a crash it is rebuilt from the event log.',
   teaches:
@@ -74,7 +70,6 @@ export const replay: ScenarioDefinition = {
 
 export const viewBehind: ScenarioDefinition = {
   ...baseScenario,
-  protocol: sagas,
   name: 'sagas/view-behind',
   summary:
     'While a partition isolates the order view, the log compacts events that the view has not seen. The view catches ' +

@@ -1,3 +1,5 @@
+import { sagas } from '../../protocols/sagas/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 export const CLUSTER = ['orders', 'payment', 'stock', 'view'];
@@ -17,10 +19,11 @@ export const customers = {
 
 /** Three seconds of orders, then one second for open sagas to finish. */
 export const baseScenario = {
+  protocol: sagas,
   nodes: CLUSTER,
   until: '4s',
   clients: { ...customers, stop: '3s' },
-} as const satisfies Partial<ScenarioInput>;
+} as const satisfies Partial<ScenarioDefinition>;
 
 type Properties = NonNullable<ScenarioInput['properties']>;
 

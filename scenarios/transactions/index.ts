@@ -1,47 +1,30 @@
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { bank, bankReadCommitted } from './bank.js';
-import {
-  dirtyRead,
-  fuzzyRead,
-  lostUpdate,
-  phantom,
-  readCommitted,
-  readUncommitted,
-  repeatableRead,
-  snapshot,
-  writeSkew,
-} from './isolation-levels.js';
-import { crash, deadlocks, optimistic, twoPhaseLocking } from './locks-and-checks.js';
-import {
-  stormy,
-  stormyOptimistic,
-  stormyReadCommitted,
-  stormyReadUncommitted,
-  stormyRepeatableRead,
-  stormySnapshot,
-} from './stormy.js';
+import * as bank from './bank.js';
+import * as isolationLevels from './isolation-levels.js';
+import * as locksAndChecks from './locks-and-checks.js';
+import * as stormy from './stormy.js';
 
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  twoPhaseLocking,
-  deadlocks,
-  readUncommitted,
-  dirtyRead,
-  readCommitted,
-  fuzzyRead,
-  lostUpdate,
-  repeatableRead,
-  phantom,
-  snapshot,
-  writeSkew,
-  optimistic,
-  bank,
-  bankReadCommitted,
-  crash,
-  stormy,
-  stormySnapshot,
-  stormyOptimistic,
-  stormyRepeatableRead,
-  stormyReadCommitted,
-  stormyReadUncommitted,
+  locksAndChecks.twoPhaseLocking,
+  locksAndChecks.deadlocks,
+  isolationLevels.readUncommitted,
+  isolationLevels.dirtyRead,
+  isolationLevels.readCommitted,
+  isolationLevels.fuzzyRead,
+  isolationLevels.lostUpdate,
+  isolationLevels.repeatableRead,
+  isolationLevels.phantom,
+  isolationLevels.snapshot,
+  isolationLevels.writeSkew,
+  locksAndChecks.optimistic,
+  bank.bank,
+  bank.bankReadCommitted,
+  locksAndChecks.crash,
+  stormy.stormy,
+  stormy.stormySnapshot,
+  stormy.stormyOptimistic,
+  stormy.stormyRepeatableRead,
+  stormy.stormyReadCommitted,
+  stormy.stormyReadUncommitted,
 ];

@@ -34,7 +34,7 @@ export const coordinatorCrashes: ScenarioDefinition = {
 };
 
 export const cooperativeTermination: ScenarioDefinition = {
-  protocol: twoPhaseCommit,
+  ...coordinatorCrashes,
   name: 'two-phase-commit/cooperative-termination',
   summary:
     'The crash from two-phase-commit/coordinator-crash, but participants query each other, and one of them knows the ' +
@@ -42,11 +42,7 @@ export const cooperativeTermination: ScenarioDefinition = {
   teaches:
     'An uncertain participant need not wait for the coordinator if another participant knows the decision. No ' +
     'participant blocks here, although the coordinator is down for two seconds.',
-  nodes: 4,
   options: { cooperative: true, repairedAfterMs: 3000 },
-  until: '5s',
-  script: oneTransaction,
-  faults: coordinatorCrash,
 };
 
 export const uncertainTogether: ScenarioDefinition = {
@@ -78,18 +74,14 @@ export const partitionDuringDecision: ScenarioDefinition = {
 };
 
 export const presumedAbortLateInquiry: ScenarioDefinition = {
-  protocol: twoPhaseCommit,
+  ...partitionDuringDecision,
   name: 'two-phase-commit/presumed-abort-late-inquiry',
   summary: 'Under presumed abort, one participant asks for the decision long after the transaction has committed.',
   teaches:
     'Presumed abort saves log records and messages, but the coordinator may forget a committed transaction only ' +
     'after all participants have acknowledged it. With --bug forgets-before-acknowledged, the late inquiry is ' +
     'answered with Abort.',
-  nodes: 3,
   options: { presume: 'abort', repairedAfterMs: 1500 },
-  until: '4s',
-  script: oneTransaction,
-  faults: cutOffWhenDecided,
 };
 
 export const lateQuestion: ScenarioDefinition = {

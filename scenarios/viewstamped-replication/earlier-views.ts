@@ -1,4 +1,3 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
@@ -10,7 +9,6 @@ const HELD = { hold: true } as const;
 
 export const inheritedOperation: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/inherited-operation',
   summary:
     'The primary acknowledges a write and crashes. The next primary holds leases before it knows that the write is ' +
@@ -38,7 +36,6 @@ export const inheritedOperation: ScenarioDefinition = {
 
 export const latePrepareOk: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-prepare-ok',
   summary:
     'n1 is the primary of views 0 and 5. One PREPAREOK from view 0 arrives on time, and another arrives in view 5.',
@@ -74,7 +71,6 @@ export const latePrepareOk: ScenarioDefinition = {
 
 export const lateDoViewChange: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/late-do-view-change',
   summary:
     'n2 fails to start view 1, and view 2 commits a write. In view 6, n2 has DOVIEWCHANGE messages from views 1 and ' +
@@ -103,7 +99,6 @@ export const lateDoViewChange: ScenarioDefinition = {
 
 export const startViewWithGap: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/start-view-with-gap',
   summary:
     'n3 lacks operations that were compacted and so are not in STARTVIEW. Its state transfer fails, and then it ' +

@@ -1,4 +1,3 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { read, write } from '../shared/scripted-workload.js';
@@ -8,7 +7,6 @@ const noViewChange = never('the view stays', { mark: 'started-view-change' });
 
 export const lostMessages: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-messages',
   summary:
     'One of two backups is down. Three messages to or from the other are lost: the first of two PREPAREs, a ' +
@@ -40,7 +38,6 @@ export const lostMessages: ScenarioDefinition = {
 
 export const lostReply: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/lost-reply',
   summary: 'The reply to a compare-and-set is lost, and the client retries the request.',
   teaches:
@@ -63,7 +60,6 @@ export const lostReply: ScenarioDefinition = {
 
 export const refusals: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/refusals',
   summary:
     'The primary refuses two invalid reconfigurations, a write that overflows its window, and a write that ' +
@@ -93,7 +89,6 @@ export const refusals: ScenarioDefinition = {
 
 export const catchUp: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/catch-up',
   summary:
     'n4 misses the last of six writes, and n5 misses all six. A COMMIT message shows both replicas that they are ' +

@@ -59,7 +59,7 @@ const repliesFromBefore = {
     // n1, n4 and n5 commit the write in view 0. Then n3, which missed the write, joins view 1.
     cutOff('n1', 'n3', null, { at: '800ms' }),
   ],
-} as const satisfies Partial<ScenarioInput>;
+} as const satisfies Partial<ScenarioDefinition>;
 
 export const publishedStateTransfer: ScenarioDefinition = {
   ...threeViewChanges,
@@ -88,7 +88,6 @@ export const repairedStateTransfer: ScenarioDefinition = {
 
 export const publishedRecovery: ScenarioDefinition = {
   ...repliesFromBefore,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/published-recovery',
   summary:
     'Recovery as published in the paper loses a committed write, because a DOVIEWCHANGE sent before a crash still ' +
@@ -102,7 +101,6 @@ export const publishedRecovery: ScenarioDefinition = {
 
 export const repairedRecovery: ScenarioDefinition = {
   ...repliesFromBefore,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/repaired-recovery',
   summary:
     'The crashes of viewstamped-replication/published-recovery, but crash vectors invalidate messages sent before a ' +
@@ -115,7 +113,6 @@ export const repairedRecovery: ScenarioDefinition = {
 
 export const promptDoViewChange: ScenarioDefinition = {
   ...repliesFromBefore,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/prompt-do-view-change',
   summary: 'The crashes of viewstamped-replication/repaired-recovery, but n5’s DOVIEWCHANGE arrives before n5 crashes.',
   teaches:
@@ -126,7 +123,6 @@ export const promptDoViewChange: ScenarioDefinition = {
 
 export const secondCrash: ScenarioDefinition = {
   ...repliesFromBefore,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/second-crash',
   summary:
     'The crashes of viewstamped-replication/repaired-recovery, plus an earlier crash of n5 that n2 does not know ' +

@@ -52,7 +52,6 @@ export const fastReadsBroken: ScenarioDefinition = {
 
 export const bugStaleRead: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-stale-read',
   summary: 'A partitioned primary that does not know about a later view receives a read.',
   teaches:
@@ -67,7 +66,6 @@ export const bugStaleRead: ScenarioDefinition = {
 
 export const bugForgottenLease: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-lease',
   summary:
     'The two backups that granted the primary’s leases crash and recover, and a view change starts without the ' +

@@ -64,7 +64,6 @@ export const reconfiguration: ScenarioDefinition = {
 
 export const handover: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/handover',
   summary:
     'n1, n2 and n3 hand over to n4, n5 and n6, but n6 is down. n1 hears from only one new replica, so it keeps ' +
@@ -94,7 +93,6 @@ export const handover: ScenarioDefinition = {
 
 export const secondHandover: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/second-handover',
   summary:
     'n4 replaces n3 in epoch 1, and n3 replaces n1 in epoch 2. n1 hears only from n3 in the final group, so it keeps ' +
@@ -118,7 +116,6 @@ export const secondHandover: ScenarioDefinition = {
 
 export const viewChangeInNewEpoch: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/view-change-in-new-epoch',
   summary: 'n3 was in view 1 of the old epoch, misses a write in view 0 of the new epoch, and then becomes primary.',
   teaches:
@@ -140,7 +137,6 @@ export const viewChangeInNewEpoch: ScenarioDefinition = {
 
 export const orphanedEpoch: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/orphaned-epoch',
   summary:
     'The primary commits a reconfiguration, sends STARTEPOCH and crashes before any other replica learns of the ' +
@@ -163,7 +159,6 @@ export const orphanedEpoch: ScenarioDefinition = {
 
 export const bugLateRequest: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-late-request',
   summary: 'A client writes during a reconfiguration that replaces two of three replicas.',
   teaches:
@@ -188,7 +183,6 @@ export const bugLateRequest: ScenarioDefinition = {
 
 export const bugForgottenEpoch: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-forgotten-epoch',
   summary:
     'A replica helps to commit a write in a new epoch, crashes, and recovers from replicas that are still in the old ' +

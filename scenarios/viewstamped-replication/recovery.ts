@@ -42,7 +42,6 @@ export const tooManyCrashes: ScenarioDefinition = {
 
 export const bugOldPrimary: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-primary',
   summary: 'A recovering replica can reach the primary of an old view, but only a backup from the latest view.',
   teaches:
@@ -72,7 +71,6 @@ export const bugOldPrimary: ScenarioDefinition = {
 
 export const bugOldResponse: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-old-response',
   summary:
     'A replica crashes twice. During its second recovery, it receives delayed responses from its first recovery.',

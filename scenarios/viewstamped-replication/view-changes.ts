@@ -89,7 +89,6 @@ export const partitions: ScenarioDefinition = {
 
 export const bugLongestLog: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-longest-log',
   summary:
     'An old primary has the longest log, full of unreplicated operations, while a later view has committed one ' +
@@ -111,7 +110,6 @@ export const bugLongestLog: ScenarioDefinition = {
 
 export const bugDuplicatedPrepareOk: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-duplicated-prepare-ok',
   summary:
     'The primary can reach only one of four backups, whose PREPAREOKs arrive twice. The other three backups ' +
@@ -131,7 +129,6 @@ export const bugDuplicatedPrepareOk: ScenarioDefinition = {
 
 export const bugDoneTwice: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-done-twice',
   summary: 'A client retries a request that is in the new primary’s log but has not been executed yet.',
   teaches:

@@ -1,10 +1,8 @@
-import { zab } from '../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { fixedSchedule, write } from './workload.js';
 
 export const bugMissedProposal: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-missed-proposal',
   summary:
     'A follower joins late, and the leader proposes and commits a write while the follower’s ACK-LD is in flight.',
@@ -22,7 +20,6 @@ export const bugMissedProposal: ScenarioDefinition = {
 
 export const bugWholeHistory: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-whole-history',
   summary:
     'A follower joins late and receives a proposal that only the leader has. Both are then partitioned from the ' +
@@ -44,7 +41,6 @@ export const bugWholeHistory: ScenarioDefinition = {
 
 export const bugKeptUncommitted: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-kept-uncommitted',
   summary: 'A partitioned leader has a write on disk that no other node has, and later rejoins as a follower.',
   teaches:
@@ -63,7 +59,6 @@ export const bugKeptUncommitted: ScenarioDefinition = {
 
 export const bugUnsyncedHistory: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-unsynced-history',
   summary:
     'The leader restarts with a write that no other node has. The power fails as soon as its new epoch is ' +
@@ -86,7 +81,6 @@ export const bugUnsyncedHistory: ScenarioDefinition = {
 
 export const bugEpochBeforeHistory: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-epoch-before-history',
   summary:
     'A follower that is missing a write crashes during synchronization, and the leader then crashes permanently.',
@@ -109,7 +103,6 @@ export const bugEpochBeforeHistory: ScenarioDefinition = {
 
 export const bugForgottenEpoch: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-forgotten-epoch',
   summary:
     'A follower promises an epoch to a leader, restarts, and forms a quorum with a node that has never seen that ' +
@@ -130,7 +123,6 @@ export const bugForgottenEpoch: ScenarioDefinition = {
 
 export const bugEpochAgain: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-epoch-again',
   summary: 'Two prospective leaders choose the same epoch, and a follower moves from one to the other.',
   teaches:
@@ -172,7 +164,6 @@ export const bugEpochAgain: ScenarioDefinition = {
 
 export const bugRepeatedAck: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-repeated-ack',
   summary:
     'A follower acknowledges a proposal, restarts, and acknowledges it again. The other three followers never ' +

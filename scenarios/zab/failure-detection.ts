@@ -1,11 +1,9 @@
-import { zab } from '../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { follows, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { fixedSchedule, read, write } from './workload.js';
 
 export const idleLeader: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/idle-leader',
   summary:
     'Clients are idle for seconds while one follower restarts and the other crashes permanently. The leader stays in ' +
@@ -29,7 +27,6 @@ export const idleLeader: ScenarioDefinition = {
 
 export const silentLeader: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/silent-leader',
   summary:
     'All messages to and from the leader are delayed for half a second, so its last proposal arrives in the next ' +
@@ -60,7 +57,6 @@ export const silentLeader: ScenarioDefinition = {
 
 export const connectionReset: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/connection-reset',
   summary:
     'A follower restarts and then the leader crashes. Timeouts are longer than the run, so only connection resets ' +
@@ -88,7 +84,6 @@ export const connectionReset: ScenarioDefinition = {
 
 export const noQuorum: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/no-quorum',
   summary:
     'n3 is elected but receives no ACK-LD. It gives up after `initLimit` ticks, and the other two nodes continue ' +

@@ -1,60 +1,51 @@
 import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import { damagedDisk, lyingDisk, unsyncedDisk } from './disks.js';
-import {
-  bugEpochAgain,
-  bugEpochBeforeHistory,
-  bugForgottenEpoch,
-  bugKeptUncommitted,
-  bugMissedProposal,
-  bugRepeatedAck,
-  bugUnsyncedHistory,
-  bugWholeHistory,
-} from './epochs-and-histories.js';
-import { connectionReset, idleLeader, noQuorum, silentLeader } from './failure-detection.js';
+import * as disks from './disks.js';
+import * as epochsAndHistories from './epochs-and-histories.js';
+import * as failureDetection from './failure-detection.js';
 import { intro } from './intro.js';
-import { happyPath, lateFollowers, leaderCrash, minority, overloaded, twoLeaders } from './leaders.js';
-import { broadcastDeposed, bugLateSync, localReads, readModes, syncDeposed, syncReads } from './reads.js';
-import { stormy, stormyLocal, stormySmall, stormySync, zookeeperStormy } from './stormy.js';
-import { adoptedHistory, catchUp, notMostRecent, refusedEpoch } from './synchronization.js';
+import * as leaders from './leaders.js';
+import * as reads from './reads.js';
+import * as stormy from './stormy.js';
+import * as synchronization from './synchronization.js';
 
 /** Ordered from basic to advanced. `intro` is last, because tools take the first scenario as a typical workload. */
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  happyPath,
-  leaderCrash,
-  lateFollowers,
-  twoLeaders,
-  minority,
-  idleLeader,
-  silentLeader,
-  connectionReset,
-  noQuorum,
-  refusedEpoch,
-  overloaded,
-  adoptedHistory,
-  notMostRecent,
-  catchUp,
-  unsyncedDisk,
-  damagedDisk,
-  lyingDisk,
-  localReads,
-  syncReads,
-  syncDeposed,
-  broadcastDeposed,
-  readModes,
-  stormy,
-  zookeeperStormy,
-  stormySync,
-  stormyLocal,
-  stormySmall,
-  bugMissedProposal,
-  bugWholeHistory,
-  bugKeptUncommitted,
-  bugUnsyncedHistory,
-  bugEpochBeforeHistory,
-  bugForgottenEpoch,
-  bugEpochAgain,
-  bugRepeatedAck,
-  bugLateSync,
+  leaders.happyPath,
+  leaders.leaderCrash,
+  leaders.lateFollowers,
+  leaders.twoLeaders,
+  leaders.minority,
+  failureDetection.idleLeader,
+  failureDetection.silentLeader,
+  failureDetection.connectionReset,
+  failureDetection.noQuorum,
+  synchronization.refusedEpoch,
+  leaders.overloaded,
+  synchronization.adoptedHistory,
+  synchronization.notMostRecent,
+  synchronization.catchUp,
+  disks.unsyncedDisk,
+  disks.damagedDisk,
+  disks.lyingDisk,
+  reads.localReads,
+  reads.syncReads,
+  reads.syncDeposed,
+  reads.broadcastDeposed,
+  reads.readModes,
+  stormy.stormy,
+  stormy.zookeeperStormy,
+  stormy.stormySync,
+  stormy.stormyLocal,
+  stormy.stormySmall,
+  epochsAndHistories.bugMissedProposal,
+  epochsAndHistories.bugWholeHistory,
+  epochsAndHistories.bugKeptUncommitted,
+  epochsAndHistories.bugUnsyncedHistory,
+  epochsAndHistories.bugEpochBeforeHistory,
+  epochsAndHistories.bugForgottenEpoch,
+  epochsAndHistories.bugEpochAgain,
+  epochsAndHistories.bugRepeatedAck,
+  reads.bugLateSync,
   intro,
 ];

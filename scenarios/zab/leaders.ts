@@ -91,7 +91,6 @@ export const twoLeaders: ScenarioDefinition = {
 
 export const overloaded: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/overloaded',
   summary: 'The leader allows only one outstanding proposal, and a second write arrives before the first is committed.',
   teaches:

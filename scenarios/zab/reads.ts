@@ -48,7 +48,6 @@ export const syncReads: ScenarioDefinition = {
 
 export const syncDeposed: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/sync-deposed',
   summary:
     'The leader and one follower are partitioned and have not noticed. A client does a sync and a read at that ' +
@@ -82,7 +81,6 @@ export const broadcastDeposed: ScenarioDefinition = {
 
 export const readModes: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/read-modes',
   summary: 'n1 reads locally and the other nodes sync before reading, while a write is waiting for acknowledgements.',
   teaches:
@@ -109,7 +107,6 @@ export const readModes: ScenarioDefinition = {
 
 export const bugLateSync: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/bug-late-sync',
   summary: 'n1 sends a sync that has to wait for a write, restarts, and sends another sync after a second write.',
   teaches:

@@ -6,7 +6,6 @@ import { fixedSchedule, read, write } from './workload.js';
 
 export const refusedEpoch: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/refused-epoch',
   summary:
     'Only n3 accepts epochs 1 and 2, so it later refuses another leader of epoch 1. When n1 crashes, n2 and n3 ' +
@@ -84,7 +83,6 @@ export const notMostRecent: ScenarioDefinition = {
 
 export const catchUp: ScenarioDefinition = {
   ...fixedSchedule,
-  protocol: zab,
   name: 'zab/zookeeper/catch-up',
   summary: 'n1 misses two writes, n2 misses nine, and n5 restarts with a write that the next epoch has dropped.',
   teaches:

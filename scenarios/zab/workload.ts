@@ -1,3 +1,5 @@
+import { zab } from '../../protocols/zab/protocol.js';
+import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableIfRead } from '../shared/key-value-workload.js';
 
@@ -8,9 +10,10 @@ export { read, write } from '../shared/scripted-workload.js';
  * node wins the election.
  */
 export const fixedSchedule = {
+  protocol: zab,
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
-} as const satisfies Partial<ScenarioInput>;
+} as const satisfies Partial<ScenarioDefinition>;
 
 /**
  * A data-centre network with fast retransmission. Swarm testing may drop 20% of messages, and each loss blocks its

@@ -20,15 +20,6 @@ const ISOLATED_TESTS = [
   USER_TESTS,
 ];
 
-/**
- * Tests that Node loads itself, which makes simulations faster than under Vite's module runner. Tests that start worker
- * threads do not belong here, because the threads would inherit the TypeScript hooks.
- */
-const NATIVE_TESTS = [
-  'tests/{bench,browser,checkers,engine,failure-logs,harness,laws,protocols,report,runtime,scenarios,search,teaching,tidy,types}/**/*.test.ts',
-  'tests/api/fast-check.test.ts',
-];
-
 const QUICK_TESTS = readdirSync(new URL('tests', import.meta.url), { recursive: true, encoding: 'utf8' })
   .map((path) => `tests/${path.replaceAll('\\', '/')}`)
   .filter((path) => /\.test\.tsx?$/.test(path) && !path.includes('/node_modules/') && !SLOW_TESTS.includes(path));
@@ -60,26 +51,17 @@ export default defineConfig(({ mode }) => {
       // The default is one less than the number of cores, which would halve the speed on two cores.
       maxWorkers: '100%',
       server: { deps: { external: [/\/dist\//] } },
-      // Projects run in alphabetical order. The last one has hundreds of short files, which keep every core busy.
+      // Projects run in alphabetical order. The second has hundreds of short files, which keep every core busy.
       projects: [
         { extends: true, test: { name: 'isolated', include: ISOLATED_TESTS, exclude: [...skipped] } },
         {
           extends: true,
           test: {
-            name: 'module-runner',
-            include: ['tests/**/*.test.{ts,tsx}'],
-            exclude: [...ISOLATED_TESTS, ...NATIVE_TESTS, ...skipped],
-            isolate: false,
-          },
-        },
-        {
-          extends: true,
-          test: {
             name: 'native',
-            include: NATIVE_TESTS,
+            include: ['tests/**/*.test.{ts,tsx}'],
             exclude: [...ISOLATED_TESTS, ...skipped],
             isolate: false,
-            execArgv: ['--enable-source-maps', '--import', import.meta.resolve('./tools/register-typescript.js')],
+            setupFiles: ['tests/setup.js'],
             experimental: { viteModuleRunner: false, nodeLoader: false },
           },
         },

@@ -1,9 +1,11 @@
-// Module hooks that let Node import the TypeScript sources as native ES modules. Tests of the simulation use them,
-// because Vite's module runner turns every use of an imported name into a getter call, which slows hot loops.
+// Module hooks that let Node import the TypeScript sources as native ES modules. The tests use them, because Vite's
+// module runner loads more slowly, and turns every use of an imported name into a getter call, which slows hot loops.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { transformSync } from 'rolldown/utils';
+import { transformSync, TsconfigCache } from 'rolldown/utils';
+
+const tsconfigs = new TsconfigCache();
 
 /**
  * Resolves `./x.js` to `./x.ts` or `./x.tsx` in the sources.
@@ -27,7 +29,7 @@ export function load(url, context, next) {
 
 function compile(/** @type {string} */ url) {
   if (!isSource(url)) return undefined;
-  const { code, map, errors } = transformSync(fileURLToPath(url), read(url), { sourcemap: true });
+  const { code, map, errors } = transformSync(fileURLToPath(url), read(url), { sourcemap: true }, tsconfigs);
   if (errors.length > 0) throw errors[0];
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString('base64')}`;
 }

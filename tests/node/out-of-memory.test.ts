@@ -10,7 +10,7 @@ const LITTLE_MEMORY = { NODE_OPTIONS: '--max-old-space-size=100' };
 // With so small a heap, Node 24 aborts the whole process instead of ending the worker. These tests must therefore
 // stay among the quick tests, which CI runs on Node 20.
 describe.skipIf(parseInt(process.versions.node) >= 24)('out of memory', () => {
-  const ALLOCATE = 'const all = []; for (;;) all.push(new Array(1000).fill(0));';
+  const ALLOCATE = 'const all = []; for (;;) all.push(new Array(12_000).fill(0.5));';
 
   it('a handler that allocates without limit fails its seed, and the campaign continues', () =>
     expectRunaway(place, ALLOCATE, LITTLE_MEMORY));

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { mainExports } from '../../tools/main-exports.js';
+import { readTree } from '../tidy/repository.js';
+
+const tree = readTree();
+const listed = mainExports();
+
+/** The files from which a newcomer copies code. */
+const FIRST_STEPS = /^(README\.md|docs\/guides\/tutorial\.md|examples\/|cli\/templates\/)/;
+const IMPORT = /^import (?:type )?\{([^}]*)\} from '(splitbrain(?:\/[\w-]+)?)'/gm;
+
+it('docs/reference/api.md stays short, and every row is understood', () => {
+  expect(listed).toHaveLength(tree.get('docs/reference/api.md')!.match(/^\| \[/gm)!.length);
+  expect(listed.length).toBeLessThanOrEqual(65);
+});
+
+// CI checks that the generated reference matches the code. The heading of a deprecated export is struck through.
+it.each(listed)('$name links to its entry in $path, and is not deprecated', ({ name, link, path }) => {
+  const page = `api/${path.replace('/', '.')}.md`;
+  const headings = [...tree.get(`docs/reference/${page}`)!.matchAll(/^### (\w+)(?:\(\))?$/gm)].map(([, one]) => one!);
+  const position = headings.filter((one) => one.toLowerCase() === name.toLowerCase()).indexOf(name);
+  expect(position).not.toBe(-1);
+  expect(link).toBe(`${page}#${name.toLowerCase()}${position === 0 ? '' : `-${position}`}`);
+});
+
+it('the README, the tutorial, the examples and the templates import only exports from that page', () => {
+  const imported = [...tree]
+    .filter(([file]) => FIRST_STEPS.test(file))
+    .flatMap(([, text]) => [...text.matchAll(IMPORT)])
+    .flatMap(([, names, path]) => names!.match(/\b(?!type\b)\w+/g)!.map((name) => `${path} ${name}`));
+  const known = new Set(listed.map(({ name, path }) => `${path} ${name}`));
+  expect(imported.length).toBeGreaterThan(10);
+  expect(imported.filter((one) => !known.has(one))).toEqual([]);
+});

@@ -134,7 +134,7 @@ const moduleImports = {
       ExportAllDeclaration: declared,
       TSImportType: (/** @type {ImportNode} */ node) => check(node, node.source.value, true),
       ImportExpression(/** @type {ImportNode} */ node) {
-        if (!allowed.node && from !== 'visualizer' && file !== 'scenarios/manifest.ts')
+        if (!allowed.node && from !== 'visualizer' && file !== 'scenarios/generated/loaders.ts')
           context.report({ node, messageId: 'dynamic' });
         else if (node.source.type === 'Literal') check(node, String(node.source.value), false);
       },

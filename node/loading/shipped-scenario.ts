@@ -1,5 +1,5 @@
 import type { Experiment, Scenario } from '../../harness/index.js';
-import { manifest } from '../../scenarios/manifest.js';
+import { loaders } from '../../scenarios/generated/loaders.js';
 import { defineScenario } from '../../harness/schema/scenario.js';
 
 /**
@@ -11,9 +11,7 @@ import { defineScenario } from '../../harness/schema/scenario.js';
  */
 export async function shippedScenario(name: string): Promise<Scenario | Experiment> {
   const [prefix = ''] = name.split('/', 1);
-  const [, entry] =
-    Object.entries(manifest).find(([folder, { protocols }]) => folder === prefix || protocols.includes(prefix)) ?? [];
-  const found = (await entry?.load())?.scenarios.find((definition) => definition.name === name);
+  const found = (await loaders.get(prefix)?.())?.scenarios.find((definition) => definition.name === name);
   if (found === undefined) return (await import('../../scenarios/catalogue.js')).scenarioNamed(name);
   return 'run' in found ? found : defineScenario(found);
 }

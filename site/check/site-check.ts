@@ -9,12 +9,12 @@ import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
 import { chromium, type Locator } from 'playwright-core';
 import { builtSite } from '../../node/files/site-files.js';
-import { manifest } from '../../scenarios/manifest.js';
+import { protocols } from '../../protocols/built-in.js';
 import { CHROMIUM_FLAGS } from '../../tests/browser/chromium-flags.js';
 import { readFile, ROOT } from '../pages/documents.js';
 import { deadLinks } from './dead-links.js';
 
-const protocols = Object.values(manifest).flatMap((entry) => entry.protocols);
+const names = protocols.map(({ name }) => name);
 const SUB_PATH = '/some/project';
 const site = builtSite()!;
 const server = createServer(({ url = '' }, response) => {
@@ -67,7 +67,7 @@ void test('no link is dead', () => {
 });
 
 void test('every protocol has three starter scenarios and a picture with messages', () => {
-  const incomplete = protocols.filter((name) => {
+  const incomplete = names.filter((name) => {
     const [html, picture] = ['index.html', 'run.svg'].map((file) => readFile(`site/dist/protocols/${name}/${file}`));
     return html!.split('<strong>▶').length !== 4 || !picture!.includes('<circle');
   });

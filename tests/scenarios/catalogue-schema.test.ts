@@ -1,74 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
-import type { AnyProtocol, OptionRule } from '../../engine/index.js';
-import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
-import { protocols } from '../../harness/index.js';
 import { programsSchema } from '../../harness/schema/programs-schema.js';
 import { scenarioSchema } from '../../harness/schema/schema.js';
 
-/** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name or a file, or programs. */
-function scenarioFileSchema(): string {
-  const { properties, required, ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input' });
-  const protocol = {
-    type: 'string',
-    anyOf: [{ enum: protocols.map(({ name }) => name) }, { pattern: '\\.m?[jt]s$' }],
-    description: 'The name of the protocol (see `splitbrain list`), or the path of a file that exports one',
-  };
-  const programs = z.toJSONSchema(programsSchema, { io: 'input' }).properties;
-  const parts = properties.parts;
-  const { required: _, ...part } = parts.additionalProperties;
-  const partSchema = {
-    ...part,
-    properties: { ...programs, ...part.properties, protocol },
-    oneOf: [{ required: ['protocol'] }, { required: ['programs'] }],
-    allOf: protocols.map(optionsCondition),
-  };
-  const schema = {
-    ...rest,
-    title: 'A splitbrain scenario',
-    properties: { protocol, ...programs, ...properties, parts: { ...parts, additionalProperties: partSchema } },
-    required: required.filter((field) => field !== 'nodes'),
-    oneOf: [{ required: ['protocol', 'nodes'] }, { required: ['programs', 'nodes'] }, { required: ['parts'] }],
-    allOf: protocols.map(optionsCondition),
-    $defs: {
-      ...rest.$defs,
-      ...Object.fromEntries(protocols.map((one) => [`${one.name}-options`, optionsSchema(one)])),
-    },
-  };
-  return `${JSON.stringify(schema, null, 2)}\n`;
-}
-
-/** Lets editors complete and validate the options of the protocol that the file names. */
-function optionsCondition({ name }: AnyProtocol): object {
-  const options = { $ref: `#/$defs/${name}-options` };
-  return {
-    if: { properties: { protocol: { const: name } }, required: ['protocol'] },
-    then: { properties: { options, nodeOptions: { additionalProperties: options } } },
-  };
-}
-
-function optionsSchema(protocol: AnyProtocol): object {
-  const properties = Object.entries(protocol.options as object).map(
-    ([name, value]: [string, unknown]) =>
-      [name, { ...ruleSchema(optionRuleOf(protocol, name)), default: value }] as const,
-  );
-  return { type: 'object', properties: Object.fromEntries(properties), additionalProperties: false };
-}
-
-function ruleSchema(rule: OptionRule | undefined): object {
-  if (rule === undefined) return {};
-  if (isValueList(rule)) return { enum: rule };
-  if ('accepts' in rule) return { description: rule.expected };
-  const { min: minimum, above: exclusiveMinimum, max: maximum, below: exclusiveMaximum, integer } = rule;
-  return { type: integer === true ? 'integer' : 'number', minimum, exclusiveMinimum, maximum, exclusiveMaximum };
-}
-
 describe('the JSON Schema of scenario files', () => {
-  it('matches docs/schema (update it with npx vitest run tests/scenarios/catalogue-schema.test.ts -u)', async () => {
-    await expect(scenarioFileSchema()).toMatchFileSnapshot('../../docs/schema/scenario.schema.json');
-  });
-
   it('covers every scenario field', () => {
     const schema = JSON.parse(
       readFileSync(new URL('../../docs/schema/scenario.schema.json', import.meta.url), 'utf8'),

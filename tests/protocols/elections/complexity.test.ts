@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { AnyProtocol } from '../../../engine/index.js';
 import { changRoberts } from '../../../protocols/chang-roberts/protocol.js';
-import { bullyComplexity } from '../../../scenarios/elections/experiments/bully-complexity.js';
-import { floodMaxComplexity } from '../../../scenarios/elections/experiments/flood-max-complexity.js';
+import { bullyComplexity } from '../../../scenarios/bully/experiments/complexity.js';
+import { floodMaxComplexity } from '../../../scenarios/flood-max/experiments/complexity.js';
 import { Mean, type Bench } from '../../../harness/experiment/measure.js';
-import { harmonic, placement, ringMessages } from '../../../scenarios/elections/experiments/rings.js';
+import { harmonic, placement, ringMessages } from '../../../scenarios/chang-roberts/experiments/rings.js';
 import {
   changRobertsComplexity,
   changRobertsRing,
   lcrComplexity,
   ringReport,
   type Ring,
-} from '../../../scenarios/elections/experiments/ring-complexity.js';
+} from '../../../scenarios/chang-roberts/experiments/ring-complexity.js';
 import type { Experiment, ExperimentReport } from '../../../harness/index.js';
 
 function report(experiment: Experiment, settings: Record<string, number>, seed = '1'): ExperimentReport {

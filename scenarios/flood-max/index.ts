@@ -1,5 +1,7 @@
 import { floodMax } from '../../protocols/flood-max/protocol.js';
+import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { floodMaxComplexity } from './experiments/complexity.js';
 
 const grid: ScenarioDefinition = {
   protocol: floodMax,
@@ -133,7 +135,7 @@ const stormySmall: ScenarioDefinition = {
   swarm: { ...stormy.swarm, nodesMin: 2, options: true },
 };
 
-export const floodMaxScenarios: readonly ScenarioDefinition[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   grid,
   tree,
   farEnds,
@@ -143,4 +145,5 @@ export const floodMaxScenarios: readonly ScenarioDefinition[] = [
   slowNetwork,
   stormy,
   stormySmall,
+  floodMaxComplexity,
 ];

@@ -1,5 +1,7 @@
 import { changRoberts } from '../../protocols/chang-roberts/protocol.js';
+import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { changRobertsComplexity } from './experiments/ring-complexity.js';
 
 const randomPlacement: ScenarioDefinition = {
   protocol: changRoberts,
@@ -110,7 +112,7 @@ const equalNumbers: ScenarioDefinition = {
   expects: { violation: 'one leader' },
 };
 
-export const changRobertsScenarios: readonly ScenarioDefinition[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   randomPlacement,
   worstPlacement,
   oneStarter,
@@ -119,4 +121,5 @@ export const changRobertsScenarios: readonly ScenarioDefinition[] = [
   lostMessage,
   crashedProcess,
   equalNumbers,
+  changRobertsComplexity,
 ];

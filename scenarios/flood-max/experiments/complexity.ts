@@ -16,7 +16,7 @@ import {
   type ExperimentReport,
 } from '../../../harness/experiment/experiment.js';
 import { bar, Bench, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
-import { placement } from './rings.js';
+import { placement } from '../../chang-roberts/experiments/rings.js';
 
 const SIZES = [4, 9, 16, 25];
 const ROUND_MS = 10;

@@ -1,7 +1,10 @@
 import { bully } from '../../protocols/bully/protocol.js';
+import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
+import { bullyComplexity } from './experiments/complexity.js';
+import { bullyIntro } from './intro.js';
 
 const coordinatorCrash: ScenarioDefinition = {
   protocol: bully,
@@ -251,7 +254,7 @@ const stormyQuorum: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash', 'partition', 'link'], late: true, requests: [{ request: 'elect' }] },
 };
 
-export const bullyScenarios: readonly ScenarioDefinition[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   coordinatorCrash,
   returningCoordinator,
   lowNodeRecovers,
@@ -265,4 +268,6 @@ export const bullyScenarios: readonly ScenarioDefinition[] = [
   cascade,
   stormy,
   stormyQuorum,
+  bullyComplexity,
+  bullyIntro,
 ];

@@ -1,5 +1,7 @@
 import { lcr } from '../../protocols/lcr/protocol.js';
+import type { Experiment } from '../../harness/experiment/experiment.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { lcrComplexity } from '../chang-roberts/experiments/ring-complexity.js';
 
 const randomPlacement: ScenarioDefinition = {
   protocol: lcr,
@@ -77,11 +79,12 @@ const stormy: ScenarioDefinition = {
   swarm: { planner: 1, families: [], disk: false },
 };
 
-export const lcrScenarios: readonly ScenarioDefinition[] = [
+export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   randomPlacement,
   worstPlacement,
   slowLink,
   driftingClock,
   lostMessage,
   stormy,
+  lcrComplexity,
 ];

@@ -6,7 +6,7 @@ import type { Lifecycle } from '../nodes/lifecycle.js';
 import type { NodeTimers } from '../nodes/node-timers.js';
 import type { World } from '../protocol/node.js';
 import type { Runtime } from '../protocol/runtime.js';
-import type { Plain } from '../protocol/shape.js';
+import type { Plain, Writable } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import type { FaultNote } from '../trace/fault-note.js';
 import { NONE } from '../trace/log.js';
@@ -236,11 +236,19 @@ export class FaultDriver {
 
   private noteOf({ fault, id }: Injection, { endpoints, resolved, partition }: Described, begins: boolean): FaultNote {
     const { family, fields } = kindOf(fault);
-    const own = Object.entries({ ...fault, ...resolved }).filter(([key]) => key === 'do' || key in fields);
-    const action = Object.fromEntries(own.filter(([, value]) => value !== undefined)) as FaultDetails;
-    const groups = begins ? partition?.groups.map((group) => this.names(group)) : undefined;
-    const name = groups && 'name' in action && { name: action.name };
-    return { fault: id, family, nodes: this.names(ascending(endpoints)), ...(groups && { groups }), ...name, action };
+    // Every fuzzed run has an observer, so this is written for speed.
+    const action: Record<string, unknown> = { do: fault.do };
+    for (const key in fields) {
+      const value = (resolved as typeof action)[key] ?? fault[key as keyof Fault];
+      if (value !== undefined) action[key] = value;
+    }
+    const note: Writable<FaultNote> = { fault: id, family, nodes: this.names(ascending(endpoints)) };
+    if (begins && partition !== undefined) {
+      note.groups = partition.groups.map((group) => this.names(group));
+      if (typeof action['name'] === 'string') note.name = action['name'];
+    }
+    note.action = action as FaultDetails;
+    return note;
   }
 
   private names(indices: readonly number[]): string[] {

@@ -74,7 +74,7 @@ function expressService(nodes: number, durationMs: number, REPLICATE = false): U
     until: ms(durationMs),
     clients: { count: 3, rate: 10, keys: 5, operations },
     faults: [
-      { do: 'crash', whom: 'n1', at: ms(durationMs / 4), for: ms(durationMs / 20) },
+      { do: 'crash', target: 'n1', at: ms(durationMs / 4), for: ms(durationMs / 20) },
       { do: 'partition', shape: { isolate: `n${nodes}` }, at: ms(durationMs / 2), for: ms(durationMs / 20) },
     ],
   };
@@ -106,7 +106,7 @@ async function heapAfter(workload: UnseededConfig, count: number): Promise<{ tot
 
 async function heap(): Promise<Row[]> {
   // The crash leaves open connections and unanswered requests behind.
-  const workload: UnseededConfig = { ...expressService(1, 400), faults: [{ do: 'crash', whom: 'n1', at: ms(300) }] };
+  const workload: UnseededConfig = { ...expressService(1, 400), faults: [{ do: 'crash', target: 'n1', at: ms(300) }] };
   const before = await heapAfter(workload, WARM_UP_RUNS);
   const after = await heapAfter(workload, HEAP_RUNS);
   const growth = after.totalBytes - before.totalBytes;

@@ -32,7 +32,7 @@ export const minorityCrash: ScenarioDefinition = {
   network: dataCentre,
   clients: { ...readersAndWriters, stop: '5500ms' },
   faults: [
-    { do: 'crash', whom: ['n1', 'n2'], at: '1s', for: '1s' },
+    { do: 'crash', target: ['n1', 'n2'], at: '1s', for: '1s' },
     { do: 'partition', shape: { isolate: ['n3', 'n4'] }, at: '2500ms', for: '1s' },
   ],
   check: linearizableStore,
@@ -54,7 +54,7 @@ export const singleWriter: ScenarioDefinition = {
   until: '5s',
   network: dataCentre,
   clients: { ...readersAndWriters, stop: '4500ms' },
-  faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }],
+  faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }],
   check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
@@ -72,7 +72,7 @@ export const majorityLost: ScenarioDefinition = {
   until: '4s',
   network: dataCentre,
   clients: { ...readersAndWriters, stop: '3900ms' },
-  faults: [{ do: 'crash', whom: ['n3', 'n4', 'n5'], at: 0 }],
+  faults: [{ do: 'crash', target: ['n3', 'n4', 'n5'], at: 0 }],
   check: linearizableStore,
   progress: '2s',
   expects: { violation: 'progress' },
@@ -112,7 +112,7 @@ export const wipedDisk: ScenarioDefinition = {
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '50ms', for: '200ms' },
-    { do: 'crash', whom: 'n2', disk: 'wiped', at: '200ms', for: '50ms' },
+    { do: 'crash', target: 'n2', disk: 'wiped', at: '200ms', for: '50ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '260ms' },
   ],
   expects: { violation: 'linearizable' },
@@ -130,7 +130,7 @@ export const unsyncedDisk: ScenarioDefinition = {
   network: dataCentre,
   disk: { syncLatency: { uniform: ['5ms', '30ms'] }, torn: 0.5 },
   clients: { ...readersAndWriters, think: { exponential: { mean: '20ms' } }, stop: '4500ms' },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 3, every: '900ms' }],
+  faults: [{ do: 'crash', target: 'all', at: '1s', for: '200ms', times: 3, every: '900ms' }],
   check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
@@ -146,7 +146,7 @@ export const bugForgottenRegister: ScenarioDefinition = {
   script: [write('100ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n3')],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '50ms', for: '200ms' },
-    { do: 'crash', whom: 'n2', at: '200ms', for: '50ms' },
+    { do: 'crash', target: 'n2', at: '200ms', for: '50ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '260ms' },
   ],
 };

@@ -12,8 +12,8 @@ const storm = {
   disk: { syncLatency: { uniform: ['100us', '5ms'] }, torn: 0.3 },
   clients: { ...readersAndWriters, stop: '8500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '5ms', times: 50, every: '110ms' },
-    { do: 'crash', whom: { random: 2 }, at: '700ms', for: '300ms', times: 6, every: '900ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '5ms', times: 50, every: '110ms' },
+    { do: 'crash', target: { random: 2 }, at: '700ms', for: '300ms', times: 6, every: '900ms' },
     { do: 'partition', shape: { isolate: { random: 2 } }, at: '1200ms', for: '400ms', times: 6, every: '900ms' },
   ],
   check: linearizableStore,

@@ -102,7 +102,7 @@ export const bugLateReply: ScenarioDefinition = {
     // n1 gets no replies to its first query. The reply from n2 arrives later.
     { do: 'link', from: 'n3', to: 'n1', rule: { loss: 1 }, at: '100ms' },
     { do: 'link', from: 'n2', to: 'n1', rule: { hold: true }, at: '100ms', for: '267ms' },
-    { do: 'crash', whom: 'n1', at: '150ms', for: '190ms' },
+    { do: 'crash', target: 'n1', at: '150ms', for: '190ms' },
     // Delay n1's new query, so that the old reply arrives first.
     { do: 'link', from: 'n1', to: 'n2', types: ['Query'], rule: { hold: true }, at: '300ms', for: '100ms' },
   ],

@@ -16,7 +16,7 @@ const coordinatorCrash: ScenarioDefinition = {
   nodes: 5,
   options: { repairedAfterMs: 1000 },
   until: '4s',
-  faults: [{ do: 'crash', whom: 'n5', at: '1s' }],
+  faults: [{ do: 'crash', target: 'n5', at: '1s' }],
   properties: [
     {
       name: 'one coordinator in the end',
@@ -39,7 +39,7 @@ const returningCoordinator: ScenarioDefinition = {
   nodes: 5,
   options: { repairedAfterMs: 2500 },
   until: '6s',
-  faults: [{ do: 'crash', whom: 'n5', at: '1s', for: '1500ms' }],
+  faults: [{ do: 'crash', target: 'n5', at: '1s', for: '1500ms' }],
   properties: [
     {
       name: 'the highest leads again',
@@ -60,7 +60,7 @@ const lowNodeRecovers: ScenarioDefinition = {
   nodes: 5,
   options: { repairedAfterMs: 1500 },
   until: '6s',
-  faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '500ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '1s', for: '500ms' }],
 };
 
 const partition = [
@@ -127,8 +127,8 @@ const lateHalt: ScenarioDefinition = {
   options: { repairedAfterMs: 2000 },
   until: '5s',
   faults: [
-    { do: 'crash', whom: 'n3', at: '1s' },
-    { do: 'restart', whom: 'n3', when: { sent: 'Halt', node: 'n2', from: '1s' } },
+    { do: 'crash', target: 'n3', at: '1s' },
+    { do: 'restart', target: 'n3', when: { sent: 'Halt', node: 'n2', from: '1s' } },
   ],
 };
 
@@ -168,10 +168,10 @@ const bugUnfinishedReorganization: ScenarioDefinition = {
   network: { latency: '1ms' },
   script: [{ at: '10ms', client: 'c1', request: 'elect', args: {}, target: 'n3' }],
   faults: [
-    { do: 'crash', whom: 'n4', at: 0 },
-    { do: 'crash', whom: 'n1', when: { sent: 'NewCoordinator', node: 'n3' } },
-    { do: 'restart', whom: 'n4', when: { sent: 'NewCoordinator', node: 'n3' } },
-    { do: 'crash', whom: 'n4', when: { sent: 'Response', node: 'n4' } },
+    { do: 'crash', target: 'n4', at: 0 },
+    { do: 'crash', target: 'n1', when: { sent: 'NewCoordinator', node: 'n3' } },
+    { do: 'restart', target: 'n4', when: { sent: 'NewCoordinator', node: 'n3' } },
+    { do: 'crash', target: 'n4', when: { sent: 'Response', node: 'n4' } },
   ],
 };
 
@@ -191,7 +191,7 @@ const textbookReturns: ScenarioDefinition = {
   options: { variant: 'textbook', checkMs: 10_000 },
   until: '6s',
   script: [{ at: '1100ms', client: 'c1', request: 'elect', args: {}, target: 'n1' }],
-  faults: [{ do: 'crash', whom: 'n5', at: '1s', for: '1500ms' }],
+  faults: [{ do: 'crash', target: 'n5', at: '1s', for: '1500ms' }],
   expects: { violation: 'one coordinator' },
 };
 
@@ -205,7 +205,7 @@ const cascade: ScenarioDefinition = {
   nodes: 6,
   options: { variant: 'textbook', electsAtStart: false, checkMs: 5000, repairedAfterMs: 10 },
   until: '4s',
-  faults: [{ do: 'crash', whom: 'n6', at: '0ms' }],
+  faults: [{ do: 'crash', target: 'n6', at: '0ms' }],
   script: [{ at: '10ms', client: 'c1', request: 'elect', args: {}, target: 'n1' }],
 };
 
@@ -221,8 +221,8 @@ const stormy: ScenarioDefinition = {
   options: { repairedAfterMs: 9600 },
   until: '12s',
   faults: [
-    { do: 'crash', whom: { random: 2 }, at: '500ms', for: '330ms', times: 8, every: '510ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '90ms', times: 6, every: '770ms' },
+    { do: 'crash', target: { random: 2 }, at: '500ms', for: '330ms', times: 8, every: '510ms' },
+    { do: 'crash', target: 'leader', at: '700ms', for: '90ms', times: 6, every: '770ms' },
   ],
   swarm: { planner: 1, families: ['crash'], disk: false, requests: [{ request: 'elect' }] },
 };
@@ -241,7 +241,7 @@ const stormyQuorum: ScenarioDefinition = {
   network: { latency: { uniform: ['1ms', '10ms'] } },
   clients: { count: 2, operations: [{ request: 'elect', args: {} }], think: '200ms', timeout: '100ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '500ms', for: '150ms', times: 5, every: '1900ms' },
+    { do: 'crash', target: { random: 1 }, at: '500ms', for: '150ms', times: 5, every: '1900ms' },
     // Repeatedly isolate the highest node, and also isolate n4 just after it starts the resulting election.
     { do: 'partition', shape: { isolate: 'n5' }, at: '900ms', for: '700ms', times: 11, every: '1s' },
     ...Array.from({ length: 11 }, (_, i) => ({

@@ -9,7 +9,7 @@ export const messageCount: MessageCount = {
   config: (n) => ({
     nodes: n,
     options: { variant: 'textbook', electsAtStart: false, checkMs: 5000, repairedAfterMs: 10 },
-    faults: [{ do: 'crash', whom: `n${n}`, at: 0 }] as NonNullable<SimulationConfig['faults']>,
+    faults: [{ do: 'crash', target: `n${n}`, at: 0 }] as NonNullable<SimulationConfig['faults']>,
     ...ask('elect', {}, 'n1'),
   }),
 };

@@ -60,7 +60,7 @@ const withoutStoreAtTheEnd = {
   protocol: caching,
   nodes: CLUSTER,
   until: '4s',
-  faults: [{ do: 'crash', whom: 'store', at: '2700ms' }] as ScenarioInput['faults'],
+  faults: [{ do: 'crash', target: 'store', at: '2700ms' }] as ScenarioInput['faults'],
   properties: noTimeout,
 };
 

@@ -20,7 +20,7 @@ export const cacheRestart: ScenarioDefinition = {
     { at: '300ms', client: 'c3', request: 'read', args: { key: 'x' }, target: 'c' },
     { at: '420ms', client: 'c4', request: 'read', args: { key: 'x' }, target: 'b' },
   ],
-  faults: [{ do: 'crash', whom: 'cache', at: '140ms', for: '1ms' }],
+  faults: [{ do: 'crash', target: 'cache', at: '140ms', for: '1ms' }],
   check: { consistency: 'linearizable', model: 'kv' },
 };
 
@@ -85,8 +85,8 @@ export const leaseTimeout: ScenarioDefinition = {
     read(400, 'c13', 'b', 'w'),
   ],
   faults: [
-    { do: 'crash', whom: 'a', at: '200ms' },
-    { do: 'crash', whom: 'b', at: '200ms', for: '50ms' },
+    { do: 'crash', target: 'a', at: '200ms' },
+    { do: 'crash', target: 'b', at: '200ms', for: '50ms' },
   ],
   check: baseScenario.check,
   // The other clients' requests are lost when their servers crash.
@@ -106,8 +106,8 @@ const storm = {
   disk: { syncLatency: { uniform: ['100us', '4ms'] }, loseUnsynced: true, torn: 0.3 },
   clients: { ...clients, keys: 4, retry: true, timeout: '2s' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '700ms', for: '90ms', times: 8, every: '900ms' },
-    { do: 'pause', whom: { random: 1 }, at: '1s', for: '600ms', times: 3, every: '2100ms' },
+    { do: 'crash', target: { random: 1 }, at: '700ms', for: '90ms', times: 8, every: '900ms' },
+    { do: 'pause', target: { random: 1 }, at: '1s', for: '600ms', times: 3, every: '2100ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 3, every: '2500ms' },
   ],
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock'], late: true },
@@ -181,9 +181,9 @@ export const stormyWriteBack: ScenarioDefinition = {
   clients: { ...sparseClients, count: 3, keys: KEYS.length, retry: false, stop: '10s' },
   script: [...KEYS.map((key, i) => read(28_200, `c${i + 4}`, 'a', key)), write(28_200, 'c7', 'a', 0, 'other')],
   faults: [
-    { do: 'crash', whom: { random: 1, of: { not: 'cache' } }, at: '700ms', for: '90ms', times: 5, every: '1800ms' },
+    { do: 'crash', target: { random: 1, of: { not: 'cache' } }, at: '700ms', for: '90ms', times: 5, every: '1800ms' },
     { do: 'partition', shape: { isolate: 'store' }, at: '500ms', for: '5ms', times: 20, every: '500ms' },
-    { do: 'crash', whom: 'cache', at: '28s', for: '10ms' },
+    { do: 'crash', target: 'cache', at: '28s', for: '10ms' },
   ],
   swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'], late: true, options: tightOptions },
   progress: '1500ms',

@@ -90,6 +90,6 @@ export const overtakenFlush: ScenarioDefinition = {
   ],
   faults: [
     { do: 'partition', shape: { isolate: 'store' }, at: '120ms', for: '5ms', times: 12, every: '150ms' },
-    { do: 'crash', whom: 'cache', at: '5s', for: '10ms' },
+    { do: 'crash', target: 'cache', at: '5s', for: '10ms' },
   ],
 };

@@ -96,7 +96,7 @@ export const writeBackCrash: ScenarioDefinition = {
     'Write-back is fast because it acknowledges a write before the write is durable. A crash loses at most the ' +
     'writes since the last flush.',
   options: { reads: 'through', writes: 'back' },
-  faults: [{ do: 'crash', whom: 'cache', at: '1s', for: '50ms', times: 4, every: '900ms' }],
+  faults: [{ do: 'crash', target: 'cache', at: '1s', for: '50ms', times: 4, every: '900ms' }],
   expects: { violation: 'linearizable' },
 };
 
@@ -124,6 +124,6 @@ export const uncached: ScenarioDefinition = {
   until: '2s',
   options: { reads: 'uncached' },
   clients: { ...baseScenario.clients, count: 2, stop: '500ms' },
-  faults: [{ do: 'crash', whom: 'cache', at: '1ms' }],
+  faults: [{ do: 'crash', target: 'cache', at: '1ms' }],
   properties: noTimeout,
 };

@@ -54,7 +54,7 @@ const stormy: ScenarioDefinition = {
   network: { latency: { pareto: { min: '1ms', alpha: 1.1 }, max: '800ms' } },
   until: '30s',
   faults: [
-    { do: 'pause', whom: { random: 2 }, at: '100ms', for: '700ms', times: 3, every: '500ms' },
+    { do: 'pause', target: { random: 2 }, at: '100ms', for: '700ms', times: 3, every: '500ms' },
     { do: 'link', rule: { hold: true }, from: { random: 1 }, at: '300ms', for: '1s' },
   ],
   swarm: { planner: 1, families: ['pause', 'clock'], disk: false },
@@ -97,7 +97,7 @@ const crashedProcess: ScenarioDefinition = {
   nodes: 8,
   options: { placement: 'ascending' },
   until: '5s',
-  faults: [{ do: 'crash', whom: 'n4', at: '0ms', for: '1s' }],
+  faults: [{ do: 'crash', target: 'n4', at: '0ms', for: '1s' }],
   expects: { violation: 'everybody learns' },
 };
 

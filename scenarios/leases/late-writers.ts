@@ -28,7 +28,7 @@ export const pausedHolder: ScenarioDefinition = {
   nodes: CLUSTER,
   until: '8s',
   clients: { ...adding, timeout: '1s', stop: '7s' },
-  faults: [{ do: 'pause', whom: 'subject', when: whenChecked, for: '3s' }],
+  faults: [{ do: 'pause', target: 'subject', when: whenChecked, for: '3s' }],
   progress: '2s',
 };
 
@@ -71,8 +71,8 @@ export const withoutFencing: ScenarioDefinition = {
   until: '15s',
   clients: { ...adding, target: { nodes: ['a', 'b', 'c'] }, stop: '14s' },
   faults: [
-    { do: 'crash', whom: 'leader', at: '800ms', for: '100ms', times: 6, every: '1100ms' },
-    { do: 'crash', whom: 'lock', at: '2500ms', for: '200ms', times: 2, every: '3s' },
+    { do: 'crash', target: 'leader', at: '800ms', for: '100ms', times: 6, every: '1100ms' },
+    { do: 'crash', target: 'lock', at: '2500ms', for: '200ms', times: 2, every: '3s' },
   ],
   progress: '5s',
   swarm: { planner: 1, families: ['crash'], disk: true },
@@ -90,7 +90,7 @@ export const lateWriterMeetsReader: ScenarioDefinition = {
   options: { workMs: 400 },
   until: '4s',
   script: aThenB('1300ms'),
-  faults: [{ do: 'pause', whom: 'subject', when: whenChecked, for: '1500ms' }],
+  faults: [{ do: 'pause', target: 'subject', when: whenChecked, for: '1500ms' }],
 };
 
 export const storageRestart: ScenarioDefinition = {
@@ -106,7 +106,7 @@ export const storageRestart: ScenarioDefinition = {
   network: { transport: 'datagram' },
   script: aThenB('1500ms'),
   faults: [
-    { do: 'pause', whom: 'subject', when: whenChecked, for: '3s' },
-    { do: 'crash', whom: 'storage', when: whenChecked, after: '2500ms', for: '100ms' },
+    { do: 'pause', target: 'subject', when: whenChecked, for: '3s' },
+    { do: 'crash', target: 'storage', when: whenChecked, after: '2500ms', for: '100ms' },
   ],
 };

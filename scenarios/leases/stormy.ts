@@ -22,9 +22,9 @@ export const stormy: ScenarioDefinition = {
   until: '27s',
   clients: { ...adding, target: { nodes: holders }, stop: '26s' },
   faults: [
-    { do: 'pause', whom: 'leader', at: '700ms', for: '1500ms', times: 4, every: '3100ms' },
-    { do: 'pause', whom: 'subject', when: { mark: 'checked-lease', nth: 40 }, for: '2s', times: 3 },
-    { do: 'crash', whom: { random: 1 }, at: '1100ms', for: '80ms', times: 10, every: '1300ms' },
+    { do: 'pause', target: 'leader', at: '700ms', for: '1500ms', times: 4, every: '3100ms' },
+    { do: 'pause', target: 'subject', when: { mark: 'checked-lease', nth: 40 }, for: '2s', times: 3 },
+    { do: 'crash', target: { random: 1 }, at: '1100ms', for: '80ms', times: 10, every: '1300ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '2s', for: '1800ms', times: 3, every: '4s' },
   ],
   progress: '8s',

@@ -17,7 +17,7 @@ export const clockJump: ScenarioDefinition = {
   options: { clock: 'wall', workMs: 300, clocksKept: false },
   until: '3s',
   script: aThenB('20ms'),
-  faults: [{ do: 'clock', whom: 'lock', jump: '1h', when: whenChecked }],
+  faults: [{ do: 'clock', target: 'lock', jump: '1h', when: whenChecked }],
 };
 
 export const serviceRestart: ScenarioDefinition = {
@@ -34,7 +34,7 @@ export const serviceRestart: ScenarioDefinition = {
   until: '6s',
   // The holder is always busy, and cannot extend a lease that the service has forgotten.
   script: [...busy('a', 10, 120), ...busy('b', 550, 20)],
-  faults: [{ do: 'crash', whom: 'lock', at: '600ms', for: '50ms' }],
+  faults: [{ do: 'crash', target: 'lock', at: '600ms', for: '50ms' }],
 };
 
 export const delayedReply: ScenarioDefinition = {

@@ -96,7 +96,7 @@ export const slowConsumer: ScenarioDefinition = {
   teaches:
     'A timeout is only a guess that a consumer has failed. When the guess is wrong, two deliveries of one message ' +
     'are outstanding at the same time. Here both go to the same consumer.',
-  faults: [{ do: 'pause', whom: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '700ms', times: 4, every: '900ms' }],
+  faults: [{ do: 'pause', target: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '700ms', times: 4, every: '900ms' }],
 };
 
 export const slowWork: ScenarioDefinition = {
@@ -124,7 +124,7 @@ export const twoMemories: ScenarioDefinition = {
     'one database, or always route a message to the same consumer, as the other scenarios do.',
   options: { sticky: false },
   faults: [
-    { do: 'pause', whom: 'subject', when: { mark: 'received', nth: 5 }, for: '700ms', times: 3, every: '900ms' },
+    { do: 'pause', target: 'subject', when: { mark: 'received', nth: 5 }, for: '700ms', times: 3, every: '900ms' },
   ],
   expects: { violation: 'at most once' },
 };
@@ -138,7 +138,7 @@ export const queueCrash: ScenarioDefinition = {
     'and the last ID are kept on disk. With --bug reuses-numbers, a new message gets an old ID and is discarded as a ' +
     'duplicate.',
   disk: { syncLatency: { uniform: ['500us', '3ms'] }, loseUnsynced: true, torn: 0.3 },
-  faults: [{ do: 'crash', whom: 'queue', at: '500ms', for: '60ms', times: 12, every: '290ms' }],
+  faults: [{ do: 'crash', target: 'queue', at: '500ms', for: '60ms', times: 12, every: '290ms' }],
 };
 
 export const lostReplies: ScenarioDefinition = {

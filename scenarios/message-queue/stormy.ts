@@ -30,8 +30,8 @@ const storm = {
     },
   ],
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '700ms', for: '90ms', times: 12, every: '900ms' },
-    { do: 'pause', whom: { random: 1 }, at: '1s', for: '600ms', times: 5, every: '2100ms' },
+    { do: 'crash', target: { random: 1 }, at: '700ms', for: '90ms', times: 12, every: '900ms' },
+    { do: 'pause', target: { random: 1 }, at: '1s', for: '600ms', times: 5, every: '2100ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1500ms', for: '500ms', times: 4, every: '2500ms' },
     { do: 'link', rule: { loss: 0.1 }, at: '3s', for: '3s' },
   ],

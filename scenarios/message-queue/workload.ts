@@ -24,13 +24,13 @@ export const baseScenario = {
 
 /** Crashes consumers while they are processing a message. */
 export const crashesAtWork: NonNullable<ScenarioInput['faults']> = [
-  { do: 'crash', whom: 'subject', when: { mark: 'received', nth: 8 }, after: '15ms', for: '100ms' },
-  { do: 'crash', whom: 'subject', when: { mark: 'received', nth: 25 }, after: '15ms', for: '100ms' },
-  { do: 'crash', whom: 'subject', when: { mark: 'received', nth: 50 }, after: '15ms', for: '100ms' },
+  { do: 'crash', target: 'subject', when: { mark: 'received', nth: 8 }, after: '15ms', for: '100ms' },
+  { do: 'crash', target: 'subject', when: { mark: 'received', nth: 25 }, after: '15ms', for: '100ms' },
+  { do: 'crash', target: 'subject', when: { mark: 'received', nth: 50 }, after: '15ms', for: '100ms' },
 ];
 
 /** Crashes a consumer just after a message takes effect, so that the acknowledgement is lost with the connection. */
 export const crashesAfterEffect: NonNullable<ScenarioInput['faults']> = [8, 25, 50].flatMap((nth) => [
   { do: 'partition', shape: { isolate: 'subject' }, when: { mark: 'effect', nth }, for: '150ms' } as const,
-  { do: 'crash', whom: 'subject', when: { mark: 'effect', nth }, for: '100ms' } as const,
+  { do: 'crash', target: 'subject', when: { mark: 'effect', nth }, for: '100ms' } as const,
 ]);

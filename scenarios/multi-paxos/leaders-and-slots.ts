@@ -39,7 +39,7 @@ export const leaderCrash: ScenarioDefinition = {
   network: { latency: mostlyQuick, loss: 0.02 },
   clients: { ...mixedWorkload, stop: '9s' },
   faults: [
-    { do: 'crash', whom: 'leader', at: '2s', for: '2s' },
+    { do: 'crash', target: 'leader', at: '2s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '5s', for: '1500ms' },
     { do: 'link', rule: { loss: 0.2 }, at: '7s', for: '500ms' },
   ],
@@ -68,7 +68,7 @@ export const gap: ScenarioDefinition = {
   faults: [
     // The first two requests are lost, as are their retransmissions.
     { do: 'link', from: 'n1', types: ['Phase2a'], rule: { loss: 1 }, at: '250ms', for: '80ms' },
-    { do: 'crash', whom: 'n1', at: '348ms' },
+    { do: 'crash', target: 'n1', at: '348ms' },
   ],
 };
 
@@ -99,7 +99,7 @@ export const laggingLearner: ScenarioDefinition = {
   network: dataCentre,
   clients: { ...mixedWorkload, think: { exponential: { mean: '20ms' } }, stop: '7500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1, of: { not: 'leader' } }, at: '1s', for: '2s' },
+    { do: 'crash', target: { random: 1, of: { not: 'leader' } }, at: '1s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '4s', for: '2s' },
   ],
   check: linearizableStore,
@@ -118,7 +118,7 @@ export const minority: ScenarioDefinition = {
   until: '5s',
   network: dataCentre,
   clients: mixedWorkload,
-  faults: [{ do: 'crash', whom: ['n3', 'n4', 'n5'], at: 0 }],
+  faults: [{ do: 'crash', target: ['n3', 'n4', 'n5'], at: 0 }],
   check: linearizableStore,
   progress: '3s',
   expects: { violation: 'progress' },
@@ -139,7 +139,7 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
   script: [1, 2, 3, 4, 5].map((value) => write(`${300 + 20 * value}ms`, 'c1', 'n1', value)),
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '250ms', for: '200ms' },
-    { do: 'crash', whom: 'n1', at: '440ms' },
+    { do: 'crash', target: 'n1', at: '440ms' },
   ],
 };
 

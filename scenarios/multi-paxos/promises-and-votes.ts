@@ -17,7 +17,7 @@ export const flexibleQuorums: ScenarioDefinition = {
   until: '8s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
-  faults: [{ do: 'crash', whom: { random: 3, of: { not: 'leader' } }, at: '1s', for: '3s' }],
+  faults: [{ do: 'crash', target: { random: 3, of: { not: 'leader' } }, at: '1s', for: '3s' }],
   check: linearizableStore,
   progress: '1500ms',
   swarm: { planner: 2 },
@@ -38,8 +38,8 @@ export const flexibleQuorumsStuck: ScenarioDefinition = {
   network: dataCentre,
   clients: mixedWorkload,
   faults: [
-    { do: 'crash', whom: 'leader', at: '1s' },
-    { do: 'crash', whom: { random: 1 }, at: '1050ms' },
+    { do: 'crash', target: 'leader', at: '1s' },
+    { do: 'crash', target: { random: 1 }, at: '1050ms' },
   ],
   check: linearizableStore,
   progress: '3s',
@@ -106,7 +106,7 @@ export const bugForgottenPromise: ScenarioDefinition = {
     { do: 'partition', shape: { groups: ['n1', 'n3'] }, at: '200ms' },
     { do: 'link', from: 'n2', to: 'n1', types: ['Nack'], rule: { loss: 1 }, at: 0 },
     { do: 'link', from: 'n1', to: 'n2', types: ['Phase2a'], rule: { hold: true }, at: 0, for: '700ms' },
-    { do: 'crash', whom: 'n2', at: '550ms', for: '10ms' },
+    { do: 'crash', target: 'n2', at: '550ms', for: '10ms' },
     { do: 'link', from: 'n3', to: 'n2', types: ['Phase2a', 'Heartbeat'], rule: { hold: true }, at: 0, for: '800ms' },
   ],
 };
@@ -126,7 +126,7 @@ export const bugIgnoredVotes: ScenarioDefinition = {
   script: [write('300ms', 'c1', 'n1', 1), write('700ms', 'c2', 'n3', 2)],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '250ms', for: '150ms' },
-    { do: 'crash', whom: 'n1', at: '350ms' },
+    { do: 'crash', target: 'n1', at: '350ms' },
   ],
 };
 

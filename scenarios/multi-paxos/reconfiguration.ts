@@ -28,9 +28,9 @@ export const grow: ScenarioDefinition = {
   clients: { ...mixedWorkload, stop: '5500ms' },
   script: [administer('2s', ['n1', 'n2', 'n3', 'n4', 'n5'])],
   faults: [
-    { do: 'start', whom: ['n4', 'n5'], at: '1900ms' },
+    { do: 'start', target: ['n4', 'n5'], at: '1900ms' },
     // Crash two of the old acceptors, so that no majority can form without the new ones.
-    { do: 'crash', whom: ['n1', 'n2'], at: '3500ms', for: '1s' },
+    { do: 'crash', target: ['n1', 'n2'], at: '3500ms', for: '1s' },
   ],
 };
 
@@ -48,7 +48,7 @@ export const shrink: ScenarioDefinition = {
   until: '6s',
   clients: { ...mixedWorkload, stop: '5500ms' },
   script: [administer('2s', ['n3', 'n4', 'n5'])],
-  faults: [{ do: 'stop', whom: 'subject', when: { mark: 'retired' }, times: 2 }],
+  faults: [{ do: 'stop', target: 'subject', when: { mark: 'retired' }, times: 2 }],
 };
 
 export const replaceOneByOne: ScenarioDefinition = {
@@ -69,8 +69,8 @@ export const replaceOneByOne: ScenarioDefinition = {
     administer('5s', ['n4', 'n5', 'n6']),
   ],
   faults: [
-    { do: 'start', whom: ['n4', 'n5', 'n6'], at: '1500ms' },
-    { do: 'stop', whom: 'subject', when: { mark: 'retired' }, times: 3 },
+    { do: 'start', target: ['n4', 'n5', 'n6'], at: '1500ms' },
+    { do: 'stop', target: 'subject', when: { mark: 'retired' }, times: 3 },
   ],
 };
 
@@ -87,8 +87,8 @@ export const reconfigurationLeaderCrash: ScenarioDefinition = {
   clients: { ...mixedWorkload, stop: '6500ms' },
   script: [administer('2s', ['n4', 'n5', 'n6']), administer('4s', ['n1', 'n2', 'n3'])],
   faults: [
-    { do: 'crash', whom: 'subject', when: { mark: 'placed-configuration', from: '1s' }, for: '1s', times: 1 },
-    { do: 'crash', whom: 'leader', when: { mark: 'placed-configuration', from: '3900ms' }, for: '1s', times: 1 },
+    { do: 'crash', target: 'subject', when: { mark: 'placed-configuration', from: '1s' }, for: '1s', times: 1 },
+    { do: 'crash', target: 'leader', when: { mark: 'placed-configuration', from: '3900ms' }, for: '1s', times: 1 },
   ],
 };
 
@@ -106,8 +106,8 @@ export const laggingReconfiguration: ScenarioDefinition = {
   clients: { ...mixedWorkload, think: { exponential: { mean: '20ms' } }, stop: '6500ms' },
   script: [administer('2s', ['n1', 'n2', 'n3', 'n4', 'n5']), administer('3s', ['n3', 'n4', 'n5'])],
   faults: [
-    { do: 'crash', whom: 'n3', at: '1500ms', for: '2500ms' },
-    { do: 'stop', whom: ['n1', 'n2'], at: '5s' },
+    { do: 'crash', target: 'n3', at: '1500ms', for: '2500ms' },
+    { do: 'stop', target: ['n1', 'n2'], at: '5s' },
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',

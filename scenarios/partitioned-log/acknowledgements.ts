@@ -28,7 +28,7 @@ export const lostAnswers: ScenarioDefinition = {
   clients: { ...producers, stop: '3500ms' },
   faults: [
     { do: 'link', from: ['n1', 'n2', 'n3'], to: 'clients', rule: { loss: 0.3 }, at: '500ms', for: '2500ms' },
-    { do: 'crash', whom: { random: 1, of: 'leader' }, at: '800ms', for: '300ms', times: 3, every: '700ms' },
+    { do: 'crash', target: { random: 1, of: 'leader' }, at: '800ms', for: '300ms', times: 3, every: '700ms' },
   ],
 };
 
@@ -41,7 +41,7 @@ export const leaderCrash: ScenarioDefinition = {
     'acknowledged record is lost.',
   until: '4s',
   clients: { ...producers, stop: '3500ms' },
-  faults: [{ do: 'crash', whom: 'leader', at: '1s', for: '1s' }],
+  faults: [{ do: 'crash', target: 'leader', at: '1s', for: '1s' }],
   progress: '1s',
 };
 
@@ -69,7 +69,7 @@ export const noAcknowledgement: ScenarioDefinition = {
   disk: { syncLatency: '20ms' },
   until: '1600ms',
   script: [send('500ms', 'c1', 'n1', 'nowhere')],
-  faults: [{ do: 'crash', whom: 'n1', at: '515ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '515ms' }],
   properties: [acknowledges('c1')],
 };
 
@@ -84,8 +84,8 @@ const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
     send('2s', 'c3', 'n2', 'after the crash'),
   ],
   faults: [
-    { do: 'crash', whom: ['n2', 'n3'], at: '200ms', for: '900ms' },
-    { do: 'crash', whom: 'n1', at: '1050ms' },
+    { do: 'crash', target: ['n2', 'n3'], at: '200ms', for: '900ms' },
+    { do: 'crash', target: 'n1', at: '1050ms' },
   ],
 };
 
@@ -136,8 +136,8 @@ export const oneCopy: ScenarioDefinition = {
   until: '3500ms',
   script: [send('550ms', 'c1', 'n1', 'only n1')],
   faults: [
-    { do: 'crash', whom: 'n2', at: '500ms', for: '1500ms' },
-    { do: 'crash', whom: 'n3', at: '500ms' },
+    { do: 'crash', target: 'n2', at: '500ms', for: '1500ms' },
+    { do: 'crash', target: 'n3', at: '500ms' },
   ],
   properties: [consumes('c1', 'only n1')],
 };
@@ -156,10 +156,10 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
   script: [send('1s', 'c1', 'n1', 'only n1')],
   // The producer times out after one second, before the follower restarts.
   faults: [
-    { do: 'crash', whom: 'n2', at: '400ms', for: '2100ms' },
-    { do: 'crash', whom: 'n3', at: '400ms' },
+    { do: 'crash', target: 'n2', at: '400ms', for: '2100ms' },
+    { do: 'crash', target: 'n3', at: '400ms' },
     // The only in-sync replica is re-elected when it restarts.
-    { do: 'crash', whom: 'n1', at: '850ms', for: '10ms' },
+    { do: 'crash', target: 'n1', at: '850ms', for: '10ms' },
   ],
   properties: [acknowledges('c1'), consumes('c1', 'only n1')],
 };

@@ -28,7 +28,7 @@ export const takesOver: ScenarioDefinition = {
   options: { ...scriptedSetup.options, workMs: 40 },
   until: '3s',
   clients: { ...producers, operationsMax: 10 },
-  faults: [{ do: 'crash', whom: 'a', when: { mark: 'effect', nth: 4 } }],
+  faults: [{ do: 'crash', target: 'a', when: { mark: 'effect', nth: 4 } }],
 };
 
 export const idleConsumer: ScenarioDefinition = {
@@ -40,7 +40,7 @@ export const idleConsumer: ScenarioDefinition = {
     'throughput requires more partitions.',
   nodes: [...CLUSTER, 'a', 'b', 'c'],
   options: { ...STALL, partitions: 2 },
-  faults: [{ do: 'crash', whom: 'a', at: '2s' }],
+  faults: [{ do: 'crash', target: 'a', at: '2s' }],
 };
 
 export const consumerRestart: ScenarioDefinition = {
@@ -52,7 +52,7 @@ export const consumerRestart: ScenarioDefinition = {
   options: STALL,
   until: '4s',
   clients: { ...producers, stop: '2s' },
-  faults: [{ do: 'crash', whom: 'a', at: '1s', for: '50ms' }],
+  faults: [{ do: 'crash', target: 'a', at: '1s', for: '50ms' }],
   properties: [never('there is no second rebalance', { mark: 'rebalanced', detail: { generation: 2 } })],
 };
 
@@ -65,8 +65,8 @@ export const rebalanceTimeout: ScenarioDefinition = {
   until: '3s',
   clients: { ...producers, count: 2, stop: '1500ms' },
   faults: [
-    { do: 'crash', whom: 'a', at: '500ms' },
-    { do: 'crash', whom: 'b', at: '700ms' },
+    { do: 'crash', target: 'a', at: '500ms' },
+    { do: 'crash', target: 'b', at: '700ms' },
   ],
 };
 
@@ -104,7 +104,7 @@ export const orderAcrossKeys: ScenarioDefinition = {
 
 /** Consumers crash periodically and restart before their session times out. */
 const crashes = [
-  { do: 'crash', whom: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '50ms', times: 20, every: '170ms' },
+  { do: 'crash', target: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '50ms', times: 20, every: '170ms' },
 ] as const satisfies ScenarioInput['faults'];
 
 export const consumerCrash: ScenarioDefinition = {
@@ -126,7 +126,7 @@ export const doubled: ScenarioDefinition = {
     'This is at-least-once delivery: no record is lost, but some are processed again. It is sufficient if processing ' +
     'is idempotent.',
   options: { delivery: 'at-least-once' },
-  faults: [{ do: 'crash', whom: 'subject', when: { mark: 'effect', nth: 5 }, for: '50ms', times: 5 }],
+  faults: [{ do: 'crash', target: 'subject', when: { mark: 'effect', nth: 5 }, for: '50ms', times: 5 }],
   expects: { violation: 'No Effect Twice' },
 };
 
@@ -156,7 +156,7 @@ export const workedTwice: ScenarioDefinition = {
   teaches:
     'Effectively-once delivery covers only the effect that is written with the offset. The processing itself is ' +
     'repeated, including any external side effects such as sending an email.',
-  faults: [{ do: 'crash', whom: 'subject', when: { mark: 'processed', nth: 5 }, for: '50ms', times: 5 }],
+  faults: [{ do: 'crash', target: 'subject', when: { mark: 'processed', nth: 5 }, for: '50ms', times: 5 }],
   properties: [
     {
       property: 'at most once',
@@ -177,7 +177,7 @@ export const pausedConsumer: ScenarioDefinition = {
   options: { ...STALL, workMs: 20 },
   until: '9s',
   clients: { ...baseScenario.clients, stop: '7s' },
-  faults: [{ do: 'pause', whom: { random: 1, of: ['a', 'b'] }, at: '700ms', for: '900ms', times: 7, every: '1s' }],
+  faults: [{ do: 'pause', target: { random: 1, of: ['a', 'b'] }, at: '700ms', for: '900ms', times: 7, every: '1s' }],
 };
 
 export const poison: ScenarioDefinition = {

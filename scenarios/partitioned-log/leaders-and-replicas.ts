@@ -17,7 +17,7 @@ export const laggingFollower: ScenarioDefinition = {
     { do: 'partition', shape: { groups: [['n1'], ['n2']] }, at: '300ms', for: '1s' },
     // The leader's first request to remove n2 from the in-sync replicas is lost.
     { do: 'partition', shape: { groups: [['n1'], ['ctrl']] }, at: '750ms', for: '100ms' },
-    { do: 'crash', whom: 'n1', at: '2s' },
+    { do: 'crash', target: 'n1', at: '2s' },
   ],
   progress: '1300ms',
   properties: [
@@ -58,7 +58,7 @@ export const followerAhead: ScenarioDefinition = {
   script: [send('250ms', 'c1', 'n1', 'not at n2'), send('700ms', 'c2', 'n2', 'next')],
   faults: [
     { do: 'partition', shape: { groups: [['n1', 'n3'], ['n2']] }, at: '200ms', for: '600ms' },
-    { do: 'crash', whom: 'n1', at: '280ms' },
+    { do: 'crash', target: 'n1', at: '280ms' },
   ],
   properties: [afterSend('c2', 'n3 truncates its log', { mark: 'truncated', node: 'n3' }), acknowledges('c2')],
 };
@@ -80,7 +80,7 @@ export const deposedLeader: ScenarioDefinition = {
   ],
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '200ms', for: '450ms' },
-    { do: 'crash', whom: 'n2', at: '900ms', for: '5ms' },
+    { do: 'crash', target: 'n2', at: '900ms', for: '5ms' },
   ],
   properties: [never('the truncated record is not acknowledged', { event: 'ok', node: 'c1' }), acknowledges('c3')],
 };
@@ -99,8 +99,8 @@ export const controllerOutage: ScenarioDefinition = {
   script: [send('1300ms', 'c1', 'n3', 'after the partition'), send('2200ms', 'c2', 'n1', 'after the crash')],
   faults: [
     { do: 'partition', shape: { isolate: 'ctrl' }, at: '225ms', for: '600ms' },
-    { do: 'crash', whom: 'ctrl', at: '1500ms', for: '100ms' },
-    { do: 'crash', whom: 'n3', at: '1550ms' },
+    { do: 'crash', target: 'ctrl', at: '1500ms', for: '100ms' },
+    { do: 'crash', target: 'n3', at: '1550ms' },
   ],
   properties: [acknowledges('c1'), acknowledges('c2')],
 };
@@ -115,8 +115,8 @@ export const damagedDisk: ScenarioDefinition = {
   until: '2500ms',
   script: [send('100ms', 'c1', 'n1', 'everywhere'), send('1200ms', 'c2', 'n1', 'without n2')],
   faults: [
-    { do: 'disk', whom: 'n2', how: 'corrupt', at: '300ms' },
-    { do: 'crash', whom: 'n2', at: '400ms', for: '10ms' },
+    { do: 'disk', target: 'n2', how: 'corrupt', at: '300ms' },
+    { do: 'crash', target: 'n2', at: '400ms', for: '10ms' },
   ],
   properties: [afterSend('c1', 'n2 halts', { event: 'halt', node: 'n2' }), acknowledges('c2')],
 };
@@ -135,8 +135,8 @@ export const highWatermark: ScenarioDefinition = {
   until: '1500ms',
   script: [send('100ms', 'c1', 'n1', 'first'), send('210ms', 'c2', 'n1', 'second')],
   faults: [
-    { do: 'crash', whom: 'n2', at: '235ms', for: '5ms' },
-    { do: 'crash', whom: 'n1', at: '241ms', for: '1s' },
+    { do: 'crash', target: 'n2', at: '235ms', for: '5ms' },
+    { do: 'crash', target: 'n1', at: '241ms', for: '1s' },
   ],
 };
 
@@ -159,8 +159,8 @@ export const fastLeaderChanges: ScenarioDefinition = {
   faults: [
     // The controller is not in any of these groups, so every broker can still reach it.
     { do: 'partition', shape: { groups: [['n1'], ['n2'], ['n3']] }, at: '200ms', for: '330ms' },
-    { do: 'crash', whom: 'n1', at: '230ms', for: '5ms' },
-    { do: 'crash', whom: 'n2', at: '370ms', for: '5ms' },
+    { do: 'crash', target: 'n1', at: '230ms', for: '5ms' },
+    { do: 'crash', target: 'n2', at: '370ms', for: '5ms' },
   ],
 };
 
@@ -184,12 +184,12 @@ export const earlyJoin: ScenarioDefinition = {
   script: [send('100ms', 'c1', 'n1', 'everywhere'), send('810ms', 'c2', 'n1', 'not at n3')],
   faults: [
     { do: 'partition', shape: { groups: [['n1', 'n2', 'n4'], ['n3']] }, at: '200ms', for: '620ms' },
-    { do: 'crash', whom: 'n1', at: '830ms' },
+    { do: 'crash', target: 'n1', at: '830ms' },
     // n2 becomes leader at about 1150 ms. Fetches from n4 are delayed, which holds back n2's high watermark, and n2's
     // records do not reach n3.
     { do: 'link', from: 'n4', to: 'n2', rule: { latency: '200ms' }, at: '1s', for: '300ms' },
     { do: 'link', from: 'n2', to: 'n3', types: ['Records'], rule: { latency: '200ms' }, at: '1s', for: '300ms' },
-    { do: 'crash', whom: 'n2', at: '1240ms' },
+    { do: 'crash', target: 'n2', at: '1240ms' },
   ],
 };
 

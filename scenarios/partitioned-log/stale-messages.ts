@@ -24,8 +24,8 @@ export const staleRecords: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n1', to: ['ctrl', 'n2', 'n3'], rule: { hold: true }, at: '90ms', for: '610ms' },
     { do: 'link', from: 'n2', to: 'n3', rule: { hold: true }, at: '590ms', for: '210ms' },
-    { do: 'crash', whom: 'n1', at: '750ms' },
-    { do: 'crash', whom: 'n2', at: '900ms' },
+    { do: 'crash', target: 'n1', at: '750ms' },
+    { do: 'crash', target: 'n2', at: '900ms' },
   ],
   properties: [acknowledges('c2'), n3Leads],
 };
@@ -43,9 +43,9 @@ export const staleFetch: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n1', to: 'n2', rule: { hold: true }, at: '90ms', for: '210ms' },
     { do: 'link', from: 'ctrl', to: 'n3', rule: { hold: true }, at: '90ms', for: '710ms' },
-    { do: 'crash', whom: 'n1', at: '150ms', for: '10ms' },
-    { do: 'crash', whom: 'n2', at: '400ms', for: '10ms' },
-    { do: 'crash', whom: ['n1', 'n2'], at: '780ms' },
+    { do: 'crash', target: 'n1', at: '150ms', for: '10ms' },
+    { do: 'crash', target: 'n2', at: '400ms', for: '10ms' },
+    { do: 'crash', target: ['n1', 'n2'], at: '780ms' },
   ],
   properties: [n3Leads],
 };

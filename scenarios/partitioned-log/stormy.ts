@@ -11,8 +11,8 @@ export const storm = {
   disk: { syncLatency: { uniform: ['100us', '5ms'] }, torn: 0.3 },
   clients: { ...producers, stop: '11500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 40, every: '170ms' },
-    { do: 'crash', whom: { random: 1, of: 'leader' }, at: '700ms', for: '500ms', times: 7, every: '1100ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 40, every: '170ms' },
+    { do: 'crash', target: { random: 1, of: 'leader' }, at: '700ms', for: '500ms', times: 7, every: '1100ms' },
     {
       do: 'partition',
       shape: { isolate: { random: 1, of: 'leader' } },
@@ -61,7 +61,7 @@ export const stormyConsumers: ScenarioDefinition = {
   faults: [
     ...storm.faults,
     // The last pause ends early enough for `progress` to be checked before the producers stop.
-    { do: 'pause', whom: { random: 1, of: 'consumer' }, at: '1s', for: '600ms', times: 5, every: '1600ms' },
+    { do: 'pause', target: { random: 1, of: 'consumer' }, at: '1s', for: '600ms', times: 5, every: '1600ms' },
   ],
   swarm: { ...storm.swarm, options: true, powerCutsAfter: ['effect', 'rebalanced', 'became-leader'] },
 };

@@ -28,8 +28,8 @@ export const consumerAfterTruncation: ScenarioDefinition = {
     send('2100ms', 'c4', 'n2', 'new 2'),
   ],
   faults: [
-    { do: 'crash', whom: 'n2', at: '100ms', for: '1100ms' },
-    { do: 'crash', whom: 'n1', at: '1s' },
+    { do: 'crash', target: 'n2', at: '100ms', for: '1100ms' },
+    { do: 'crash', target: 'n1', at: '1s' },
     { do: 'partition', shape: { groups: [['a'], ['n2']] }, at: '1s', for: '1500ms' },
   ],
   properties: [
@@ -61,13 +61,13 @@ export const discardedLog: ScenarioDefinition = {
     send('5s', 'c3', 'n1', 'next'),
   ],
   faults: [
-    { do: 'crash', whom: 'n1', at: '100ms', for: '1100ms' },
+    { do: 'crash', target: 'n1', at: '100ms', for: '1100ms' },
     // n1 wins an unclean election. n2 returns at 2 s and is in sync again.
-    { do: 'crash', whom: 'n2', at: '1s', for: '1s' },
+    { do: 'crash', target: 'n2', at: '1s', for: '1s' },
     // n2 wins a clean election.
-    { do: 'crash', whom: 'n1', at: '3s', for: '10ms' },
+    { do: 'crash', target: 'n1', at: '3s', for: '10ms' },
     { do: 'link', from: 'n2', to: 'n1', types: ['Records'], rule: { hold: true }, at: '3990ms', for: '100ms' },
-    { do: 'crash', whom: 'n2', at: '4020ms' },
+    { do: 'crash', target: 'n2', at: '4020ms' },
   ],
   properties: [
     never('the record that only n2 has is not acknowledged', { event: 'ok', node: 'c2' }),

@@ -14,7 +14,7 @@ export const lossyDisks: ScenarioDefinition = {
   network: { latency: { uniform: ['1ms', '20ms'] } },
   disk: { syncLatency: { uniform: ['5ms', '30ms'] }, torn: 0.5 },
   clients: { ...proposers, think: { exponential: { mean: '150ms' } } },
-  faults: [{ do: 'crash', whom: { random: 2 }, at: '30ms', for: '20ms', times: 12, every: '47ms' }],
+  faults: [{ do: 'crash', target: { random: 2 }, at: '30ms', for: '20ms', times: 12, every: '47ms' }],
   progress: '1500ms',
   swarm: { planner: 2 },
 };
@@ -32,7 +32,7 @@ export const wipedDisk: ScenarioDefinition = {
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('200ms', 'c2', 'n3', 'b')],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: 0, for: '100ms' },
-    { do: 'crash', whom: 'n2', disk: 'wiped', at: '100ms', for: '20ms' },
+    { do: 'crash', target: 'n2', disk: 'wiped', at: '100ms', for: '20ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '100ms' },
   ],
   expects: { violation: 'Agreement' },
@@ -53,7 +53,7 @@ export const bugForgottenPromise: ScenarioDefinition = {
     // n2 promises n1's ballot 1, but the Phase 2a message is delayed.
     holdUntil('200ms', { from: 'n1', to: 'n2', types: ['Phase2a'] }),
     // n2 promises n3's ballot 2 and then crashes. n3's Phase 2a message is delayed even longer.
-    { do: 'crash', whom: 'n2', at: '150ms', for: '10ms' },
+    { do: 'crash', target: 'n2', at: '150ms', for: '10ms' },
     holdUntil('300ms', { from: 'n3', to: 'n2', types: ['Phase2a'] }),
   ],
 };

@@ -67,7 +67,7 @@ export const distinguishedProposer: ScenarioDefinition = {
   options: { timeoutMs: 30, cure: 'distinguished' },
   script: [propose('10ms', 'c1', 'n2', 'a'), propose('25ms', 'c2', 'n3', 'b')],
   clients: { count: 0, operations: [], retry: true },
-  faults: [{ do: 'crash', whom: 'n1', at: '12ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '12ms' }],
 };
 
 export const noMajority: ScenarioDefinition = {
@@ -80,7 +80,7 @@ export const noMajority: ScenarioDefinition = {
   nodes: 5,
   until: '5s',
   clients: proposers,
-  faults: [{ do: 'crash', whom: ['n3', 'n4', 'n5'], at: 0 }],
+  faults: [{ do: 'crash', target: ['n3', 'n4', 'n5'], at: 0 }],
   progress: '3s',
   expects: { violation: 'progress' },
 };
@@ -154,7 +154,7 @@ export const bugReusedBallot: ScenarioDefinition = {
   nodes: 3,
   script: [propose('10ms', 'c1', 'n1', 'a'), propose('100ms', 'c2', 'n1', 'b')],
   faults: [
-    { do: 'crash', whom: 'n1', when: { sent: 'Phase2a', node: 'n1' }, for: '50ms' },
+    { do: 'crash', target: 'n1', when: { sent: 'Phase2a', node: 'n1' }, for: '50ms' },
     // n3's promise is delayed, and n1 is never told which value was chosen in the meantime.
     holdUntil('200ms', { from: 'n3', to: 'n1', types: ['Phase1b'] }),
     lose({ to: 'n1', types: ['Learned'] }),

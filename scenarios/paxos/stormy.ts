@@ -26,7 +26,7 @@ export const stormy: ScenarioDefinition = {
   },
   clients: { ...proposers, think: { exponential: { mean: '150ms' } }, start: '1ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '20ms', for: '5ms', times: 20, every: '17ms' },
+    { do: 'crash', target: { random: 1 }, at: '20ms', for: '5ms', times: 20, every: '17ms' },
     { do: 'partition', shape: { halves: true }, at: '60ms', for: '60ms', times: 3, every: '130ms' },
   ],
   progress: '1500ms',

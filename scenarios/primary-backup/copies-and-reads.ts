@@ -20,8 +20,8 @@ export const semiSynchronous: ScenarioDefinition = {
   network: { latency: mostlyQuick, loss: 0.02, duplicate: 0.02 },
   clients: { ...mixedWorkload, stop: '5500ms' },
   faults: [
-    { do: 'crash', whom: { role: 'primary' }, at: '700ms', for: '300ms', times: 4, every: '1100ms' },
-    { do: 'crash', whom: { random: 1 }, at: '400ms', for: '5ms', times: 12, every: '310ms' },
+    { do: 'crash', target: { role: 'primary' }, at: '700ms', for: '300ms', times: 4, every: '1100ms' },
+    { do: 'crash', target: { random: 1 }, at: '400ms', for: '5ms', times: 12, every: '310ms' },
   ],
   check: linearizableStore,
   progress: '2s',
@@ -41,7 +41,7 @@ export const lostAcknowledgedWrites: ScenarioDefinition = {
   until: '4s',
   network: dataCentre,
   clients: { ...mixedWorkload, count: 8, keys: 20, think: { exponential: { mean: '15ms' } }, stop: '3500ms' },
-  faults: [{ do: 'crash', whom: 'n1', at: '1s', for: '1s' }],
+  faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }],
   check: linearizableStore,
   expects: { violation: 'linearizable' },
 };
@@ -136,7 +136,7 @@ export const bugLateConfirmation: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n2', to: 'n1', types: ['Acknowledge'], rule: { hold: true }, at: '890ms', for: '1210ms' },
     { do: 'link', from: 'n2', to: 'n1', types: ['Refuse', 'Heartbeat'], rule: { hold: true }, at: '1200ms', for: '1s' },
-    { do: 'crash', whom: 'n1', at: '1s', for: '1s' },
-    { do: 'upgrade', whom: 'n2', options: { primary: 'n2' }, at: '1300ms' },
+    { do: 'crash', target: 'n1', at: '1s', for: '1s' },
+    { do: 'upgrade', target: 'n2', options: { primary: 'n2' }, at: '1300ms' },
   ],
 };

@@ -32,7 +32,7 @@ export const primaryCrash: ScenarioDefinition = {
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '6500ms' },
   faults: [
-    { do: 'crash', whom: { role: 'primary' }, at: '1s', for: '1s' },
+    { do: 'crash', target: { role: 'primary' }, at: '1s', for: '1s' },
     { do: 'partition', shape: { isolate: [{ role: 'primary' }, 'w1'] }, at: '3s', for: '1s' },
   ],
   check: linearizableStore,
@@ -53,8 +53,8 @@ export const manualFailover: ScenarioDefinition = {
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '4500ms' },
   faults: [
-    { do: 'crash', whom: 'n1', at: '1s' },
-    { do: 'upgrade', whom: 'n2', options: { primary: 'n2' }, at: '2500ms' },
+    { do: 'crash', target: 'n1', at: '1s' },
+    { do: 'upgrade', target: 'n2', options: { primary: 'n2' }, at: '2500ms' },
   ],
   check: linearizableStore,
   progress: '1500ms',
@@ -68,8 +68,8 @@ const droppedBackup = {
   script: [write('1500ms', 'c1', 'n1', 1), read('3s', 'c2', 'n2')],
   faults: [
     { do: 'partition', shape: { isolate: 'n2' }, at: '1s', for: '1s' },
-    { do: 'crash', whom: 'n1', at: '1900ms', for: '1600ms' },
-    { do: 'upgrade', whom: 'n2', options: { primary: 'n2' }, at: '2500ms' },
+    { do: 'crash', target: 'n1', at: '1900ms', for: '1600ms' },
+    { do: 'upgrade', target: 'n2', options: { primary: 'n2' }, at: '2500ms' },
   ],
   until: '5s',
   network: dataCentre,
@@ -122,7 +122,7 @@ export const wrongOperator: ScenarioDefinition = {
   script: throughBoth('2s', '2300ms'),
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '2s' },
-    { do: 'upgrade', whom: 'n2', options: { primary: 'n2' }, at: '1500ms' },
+    { do: 'upgrade', target: 'n2', options: { primary: 'n2' }, at: '1500ms' },
   ],
   check: linearizableStore,
   expects: { violation: 'linearizable' },
@@ -150,7 +150,7 @@ export const twoSites: ScenarioDefinition = {
     ],
   },
   clients: { ...mixedWorkload, attemptTimeout: '400ms', timeout: '3s', stop: '7500ms' },
-  faults: [{ do: 'crash', whom: { zone: 'active' }, at: '2s', for: '3s' }],
+  faults: [{ do: 'crash', target: { zone: 'active' }, at: '2s', for: '3s' }],
   check: linearizableStore,
   progress: '2s',
   swarm: { planner: 2 },
@@ -169,7 +169,7 @@ export const lastCopy: ScenarioDefinition = {
   clients: { ...mixedWorkload, stop: '4900ms' },
   faults: [
     { do: 'partition', shape: { isolate: 'n2' }, at: '300ms', for: '1200ms' },
-    { do: 'crash', whom: 'n1', at: '1200ms' },
+    { do: 'crash', target: 'n1', at: '1200ms' },
   ],
   check: linearizableStore,
   progress: '2s',
@@ -190,7 +190,7 @@ export const bugLaggingBackup: ScenarioDefinition = {
   script: [write('100ms', 'c1', 'n1', 1), write('700ms', 'c1', 'n1', 2)],
   faults: [
     { do: 'partition', shape: { isolate: 'n2' }, at: '200ms', for: '600ms' },
-    { do: 'crash', whom: 'n1', at: '790ms' },
+    { do: 'crash', target: 'n1', at: '790ms' },
   ],
 };
 
@@ -212,10 +212,10 @@ export const bugForgottenVote: ScenarioDefinition = {
   until: '1500ms',
   script: [write('100ms', 'c1', 'n1', 1)],
   faults: [
-    { do: 'crash', whom: 'n1', at: '190ms' },
+    { do: 'crash', target: 'n1', at: '190ms' },
     { do: 'link', from: 'n2', to: 'n3', rule: { loss: 1 }, bothWays: true, at: '160ms' },
     { do: 'link', from: 'n2', types: ['Record'], rule: { hold: true }, at: 0, for: '620ms' },
-    { do: 'crash', whom: ['w1', 'w2'], at: '480ms', for: '10ms' },
+    { do: 'crash', target: ['w1', 'w2'], at: '480ms', for: '10ms' },
   ],
 };
 
@@ -232,8 +232,8 @@ export const bugEarlyJoin: ScenarioDefinition = {
   until: '2s',
   script: [write('100ms', 'c1', 'n1', 1), write('480ms', 'c2', 'n2', 2)],
   faults: [
-    { do: 'crash', whom: 'n1', at: '200ms', for: '350ms' },
+    { do: 'crash', target: 'n1', at: '200ms', for: '350ms' },
     { do: 'link', from: 'n2', to: 'n1', types: ['State'], rule: { loss: 1 }, at: 0 },
-    { do: 'crash', whom: 'n2', at: '800ms' },
+    { do: 'crash', target: 'n2', at: '800ms' },
   ],
 };

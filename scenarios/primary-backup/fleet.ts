@@ -34,7 +34,7 @@ export const fleet: ScenarioDefinition = {
     attemptTimeout: '2s',
     timeout: '10s',
   },
-  faults: [{ do: 'crash', whom: { random: 1 }, at: '2h', every: '3h', times: 7, for: '1h' }],
+  faults: [{ do: 'crash', target: { random: 1 }, at: '2h', every: '3h', times: 7, for: '1h' }],
   history: 'measured',
   budget: { events: 1_000_000_000_000 },
 };

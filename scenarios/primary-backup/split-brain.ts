@@ -14,7 +14,7 @@ export const pairFailStop: ScenarioDefinition = {
     'If silence always means a crash and crashed nodes never return (fail-stop), two nodes are enough, whereas a ' +
     'majority-based log needs more. primary-backup/false-suspicion and primary-backup/split-brain break this ' +
     'assumption.',
-  faults: [{ do: 'crash', whom: 'n1', at: '1s' }],
+  faults: [{ do: 'crash', target: 'n1', at: '1s' }],
   progress: '1s',
 };
 
@@ -26,7 +26,7 @@ export const falseSuspicion: ScenarioDefinition = {
     'A timeout-based failure detector cannot distinguish a slow node from a dead one. Each node presumes that the ' +
     'other has crashed and serves clients alone, so there are now two independent stores.',
   script: throughBoth('1400ms', '1600ms'),
-  faults: [{ do: 'pause', whom: 'n1', at: '1s', for: '250ms' }],
+  faults: [{ do: 'pause', target: 'n1', at: '1s', for: '250ms' }],
   expects: { violation: 'linearizable' },
 };
 

@@ -19,8 +19,8 @@ const storm = {
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
   disk: { syncLatency: { uniform: ['100us', '5ms'] }, torn: 0.3 },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 40, every: '170ms' },
-    { do: 'crash', whom: { role: 'primary' }, at: '700ms', for: '300ms', times: 7, every: '1100ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 40, every: '170ms' },
+    { do: 'crash', target: { role: 'primary' }, at: '700ms', for: '300ms', times: 7, every: '1100ms' },
     { do: 'partition', shape: { isolate: { role: 'primary' } }, at: '1300ms', for: '400ms', times: 7, every: '1100ms' },
   ],
   progress: '2500ms',

@@ -42,7 +42,7 @@ export const levels: ScenarioDefinition = {
     read('700ms', 'c1', 'n1', 'ONE'),
     read('800ms', 'c1', 'n1', 'ALL'),
   ],
-  faults: [{ do: 'crash', whom: 'n3', at: '300ms', for: '2s' }],
+  faults: [{ do: 'crash', target: 'n3', at: '300ms', for: '2s' }],
 };
 
 export const minority: ScenarioDefinition = {
@@ -66,9 +66,9 @@ export const minority: ScenarioDefinition = {
     read('700ms', 'c3', 'n1', 'QUORUM'),
   ],
   faults: [
-    { do: 'crash', whom: 'n3', at: '200ms' },
-    { do: 'crash', whom: 'n2', at: '200ms', for: '200ms' },
-    { do: 'disk', whom: 'n2', how: 'corrupt', field: 'store', at: '300ms' },
+    { do: 'crash', target: 'n3', at: '200ms' },
+    { do: 'crash', target: 'n2', at: '200ms', for: '200ms' },
+    { do: 'disk', target: 'n2', how: 'corrupt', field: 'store', at: '300ms' },
   ],
   properties: [
     ...servedWithin('50ms', 'c1'),

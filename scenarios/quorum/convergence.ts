@@ -17,7 +17,7 @@ export const hintedHandoff: ScenarioDefinition = {
   network: dataCentre,
   clocks: 'true',
   clients: { ...blindWorkload, keys: 20, stop: '3s' },
-  faults: [{ do: 'crash', whom: 'n3', at: '1s', for: '2s' }],
+  faults: [{ do: 'crash', target: 'n3', at: '1s', for: '2s' }],
   properties: [
     happens('hints are handed over', { mark: 'handed-off' }, '3s'),
     ceases('hints are deleted', { mark: 'handed-off' }, '3s'),
@@ -84,7 +84,7 @@ export const wipedDisk: ScenarioDefinition = {
   until: '9s',
   network: dataCentre,
   clients: { ...contextualWorkload, keys: 6, stop: '6s' },
-  faults: [{ do: 'crash', whom: 'n3', disk: 'wiped', at: '3s', for: '500ms' }],
+  faults: [{ do: 'crash', target: 'n3', disk: 'wiped', at: '3s', for: '500ms' }],
 };
 
 export const twoWipedDisks: ScenarioDefinition = {
@@ -99,7 +99,7 @@ export const twoWipedDisks: ScenarioDefinition = {
   script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c1', 'n1', 2)],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '200ms', for: '300ms' },
-    { do: 'crash', whom: ['n1', 'n2'], disk: 'wiped', at: '400ms', for: '100ms' },
+    { do: 'crash', target: ['n1', 'n2'], disk: 'wiped', at: '400ms', for: '100ms' },
   ],
   expects: { violation: 'No Lost Write' },
 };
@@ -210,7 +210,7 @@ export const bugTornGiveAway: ScenarioDefinition = {
     })),
     ...CHANGES,
   ],
-  faults: [{ do: 'crash', whom: 'all', at: '1030ms', for: '100ms', times: CHANGES.length, every: '300ms' }],
+  faults: [{ do: 'crash', target: 'all', at: '1030ms', for: '100ms', times: CHANGES.length, every: '300ms' }],
 };
 
 export const bugCrossedHandovers: ScenarioDefinition = {

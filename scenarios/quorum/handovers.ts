@@ -84,7 +84,7 @@ export const standIns: ScenarioDefinition = {
   options: { sloppy: true, w: 3, antiEntropyMs: 0 },
   until: '1s',
   script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c2', 'n1', 2), read('400ms', 'c2', 'n1')],
-  faults: [{ do: 'crash', whom: ['n2', 'n3'], at: 0 }],
+  faults: [{ do: 'crash', target: ['n2', 'n3'], at: 0 }],
   properties: [
     ...servedWithin('100ms', 'c1'),
     ...servedWithin('30ms', 'c2'),

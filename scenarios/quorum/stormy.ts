@@ -15,8 +15,8 @@ const storm = {
   until: '30s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '190ms' },
-    { do: 'crash', whom: { random: 2 }, at: '700ms', for: '300ms', times: 8, every: '1300ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '190ms' },
+    { do: 'crash', target: { random: 2 }, at: '700ms', for: '300ms', times: 8, every: '1300ms' },
     { do: 'partition', shape: { halves: true }, at: '1200ms', for: '600ms', times: 8, every: '1400ms' },
   ],
   // In a test of 10,000 seeds, one run with 20% message loss went 2.6 s without a successful request.
@@ -129,7 +129,7 @@ const powerFailures = {
   network: { latency: mostlyQuick },
   options: { ...inStorm, versions: 'dotted', r: 1, w: 1, settledAfterMs: 11_000 },
   clients: { ...contextualWorkload, count: 8, keys: 2, think: { exponential: { mean: '20ms' } }, stop: '9s' },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '100ms', times: 16, every: '450ms' }],
+  faults: [{ do: 'crash', target: 'all', at: '1s', for: '100ms', times: 16, every: '450ms' }],
 } satisfies Partial<ScenarioInput>;
 
 export const unsyncedDisk: ScenarioDefinition = {

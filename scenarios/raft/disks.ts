@@ -70,9 +70,9 @@ export const bugCorruptTail: ScenarioDefinition = {
   script: [write('320ms', 'c1', 'n1', 1)],
   faults: [
     { do: 'partition', name: 'before', shape: { isolate: 'n3' }, at: '250ms' },
-    { do: 'disk', whom: 'n2', how: 'corrupt', field: 'log', at: '500ms' },
+    { do: 'disk', target: 'n2', how: 'corrupt', field: 'log', at: '500ms' },
     { do: 'heal', name: 'before', at: '520ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '520ms' },
-    { do: 'crash', whom: 'n2', at: '520ms', for: '30ms' },
+    { do: 'crash', target: 'n2', at: '520ms', for: '30ms' },
   ],
 };

@@ -47,7 +47,7 @@ export const leaderCrash: ScenarioDefinition = {
   network: { latency: mostlyQuick, loss: 0.02 },
   clients: { ...mixedWorkload, stop: '9s' },
   faults: [
-    { do: 'crash', whom: 'leader', at: '2s', for: '2s' },
+    { do: 'crash', target: 'leader', at: '2s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '5s', for: '1500ms' },
     { do: 'link', rule: { loss: 0.2 }, at: '7s', for: '500ms' },
   ],
@@ -110,7 +110,7 @@ export const pausedLeader: ScenarioDefinition = {
   teaches:
     'A paused server does not know that time has passed. When it resumes, the others reply with a higher term and it ' +
     'steps down. Until then it cannot serve clients, because every reply needs confirmation from a majority.',
-  faults: [{ do: 'pause', whom: 'leader', at: '1500ms', for: '1s', times: 3, every: '1500ms' }],
+  faults: [{ do: 'pause', target: 'leader', at: '1500ms', for: '1s', times: 3, every: '1500ms' }],
   check: linearizableStore,
   swarm: { planner: 2 },
 };
@@ -123,7 +123,7 @@ export const slowLeader: ScenarioDefinition = {
   teaches:
     'Raft replaces a dead leader but not a slow one: as long as heartbeats arrive, no other server starts an ' +
     'election. Compare request latency before, during and after the fault.',
-  faults: [{ do: 'slow', whom: 'leader', processing: { uniform: ['15ms', '25ms'] }, at: '2s', for: '3s' }],
+  faults: [{ do: 'slow', target: 'leader', processing: { uniform: ['15ms', '25ms'] }, at: '2s', for: '3s' }],
   check: linearizableStore,
 };
 
@@ -183,7 +183,7 @@ export const restartAll: ScenarioDefinition = {
   nodes: 5,
   until: '7s',
   clients: { ...mixedWorkload, stop: '6500ms' },
-  faults: [{ do: 'crash', whom: 'all', at: '2s', for: '500ms', times: 2, every: '2s' }],
+  faults: [{ do: 'crash', target: 'all', at: '2s', for: '500ms', times: 2, every: '2s' }],
   progress: '1500ms',
   swarm: { planner: 2 },
 };
@@ -195,9 +195,9 @@ export const rollingUpgrade: ScenarioDefinition = {
   teaches:
     'A cluster is upgraded one server at a time, so that a majority is always up. Old and new servers must ' +
     'interoperate during the upgrade. Clients notice only the restart of the leader.',
-  faults: ['n1', 'n2', 'n3', 'n4', 'n5'].map((whom, i) => ({
+  faults: ['n1', 'n2', 'n3', 'n4', 'n5'].map((target, i) => ({
     do: 'upgrade' as const,
-    whom,
+    target,
     options: { preVote: true, checkQuorum: true },
     at: `${i + 1}s`,
   })),
@@ -217,6 +217,6 @@ export const bugOldVote: ScenarioDefinition = {
   nodeOptions: { n1: { electionTimeoutMsMin: 100, electionTimeoutMsMax: 110 } },
   until: '5s',
   clients: { ...mixedWorkload, start: '1600ms', stop: '4500ms' },
-  faults: [{ do: 'crash', whom: 'n1', at: '1500ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '1500ms' }],
   progress: '2500ms',
 };

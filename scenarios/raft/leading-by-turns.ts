@@ -21,7 +21,7 @@ export const askedInTwoTerms = [
 
 /** n1 is re-elected while n2 is paused, and is then partitioned. */
 export const cutOffInTermThree = [
-  { do: 'pause', whom: 'n2', at: '920ms', for: '300ms' },
+  { do: 'pause', target: 'n2', at: '920ms', for: '300ms' },
   { do: 'partition', shape: { isolate: 'n1' }, at: '1300ms' },
 ] satisfies ScenarioDefinition['faults'];
 
@@ -41,7 +41,7 @@ export const lateSnapshot = [
     at: '650ms',
     for: '200ms',
   },
-  { do: 'pause', whom: 'n1', at: '800ms', for: '500ms' },
+  { do: 'pause', target: 'n1', at: '800ms', for: '500ms' },
   { do: 'link', from: 'n2', to: 'n3', types: ['InstallSnapshot'], rule: { loss: 1 }, at: '1s', for: '400ms' },
-  { do: 'pause', whom: 'n2', at: '1310ms', for: '300ms' },
+  { do: 'pause', target: 'n2', at: '1310ms', for: '300ms' },
 ] satisfies ScenarioDefinition['faults'];

@@ -76,7 +76,7 @@ export const learner: ScenarioDefinition = {
   ],
   faults: [
     { do: 'partition', shape: { isolate: 'n4' }, at: '2s', for: '1s' },
-    { do: 'stop', whom: 'n1', at: '6s' },
+    { do: 'stop', target: 'n1', at: '6s' },
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
@@ -99,7 +99,7 @@ export const learnerIsNoReserve: ScenarioDefinition = {
     administer('1200ms', 'addLearner', { server: 'n5' }),
     administer('1600ms', 'write', { key: 'x', value: 'known to all' }),
   ],
-  faults: [{ do: 'crash', whom: { random: 2, of: ['n1', 'n2', 'n3'] }, at: '2s' }],
+  faults: [{ do: 'crash', target: { random: 2, of: ['n1', 'n2', 'n3'] }, at: '2s' }],
   check: linearizableWithAdministration,
   progress: '2s',
   expects: { violation: 'progress' },

@@ -30,9 +30,9 @@ export const membershipChange: ScenarioDefinition = {
     administer('4s', 'removeServer', { server: 'n2' }),
   ],
   faults: [
-    { do: 'start', whom: 'n4', at: '1s' },
-    { do: 'start', whom: 'n5', at: '1s' },
-    { do: 'stop', whom: ['n1', 'n2'], at: '5s' },
+    { do: 'start', target: 'n4', at: '1s' },
+    { do: 'start', target: 'n5', at: '1s' },
+    { do: 'stop', target: ['n1', 'n2'], at: '5s' },
   ],
   check: linearizableWithAdministration,
   swarm: { planner: 1, families: ['crash', 'partition', 'link', 'pause'], disk: true },
@@ -53,7 +53,7 @@ export const jointConsensus: ScenarioDefinition = {
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
   script: [administer('2s', 'changeMembers', { voters: ['n4', 'n5', 'n6'] })],
-  faults: [{ do: 'stop', whom: ['n1', 'n2', 'n3'], at: '4s' }],
+  faults: [{ do: 'stop', target: ['n1', 'n2', 'n3'], at: '4s' }],
   check: linearizableWithAdministration,
   progress: '1500ms',
 };
@@ -95,7 +95,7 @@ export const removedLeaderIsNeeded: ScenarioDefinition = {
   script: [{ ...administer('1100ms', 'removeServer', { server: 'n1' }), target: 'n1' }],
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '400ms' },
-    { do: 'crash', whom: 'n1', at: '1300ms', for: '50ms' },
+    { do: 'crash', target: 'n1', at: '1300ms', for: '50ms' },
   ],
   check: linearizableWithAdministration,
   progress: '2s',
@@ -120,8 +120,8 @@ export const membersBySnapshot: ScenarioDefinition = {
   script: [{ ...administer('1s', 'changeMembers', { voters: ['n1', 'n3', 'n4'] }), target: 'n1' }],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '900ms', for: '900ms' },
-    { do: 'stop', whom: 'n2', at: '1900ms' },
-    { do: 'crash', whom: 'n1', at: '2500ms' },
+    { do: 'stop', target: 'n2', at: '1900ms' },
+    { do: 'crash', target: 'n1', at: '2500ms' },
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
@@ -145,8 +145,8 @@ export const overwrittenMembers: ScenarioDefinition = {
   script: [{ ...administer('1050ms', 'removeServer', { server: 'n2' }), target: 'n1' }],
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '1s' },
-    { do: 'crash', whom: 'n3', at: '3s' },
-    { do: 'crash', whom: 'n2', at: '3s', for: '50ms' },
+    { do: 'crash', target: 'n3', at: '3s' },
+    { do: 'crash', target: 'n2', at: '3s', for: '50ms' },
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
@@ -230,7 +230,7 @@ export const bugEarlyChange: ScenarioDefinition = {
     { do: 'link', from: 'n2', to: 'n4', types: ['AppendEntries'], rule: { loss: 1 }, at: '500ms' },
     // n1 is re-elected with votes from n4 and n5. Including its own vote, it has three of the five voters in its
     // configuration.
-    { do: 'crash', whom: 'n1', at: '1300ms', for: '10ms' },
+    { do: 'crash', target: 'n1', at: '1300ms', for: '10ms' },
     { do: 'heal', name: 'first', at: '1300ms' },
     {
       do: 'partition',
@@ -272,7 +272,7 @@ export const bugEarlyLeave: ScenarioDefinition = {
   faults: [
     // C_old,new reaches only n4 and n5.
     { do: 'partition', shape: twoSides, when: { mark: 'appended-configuration', node: 'n1' }, for: '60ms' },
-    { do: 'crash', whom: 'n1', when: { mark: 'appended-configuration', node: 'n1' }, after: '40ms', for: '10ms' },
+    { do: 'crash', target: 'n1', when: { mark: 'appended-configuration', node: 'n1' }, after: '40ms', for: '10ms' },
     // n1 is re-elected with a vote from n2 or n3. The two sides are then partitioned permanently.
     { do: 'partition', shape: twoSides, when: { mark: 'became-leader', node: 'n1', nth: 2 } },
   ],

@@ -31,7 +31,7 @@ export const lateAnswer: ScenarioDefinition = {
       at: '400ms',
       for: '30ms',
     },
-    { do: 'pause', whom: 'n1', at: '420ms', for: '490ms' },
+    { do: 'pause', target: 'n1', at: '420ms', for: '490ms' },
     ...cutOffInTermThree,
   ],
 };
@@ -95,8 +95,8 @@ export const clockSkewLeaseBroken: ScenarioDefinition = {
   network: { latency: { uniform: ['1ms', '3ms'] } },
   clients: leaseReaders,
   faults: [1000, 2500, 4000].flatMap((at) => [
-    { do: 'clock' as const, whom: 'leader', driftPpm: -500_000, at: `${at - 200}ms`, for: '1s' },
-    { do: 'clock' as const, whom: { not: 'leader' }, driftPpm: 500_000, at: `${at - 200}ms`, for: '1s' },
+    { do: 'clock' as const, target: 'leader', driftPpm: -500_000, at: `${at - 200}ms`, for: '1s' },
+    { do: 'clock' as const, target: { not: 'leader' }, driftPpm: 500_000, at: `${at - 200}ms`, for: '1s' },
     { do: 'partition' as const, shape: { isolate: 'leader' }, at: `${at}ms`, for: '700ms' },
   ]),
   check: linearizableStore,
@@ -128,7 +128,7 @@ export const leaseRestart = {
     // be tested.
     { do: 'partition', shape: { groups: ['n1', 'n3'] }, at: '1200ms', for: '1500ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '1700ms', for: '1s' },
-    { do: 'crash', whom: 'n2', at: '1700ms', for: '1ms' },
+    { do: 'crash', target: 'n2', at: '1700ms', for: '1ms' },
   ],
   // n1 must still serve the read while partitioned.
   properties: [never('info', 'c3')],
@@ -183,7 +183,7 @@ export const lateTransfer: ScenarioDefinition = {
   ],
   faults: [
     { do: 'link', types: ['TimeoutNow'], rule: { latency: '2500ms' }, at: '900ms', for: '200ms' },
-    { do: 'crash', whom: 'n1', at: '2750ms', for: '1ms' },
+    { do: 'crash', target: 'n1', at: '2750ms', for: '1ms' },
     { do: 'partition', shape: { from: { not: 'n1' }, to: 'n1' }, at: '3450ms', for: '1s' },
   ],
   check: linearizableWithAdministration,
@@ -219,7 +219,7 @@ export const bugEarlyReadIndex: ScenarioDefinition = {
   until: '1500ms',
   script: [write('250ms', 'c1', 'n1', 1), read('400ms', 'c2', 'n2')],
   faults: [
-    { do: 'crash', whom: 'n1', when: { delivered: 'AppendEntriesReply', node: 'n1', from: '250ms' } },
+    { do: 'crash', target: 'n1', when: { delivered: 'AppendEntriesReply', node: 'n1', from: '250ms' } },
     { do: 'partition', shape: { isolate: 'n2' }, when: { mark: 'became-leader', node: 'n2' }, for: '8ms' },
   ],
 };
@@ -246,7 +246,7 @@ export const bugLateHeartbeat: ScenarioDefinition = {
       at: '400ms',
       for: '10ms',
     },
-    { do: 'pause', whom: 'n1', at: '410ms', for: '500ms' },
+    { do: 'pause', target: 'n1', at: '410ms', for: '500ms' },
     ...cutOffInTermThree,
   ],
 };

@@ -23,7 +23,7 @@ export const logCompaction: ScenarioDefinition = {
   until: '8s',
   clients: { ...mixedWorkload, think: { exponential: { mean: '20ms' } }, stop: '7500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1, of: { not: 'leader' } }, at: '1s', for: '2s' },
+    { do: 'crash', target: { random: 1, of: { not: 'leader' } }, at: '1s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 1, of: { not: 'leader' } } }, at: '4s', for: '2s' },
   ],
   progress: '1500ms',
@@ -58,7 +58,7 @@ export const snapshotBehindLog: ScenarioDefinition = {
     { do: 'link', from: 'n3', to: 'n1', types: ['AppendEntriesReply'], rule: { latency: '150ms' }, at: '500ms' },
     entriesAreLost('n2', '507ms'),
     entriesAreLost('n3', '510ms'),
-    { do: 'crash', whom: 'n1', at: '700ms' },
+    { do: 'crash', target: 'n1', at: '700ms' },
   ],
 };
 
@@ -85,7 +85,7 @@ export const bugConflictingSnapshot: ScenarioDefinition = {
   faults: [
     { do: 'partition', name: 'alone', shape: { isolate: 'n1' }, at: '300ms' },
     { do: 'heal', name: 'alone', at: '1200ms' },
-    { do: 'crash', whom: 'n3', at: '1200ms' },
+    { do: 'crash', target: 'n3', at: '1200ms' },
   ],
   progress: '1500ms',
 };
@@ -106,7 +106,7 @@ export const bugNewerSnapshot: ScenarioDefinition = {
   clients: { ...mixedWorkload, stop: '3500ms' },
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '400ms', for: '1200ms' },
-    { do: 'crash', whom: 'n1', at: '1500ms' },
+    { do: 'crash', target: 'n1', at: '1500ms' },
   ],
   progress: '1500ms',
 };
@@ -138,7 +138,7 @@ export const bugLateSnapshot: ScenarioDefinition = {
       for: '100ms',
     },
     // Only n1 and n3 are left.
-    { do: 'crash', whom: 'n2', at: '3s' },
+    { do: 'crash', target: 'n2', at: '3s' },
   ],
   progress: '1500ms',
 };
@@ -159,7 +159,7 @@ export const bugTornSnapshot: ScenarioDefinition = {
   clients: { ...busyWriters, count: 12, think: '100ms', timeout: '300ms', stop: '24500ms' },
   faults: [
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '300ms', times: 43, every: '550ms' },
-    { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, for: '10ms', times: 100 },
+    { do: 'crash', target: 'subject', when: { mark: 'truncated-log' }, for: '10ms', times: 100 },
   ],
   check: linearizableStore,
 };
@@ -183,7 +183,7 @@ export const bugTornCompaction: ScenarioDefinition = {
       voters: i % 2 === 0 ? ['n1', 'n2'] : ['n1', 'n2', 'n3'],
     }),
   ),
-  faults: [{ do: 'crash', whom: 'subject', when: { mark: 'appended-configuration' }, for: '10ms', times: 100 }],
+  faults: [{ do: 'crash', target: 'subject', when: { mark: 'appended-configuration' }, for: '10ms', times: 100 }],
   check: linearizableWithAdministration,
   progress: '1s',
 };

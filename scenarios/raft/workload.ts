@@ -25,7 +25,7 @@ export const busyWriters = {
 
 /** Six cluster-wide power failures. */
 export const blackouts = [
-  { do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 6, every: '1100ms' },
+  { do: 'crash', target: 'all', at: '1s', for: '200ms', times: 6, every: '1100ms' },
 ] as const satisfies ScenarioInput['faults'];
 
 /**

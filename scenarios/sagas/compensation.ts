@@ -94,7 +94,7 @@ export const lostAnswer: ScenarioDefinition = {
     { at: '1500ms', client: 'c2', request: 'order', args: { item: 'y' }, target: 'orders' },
   ],
   faults: [
-    { do: 'pause', whom: 'payment', at: '50ms', for: '350ms' },
+    { do: 'pause', target: 'payment', at: '50ms', for: '350ms' },
     { do: 'link', from: 'orders', to: 'clients', rule: { loss: 1 }, at: '1500ms', for: '150ms' },
   ],
   properties: [

@@ -7,7 +7,7 @@ import { allAreAnswered, baseScenario, customers } from './workload.js';
 const crashes = {
   ...baseScenario,
   faults: [
-    { do: 'crash', whom: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4, every: '400ms' },
+    { do: 'crash', target: 'payment', when: { mark: 'charged', nth: 10 }, for: '100ms', times: 4, every: '400ms' },
   ] as ScenarioInput['faults'],
 };
 
@@ -48,7 +48,7 @@ export const publishedTooEarly: ScenarioDefinition = {
   disk: { syncLatency: { uniform: ['80ms', '120ms'] }, loseUnsynced: true, syncBeforeSend: false },
   clients: { ...customers, stop: '3s', timeout: '150ms' },
   faults: Array.from({ length: 20 }, (_, i) => 3 * (i + 1)).map((nth) => ({
-    ...{ do: 'crash', whom: 'payment', when: { mark: 'confirmed', nth }, for: '20ms' },
+    ...{ do: 'crash', target: 'payment', when: { mark: 'confirmed', nth }, for: '20ms' },
   })),
   expects: { violation: 'Nothing Is Made Or Lost' },
 };
@@ -62,7 +62,7 @@ export const replay: ScenarioDefinition = {
     'snapshot of older ones. With --bug counts-again, the view counts duplicated events twice.',
   options: { logLength: 20, stock: 1_000 },
   network: { links: [{ from: 'orders', to: 'view', latency: '30ms' }] },
-  faults: [{ do: 'crash', whom: 'view', at: '1s', for: '100ms', times: 3, every: '600ms' }],
+  faults: [{ do: 'crash', target: 'view', at: '1s', for: '100ms', times: 3, every: '600ms' }],
   properties: [
     { property: 'eventually', name: 'the view loads a snapshot', holds: { mark: 'snapshot' }, within: '1s' },
   ],
@@ -87,8 +87,8 @@ export const viewBehind: ScenarioDefinition = {
   ],
   faults: [
     { do: 'partition', shape: { isolate: 'view' }, at: '180ms', for: '820ms' },
-    { do: 'crash', whom: 'orders', at: '1500ms', for: '100ms' },
-    { do: 'crash', whom: 'orders', at: '2s' },
+    { do: 'crash', target: 'orders', at: '1500ms', for: '100ms' },
+    { do: 'crash', target: 'orders', at: '2s' },
   ],
   properties: [
     ...allAreAnswered,

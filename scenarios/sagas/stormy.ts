@@ -11,8 +11,8 @@ const storm = {
   disk: { syncLatency: { uniform: ['100us', '4ms'] }, loseUnsynced: true, torn: 0.3 },
   clients: { ...customers, think: { exponential: { mean: '90ms' } }, retry: true, timeout: '1s' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '500ms', for: '90ms', times: 5, every: '600ms' },
-    { do: 'pause', whom: { random: 1 }, at: '800ms', for: '400ms', times: 2, every: '1300ms' },
+    { do: 'crash', target: { random: 1 }, at: '500ms', for: '90ms', times: 5, every: '600ms' },
+    { do: 'pause', target: { random: 1 }, at: '800ms', for: '400ms', times: 2, every: '1300ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '1200ms', for: '400ms', times: 2, every: '1100ms' },
   ],
   swarm: {

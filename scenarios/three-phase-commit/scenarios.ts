@@ -33,7 +33,7 @@ export const coordinatorCrash: ScenarioDefinition = {
   teaches:
     'The participants elect a new coordinator, which collects their states and decides without waiting for the old ' +
     'one. Compare two-phase-commit/coordinator-crash.',
-  faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Commit' } }],
+  faults: [{ do: 'crash', target: 'n1', when: { delivered: 'Commit' } }],
 };
 
 export const uncertainTogether: ScenarioDefinition = {
@@ -44,7 +44,7 @@ export const uncertainTogether: ScenarioDefinition = {
     'Two-phase commit blocks here, because the coordinator may have committed. With three phases, that is ' +
     'impossible, because no node has received PreCommit, so the uncertain nodes may abort (rule TR3). With --bug ' +
     'skips-pre-commit, the coordinator has already committed, so the nodes disagree.',
-  faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'Yes', nth: 3 } }],
+  faults: [{ do: 'crash', target: 'n1', when: { delivered: 'Yes', nth: 3 } }],
 };
 
 export const cascadingCrash: ScenarioDefinition = {
@@ -58,8 +58,8 @@ export const cascadingCrash: ScenarioDefinition = {
     'coordinator also commits. With --bug commits-over-uncertain it skips this step, and the remaining nodes abort.',
   network: { latency: '5ms', links: [{ from: 'n1', to: ['n3', 'n4'], types: ['PreCommit'], latency: '20ms' }] },
   faults: [
-    { do: 'crash', whom: 'n1', when: { delivered: 'PreCommit', node: 'n2' } },
-    { do: 'crash', whom: 'n2', when: { mark: 'commit', node: 'n2' } },
+    { do: 'crash', target: 'n1', when: { delivered: 'PreCommit', node: 'n2' } },
+    { do: 'crash', target: 'n2', when: { mark: 'commit', node: 'n2' } },
   ],
 };
 
@@ -72,7 +72,7 @@ export const returningCoordinator: ScenarioDefinition = {
     'aborts-on-recovery it aborts immediately, as a two-phase commit coordinator may, although the others have ' +
     'committed.',
   options: { repairedAfterMs: 1500 },
-  faults: [{ do: 'crash', whom: 'n1', when: { delivered: 'PreCommit' }, for: '1s' }],
+  faults: [{ do: 'crash', target: 'n1', when: { delivered: 'PreCommit' }, for: '1s' }],
 };
 
 export const totalFailure: ScenarioDefinition = {
@@ -84,9 +84,9 @@ export const totalFailure: ScenarioDefinition = {
     'nodes have restarted can they be sure that the last node to fail is among them, and use its state to decide.',
   options: { repairedAfterMs: 2500 },
   faults: [
-    { do: 'crash', whom: 'n1', when: { delivered: 'PreCommit' }, for: '1s' },
-    { do: 'crash', whom: ['n3', 'n4'], when: { delivered: 'PreCommit' }, after: '3ms', for: '500ms' },
-    { do: 'crash', whom: 'n2', when: { delivered: 'PreCommit' }, after: '40ms', for: '2s' },
+    { do: 'crash', target: 'n1', when: { delivered: 'PreCommit' }, for: '1s' },
+    { do: 'crash', target: ['n3', 'n4'], when: { delivered: 'PreCommit' }, after: '3ms', for: '500ms' },
+    { do: 'crash', target: 'n2', when: { delivered: 'PreCommit' }, after: '40ms', for: '2s' },
   ],
 };
 
@@ -136,9 +136,9 @@ export const stormy: ScenarioDefinition = {
   until: '11s',
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '70ms', times: 30, every: '170ms' },
-    { do: 'crash', whom: 'coordinator', at: '450ms', for: '300ms', times: 12, every: '530ms' },
-    { do: 'crash', whom: 'all', when: { mark: 'new-coordinator', nth: 9 }, for: '200ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '70ms', times: 30, every: '170ms' },
+    { do: 'crash', target: 'coordinator', at: '450ms', for: '300ms', times: 12, every: '530ms' },
+    { do: 'crash', target: 'all', when: { mark: 'new-coordinator', nth: 9 }, for: '200ms' },
   ],
   progress: '2s',
   // An abort also counts as a reply, so the `progress` check alone would accept a protocol that always aborts.

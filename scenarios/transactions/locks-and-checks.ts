@@ -72,7 +72,7 @@ export const crash: ScenarioDefinition = {
   disk: { syncLatency: { uniform: ['1ms', '5ms'] }, loseUnsynced: true, torn: 0.3 },
   until: '10s',
   clients: clientsOf(mixed, { stop: '9s', timeout: '500ms' }),
-  faults: [{ do: 'crash', whom: 'n1', at: '700ms', for: '100ms', times: 9, every: '900ms' }],
+  faults: [{ do: 'crash', target: 'n1', at: '700ms', for: '100ms', times: 9, every: '900ms' }],
   check: { isolation: 'strict-serializable' },
   progress: '1s',
 };

@@ -12,9 +12,9 @@ const storm = {
   until: '12s',
   clients: clientsOf([...mixed, ...skewed], { stop: '11s', timeout: '700ms' }),
   faults: [
-    { do: 'crash', whom: 'n1', at: '900ms', for: '80ms', times: 7, every: '1100ms' },
+    { do: 'crash', target: 'n1', at: '900ms', for: '80ms', times: 7, every: '1100ms' },
     { do: 'link', rule: { loss: 0.2 }, at: '2s', for: '1s', times: 2, every: '3s' },
-    { do: 'pause', whom: 'n1', at: '3s', for: '300ms', times: 2, every: '2500ms' },
+    { do: 'pause', target: 'n1', at: '3s', for: '300ms', times: 2, every: '2500ms' },
   ],
   progress: '2s',
   // Read-only transactions alone would satisfy `progress`, so also require a checkpoint, which shows that

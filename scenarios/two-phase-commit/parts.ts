@@ -7,7 +7,7 @@ export const oneTransaction = [
 
 /** The coordinator crashes when only one participant has received its decision. */
 export const coordinatorCrash = [
-  { do: 'crash', whom: 'n1', when: { delivered: 'Commit' }, for: '2s' },
+  { do: 'crash', target: 'n1', when: { delivered: 'Commit' }, for: '2s' },
 ] as const satisfies ScenarioInput['faults'];
 
 /** n3 is partitioned just before it would receive the decision. */

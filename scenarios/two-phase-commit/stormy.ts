@@ -13,7 +13,7 @@ const storm = {
   // check.
   clients: { count: 3, operations: [{ request: 'begin', args: {} }], timeout: '500ms', stop: '9s' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '250ms', times: 6, every: '430ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '250ms', times: 6, every: '430ms' },
     { do: 'partition', shape: { halves: true }, at: '450ms', for: '330ms', times: 4, every: '610ms' },
     { do: 'link', rule: { loss: 0.1 }, at: '100ms', for: '3s' },
   ],

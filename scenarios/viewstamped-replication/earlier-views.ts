@@ -22,7 +22,7 @@ export const inheritedOperation: ScenarioDefinition = {
   until: '1500ms',
   script: [write('110ms', 'c1', 'n1', 1), read('600ms', 'c2', 'n2'), read('1s', 'c3', 'n2')],
   faults: [
-    { do: 'crash', whom: 'n1', at: '140ms' },
+    { do: 'crash', target: 'n1', at: '140ms' },
     cutOff('n3', 'n2', ['DoViewChange'], { lasts: '375ms' }),
     cutOff('n3', 'n2', ['PrepareOk'], { lasts: '700ms', rule: HELD }),
   ],

@@ -24,7 +24,7 @@ export const lostMessages: ScenarioDefinition = {
     { ...read('1500ms', 'c3', 'n2'), target: ['n2', 'n1'] },
   ],
   faults: [
-    { do: 'crash', whom: 'n3', at: 0 },
+    { do: 'crash', target: 'n3', at: 0 },
     cutOff('n1', 'n2', ['Prepare'], { at: '100ms', lasts: '25ms' }),
     cutOff('n2', 'n1', ['PrepareOk'], { at: '400ms', lasts: '40ms' }),
     cutOff('n1', 'n2', ['Prepare'], { at: '700ms', lasts: '25ms' }),

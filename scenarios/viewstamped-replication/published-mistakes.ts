@@ -50,12 +50,12 @@ const repliesFromBefore = {
     cutOff('n2', 'n4', ['StartViewChange'], { at: '540ms' }),
     cutOff(['n2', 'n4'], 'n5', ['StartViewChange'], { lasts: '700ms', rule: { hold: true } }),
     cutOff(['n2', 'n4'], 'n3', ['StartViewChange'], { lasts: '900ms', rule: { hold: true } }),
-    { do: 'crash', whom: 'n4', at: '550ms', for: '5ms' },
+    { do: 'crash', target: 'n4', at: '550ms', for: '5ms' },
     // n5 hears from n2 and n4 and sends DOVIEWCHANGE, which is delayed. It then crashes and also recovers in view 0.
     cutOff('n5', 'n2', ['DoViewChange'], { lasts: '950ms', rule: { hold: true } }),
     cutOff('n2', 'n5', ['StartViewChange'], { at: '720ms' }),
     cutOff(['n3', 'n5'], ['n3', 'n4', 'n5'], ['StartViewChange']),
-    { do: 'crash', whom: 'n5', at: '750ms', for: '5ms' },
+    { do: 'crash', target: 'n5', at: '750ms', for: '5ms' },
     // n1, n4 and n5 commit the write in view 0. Then n3, which missed the write, joins view 1.
     cutOff('n1', 'n3', null, { at: '800ms' }),
   ],
@@ -133,7 +133,7 @@ export const secondCrash: ScenarioDefinition = {
     'before the crash would still count.',
   faults: [
     ...repliesFromBefore.faults,
-    { do: 'crash', whom: 'n5', at: '100ms', for: '5ms' },
+    { do: 'crash', target: 'n5', at: '100ms', for: '5ms' },
     cutOff(['n4', 'n5'], 'n2', ['Recovery']),
     cutOff(['n1', 'n3', 'n4'], 'n5', ['CrashVectorReply'], { at: '750ms', lasts: '25ms', rule: { hold: true } }),
   ],

@@ -42,8 +42,8 @@ export const fastReadsBroken: ScenarioDefinition = {
   network: { latency: { uniform: ['1ms', '3ms'] } },
   clients: leaseReaders,
   faults: [1000, 2500, 4000].flatMap((at) => [
-    { do: 'clock' as const, whom: 'leader', driftPpm: -500_000, at: `${at - 200}ms`, for: '1s' },
-    { do: 'clock' as const, whom: { not: 'leader' }, driftPpm: 500_000, at: `${at - 200}ms`, for: '1s' },
+    { do: 'clock' as const, target: 'leader', driftPpm: -500_000, at: `${at - 200}ms`, for: '1s' },
+    { do: 'clock' as const, target: { not: 'leader' }, driftPpm: 500_000, at: `${at - 200}ms`, for: '1s' },
     { do: 'partition' as const, shape: { isolate: 'leader' }, at: `${at}ms`, for: '700ms' },
   ]),
   check: linearizableStore,
@@ -83,7 +83,7 @@ export const bugForgottenLease: ScenarioDefinition = {
     // Only n2 and n3 grant leases.
     cutOff('n1', ['n4', 'n5'], ['Commit']),
     cutOff('n1', ['n2', 'n3'], ['Commit'], { at: '430ms' }),
-    { do: 'crash', whom: ['n2', 'n3'], at: '440ms', for: '5ms' },
+    { do: 'crash', target: ['n2', 'n3'], at: '440ms', for: '5ms' },
     // n1 is isolated but still holds its leases.
     { do: 'partition', shape: { isolate: 'n1' }, at: '510ms' },
   ],

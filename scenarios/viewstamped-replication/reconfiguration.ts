@@ -52,11 +52,11 @@ export const reconfiguration: ScenarioDefinition = {
   clients: { ...mixedWorkload, stop: '7500ms' },
   script: [administer('1s', ['n1', 'n2', 'n3', 'n4', 'n5']), administer('3s', ['n3', 'n4', 'n5', 'n6', 'n7'])],
   faults: [
-    { do: 'start', whom: ['n4', 'n5'], at: '900ms' },
-    { do: 'start', whom: ['n6', 'n7'], at: '2900ms' },
+    { do: 'start', target: ['n4', 'n5'], at: '900ms' },
+    { do: 'start', target: ['n6', 'n7'], at: '2900ms' },
     // n3 restarts with the configuration of epoch 0, and learns the current one from the replaced replicas.
-    { do: 'crash', whom: 'n3', at: '4s', for: '200ms' },
-    { do: 'stop', whom: ['n1', 'n2'], at: '5s' },
+    { do: 'crash', target: 'n3', at: '4s', for: '200ms' },
+    { do: 'stop', target: ['n1', 'n2'], at: '5s' },
   ],
   check: linearizableWithAdministration,
   progress: '1500ms',
@@ -76,8 +76,8 @@ export const handover: ScenarioDefinition = {
   until: '2s',
   script: [write('100ms', 'c1', 'n1', 1), administer('600ms', ['n4', 'n5', 'n6'], 'n1'), read('1500ms', 'c2', 'n4')],
   faults: [
-    { do: 'crash', whom: 'n6', at: 0 },
-    { do: 'crash', whom: 'n5', at: '150ms', for: '10ms' },
+    { do: 'crash', target: 'n6', at: 0 },
+    { do: 'crash', target: 'n5', at: '150ms', for: '10ms' },
     cutOff('n5', 'n1', ['EpochStarted']),
     cutOff(['n4', 'n5'], 'n2', ['EpochStarted'], { lasts: '1s' }),
   ],
@@ -127,9 +127,9 @@ export const viewChangeInNewEpoch: ScenarioDefinition = {
   until: '1500ms',
   script: [administer('400ms', ['n2', 'n3', 'n4'], 'n2'), write('710ms', 'c1', 'n2', 1), read('1200ms', 'c2', 'n3')],
   faults: [
-    { do: 'crash', whom: 'n1', at: 0 },
+    { do: 'crash', target: 'n1', at: 0 },
     cutOff('n2', 'n3', null, { at: '705ms' }),
-    { do: 'crash', whom: 'n2', at: '750ms' },
+    { do: 'crash', target: 'n2', at: '750ms' },
   ],
   check: linearizableWithAdministration,
   properties: servedWithin('100ms', 'c1', 'c2', 'c9'),
@@ -151,7 +151,7 @@ export const orphanedEpoch: ScenarioDefinition = {
   script: [write('100ms', 'c1', 'n1', 1), administer('300ms', ['n2', 'n3', 'n4'], 'n1'), read('700ms', 'c2', 'n2')],
   faults: [
     cutOff('n1', ['n2', 'n3', 'n4'], ['Commit', 'NewState'], { at: '290ms' }),
-    { do: 'crash', whom: 'n1', at: '330ms' },
+    { do: 'crash', target: 'n1', at: '330ms' },
   ],
   check: linearizableWithAdministration,
   properties: servedWithin('100ms', 'c1', 'c2', 'c9'),
@@ -203,7 +203,7 @@ export const bugForgottenEpoch: ScenarioDefinition = {
     { do: 'partition', shape: { isolate: 'n1' }, at: '650ms' },
     // n2 has started view 1 of the old epoch with the reconfiguration in its log, but receives no PREPAREOK for it.
     cutOff(['n3', 'n4', 'n5'], 'n2', ['PrepareOk'], { lasts: '760ms' }),
-    { do: 'crash', whom: 'n5', at: '700ms', for: '5ms' },
+    { do: 'crash', target: 'n5', at: '700ms', for: '5ms' },
   ],
   check: { ...linearizableWithAdministration, requireInput: false },
 };

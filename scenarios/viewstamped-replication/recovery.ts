@@ -17,7 +17,7 @@ export const recovery: ScenarioDefinition = {
   until: '8s',
   network: dataCentre,
   clients: { ...mixedWorkload, think: { exponential: { mean: '20ms' } }, stop: '7500ms' },
-  faults: [1, 2, 3, 1, 2, 3].map((n, i) => ({ do: 'crash' as const, whom: `n${n}`, at: `${1 + i}s`, for: '100ms' })),
+  faults: [1, 2, 3, 1, 2, 3].map((n, i) => ({ do: 'crash' as const, target: `n${n}`, at: `${1 + i}s`, for: '100ms' })),
   check: linearizableStore,
   progress: '1500ms',
 };
@@ -34,7 +34,7 @@ export const tooManyCrashes: ScenarioDefinition = {
   until: '5s',
   network: dataCentre,
   clients: mixedWorkload,
-  faults: [{ do: 'crash', whom: { random: 3 }, at: '1s', for: '20ms' }],
+  faults: [{ do: 'crash', target: { random: 3 }, at: '1s', for: '20ms' }],
   check: linearizableStore,
   progress: '3s',
   expects: { violation: 'progress' },
@@ -65,7 +65,7 @@ export const bugOldPrimary: ScenarioDefinition = {
       at: '690ms',
     },
     { do: 'partition', shape: { groups: ['n2', 'n4'] }, at: '690ms' },
-    { do: 'crash', whom: 'n4', at: '700ms', for: '10ms' },
+    { do: 'crash', target: 'n4', at: '700ms', for: '10ms' },
   ],
 };
 
@@ -83,14 +83,14 @@ export const bugOldResponse: ScenarioDefinition = {
   script: [write('600ms', 'c1', 'n1', 1)],
   faults: [
     // First recovery: n3's response is delayed, so n2 asks n1 several times. All but one of n1's responses are delayed.
-    { do: 'crash', whom: 'n2', at: '300ms', for: '10ms' },
+    { do: 'crash', target: 'n2', at: '300ms', for: '10ms' },
     cutOff('n3', 'n2', ['RecoveryResponse'], { lasts: '500ms', rule: { hold: true } }),
     cutOff('n1', 'n2', ['RecoveryResponse'], { at: '350ms', lasts: '410ms', rule: { hold: true } }),
     // n1 and n2 commit the write without n3.
     cutOff('n1', 'n3', null, { at: '590ms' }),
     // Second recovery: n1's new responses are lost and the delayed ones arrive. Then n1 is partitioned.
     cutOff('n1', 'n2', ['RecoveryResponse', 'Commit', 'Prepare', 'NewState'], { at: '690ms' }),
-    { do: 'crash', whom: 'n2', at: '700ms', for: '10ms' },
+    { do: 'crash', target: 'n2', at: '700ms', for: '10ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '800ms' },
   ],
 };
@@ -118,7 +118,7 @@ export const bugAnswersInViewChange: ScenarioDefinition = {
     cutOff('n3', 'n2', ['DoViewChange'], { at: '600ms' }),
     // n5 crashes and recovers without n2 noticing.
     cutOff('n5', 'n2', ['Recovery'], { at: '600ms' }),
-    { do: 'crash', whom: 'n5', at: '620ms', for: '5ms' },
+    { do: 'crash', target: 'n5', at: '620ms', for: '5ms' },
     cutOff(['n2', 'n3'], 'n5', ['StartViewChange'], { at: '610ms' }),
     cutOff('n1', 'n3', null, { at: '700ms' }),
   ],

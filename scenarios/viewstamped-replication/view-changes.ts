@@ -33,7 +33,7 @@ export const primaryCrash: ScenarioDefinition = {
   network: { latency: mostlyQuick, loss: 0.02 },
   clients: { ...mixedWorkload, stop: '9s' },
   faults: [
-    { do: 'crash', whom: 'leader', at: '2s', for: '2s' },
+    { do: 'crash', target: 'leader', at: '2s', for: '2s' },
     { do: 'partition', shape: { isolate: { random: 2, of: { not: 'leader' } } }, at: '5s', for: '1500ms' },
     { do: 'link', rule: { loss: 0.2 }, at: '7s', for: '500ms' },
   ],
@@ -149,7 +149,7 @@ export const bugDoneTwice: ScenarioDefinition = {
   faults: [
     // All replicas prepare the append, but n1 receives no PREPAREOK.
     cutOff(['n2', 'n3'], 'n1', ['PrepareOk']),
-    { do: 'crash', whom: 'n1', at: '600ms' },
+    { do: 'crash', target: 'n1', at: '600ms' },
     // For a while, the new primary n2 receives no PREPAREOK either.
     cutOff('n3', 'n2', ['PrepareOk'], { lasts: '1500ms', rule: { hold: true } }),
   ],

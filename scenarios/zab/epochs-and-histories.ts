@@ -13,7 +13,7 @@ export const bugMissedProposal: ScenarioDefinition = {
   until: '1s',
   script: [write('200ms', 'c1', 'n3', 1), write('450ms', 'c1', 'n3', 2), write('700ms', 'c1', 'n3', 3)],
   faults: [
-    { do: 'crash', whom: 'n1', at: '1ms', for: '300ms' },
+    { do: 'crash', target: 'n1', at: '1ms', for: '300ms' },
     { do: 'link', from: 'n1', to: 'n3', types: ['ACK-LD'], rule: { hold: true }, at: '250ms', for: '300ms' },
   ],
 };
@@ -33,7 +33,7 @@ export const bugWholeHistory: ScenarioDefinition = {
   until: '1500ms',
   script: [write('350ms', 'c1', 'n5', 1), write('900ms', 'c2', 'n4', 2)],
   faults: [
-    { do: 'crash', whom: 'n1', at: '1ms', for: '400ms' },
+    { do: 'crash', target: 'n1', at: '1ms', for: '400ms' },
     { do: 'link', from: 'n5', types: ['PROPOSE'], rule: { hold: true }, at: '300ms', for: '500ms' },
     { do: 'partition', shape: { isolate: ['n1', 'n5'] }, at: '650ms' },
   ],
@@ -73,9 +73,9 @@ export const bugUnsyncedHistory: ScenarioDefinition = {
   script: [write('300ms', 'c1', 'n3', 1), write('1500ms', 'c2', 'n2', 2)],
   faults: [
     { do: 'link', from: 'n3', types: ['PROPOSE'], rule: { hold: true }, at: '280ms', for: '300ms' },
-    { do: 'crash', whom: 'n3', at: '400ms', for: '2ms' },
-    { do: 'crash', whom: 'n3', when: { mark: 'became-leader', node: 'n3', from: '400ms' } },
-    { do: 'crash', whom: ['n1', 'n2'], when: { mark: 'became-leader', node: 'n3', from: '400ms' }, for: '5ms' },
+    { do: 'crash', target: 'n3', at: '400ms', for: '2ms' },
+    { do: 'crash', target: 'n3', when: { mark: 'became-leader', node: 'n3', from: '400ms' } },
+    { do: 'crash', target: ['n1', 'n2'], when: { mark: 'became-leader', node: 'n3', from: '400ms' }, for: '5ms' },
   ],
 };
 
@@ -93,11 +93,17 @@ export const bugEpochBeforeHistory: ScenarioDefinition = {
   until: '2500ms',
   script: [write('250ms', 'c1', 'n3', 1), write('1500ms', 'c2', 'n1', 2)],
   faults: [
-    { do: 'crash', whom: 'n1', at: '1ms', for: '400ms' },
-    { do: 'crash', whom: 'n3', at: '400ms', for: '2ms' },
+    { do: 'crash', target: 'n1', at: '1ms', for: '400ms' },
+    { do: 'crash', target: 'n3', at: '400ms', for: '2ms' },
     { do: 'link', from: 'n3', to: 'n2', types: ['NEWLEADER'], rule: { hold: true }, at: '400ms' },
-    { do: 'crash', whom: 'n1', when: { delivered: 'NEWLEADER', node: 'n1', from: '400ms' }, after: '60ms', for: '5ms' },
-    { do: 'crash', whom: 'n3', when: { delivered: 'NEWLEADER', node: 'n1', from: '400ms' }, after: '60ms' },
+    {
+      do: 'crash',
+      target: 'n1',
+      when: { delivered: 'NEWLEADER', node: 'n1', from: '400ms' },
+      after: '60ms',
+      for: '5ms',
+    },
+    { do: 'crash', target: 'n3', when: { delivered: 'NEWLEADER', node: 'n1', from: '400ms' }, after: '60ms' },
   ],
 };
 
@@ -117,7 +123,7 @@ export const bugForgottenEpoch: ScenarioDefinition = {
     { do: 'partition', name: 'first', shape: { isolate: 'n1' }, at: 0, for: '150ms' },
     { do: 'link', from: 'n3', types: ['NEWLEADER'], rule: { hold: true }, at: 0 },
     { do: 'partition', name: 'then', shape: { isolate: 'n3' }, at: '140ms' },
-    { do: 'crash', whom: 'n2', at: '145ms', for: '5ms' },
+    { do: 'crash', target: 'n2', at: '145ms', for: '5ms' },
   ],
 };
 
@@ -185,7 +191,7 @@ export const bugRepeatedAck: ScenarioDefinition = {
       at: '300ms',
       for: '500ms',
     },
-    { do: 'crash', whom: 'n1', at: '350ms', for: '5ms' },
+    { do: 'crash', target: 'n1', at: '350ms', for: '5ms' },
     { do: 'partition', shape: { isolate: ['n1', 'n5'] }, at: '700ms' },
   ],
 };

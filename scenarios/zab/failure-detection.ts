@@ -15,8 +15,8 @@ export const idleLeader: ScenarioDefinition = {
   until: '3500ms',
   script: [{ ...write('2800ms', 'c1', 'n1', 1), target: ['n1', 'n3'] }, read('3s', 'c2', 'n3')],
   faults: [
-    { do: 'crash', whom: 'n1', at: '1s', for: '100ms' },
-    { do: 'crash', whom: 'n2', at: '2s' },
+    { do: 'crash', target: 'n1', at: '1s', for: '100ms' },
+    { do: 'crash', target: 'n2', at: '2s' },
   ],
   properties: [
     never('followers keep their leader', { mark: 'lost-leader' }),
@@ -72,8 +72,8 @@ export const connectionReset: ScenarioDefinition = {
   script: [write('320ms', 'c1', 'n3', 1), write('1s', 'c2', 'n1', 2), read('1100ms', 'c3', 'n1')],
   faults: [
     { do: 'link', from: 'n3', to: 'n2', types: ['PROPOSE'], rule: { hold: true }, at: '300ms' },
-    { do: 'crash', whom: 'n1', at: '300ms', for: '100ms' },
-    { do: 'crash', whom: 'n3', at: '700ms' },
+    { do: 'crash', target: 'n1', at: '300ms', for: '100ms' },
+    { do: 'crash', target: 'n3', at: '700ms' },
   ],
   properties: [
     follows('n1 joins', { event: 'start', node: 'n1' }, { mark: 'joined', node: 'n1' }, '1ms'),

@@ -125,7 +125,7 @@ export const bugLateSync: ScenarioDefinition = {
   faults: [
     // Hold n2's messages to the leader n3, which delays the first write and therefore n1's sync.
     { do: 'link', from: 'n2', to: 'n3', rule: { hold: true }, at: '290ms', for: '200ms' },
-    { do: 'crash', whom: 'n1', at: '325ms', for: '20ms' },
+    { do: 'crash', target: 'n1', at: '325ms', for: '20ms' },
     { do: 'link', from: 'n3', to: 'n1', types: ['SYNC'], rule: { latency: '400ms' }, at: 0 },
   ],
 };

@@ -19,9 +19,9 @@ export const refusedEpoch: ScenarioDefinition = {
   faults: [
     // n3 is elected twice. Both times, it crashes before any follower has received its NEWEPOCH message.
     { do: 'link', from: 'n3', types: ['NEWEPOCH'], rule: { hold: true }, at: 0 },
-    { do: 'crash', whom: 'n3', at: '100ms', for: '2ms' },
-    { do: 'crash', whom: 'n3', at: '200ms', for: '400ms' },
-    { do: 'crash', whom: 'n1', at: '700ms' },
+    { do: 'crash', target: 'n3', at: '100ms', for: '2ms' },
+    { do: 'crash', target: 'n3', at: '200ms', for: '400ms' },
+    { do: 'crash', target: 'n1', at: '700ms' },
   ],
   properties: [
     happens('n3 refuses epoch 1', { mark: 'refused-epoch', node: 'n3' }, '1ms'),
@@ -40,7 +40,7 @@ const followerAhead = {
   script: [write('200ms', 'c1', 'n3', 1), write('320ms', 'c2', 'n3', 2)],
   faults: [
     { do: 'link', from: 'n3', types: ['PROPOSE'], rule: { hold: true }, at: '300ms', for: '150ms' },
-    { do: 'crash', whom: 'n3', at: '350ms', for: '200ms' },
+    { do: 'crash', target: 'n3', at: '350ms', for: '200ms' },
     { do: 'link', from: 'n1', to: 'n2', types: ['ACK-E'], rule: { hold: true }, at: '350ms', for: '350ms' },
   ],
 } satisfies Partial<ScenarioInput>;
@@ -98,10 +98,10 @@ export const catchUp: ScenarioDefinition = {
     read('1600ms', 'c3', 'n4'),
   ],
   faults: [
-    { do: 'crash', whom: 'n2', at: '1ms', for: '750ms' },
-    { do: 'crash', whom: 'n1', at: '540ms', for: '110ms' },
+    { do: 'crash', target: 'n2', at: '1ms', for: '750ms' },
+    { do: 'crash', target: 'n1', at: '540ms', for: '110ms' },
     { do: 'link', from: 'n5', types: ['PROPOSE'], rule: { hold: true }, at: '900ms', for: '200ms' },
-    { do: 'crash', whom: 'n5', at: '950ms', for: '350ms' },
+    { do: 'crash', target: 'n5', at: '950ms', for: '350ms' },
   ],
   properties: [
     never('n1 gets no SNAP', { mark: 'sent-snap', detail: { to: 'n1' } }),

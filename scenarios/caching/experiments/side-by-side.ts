@@ -47,7 +47,7 @@ function configOf(seed: string, options: Options, virtualSeconds: number): Simul
       rate: 1_100,
       target: { nodes: ['a', 'b', 'c'] },
     },
-    faults: [{ do: 'crash', whom: 'cache', at: seconds(virtualSeconds / 2), for: ms(5) }],
+    faults: [{ do: 'crash', target: 'cache', at: seconds(virtualSeconds / 2), for: ms(5) }],
     until: seconds(virtualSeconds),
   };
 }

@@ -71,7 +71,7 @@ export function crashRunOf(store: ComparedStore, writing: Writing, seed: string)
       faults: [
         {
           do: 'crash',
-          whom: store.leader === undefined ? 'n1' : { role: store.leader },
+          target: store.leader === undefined ? 'n1' : { role: store.leader },
           at: crashAt,
           for: DOWN_FOR,
         },

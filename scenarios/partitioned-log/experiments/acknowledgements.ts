@@ -35,9 +35,9 @@ const course = {
     ...{ retry: true, stop: seconds(6) },
   },
   faults: [
-    { do: 'crash', whom: 'n1', at: CRASH_AT, for: ms(500) },
-    { do: 'crash', whom: ['n1', 'n3'], at: seconds(3), for: ms(700) },
-    { do: 'crash', whom: 'n2', at: ms(3_650), for: ms(1_500) },
+    { do: 'crash', target: 'n1', at: CRASH_AT, for: ms(500) },
+    { do: 'crash', target: ['n1', 'n3'], at: seconds(3), for: ms(700) },
+    { do: 'crash', target: 'n2', at: ms(3_650), for: ms(1_500) },
   ],
   continueAfterViolation: true,
 } as const satisfies Omit<SimulationConfig, 'seed'>;

@@ -1,4 +1,4 @@
-import { ms, pow, TRUE_CLOCKS, type Fault, type Observer } from '../../../engine/index.js';
+import { ms, pow, TRUE_CLOCKS, type FaultInput, type Observer } from '../../../engine/index.js';
 import { deviationsAt } from '../../../protocols/phi-accrual/arrivals.js';
 import { phiAccrual } from '../../../protocols/phi-accrual/protocol.js';
 import { lineChart } from '../../../harness/experiment/chart.js';
@@ -16,7 +16,14 @@ const WARM_UP = ms(WINDOW_SIZE * HEARTBEAT_MS);
 /** The heartbeats from one crash to the next. */
 const CYCLE = 20;
 
-function simulate(bench: Bench, seed: string, threshold: number, beats: number, faults: Fault[], see: Observer): void {
+function simulate(
+  bench: Bench,
+  seed: string,
+  threshold: number,
+  beats: number,
+  faults: FaultInput[],
+  see: Observer,
+): void {
   bench.run({
     protocol: phiAccrual,
     nodes: 2,
@@ -42,7 +49,7 @@ function mistakeRate(bench: Bench, seed: string, threshold: number, heartbeats: 
 /** Measures the time from a crash to its detection. A restarted node has a new random phase. */
 function detectionMs(bench: Bench, seed: string, threshold: number, crashes: number): Mean {
   const every = ms(CYCLE * HEARTBEAT_MS);
-  const fault: Fault = { do: 'crash', whom: 'n2', at: WARM_UP, for: every / 4, every, times: crashes };
+  const fault: FaultInput = { do: 'crash', target: 'n2', at: WARM_UP, for: every / 4, every, times: crashes };
   const times = new Mean();
   let [crashedAt, suspectedAt] = [0, 0];
   simulate(bench, seed, threshold, crashes * CYCLE, [fault], ({ kind, name, node, time }) => {

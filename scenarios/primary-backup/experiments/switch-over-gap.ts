@@ -76,7 +76,7 @@ function measure(bench: Bench, one: Case, runs: number, seed: string): Gaps {
     const crashAt = seconds(2) + Math.floor(choices.draw(stream) * ms(one.heartbeatMs));
     const config = {
       ...configOf(one),
-      faults: [{ do: 'crash', whom: 'n1', at: crashAt }] as const,
+      faults: [{ do: 'crash', target: 'n1', at: crashAt }] as const,
       seed: `${label} ${i}`,
     };
     const idleMs = (tookOverAt(bench.run(config).result) - crashAt) / 1_000;

@@ -1,6 +1,6 @@
 import {
   type Distribution,
-  type Fault,
+  type FaultInput,
   invariant,
   type Invariant,
   type Micros,
@@ -189,14 +189,14 @@ function configOf(trial: ElectionTrial, timeline: Timeline, seen: Seen): Simulat
     faults: [
       ...shorten(trial.shortLogs, firstMs),
       ...delays(trial, ms(firstMs + 1.5 * heartbeatMs)),
-      { do: 'crash', whom: FIRST, at: crashedAt },
+      { do: 'crash', target: FIRST, at: crashedAt },
     ],
     until: crashedAt + ms(trial.patienceMs),
     digest: 'header',
   };
 }
 
-function shorten(shortLogs: readonly string[], firstMs: number): Fault[] {
+function shorten(shortLogs: readonly string[], firstMs: number): FaultInput[] {
   if (shortLogs.length === 0) return [];
   return [
     { do: 'partition', shape: { isolate: shortLogs }, at: 0, for: ms(2 * firstMs) },
@@ -204,7 +204,7 @@ function shorten(shortLogs: readonly string[], firstMs: number): Fault[] {
   ];
 }
 
-function delays({ request, reply, instantHeartbeats }: ElectionTrial, at: Micros): Fault[] {
+function delays({ request, reply, instantHeartbeats }: ElectionTrial, at: Micros): FaultInput[] {
   const requests = instantHeartbeats === true ? ['RequestVote'] : ['RequestVote', 'AppendEntries'];
   return [
     { do: 'link', types: requests, rule: { latency: request }, at },

@@ -69,7 +69,7 @@ function configOf(seed: string, design: Design, meter: HalfDone, virtualSeconds:
     faults: [
       {
         do: 'crash',
-        whom: 'orders',
+        target: 'orders',
         at: seconds(1),
         for: DOWNTIME,
         times: Math.floor(virtualSeconds / 2),

@@ -39,7 +39,7 @@ function watch(
     options: { probing, staggered: false },
     clocks: TRUE_CLOCKS,
     network: { latency: { constant: ms(5) } },
-    faults: [{ do: 'crash', whom: Array.from({ length: victims }, (_, i) => `n${i + 1}`), at: 1 }],
+    faults: [{ do: 'crash', target: Array.from({ length: victims }, (_, i) => `n${i + 1}`), at: 1 }],
     until: 200 * PERIOD,
     observer: ({ kind, name, body, time }) =>
       kind === 'mark' && see(name!, body, periodsAt(time)) ? 'stop' : undefined,

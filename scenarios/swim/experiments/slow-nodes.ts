@@ -36,8 +36,8 @@ function measure(bench: Bench, seed: string, duration: number, detector: Detecto
     nodes: NODES,
     seed,
     faults: [
-      { do: 'slow', whom: SLOW, processing: { exponential: { mean: ms(processingMs) } }, at: 0 },
-      { do: 'crash', whom: VICTIM, at: crashAt },
+      { do: 'slow', target: SLOW, processing: { exponential: { mean: ms(processingMs) } }, at: 0 },
+      { do: 'crash', target: VICTIM, at: crashAt },
     ],
     until: crashAt + seconds(5),
     observer({ name, node, body, time }) {

@@ -1,6 +1,6 @@
 import {
   type AnyProtocol,
-  type Fault,
+  type FaultInput,
   ms,
   type RunResult,
   seconds,
@@ -150,7 +150,7 @@ function measureWaits(run: Run) {
   return CRASHES.flatMap(({ at, when }) =>
     PROTOCOLS.filter(({ phases }) => phases === 3 || at !== 'one participant is committable').map(
       ({ protocol, options }) => {
-        const crash: Fault = { do: 'crash', whom: 'n1', when: when(n), for: DOWNTIME };
+        const crash: FaultInput = { do: 'crash', target: 'n1', when: when(n), for: DOWNTIME };
         const { result, events } = run(oneTransaction(protocol, options, n, [crash]));
         const crashed = events.find(({ kind }) => kind === 'crash')!.time;
         const decided = events.filter(({ kind, name, node }) => kind === 'mark' && isDecision(name) && node !== 'n1');
@@ -165,7 +165,7 @@ function oneTransaction(
   protocol: AnyProtocol,
   options: Readonly<Record<string, number | boolean>>,
   n: number,
-  faults: readonly Fault[],
+  faults: readonly FaultInput[],
 ): Omit<SimulationConfig, 'seed' | 'until'> {
   const script = [{ at: BEGUN, client: 'c1', request: 'begin', args: { no: [] }, target: 'n1' }];
   return { protocol, options, nodes: n + 1, script, faults, network: { latency: { constant: DELAY } } };

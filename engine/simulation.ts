@@ -1,3 +1,4 @@
+import { nodeKindOf } from './protocol/node-kind.js';
 import type { ChoiceLog } from './random/choices.js';
 import type { Latencies } from './clients/latencies.js';
 import { checkAction } from './config-check.js';
@@ -362,7 +363,7 @@ export class Simulation {
       marks: kernel.recorder.marks,
       statistics: kernel.statistics,
       notUnderstood: kernel.notUnderstood,
-      ...(kernel.programs !== null && { labels: new Set(kernel.labels) }),
+      ...(!nodeKindOf(kernel.config.protocol).declaresMessages && { labels: new Set(kernel.labels) }),
       strikes: faults.injectionCounts,
       struckFaults: faults.injectedFaults,
       idleFaults: faults.idle(),

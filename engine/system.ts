@@ -25,6 +25,7 @@ import { StepRunner } from './nodes/step-runner.js';
 import { Calls } from './parts/calls.js';
 import { protocolOfNode } from './parts/system-protocol.js';
 import { ProgramBridge } from './programs/program-bridge.js';
+import { nodeKindOf } from './protocol/node-kind.js';
 import type { Runtime } from './protocol/runtime.js';
 import type { Plain } from './protocol/shape.js';
 import { zonesOfParts } from './protocol/system-layout.js';
@@ -52,8 +53,8 @@ export class System {
   readonly faults: FaultDriver;
   readonly invariants: Invariants;
   readonly world: TableWorld;
-  /** Set if any nodes are ordinary programs. */
-  readonly programs: ProgramBridge | null;
+  /** Set if the kind of any node has an operating system. */
+  readonly os: ProgramBridge | null;
   /** Set if the system is composed of parts. */
   readonly calls: Calls | null;
   /** The protocol versions: the initial ones, followed by those available for upgrades. */
@@ -79,15 +80,16 @@ export class System {
     this.steps = new StepRunner(kernel, sender, timers, hooks);
     const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
     this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, dispatch, config.disk, config.network?.notice);
-    const { programs, system } = config.protocol;
+    const { system } = config.protocol;
+    const kind = nodeKindOf(config.protocol);
     const runStep = this.steps.run.bind(this.steps);
     this.calls = kernel.calls =
       system === undefined ? null : new Calls(kernel, system, kernel.boundaries!, sender, runStep);
     const parts = { sender, timers, lifecycle: this.lifecycle, handlers: this.steps.handlers };
-    this.programs = kernel.programs = programs === undefined ? null : new ProgramBridge(kernel, parts, programs);
+    this.os = kernel.os = kind.boot === undefined ? null : new ProgramBridge(kernel, parts, kind);
     this.receiver = new MessageReceiver(kernel, this.steps, (to, type, body, from, event) => {
       if (to < nodes.count) this.calls!.receive(to, type, body, from, event);
-      else if (this.programs?.carries(body, from) === true) this.programs.receive(to, body, from, event);
+      else if (this.os?.carries(body, from) === true) this.os.receive(to, body, from, event);
       else this.clients.receive(to - nodes.count, type, body, from, event);
       this.faults.flush();
     });

@@ -8,12 +8,28 @@ import {
   type Role,
 } from '../engine/index.js';
 import { ANY_MESSAGE, ANY_PORT, type Packet } from '../engine/programs/operating-system.js';
+import type { NodeKind } from '../engine/protocol/node-kind.js';
 import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
 import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 
 type AnyNode = Node<ProgramsShape>;
+
+const PROGRAMS: NodeKind = {
+  name: 'programs',
+  canCopyState: false,
+  hasUserHandlers: false,
+  explainedBy: 'causes',
+  declaresMessages: false,
+  runsInBrowser: false,
+  needsMacrotask: true,
+  usesHostNames: true,
+  hasEnvironment: true,
+  // Ordinary programs often trust `Date.now()`.
+  clockFaultWeight: 2,
+  boot: (cluster) => new ProgramSystem(cluster),
+};
 
 /**
  * Declares a system of ordinary programs, for use as the `protocol` of a scenario or of one of its parts. Each node runs
@@ -35,12 +51,12 @@ export function definePrograms<State extends object = Record<string, Plain>>(
     ...(invariants && { invariants }),
     ...(marks && { marks }),
     ...(faultModel && { faultModel }),
-    programs: {
+    nodeKind: {
+      ...PROGRAMS,
       crashScope,
       files: table.files,
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, client)),
-      boot: (cluster) => new ProgramSystem(cluster),
-    } as Protocol['programs'],
+    } satisfies NodeKind,
     volatile: () => ({}),
     role: ({ volatile }: AnyNode) => roleIn(volatile),
     onStart: (node: AnyNode) => ProgramSystem.entered.start(node, table),

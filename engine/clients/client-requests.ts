@@ -5,6 +5,7 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { CallOutcome } from '../programs/operating-system.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import { REQUEST_PREFIX } from '../protocol/runtime.js';
 import type { Plain } from '../protocol/shape.js';
 import { toInteger } from '../random/choices.js';
@@ -39,10 +40,7 @@ export class ClientRequests {
     this.ask(open, event);
     // A client that follows redirects to the leader picks its first node arbitrarily, so there is no need to record
     // which node it picked.
-    this.seen.recordIssued(
-      open,
-      route !== BY_POLICY || !this.pool.phase.followsLeader || this.kernel.programs !== null,
-    );
+    this.seen.recordIssued(open, route !== BY_POLICY || !this.pool.phase.followsLeader || this.kernel.os !== null);
   }
 
   /** Makes the next attempt of an operation. */
@@ -63,13 +61,13 @@ export class ClientRequests {
       kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
     );
     const endpoint = kernel.nodes.count + open.client;
-    if (kernel.programs === null || kernel.nodes.runtimes[open.asked]!.protocol.programs?.client === undefined) {
+    if (kernel.os === null || nodeKindOf(kernel.nodes.runtimes[open.asked]!.protocol).client === undefined) {
       const type = kernel.types.prefixed(REQUEST_PREFIX, request);
       this.sender.send(endpoint, open.asked, type, body, taped, ref.length + 16, cause);
     } else {
       const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
       const target = kernel.endpointName(open.asked);
-      kernel.programs.call(endpoint, { request, args, target, session, complete }, cause);
+      kernel.os.call(endpoint, { request, args, target, session, complete }, cause);
     }
     if (this.config.retry === true) {
       const attempt = open.attempt;
@@ -117,7 +115,7 @@ export class ClientRequests {
   /** Records the outcome of a client program's function, once the step in which the function finished has ended. */
   private completeLater(open: OpenOperation, ref: string, outcome: CallOutcome): void {
     const { kernel } = this;
-    this.pool.later(kernel.now, kernel.programs!.cause, CALL.systemActs, open.client, (event) => {
+    this.pool.later(kernel.now, kernel.os!.cause, CALL.systemActs, open.client, (event) => {
       // The engine cannot tell a reply from the server's other packets, so count it when the client has received it.
       if (outcome.type === 'ok') kernel.boundaries?.replied(open.asked);
       if (outcome.type === 'ok') this.receive(open.client, 'reply:ok', { ref, result: outcome.result }, NONE, event);

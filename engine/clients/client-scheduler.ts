@@ -2,6 +2,7 @@ import type { ClientsConfig, ScriptedOperation } from '../config.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, EventId } from '../kernel/numbers.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import { toInteger } from '../random/choices.js';
 import { ln } from '../random/math.js';
 import { US_PER_SECOND, type Micros } from '../time.js';
@@ -110,7 +111,7 @@ export class ClientScheduler {
    */
   private arrive(event: EventId): void {
     if (!this.mayIssue()) return;
-    const isSerial = this.kernel.config.protocol.programs?.hasSerialClients === true;
+    const isSerial = nodeKindOf(this.kernel.config.protocol).hasSerialClients === true;
     const index = isSerial ? this.anyFreeClient() : this.issued % this.config.count;
     this.isArrivalWaiting = index === undefined;
     if (index === undefined) return;

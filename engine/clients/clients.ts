@@ -4,6 +4,7 @@ import type { HistoryEvent } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { MessageSender } from '../network/message-sender.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { NONE } from '../trace/log.js';
@@ -47,7 +48,7 @@ export class Clients {
       kernel.config.protocol,
       script,
       isOpen,
-      (name, client) => kernel.programs?.variable(name, client),
+      (name, client) => kernel.os?.variable(name, client),
     );
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (client, event) =>
       this.scheduler.afterCompletion(client, event),
@@ -71,8 +72,9 @@ export class Clients {
    * @throws UsageError if the protocol does not handle the request, or if the client or the target node does not exist
    */
   askNow({ client, request, args, target }: Omit<ScriptedOperation, 'at'>): void {
-    const { onRequest, programs } = this.kernel.config.protocol;
-    if (programs?.client === undefined && !Object.hasOwn(onRequest, request)) {
+    const { protocol } = this.kernel.config;
+    const { onRequest } = protocol;
+    if (nodeKindOf(protocol).client === undefined && !Object.hasOwn(onRequest, request)) {
       const known = Object.keys(onRequest).join(', ') || 'none';
       throw new UsageError(
         'unknown-request',

@@ -1,6 +1,7 @@
 import type { ScriptedOperation } from '../config.js';
 import { UsageError } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import { NONE } from '../trace/log.js';
 
 /** The destination of a client's operation. */
@@ -26,7 +27,7 @@ export function routeOf({ nodes, config }: Kernel, { request, target }: Scripted
     const entry = nodes.groups.ofClient(0);
     if (copies[entry]?.requests.includes(request) !== false) return BY_POLICY;
     // The functions of a client program are known only once it runs.
-    if (nodes.runtimes[nodes.groups.range(entry)[0]]!.protocol.programs?.client !== undefined) return BY_POLICY;
+    if (nodeKindOf(nodes.runtimes[nodes.groups.range(entry)[0]]!.protocol).client !== undefined) return BY_POLICY;
     return { targets: [], group: copies.findIndex(({ requests }) => requests.includes(request)) };
   }
   const group = copies.findIndex(({ name }) => name === target);

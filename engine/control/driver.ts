@@ -33,13 +33,13 @@ export class Driver {
    * @returns false if the run has ended
    */
   advance(aim: Target, planned: readonly Intervention[]): boolean {
-    const { programs } = this.system;
-    if (programs === null) return this.advanceTo(aim, planned);
+    const { os } = this.system;
+    if (os === null) return this.advanceTo(aim, planned);
     let isRunning = false;
     try {
-      return (isRunning = this.loop.ending === null && programs.around(() => this.advanceTo(aim, planned)));
+      return (isRunning = this.loop.ending === null && os.around(() => this.advanceTo(aim, planned)));
     } finally {
-      if (!isRunning) programs.close();
+      if (!isRunning) os.close();
     }
   }
 
@@ -61,11 +61,11 @@ export class Driver {
    * @returns null on success, or the reason why the intervention had no effect
    */
   intervene(intervention: Intervention): string | null {
-    const { kernel, programs } = this.system;
+    const { kernel, os } = this.system;
     const { afterTime } = intervention;
     if (afterTime !== undefined && afterTime > kernel.now) kernel.advance(afterTime);
     this.made++;
-    return programs === null ? this.hand.act(intervention) : programs.around(() => this.hand.act(intervention));
+    return os === null ? this.hand.act(intervention) : os.around(() => this.hand.act(intervention));
   }
 
   /** Applies the next planned intervention now. */

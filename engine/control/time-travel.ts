@@ -1,4 +1,5 @@
 import { assert, UsageError } from '../errors.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { System } from '../system.js';
 import type { Micros } from '../time.js';
 import type { Driver } from './driver.js';
@@ -194,12 +195,12 @@ export class TimeTravel {
   private keep(depth: Depth, due: number): void {
     const { events, now: time } = this.system.kernel;
     const interventions = this.future.interventions.slice(0, this.driver.made);
-    const { programs } = this.system;
-    // The state of programs cannot be copied, so their only snapshot is the one from before they started.
-    if (this[depth].has(events, interventions) || (programs !== null && due > 0)) return;
+    const { os, config } = this.system;
+    // If the state of nodes cannot be copied, the only snapshot is the one from before they started.
+    if (this[depth].has(events, interventions) || (!nodeKindOf(config.protocol).canCopyState && due > 0)) return;
     const saved = this.save(depth);
     const restore = (): void => {
-      programs?.close();
+      os?.close();
       saved();
     };
     this[depth].keep({ events, time, due, interventions, restore });

@@ -15,7 +15,7 @@ import type { NodeTable } from '../nodes/nodes.js';
 import { ContentWalker, locateProblem } from '../content/plain.js';
 import { Boundaries } from '../parts/boundaries.js';
 import type { CallHooks } from '../parts/call-hooks.js';
-import type { ProgramHooks } from '../programs/program-hooks.js';
+import type { OsHooks } from '../programs/os-hooks.js';
 import type { Plain } from '../protocol/shape.js';
 import { EventQueue } from './queue.js';
 import { Recorder } from './recorder.js';
@@ -71,8 +71,8 @@ export class Kernel {
   readonly walker: ContentWalker | ContentCopier;
   /** The event whose step is running, or 0 between steps. */
   current = 0;
-  /** Set if the nodes and clients are ordinary programs. */
-  programs: ProgramHooks | null = null;
+  /** Set if the kind of any node has an operating system. */
+  os: OsHooks | null = null;
   /** These two are set if the system is composed of parts. */
   readonly boundaries: Boundaries | null;
   calls: CallHooks | null = null;

@@ -89,7 +89,7 @@ export class MessageReceiver {
 
   /** Request handlers reply through the request's `ref`, so only programs are given the name of a client. */
   private clientName(client: Endpoint): string | undefined {
-    return this.kernel.programs === null ? undefined : this.kernel.endpointName(client);
+    return this.kernel.os === null ? undefined : this.kernel.endpointName(client);
   }
 
   private deliverToCaller(entry: PendingIndex, to: Endpoint): void {
@@ -112,14 +112,14 @@ export class MessageReceiver {
 
   /** Drops a message on arrival. */
   drop(entry: PendingIndex, reason: string): void {
-    const { pending, recorder, statistics, programs } = this.kernel;
+    const { pending, recorder, statistics, os } = this.kernel;
     const ids = this.idsOf(entry);
     const cause = pending.causeOf(entry);
     const body = pending.body[entry] as Plain;
     pending.release(entry);
     statistics.dropped++;
     const event = recorder.recordDrop(ids, cause, reason, LOST_WHEN.delivered);
-    programs?.dropped(body, ids.from, ids.to, reason === RECEIVER_DOWN, event);
+    os?.dropped(body, ids.from, ids.to, reason === RECEIVER_DOWN, event);
   }
 
   private idsOf(entry: PendingIndex): MessageIds {

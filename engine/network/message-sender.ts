@@ -79,22 +79,22 @@ export class MessageSender {
   }
 
   private drop(ids: SentMessage, cause: EventId, body: Plain, reason: string): void {
-    const { recorder, statistics, programs } = this.kernel;
+    const { recorder, statistics, os } = this.kernel;
     statistics.dropped++;
     const event = recorder.recordDrop(ids, cause, reason, LOST_WHEN.sent);
-    programs?.dropped(body, ids.from, ids.to, false, event);
+    os?.dropped(body, ids.from, ids.to, false, event);
   }
 
   /** The slow path, for a message that is lost, corrupted, held, duplicated or sent over a connection. */
   private sendThroughFaults(ids: SentMessage, cause: EventId, body: Plain): void {
-    const { network, recorder, programs } = this.kernel;
+    const { network, recorder, os } = this.kernel;
     if (network.lost !== null) return this.drop(ids, cause, body, network.lost);
     const { arrival, secondArrival } = network;
     let { epoch } = network;
     let content = body;
     if (network.damage >= 0) {
       // Programs use TCP and UDP, whose checksums detect corruption.
-      if (network.damageNoticed || programs?.carries(body, ids.from) === true) epoch = CHECKSUM;
+      if (network.damageNoticed || os?.carries(body, ids.from) === true) epoch = CHECKSUM;
       else content = this.damaged(ids, body, network.damage);
       recorder.recordCorrupt(ids, cause, content);
     }

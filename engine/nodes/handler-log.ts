@@ -1,6 +1,7 @@
 import type { Endpoint } from '../kernel/numbers.js';
 import type { HostServices } from '../config.js';
 import type { Interner } from '../kernel/interner.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeTable } from './nodes.js';
 import { programStepName } from '../programs/step-name.js';
 import { NAMELESS } from '../protocol/protocol-code.js';
@@ -65,7 +66,7 @@ export class HandlerLog {
   nameOf(node: Endpoint, name: number): string {
     const { protocol } = this.nodes.runtimes[node]!;
     const text = this.types.text(name < 0 ? ~name : name);
-    if (protocol.programs !== undefined) {
+    if (!nodeKindOf(protocol).hasUserHandlers) {
       const event = text.replace(/^onResult\./, 'the result of a call on the port ');
       const activity =
         name < 0 ? `running its ${text} callback` : text === 'onStart' ? 'at start-up' : `handling ${event}`;

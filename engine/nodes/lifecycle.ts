@@ -121,10 +121,10 @@ export class Lifecycle {
   crash(node: Endpoint, cause: EventId, kind: 'crash' | 'halt', given?: string, givenScope?: CrashScope): void {
     const { nodes, kernel } = this;
     if (!nodes.isUp(node)) return;
-    const programs = this.programsOn(node);
+    const os = this.osOn(node);
     // A program that exits or is upgraded, which is when a reason is given, leaves its machine running.
-    const scope = givenScope ?? (given === undefined ? programs?.crashScope(node) : programs && 'process') ?? 'machine';
-    const why = given ?? (programs === null ? undefined : CRASH_REASONS[scope]);
+    const scope = givenScope ?? (given === undefined ? os?.crashScope(node) : os && 'process') ?? 'machine';
+    const why = given ?? (os === null ? undefined : CRASH_REASONS[scope]);
     const state = nodes.disks[node];
     let lost = 0;
     if (state !== undefined) {
@@ -143,15 +143,15 @@ export class Lifecycle {
     const { recorder } = kernel;
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
-    programs?.crashed(node, scope, event);
+    os?.crashed(node, scope, event);
     kernel.calls?.crashed(node);
     kernel.boundaries?.measureQueue(node);
     this.connectionsChanged(event);
   }
 
-  private programsOn(node: Endpoint): Kernel['programs'] {
-    const { programs } = this.kernel;
-    return programs?.runsOn(node) === true ? programs : null;
+  private osOn(node: Endpoint): Kernel['os'] {
+    const { os } = this.kernel;
+    return os?.runsOn(node) === true ? os : null;
   }
 
   /** Handles a call to `node.halt`. */
@@ -166,7 +166,7 @@ export class Lifecycle {
     const fresh = this.made(nodes.runtimes[node]!.protocol, 'durable') as Durable;
     nodes.durables[node] = fresh;
     nodes.disks[node]?.disk.wipe(fresh);
-    this.programsOn(node)?.wiped(node);
+    this.osOn(node)?.wiped(node);
     kernel.recorder.recordDisk(node, cause, 'wiped');
   }
 
@@ -350,9 +350,8 @@ export class Lifecycle {
     const { kernel } = this;
     const state = this.nodes.disks[node];
     if (state === undefined) return false;
-    const programs = this.programsOn(node);
-    const what =
-      programs === null ? state.disk.spoil(how, noticed, this.draw(node), field) : programs.damage(node, how, field);
+    const os = this.osOn(node);
+    const what = os === null ? state.disk.spoil(how, noticed, this.draw(node), field) : os.damage(node, how, field);
     if (!this.nodes.isUp(node)) this.nodes.durables[node] = state.disk.content;
     kernel.recorder.recordDisk(node, cause, how, what ?? 'nothing there to damage');
     return what !== null;

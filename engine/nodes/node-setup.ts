@@ -4,6 +4,7 @@ import type { Interner } from '../kernel/interner.js';
 import { withForwarding } from '../parts/lay-out.js';
 import { optionsOfPart } from '../parts/system-protocol.js';
 import { mergedOptions } from '../protocol/merged-options.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import { ProtocolCode } from '../protocol/protocol-code.js';
 import { Runtime } from '../protocol/runtime.js';
@@ -33,7 +34,7 @@ export function setUpNodes(config: SimulationConfig, types: Interner, timerNames
     ids,
     new ProtocolCode(config.host),
     groupsOf(config, ids.length),
-    protocol.programs?.services,
+    nodeKindOf(protocol).reliableNodes,
   );
   const prepared = (one: AnyProtocol): Runtime => new Runtime(one, types, timerNames);
   const runtimes: Runtime[] = [];

@@ -2,6 +2,7 @@ import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import { ProtocolFault } from '../errors.js';
 import { PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { MANUAL_TIMER_BASE } from './clock.js';
@@ -33,12 +34,12 @@ export interface RunningTimer {
 export class NodeTimers {
   readonly fired: FiredTimer = { name: NONE, key: undefined, cause: 0, payload: undefined };
   private readonly timers: Timers;
-  /** The timers of programs are not traced, because they belong to the runtime and have no meaningful names. */
+  /** The timers of adapters are not traced, because they have no meaningful names. */
   private readonly isTraced: boolean;
 
   constructor(private readonly kernel: Kernel) {
     this.timers = new Timers(kernel.nodes.count, kernel.timerNames.size);
-    this.isTraced = kernel.config.trace === 'states' && kernel.config.protocol.programs === undefined;
+    this.isTraced = kernel.config.trace === 'states' && nodeKindOf(kernel.config.protocol).hasUserHandlers;
   }
 
   set(node: Endpoint, name: string, after: Micros, payload: Plain, key: string | undefined): void {

@@ -60,7 +60,7 @@ export class NodeTable {
     members: 'items',
     runtimes: 'items',
     ids: 'itself',
-    services: 'itself',
+    reliableNodes: 'itself',
   };
   readonly count: number;
   readonly status: Uint8Array;
@@ -87,8 +87,8 @@ export class NodeTable {
     /** Runs protocol code other than handlers. */
     readonly code = new ProtocolCode(),
     readonly groups: NodeGroups = new EqualGroups(ids.length, ids.length),
-    /** See `Programs.services`. */
-    private readonly services: readonly string[] = [],
+    /** See `NodeKind.reliableNodes`. */
+    private readonly reliableNodes: readonly string[] = [],
   ) {
     this.count = ids.length;
     this.durables = new Array<object>(this.count);
@@ -107,15 +107,15 @@ export class NodeTable {
     }
   }
 
-  /** True for a client, if `Programs.services` lists `clients`. */
+  /** True for a client, if `NodeKind.reliableNodes` lists `clients`. */
   isSparedClient(endpoint: Endpoint): boolean {
-    return endpoint >= this.count && this.services.includes('clients');
+    return endpoint >= this.count && this.reliableNodes.includes('clients');
   }
 
-  /** Removes the services from a list of endpoints. */
+  /** Removes the reliable nodes from a list of endpoints. */
   withoutServices<List extends readonly Endpoint[]>(endpoints: List): List | Endpoint[] {
-    const { services, ids } = this;
-    return services.length === 0 ? endpoints : endpoints.filter((index) => !services.includes(ids[index]!));
+    const { reliableNodes, ids } = this;
+    return reliableNodes.length === 0 ? endpoints : endpoints.filter((index) => !reliableNodes.includes(ids[index]!));
   }
 
   /** @returns -1 if there is no node with this name */

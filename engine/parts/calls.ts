@@ -251,8 +251,8 @@ export class Calls implements CallHooks {
     const { node, port } = call;
     this.callers[node]!.open.delete(call.sequence);
     this.boundaries.ended(call.group, call, outcome, nodes.ids[from]);
-    const { onResult, programs } = nodes.runtimes[node]!.protocol;
-    const handler = (onResult as Record<string, AnyHandler>)[programs === undefined ? port : ANY_PORT]!;
+    const onResult = nodes.runtimes[node]!.protocol.onResult as Record<string, AnyHandler>;
+    const handler = onResult[Object.hasOwn(onResult, port) ? port : ANY_PORT]!;
     const asked = nodes.ids[from === NONE ? call.asked : from]!;
     const result =
       outcome.outcome === 'ok'

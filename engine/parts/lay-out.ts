@@ -1,3 +1,4 @@
+import { nodeKindOf } from '../protocol/node-kind.js';
 import type { Backend } from '../protocol/ports.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import { kindsOf, type ArgumentKinds } from '../protocol/request-kinds.js';
@@ -65,8 +66,9 @@ export function unusedParts(parts: readonly Part<AnyProtocol>[]): Part<AnyProtoc
 }
 
 /** True for programs that declare no requests and have no client program. */
-export function isReachedOnlyBySockets({ programs, onRequest }: AnyProtocol): boolean {
-  return programs !== undefined && programs.client === undefined && Object.keys(onRequest).length === 0;
+export function isReachedOnlyBySockets(protocol: AnyProtocol): boolean {
+  const { usesHostNames, client } = nodeKindOf(protocol);
+  return usesHostNames && client === undefined && Object.keys(protocol.onRequest).length === 0;
 }
 
 /**

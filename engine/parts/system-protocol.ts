@@ -1,6 +1,6 @@
 import type { FaultModel } from '../faults/fault-model.js';
 import { FAULT_FAMILIES } from '../faults/fault-model.js';
-import type { Programs } from '../programs/operating-system.js';
+import { commonKind, nodeKindOf } from '../protocol/node-kind.js';
 import { defineProtocol, type AnyProtocol, type PlantedBug } from '../protocol/protocol.js';
 import { qualified, splitQualified, type Part, type SystemLayout } from '../protocol/system-layout.js';
 import { layoutOf } from './lay-out.js';
@@ -25,7 +25,7 @@ export function systemProtocol(name: string, layout: Layout): AnyProtocol {
   return Object.freeze({
     ...defineProtocol<object>({ name, summary: parts.map((part) => `${part.name}: ${part.protocol.name}`).join(', ') }),
     system,
-    ...programsOf(protocols),
+    nodeKind: commonKind(protocols.map(nodeKindOf)),
     options: byPart(parts, ({ options }) => options as Options),
     validOptions: byPart(parts, ({ validOptions }) => validOptions ?? {}),
     optionConflict: (options: Options) => firstOptionConflict(parts, options),
@@ -151,16 +151,6 @@ function bugsOf(parts: Layout['parts']): Record<string, PlantedBug> {
   for (const [name, value] of parts.flatMap(({ protocol }) => Object.entries(protocol.bugs)))
     if (!Object.hasOwn(bugs, name)) Object.defineProperty(bugs, name, { value });
   return bugs;
-}
-
-/** Combines the programs of all parts. Each fact holds for the system if it holds for any of them. */
-function programsOf(protocols: readonly AnyProtocol[]): { readonly programs?: Programs } {
-  const all = protocols.flatMap(({ programs }) => programs ?? []);
-  const [first] = all;
-  if (first === undefined) return {};
-  const files = [...new Set(all.flatMap((one) => one.files))];
-  const client = all.find((one) => one.client !== undefined)?.client;
-  return { programs: { files, client, boot: (cluster) => first.boot(cluster) } };
 }
 
 /** Returns the faults that every part tolerates. */

@@ -51,7 +51,7 @@ export interface Machine {
   /** The machine's position among all nodes, followed by all clients. */
   readonly index: number;
   readonly isClient: boolean;
-  /** False for a node of a composed system that runs a protocol. Only calls can reach such a node, and no packets. */
+  /** False for a node whose kind has no operating system. Only calls can reach such a node, and no packets. */
   readonly runsPrograms: boolean;
   /** The names of all nodes or, in a composed system, of those in the machine's copy. A client has the copy it calls. */
   members(): readonly string[];
@@ -97,7 +97,7 @@ export interface Cluster {
 }
 
 /**
- * The software that runs ordinary programs on the machines of one run. Its state is opaque to the engine, so such a run
+ * The software that runs the nodes of one `NodeKind` on the machines of one run. Its state is opaque to the engine, so such a run
  * is rewound by running it again from the start. The steps of nodes go through the protocol's handlers as usual, and
  * this interface receives everything else.
  */
@@ -107,45 +107,13 @@ export interface OperatingSystem {
   leave(): void;
   /** Releases the resources of a run that has ended. */
   close(): void;
-  /** These two, and `Programs.client`, are the steps of a client. Like a handler, each may throw a `ProtocolFault`. */
-  receive(client: Machine, packet: Packet, from: Machine): void;
-  fireTimer(client: Machine, key: string): void;
+  /** These two, and `NodeKind.client`, are the steps of a client. Like a handler, each may throw a `ProtocolFault`. */
+  receive?(client: Machine, packet: Packet, from: Machine): void;
+  fireTimer?(client: Machine, key: string): void;
   /** Called when the network loses a packet, for any reason. `isReceiverDown` means that it reached a stopped node. */
-  dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void;
+  dropped?(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void;
   crashed(node: Machine, scope: CrashScope): void;
-  wiped(node: Machine): void;
+  wiped?(node: Machine): void;
   /** Damages a file, or the one that `file` names. Returns the damaged location, or null if there is no such file. */
-  damage(node: Machine, how: DiskDamage, file: string | undefined): string | null;
-}
-
-/** Functions that generate request arguments, by the name of a variable such as `$transaction`. */
-export type Variables = Readonly<Record<string, (client: Machine) => Plain>>;
-
-/**
- * The part of a protocol that `definePrograms` adds. The description of a composed system has it if any of the parts
- * does, so code that concerns one node must read the protocol of that node.
- */
-export interface Programs {
-  /** The scope of a crash whose fault does not specify one. Default: a random choice for each crash. */
-  readonly crashScope?: CrashScope;
-  /** The absolute paths of the program files. */
-  readonly files: readonly string[];
-  /**
-   * Nodes that are reliable parts of the environment. No selector matches them, and no target policy chooses them. If
-   * the list includes `clients`, the selectors `subject` and `peer` do not match clients either.
-   */
-  readonly services?: readonly string[];
-  /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
-  readonly hasSerialClients?: boolean;
-  /** True if the nodes are real processes, so that a seed does not determine the run. */
-  readonly isRealTime?: boolean;
-  /** Creates the variables that one run's requests can use in addition to the built-in ones. */
-  createVariables?(): Variables;
-  /**
-   * Runs a client's function, as one step of the client. If it is absent, clients send requests as they do to any
-   * protocol.
-   */
-  readonly client?: ((client: Machine, call: ClientCall) => void) | undefined;
-  /** Creates the operating system for one run. All parts of a system share it. */
-  boot(cluster: Cluster): OperatingSystem;
+  damage?(node: Machine, how: DiskDamage, file: string | undefined): string | null;
 }

@@ -2,6 +2,7 @@ import type { Immutable } from '../control/memento.js';
 import { ProtocolFault } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
+import { nodeKindOf, type NodeKind, type Variables } from '../protocol/node-kind.js';
 import type { Plain } from '../protocol/shape.js';
 import { EngineMachine, type MachineContext } from './engine-machine.js';
 import {
@@ -13,14 +14,12 @@ import {
   type Machine,
   type OperatingSystem,
   type Packet,
-  type Programs,
-  type Variables,
 } from './operating-system.js';
-import type { ProgramHooks } from './program-hooks.js';
+import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
 
-/** Connects the engine to the operating system of a run of programs (see `splitbrain/runtime`). */
-export class ProgramBridge implements ProgramHooks, MachineContext {
+/** Connects the engine to the operating system that `NodeKind.boot` creates. */
+export class ProgramBridge implements OsHooks, MachineContext {
   static readonly immutable: Immutable = { booted: 'itself', variables: 'itself', machines: 'items' };
   private booted: OperatingSystem | null = null;
   private variables: Variables | null = null;
@@ -32,7 +31,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   constructor(
     readonly kernel: Kernel,
     readonly parts: MachineContext['parts'],
-    private readonly programs: Programs,
+    private readonly kind: NodeKind,
   ) {}
 
   get cause(): EventId {
@@ -40,7 +39,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   }
 
   private get system(): OperatingSystem {
-    return (this.booted ??= this.programs.boot(this.cluster()));
+    return (this.booted ??= this.kind.boot!(this.cluster()));
   }
 
   /** Runs engine code that may cause steps. */
@@ -66,7 +65,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   }
 
   runsOn(endpoint: Endpoint): boolean {
-    return endpoint >= this.kernel.nodes.count || this.programsOf(endpoint) !== undefined;
+    return endpoint >= this.kernel.nodes.count || this.kindAt(endpoint).boot !== undefined;
   }
 
   carries(body: Plain, from: Endpoint): boolean {
@@ -74,9 +73,7 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   }
 
   crashScope(node: Endpoint): CrashScope {
-    return (
-      this.programsOf(node)!.crashScope ?? (this.machineAt(node).draw('crash.scope') < 0.5 ? 'process' : 'machine')
-    );
+    return this.kindAt(node).crashScope ?? (this.machineAt(node).draw('crash.scope') < 0.5 ? 'process' : 'machine');
   }
 
   crashed(node: Endpoint, scope: CrashScope, event: EventId): void {
@@ -84,38 +81,38 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
   }
 
   wiped(node: Endpoint): void {
-    this.system.wiped(this.machineAt(node));
+    this.system.wiped?.(this.machineAt(node));
   }
 
   damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null {
-    return this.system.damage(this.machineAt(node), how, file);
+    return this.system.damage?.(this.machineAt(node), how, file) ?? null;
   }
 
   dropped(body: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void {
     if (!this.carries(body, from)) return;
     this.causedBy(event, () =>
-      this.system.dropped(body as Packet, this.machineAt(from), this.machineAt(to), isReceiverDown),
+      this.system.dropped?.(body as Packet, this.machineAt(from), this.machineAt(to), isReceiverDown),
     );
   }
 
   call(client: Endpoint, call: ClientCall, event: EventId): void {
-    const programs = this.programsOf(this.kernel.nodes.index(call.target))!;
-    this.clientStep(client, event, (machine) => programs.client!(machine, call));
+    const kind = this.kindAt(this.kernel.nodes.index(call.target));
+    this.clientStep(client, event, (machine) => kind.client!(machine, call));
   }
 
   variable(name: string, client: string): Plain {
     const { nodes, clientNames } = this.kernel;
-    this.variables ??= this.programs.createVariables?.() ?? {};
+    this.variables ??= this.kind.createVariables?.() ?? {};
     return this.variables[name]?.(this.machineAt(nodes.count + clientNames.indexOf(client)));
   }
 
   /** Handles a packet that has reached a client. */
   receive(client: Endpoint, packet: Plain, from: Endpoint, event: EventId): void {
-    this.clientStep(client, event, (machine) => this.system.receive(machine, packet as Packet, this.machineAt(from)));
+    this.clientStep(client, event, (machine) => this.system.receive?.(machine, packet as Packet, this.machineAt(from)));
   }
 
   fireClientTimer(client: Endpoint, key: string, event: EventId): void {
-    this.clientStep(client, event, (machine) => this.system.fireTimer(machine, key));
+    this.clientStep(client, event, (machine) => this.system.fireTimer?.(machine, key));
   }
 
   causedBy(event: EventId, action: () => void): void {
@@ -139,8 +136,8 @@ export class ProgramBridge implements ProgramHooks, MachineContext {
     }
   }
 
-  private programsOf(node: Endpoint): Programs | undefined {
-    return this.kernel.nodes.runtimes[node]!.protocol.programs;
+  private kindAt(node: Endpoint): NodeKind {
+    return nodeKindOf(this.kernel.nodes.runtimes[node]!.protocol);
   }
 
   private machineAt(index: Endpoint): Machine {

@@ -1,7 +1,7 @@
 import type { FaultModel } from '../faults/fault-model.js';
-import type { Programs } from '../programs/operating-system.js';
 import type { Exploration } from './exploration.js';
 import type { Guarantee } from './guarantee.js';
+import type { NodeKind } from './node-kind.js';
 import type { Node, NodeView, Start, World } from './node.js';
 import { NOTHING } from './nothing.js';
 import type { AnyRequest, Backend, CallResult, Port } from './ports.js';
@@ -194,11 +194,11 @@ interface ProtocolCore<P> {
    */
   readonly transport?: 'datagram' | 'connection';
   /**
-   * Present if the protocol was made by `definePrograms`.
+   * Present if the nodes are not plain handlers. Read it with `nodeKindOf`.
    *
    * @internal
    */
-  readonly programs?: Programs;
+  readonly nodeKind?: NodeKind;
   /**
    * Present if the protocol describes a system that is composed of parts.
    *

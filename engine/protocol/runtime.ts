@@ -1,6 +1,7 @@
 import { UsageError } from '../errors.js';
 import type { Interner } from '../kernel/interner.js';
 import { ANY_MESSAGE } from '../programs/operating-system.js';
+import { nodeKindOf } from './node-kind.js';
 import type { AnyProtocol, PlantedBug } from './protocol.js';
 
 /** A handler of any kind. It takes the node and up to two event-specific arguments. */
@@ -40,7 +41,7 @@ export class Runtime {
       this.onMessage[types.index(REQUEST_PREFIX + name)] = handler;
     }
     for (const [name, handler] of handlers(protocol.onTimer)) this.onTimer[timers.index(name)] = handler;
-    this.onAnyMessage = protocol.programs && this.onMessage[types.index(ANY_MESSAGE)];
+    this.onAnyMessage = nodeKindOf(protocol).declaresMessages ? undefined : this.onMessage[types.index(ANY_MESSAGE)];
     this.roleTitle = `${protocol.name}'s role`;
     this.hasQueue = protocol.queueLength !== undefined;
     this.drivesDisk = protocol.onDisk !== undefined;

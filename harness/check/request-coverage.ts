@@ -1,5 +1,6 @@
 import { isServed } from '../../engine/clients/is-served.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 
 const PREFIX = 'request ';
@@ -19,7 +20,7 @@ interface RequestCoverage {
  */
 export function requestCoverage({ protocol, clients }: Scenario, history: History): RequestCoverage[] {
   if (clients === undefined || clients.operations.length === 0) return [];
-  if (protocol.programs === undefined) return anyRequestCoverage(history);
+  if (nodeKindOf(protocol).hasUserHandlers) return anyRequestCoverage(history);
   const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
   const servesAny = history.some(isServed);
   return [...new Set(requests)].flatMap((request): RequestCoverage[] => {

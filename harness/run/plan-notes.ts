@@ -1,4 +1,5 @@
 import { formatDuration, type Fault, type ScriptedOperation } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unansweredRequests } from '../check/progress.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './run.js';
@@ -25,7 +26,7 @@ export function planNotes(run: ScenarioRun): string[] {
     ...(scenario.plan === undefined ? withoutUnit(scenario.input) : []),
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),
-    ...(scenario.protocol.programs === undefined ? [] : programNotes(run)),
+    ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};
   if (start > scenario.until)

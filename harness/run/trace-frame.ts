@@ -1,4 +1,5 @@
 import type { TraceFooter, TraceHeader, TraceLevel } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { notCheckedIn } from '../check/coverage.js';
 import { nodesOf } from '../schema/scenario.js';
 import type { Settings } from '../schema/settings.js';
@@ -23,7 +24,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     settings,
     ...(scenario.plan === undefined ? {} : { plan: scenario.plan }),
     ...(Object.keys(run.added).length === 0 ? {} : { added: run.added }),
-    ...(scenario.protocol.programs?.isRealTime === true && { realTime: true }),
+    ...(nodeKindOf(scenario.protocol).isRealTime === true && { realTime: true }),
     level,
     nodes: nodesOf(scenario),
     clients: clientsOf(scenario, run.added),

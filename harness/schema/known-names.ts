@@ -2,6 +2,7 @@ import { kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, TargetPolicy, NodeSelector } from '../../engine/index.js';
 import { isReachedOnlyBySockets } from '../../engine/parts/lay-out.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified, splitQualified, zonesOfParts } from '../../engine/protocol/system-layout.js';
 import { nearestName } from '../../checkers/values.js';
 import type { Problem } from './problems.js';
@@ -34,7 +35,7 @@ const NO_WAY_IN =
 export function unknownRequest(name: string, path: Path, protocol: AnyProtocol): Problem[] {
   const known = Object.keys(protocol.onRequest);
   if (isReachedOnlyBySockets(protocol)) return [{ path, message: `nothing handles ${name}: ${NO_WAY_IN}` }];
-  return protocol.programs?.client === undefined
+  return nodeKindOf(protocol).client === undefined
     ? unknownName(name, path, { what: 'request', owner: protocol.name, known })
     : [];
 }
@@ -48,10 +49,9 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
   const all: Names = { what: 'role', owner, known: [...new Set(declared)] };
   // If any version does not declare its roles, every role name is accepted.
   const open = roles.includes(undefined);
-  // The labels of a program's messages are known only once it runs.
-  const hasPrograms = protocols.some(({ programs }) => programs !== undefined);
+  const allowsAnyType = protocols.some((protocol) => !nodeKindOf(protocol).declaresMessages);
   const inType = (name: string | undefined, path: Path): Problem[] =>
-    name === undefined || name === ANY_MESSAGE || hasPrograms ? [] : unknownName(name, path, types);
+    name === undefined || name === ANY_MESSAGE || allowsAnyType ? [] : unknownName(name, path, types);
   const inTypes = (names: readonly string[] | undefined, path: Path): Problem[] =>
     names?.flatMap((name, i) => inType(name, [...path, i])) ?? [];
   const inRole = (role: string, path: Path): Problem[] => {

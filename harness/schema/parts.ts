@@ -3,6 +3,7 @@ import { UsageError } from '../../engine/errors.js';
 import { layOut, unusedParts, type PartConfig } from '../../engine/parts/lay-out.js';
 import { systemProtocol } from '../../engine/parts/system-protocol.js';
 import { ANY_PORT } from '../../engine/programs/operating-system.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unknownName } from './known-names.js';
 import { optionProblems } from './option-problems.js';
 import type { Problem } from './problems.js';
@@ -48,9 +49,9 @@ export function composeParts(
   return { protocol: systemProtocol(isFiled ? folder! : SYSTEM, layout) };
 }
 
-/** Programs declare no ports. They have those that their part connects. */
+/** A protocol that handles the results of any port has the ports that its part connects. */
 function withPorts(protocol: AnyProtocol, { uses = {} }: PartData): AnyProtocol {
-  if (protocol.programs === undefined) return protocol;
+  if (!Object.hasOwn(protocol.onResult ?? {}, ANY_PORT)) return protocol;
   const ports = Object.keys(uses).map(
     (port) => [port, { summary: 'a part that the programs call', many: true }] as const,
   );
@@ -172,8 +173,10 @@ function backendProblems({ name, protocol, ports, copies }: LaidOut, configs: Co
       const message = `${subject} takes one backend, got ${backends.length} (${names}); put a shard-router or a load-balancer in between`;
       return [{ path, message }];
     }
-    const mute = backends.find(({ part, requests }) => requests.length === 0 && configs[part]!.protocol.programs);
-    if (mute !== undefined && protocol.programs === undefined)
+    const mute = backends.find(
+      ({ part, requests }) => requests.length === 0 && nodeKindOf(configs[part]!.protocol).usesHostNames,
+    );
+    if (mute !== undefined && !nodeKindOf(protocol).usesHostNames)
       return [
         {
           path,

@@ -1,5 +1,6 @@
 import type { AnyProtocol, Plain } from '../../engine/index.js';
 import { usualArguments, ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { kindsOf, type ArgumentKind, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
 import { nearestName } from '../../checkers/values.js';
 import { unknownName } from './known-names.js';
@@ -25,7 +26,7 @@ export function argumentProblems(
   kept: readonly string[] = [],
 ): Problem[] {
   const kinds = kindsOf(protocol, request);
-  const variables = { ...ARGUMENT_VARIABLES, ...protocol.programs?.createVariables?.() };
+  const variables = { ...ARGUMENT_VARIABLES, ...nodeKindOf(protocol).createVariables?.() };
   const known = [...Object.keys(variables), ...kept.map((name) => `$${name}`)];
   const unknownVariables = args === undefined ? [] : variablesIn(args, [...path, 'args'], known);
   if (kinds === undefined || unknownVariables.length > 0) return unknownVariables;

@@ -1,6 +1,7 @@
 import { isDraftable } from 'immer';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { withTargetKey, withWhomKey } from '../../engine/faults/target-key.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { produce } from './immutable.js';
 import type { PartProtocols } from './parts.js';
 import { isProgramField, withChangedFields } from './program-settings.js';
@@ -62,7 +63,7 @@ function protocolOf({ protocol, partProtocols, input }: Scenario, part: string |
 /** True if the path names an environment variable of programs whose default is a string, or that has no default. */
 function isStringVariable(protocol: AnyProtocol | undefined, path: string): boolean {
   const name = /^(?:env|options|nodeOptions\.[^.]+)\.([^.]+)$/.exec(path)?.[1];
-  if (name === undefined || protocol?.programs === undefined) return false;
+  if (name === undefined || protocol === undefined || !nodeKindOf(protocol).hasEnvironment) return false;
   return typeof ((protocol.options as Container)[name] ?? '') === 'string';
 }
 

@@ -1,5 +1,6 @@
 import type { AnyProtocol, Plain, Role, TraceEvent } from '../../engine/index.js';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { abridged, fieldsText, valueText } from './value-text.js';
 
 interface Line {
@@ -25,15 +26,12 @@ export class Answers {
   private readonly asked = new Map<string, Plain>();
 
   /** True if the nodes and clients are programs, whose packets are neither requests nor replies. */
-  private readonly hasPrograms: boolean;
 
   /** @param leftOut the names of fields to omit */
   constructor(
     private readonly protocol: AnyProtocol,
     private readonly leftOut: ReadonlySet<string>,
-  ) {
-    this.hasPrograms = protocol.programs !== undefined;
-  }
+  ) {}
 
   /** @param quietly if true, prints only role changes, replies to clients, halted nodes and violations */
   tell(events: readonly TraceEvent[], quietly: boolean): string[] {
@@ -86,7 +84,7 @@ export class Answers {
         return [{ text: `${node} gives up: ${(body as { readonly error: string }).error}`, matters: true }];
       case 'ok':
       case 'fail':
-        return this.hasPrograms ? [this.completion(event)] : [];
+        return nodeKindOf(this.protocol).declaresMessages ? [] : [this.completion(event)];
       case 'sync':
         return [{ text: `the disk of ${node} has synced` }];
       case 'invoke':
@@ -126,7 +124,10 @@ export class Answers {
     if (name === 'reply:redirect') return answer(`sends ${peer} ${to === null ? 'away' : `to ${String(to)}`}`);
     const { type: _, ...fields } = body as Readonly<Record<string, Plain>>;
     return [
-      { text: `${link}#${count}${this.detail(this.hasPrograms ? { data: fields['data'] } : fields)}`, isEffect: true },
+      {
+        text: `${link}#${count}${this.detail(nodeKindOf(this.protocol).declaresMessages ? fields : { data: fields['data'] })}`,
+        isEffect: true,
+      },
     ];
   }
 

@@ -1,4 +1,5 @@
 import type { Action, AnyProtocol, Fault, PartitionShape } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { fault } from '../schema/fault-schema.js';
 import { parseWith } from '../schema/problems.js';
@@ -25,9 +26,10 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   ask(line) {
     const node = line.node();
     const protocol = protocolOfSelector(line.cast.protocol, node);
-    const { programs, onRequest } = protocol;
+    const { client } = nodeKindOf(protocol);
     // The functions of a client program are known only once it runs.
-    const request = programs === undefined ? line.name('request', Object.keys(onRequest)) : line.word('a request');
+    const request =
+      client === undefined ? line.name('request', Object.keys(protocol.onRequest)) : line.word('a request');
     const args = line.rest();
     const [problem] = argumentProblems({ request, args }, [], protocol);
     if (problem !== undefined) throw line.problem(problem.message, 1);

@@ -8,6 +8,7 @@ import {
   type Simulation,
   type TraceEvent,
 } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { splitQualified, zonesOfParts } from '../../engine/protocol/system-layout.js';
 import { openRun, type LiveRun } from '../run/live-run.js';
 import { withPlan } from '../run/plan.js';
@@ -144,7 +145,7 @@ export class StillRun {
   do(action: HandAction): void {
     this.simulation.intervene(action);
     this.wait(INSTANT);
-    if (this.scenario.protocol.programs !== undefined) this.deliverPacketsOfClients();
+    if (!nodeKindOf(this.scenario.protocol).declaresMessages) this.deliverPacketsOfClients();
   }
 
   /** The packets of client programs have ordinary labels, so the link rule of `standingStill` does not match them. */

@@ -1,4 +1,5 @@
 import type { AnyProtocol } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { ActionLine } from './action-line.js';
 import { callTypes, type Selection } from './scripted-run.js';
 
@@ -38,7 +39,8 @@ function ends(line: ActionLine): Selection {
 function ofType(line: ActionLine): { readonly type: string; readonly number?: number } {
   const [type = '', number] = line.word('a message selector such as n1>n2 or all').split('#');
   const types = messageTypes(line.cast.protocol);
-  if (line.cast.protocol.programs === undefined && !types.includes(type)) throw line.unknown('message', type, types);
+  if (nodeKindOf(line.cast.protocol).declaresMessages && !types.includes(type))
+    throw line.unknown('message', type, types);
   if (number === undefined) return { type };
   if (!/^[1-9]\d*$/.test(number)) throw line.before(`expected a positive integer after #, got ${number || 'nothing'}`);
   return { type, number: Number(number) };

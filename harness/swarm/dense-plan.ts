@@ -1,6 +1,7 @@
 import type { ClientsConfig, ClockConfig, DiskConfig, Fault, Micros } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { addedBy, type Added } from '../run/added.js';
 import { namesNodeAbove } from '../schema/missing-nodes.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
@@ -117,8 +118,7 @@ function checksFinalState({ properties = [], check }: Scenario): boolean {
 function mayUseFewerNodes(scenario: Scenario): boolean {
   const { nodes, swarm = {}, groupSize, options = {}, protocol, input } = scenario;
   if (typeof nodes !== 'number' || nodes <= FEW_NODES) return false;
-  // A program may list the host names of its peers in its own code.
-  if (protocol.programs !== undefined) return false;
+  if (nodeKindOf(protocol).usesHostNames) return false;
   if ((swarm.nodesMin ?? groupSize) !== undefined || hasOwnTimeline(scenario)) return false;
   return !mayBeQuorumSize(options, nodes) && !namesNodeAbove([input, protocol.options], FEW_NODES);
 }
@@ -163,8 +163,9 @@ function drawClients(frame: PlanFrame, clients: ClientsConfig, hasOutage: boolea
 
 /** Delays disk syncs, so that a crash just after a write can lose or tear it. */
 function drawDisk({ random, allowed, workTime, scenario }: PlanFrame): DiskConfig {
-  // By default, a lost machine loses the unsynced data in its files, even without a `disk` setting.
-  if (scenario.protocol.programs !== undefined && scenario.swarm?.disk === false) return { loseUnsynced: false };
+  // An operating system loses the unsynced data of a lost machine by default, even without a `disk` setting.
+  if (nodeKindOf(scenario.protocol).boot !== undefined && scenario.swarm?.disk === false)
+    return { loseUnsynced: false };
   if (!allowed.disk || !random.chance(0.35)) return {};
   const latencyMax = random.logUniform(workTime / 5, 2 * workTime);
   const torn = random.pick([0, 0.5, 1]);

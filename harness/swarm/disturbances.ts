@@ -1,6 +1,7 @@
 import { kindOf, type FaultKindName } from '../../engine/faults/fault.js';
 import { ANY_NODE } from '../../engine/faults/node-selector.js';
 import type { Action, Micros, PartitionShape, Trigger, NodeSelector } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { ifAllowed, type PlanFrame } from './plan-frame.js';
 
 /** One of the faults that make up a disturbance. Its times are relative to the start of the disturbance. */
@@ -33,8 +34,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
   const node = typeof target === 'string' ? target : victim;
   const instant = random.logUniform(roundTrip / 20, roundTrip);
   const mayStraggle = isDatagram && scenario.swarm?.late !== false;
-  // Few protocols depend on clocks for their safety, but ordinary programs often trust `Date.now()`.
-  const clockWeight = scenario.protocol.programs === undefined ? 0.3 : 2;
+  const { clockFaultWeight } = nodeKindOf(scenario.protocol);
   const ofKind = (name: FaultKindName, weight: number, aim = () => target, typical = duration) =>
     [
       ifAllowed(frame, kindOf({ do: name }).family, weight),
@@ -55,7 +55,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     // After a pause of all nodes, their overdue timers fire together, so several of them start an election at once.
     ofKind('pause', 0.9, orAll(0.3)),
     ofKind('slow', 0.1),
-    ofKind('clock', clockWeight),
+    ofKind('clock', clockFaultWeight),
     ofKind('disk', 1),
     [ifAllowed(frame, 'membership', 1), () => singleFault({ do: 'restart', whom: target }, duration)],
     ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),

@@ -1,5 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
 import type { Added } from '../run/added.js';
@@ -43,8 +44,7 @@ export function fastClientLinks(scenario: Scenario): Pick<Added, 'network'> {
 
 /** Leaves one copy of the part, so that all requests reach the copy that has the faults, and may remove nodes too. */
 function smallerPart(scenario: Scenario, part: Part<AnyProtocol>, hasFewerNodes: boolean): Pick<Added, 'parts'> {
-  // A program may list the host names of its peers in its own code.
-  if (scenario.protocol.programs !== undefined) return {};
+  if (nodeKindOf(scenario.protocol).usesHostNames) return {};
   const { nodes, copies = 1, options = {} } = scenario.parts![part.name]!;
   const mayLoseNodes =
     typeof nodes === 'number' &&

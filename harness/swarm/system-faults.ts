@@ -1,5 +1,6 @@
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Backend } from '../../engine/protocol/ports.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -112,9 +113,9 @@ function boundariesOf(frame: PlanFrame): Boundary[] {
     ...partsOf(scenario).flatMap((caller) => calleesOf(scenario, caller).map((callee) => between(caller, callee))),
   ].filter(({ requests }) => requests.length > 0);
   // Programs can also reach each other by host name, and a client program reaches them in that way only.
-  const hosts = partsOf(scenario).filter(({ protocol }) => protocol.programs !== undefined);
+  const hosts = partsOf(scenario).filter(({ protocol }) => nodeKindOf(protocol).usesHostNames);
   const sockets = [
-    ...(entryOf(scenario).protocol.programs?.client === undefined ? [] : [between(null, entryOf(scenario))]),
+    ...(nodeKindOf(entryOf(scenario).protocol).client === undefined ? [] : [between(null, entryOf(scenario))]),
     ...hosts.flatMap((one, i) => hosts.slice(i + 1).map((other) => between(one, other))),
   ];
   return [...calls, ...sockets.map((boundary) => ({ ...boundary, requests: [] }))];

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Repro } from '../../search/index.js';
 import { testCode, type ScenarioCode } from '../../search/repro/test-code.js';
 import { quoted } from '../../search/repro/typescript-text.js';
@@ -36,12 +37,12 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
     .split(sep)
     .join('/');
   const path = relativePath.startsWith('.') ? relativePath : `./${relativePath}`;
-  if (isYaml(source) && mayHavePrograms(source) && (await loadScenario(source)).protocol.programs !== undefined) {
+  if (isYaml(source) && mayHavePrograms(source) && nodeKindOf((await loadScenario(source)).protocol).needsMacrotask) {
     return {
       named: ['type Scenario'],
       local: [`import { fileURLToPath } from 'node:url';`, `import { loadScenario } from 'splitbrain/node';`],
       before: `\nconst scenario = (await loadScenario(fileURLToPath(new URL(${quoted(path)}, import.meta.url)))) as Scenario;\n`,
-      hasPrograms: true,
+      needsMacrotask: true,
     };
   }
   if (isYaml(source)) {
@@ -58,5 +59,5 @@ async function fromFile(source: string, file: string): Promise<ScenarioCode> {
   // TypeScript files are imported by their compiled name.
   const module = `${path.slice(0, -extensionOf(path).length)}${extensionOf(path).replace('ts', 'js')}`;
   const local = [`import { ${imported} } from ${quoted(module)};`];
-  return { named: [], local, before: '', hasPrograms: protocol.programs !== undefined };
+  return { named: [], local, before: '', needsMacrotask: nodeKindOf(protocol).needsMacrotask };
 }

@@ -1,3 +1,4 @@
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import { isCode } from '../loading/load.js';
 
@@ -10,7 +11,7 @@ import { isCode } from '../loading/load.js';
  */
 export function executionModeNote(recorded: ScenarioRun, runDirect: () => ScenarioRun): string[] {
   const { file = '', protocol } = recorded.scenario;
-  if (!isCode(file) || protocol.programs !== undefined) return [];
+  if (!isCode(file) || !nodeKindOf(protocol).canCopyState) return [];
   const direct = silently(runDirect);
   if (direct.result.digest === recorded.result.digest) return [];
   const [violation] = direct.violations;

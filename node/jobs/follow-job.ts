@@ -1,4 +1,5 @@
 import { UsageError, type AnyProtocol, type HostServices } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { followModel } from '../../harness/model-trace/follow-model.js';
 import { readText, shown } from '../files/files.js';
 import type { FollowReport } from '../../report/json/follow-report.js';
@@ -15,8 +16,9 @@ export async function executeFollow(
   const named = await protocolOfScript(text, mapping, load);
   const protocolNamed = (name: string): AnyProtocol => {
     const protocol = named(name);
-    if (protocol.programs === undefined) return protocol;
-    throw new UsageError('follow', `${name} runs programs, but follow can drive only the handlers of a protocol`);
+    const kind = nodeKindOf(protocol);
+    if (kind.canCopyState) return protocol;
+    throw new UsageError('follow', `${name} runs ${kind.name}, but follow can drive only the handlers of a protocol`);
   };
   const followed = followModel(readText(trace), text, {
     ...{ traceFile: shown(trace), mappingFile: shown(mapping), host },

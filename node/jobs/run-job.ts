@@ -2,6 +2,7 @@ import { deflateRawSync } from 'node:zlib';
 import { evidenceData, type EvidenceData } from '../../checkers/index.js';
 import { isFault } from '../../engine/control/intervention.js';
 import { UsageError, writeTrace, type HostServices, type Micros, type TraceLevel } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { embedLongRun, type PageRecord } from '../../report/embed/embed-run.js';
 import type { LatencyPageProps } from '../../report/html/latency-page.js';
 import { addedReport } from '../../report/json/added-report.js';
@@ -119,7 +120,7 @@ export async function forPage(
   if (htmlFile === undefined) return {};
   const { pageParts } = await import('../../search/fuzz/page-parts.js');
   const own =
-    file === undefined || protocol.programs !== undefined
+    file === undefined || !nodeKindOf(protocol).runsInBrowser
       ? undefined
       : (await import('../loading/own-program.js')).ownProgram(file);
   return {
@@ -210,8 +211,8 @@ export function reportOf(
   const added = addedReport(run.added);
   const { sent, delivered, dropped, bytes, syncs } = result.statistics;
   const layout = traceLayout(scenario);
-  // Any step of a program may print something.
-  const storyKinds = scenario.protocol.programs === undefined ? STORY_KINDS : undefined;
+  // Under an operating system, any step may print something.
+  const storyKinds = nodeKindOf(scenario.protocol).boot === undefined ? STORY_KINDS : undefined;
   return {
     kind: 'scenario',
     scenario: scenario.name,
@@ -291,9 +292,13 @@ function faultsInjected({ result, added: { interventions = [] } }: ScenarioRun):
   return result.struckFaults.length + interventions.filter((one) => isFault(one) && !unused.has(one)).length;
 }
 
-const PROGRAMS_READ_ONLY =
-  'A browser cannot run programs, so this is a recording: you can step through it, but not inject faults or try other ' +
-  'seeds. To change the run, edit the scenario or the repro, or choose another --seed, and open it again.';
+function readOnlyNote(protocol: Scenario['protocol']): { readonly readOnly?: string } {
+  const { name, runsInBrowser } = nodeKindOf(protocol);
+  const readOnly =
+    `A browser cannot run ${name}, so this is a recording: you can step through it, but not inject faults or try other ` +
+    'seeds. To change the run, edit the scenario or the repro, or choose another --seed, and open it again.';
+  return runsInBrowser ? {} : { readOnly };
+}
 
 function writeOutputs(
   run: ScenarioRun,
@@ -339,7 +344,7 @@ function writeOutputs(
     }
     // The visualizer reconstructs the history from the events.
     const parts = outputs.partsOf!(run, settings, outputs.choices);
-    const readOnly = run.scenario.protocol.programs && { readOnly: PROGRAMS_READ_ONLY };
+    const readOnly = readOnlyNote(run.scenario.protocol);
     const record = { header, events: run.result.trace!.events(), footer, reproduce, ...parts, ...readOnly };
     writeAtomically(
       file,
@@ -371,7 +376,7 @@ function evidenceOfRun({ scenario, judgement, result }: ScenarioRun): EvidenceDa
   });
 }
 
-/** The fuzzer has to guess the triggers of programs, so it adds dozens of faults that never fire. They get no note. */
+/** The fuzzer has to guess undeclared message types, so it adds dozens of faults that never fire. They get no note. */
 function idleNotes({ scenario: { protocol, faults = [] }, result }: ScenarioRun): string[] {
-  return notesOf(result, protocol.programs === undefined ? Infinity : faults.length);
+  return notesOf(result, nodeKindOf(protocol).declaresMessages ? Infinity : faults.length);
 }

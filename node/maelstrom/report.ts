@@ -1,3 +1,4 @@
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { MaelstromReport } from '../../report/json/maelstrom-report.js';
 import type { RunReport } from '../../report/json/reports.js';
 import type { ScenarioRun } from '../../harness/index.js';
@@ -19,7 +20,7 @@ export function maelstromReport(report: RunReport, run: ScenarioRun, settings: M
     story: withLessOutput(report),
     maelstrom: {
       workload: settings.workload,
-      realTime: scenario.protocol.programs!.isRealTime === true,
+      realTime: nodeKindOf(scenario.protocol).isRealTime === true,
       scenarioFile: scenario.file ?? null,
       messages: messageCounts(run, report.operations.total),
       stableLatencyUs: stableLatencies(run),

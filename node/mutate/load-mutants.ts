@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createJiti, type JitiOptions, type TransformOptions } from 'jiti';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { protocols, type Scenario } from '../../harness/index.js';
 import { catalogue } from '../../scenarios/index.js';
 import { nearest } from '../../harness/nearest.js';
@@ -40,13 +41,13 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   const load = await instrumentingLoader(targets, mutants);
   const scenarios: Scenario[] = [];
   for (const target of targets) {
-    if (isYaml(target)) rejectPrograms(target, await loadScenario(target));
+    if (isYaml(target)) requireUserHandlers(target, await loadScenario(target));
     if (!CODE.has(extensionOf(target))) scenarios.push(...shippedScenarios(target, load));
     else {
       const found = await loadCode(target, load);
       if (found.kind === 'experiment')
         throw new UsageError('mutate', `${target} is an experiment, but mutate needs a scenario`);
-      rejectPrograms(target, found);
+      requireUserHandlers(target, found);
       scenarios.push(found);
     }
   }
@@ -57,11 +58,12 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   };
 }
 
-function rejectPrograms(target: string, { protocol }: Pick<Scenario, 'protocol'>): void {
-  if (protocol.programs === undefined) return;
+function requireUserHandlers(target: string, { protocol }: Pick<Scenario, 'protocol'>): void {
+  const { name, hasUserHandlers } = nodeKindOf(protocol);
+  if (hasUserHandlers) return;
   throw new UsageError(
     'mutate',
-    `${target} runs programs, but mutate can change only the handlers of a protocol`,
+    `${target} runs ${name}, but mutate can change only the handlers of a protocol`,
     'to test the scenario, put a bug in a program and run `splitbrain fuzz`',
   );
 }

@@ -1,5 +1,6 @@
 import type { HostServices } from '../../engine/index.js';
 import { isProgramStep } from '../../engine/programs/step-name.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { executeRun } from '../jobs/run-job.js';
 import { loadScenario } from '../loading/load.js';
 import { locateFrame } from '../loading/user-sources.js';
@@ -79,7 +80,7 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'part-names':
       return (await import('../jobs/measure-job.js')).partNamesOf(job, load);
     case 'program-files':
-      return (await load(job.target)).protocol.programs?.files ?? [];
+      return nodeKindOf((await load(job.target)).protocol).files ?? [];
     case 'repros':
       return (await import('../jobs/repros-job.js')).runRepros(job.repros, load, host);
     case 'write-out':

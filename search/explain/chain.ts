@@ -1,4 +1,5 @@
 import type { Micros, TraceEvent, TraceLog } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
@@ -57,7 +58,7 @@ export async function chainOf(
   const outcome = outcomeOf(run);
   const { isMissing } = outcome;
   const message = run.violations[0]?.message ?? '';
-  if (planned.protocol.programs !== undefined)
+  if (nodeKindOf(planned.protocol).explainedBy === 'causes')
     return { ...programStory(planned, rest, run, options), message, mistake: null };
   const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);
   const links = async (): Promise<ChainLink[]> => {

@@ -1,4 +1,5 @@
 import type { AnyProtocol, HostServices } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified, type Part } from '../../engine/protocol/system-layout.js';
 
 /**
@@ -53,8 +54,7 @@ export class HandlerCoverage {
 }
 
 function handlersOf(protocol: AnyProtocol, ports: readonly string[] = []): string[] {
-  // The handlers of programs belong to splitbrain, not to the user.
-  if (protocol.programs !== undefined) return [];
+  if (!nodeKindOf(protocol).hasUserHandlers) return [];
   const handlers = (['onMessage', 'onTimer', 'onRequest'] as const).flatMap((kind) =>
     Object.keys(protocol[kind]).map((name) => `${kind}.${name}`),
   );

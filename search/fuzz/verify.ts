@@ -8,6 +8,7 @@ import {
   type TraceEvent,
   type Violation,
 } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { changesBetween, valueAt } from '../../engine/trace/changes.js';
 import { simulationConfig, type Scenario } from '../../harness/index.js';
 
@@ -68,7 +69,7 @@ export function verifyScenario(
   options: { readonly bug?: string; readonly host?: HostServices } = {},
 ): VerifyResult {
   const config = simulationConfig(scenario, { seed, compare: true, trace: 'events', ...options });
-  const guarded: Poison = scenario.protocol.programs === undefined ? poison : (body) => body();
+  const guarded: Poison = nodeKindOf(scenario.protocol).hasUserHandlers ? poison : (body) => body();
   // The recorded run traces states and roles, as it would for the visualizer.
   const run = (speed: SimulationConfig['speed'] & string): FinishedRun =>
     guarded(() => {

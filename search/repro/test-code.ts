@@ -10,8 +10,8 @@ export interface ScenarioCode {
   readonly local: readonly string[];
   /** Statements to put before the test. */
   readonly before: string;
-  /** True if the scenario runs programs, which need an asynchronous test. */
-  readonly hasPrograms?: boolean;
+  /** True if the test must be asynchronous. */
+  readonly needsMacrotask?: boolean;
 }
 
 /** Generates a vitest regression test from a repro. The test fails until the bug is fixed. */
@@ -21,7 +21,7 @@ export function testCode(repro: Repro, code: ScenarioCode = fromCatalogue(repro.
   const tested = isChanged ? `withSettings(scenario, ${typescriptOf(oneLine(settings))})` : 'scenario';
   const fromScenarios = [...code.named, ...(isChanged ? ['withSettings'] : [])].join(', ');
   const [modifier, awaited, check] =
-    code.hasPrograms === true ? ['async ', 'await ', 'expectHoldsAsync'] : ['', '', 'expectHolds'];
+    code.needsMacrotask === true ? ['async ', 'await ', 'expectHoldsAsync'] : ['', '', 'expectHolds'];
   const imports = [
     ...(fromScenarios === '' ? [] : [`import { ${fromScenarios} } from 'splitbrain/scenarios';`]),
     `import { ${check} } from 'splitbrain/testing';`,

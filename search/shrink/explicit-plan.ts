@@ -1,4 +1,5 @@
 import { toJson, type Fault, type ScriptedOperation } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
@@ -86,9 +87,9 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
  */
 function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
   // Programs refer to each other by host name, so without a node they would fail for a different reason.
-  const programs = nodesOf(scenario).filter((node) => protocolOfNode(scenario.protocol, node).programs !== undefined);
+  const hosts = nodesOf(scenario).filter((node) => nodeKindOf(protocolOfNode(scenario.protocol, node)).usesHostNames);
   const groups = namedGroups(scenario);
-  if (programs.length > 0 || groups.length === 0) return [...new Set([...programs, ...groups.flat()])];
+  if (hosts.length > 0 || groups.length === 0) return [...new Set([...hosts, ...groups.flat()])];
   const { result } = runScenario({ ...scenario, until: 1 }, { seed, trace: 'states', speed: 'recorded' });
   const roles = new Map(Array.from(result.trace!.events(['start']), ({ node, role }) => [node!, role?.name]));
   return groups.flatMap((nodes) => {

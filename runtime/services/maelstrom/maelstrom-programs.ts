@@ -1,4 +1,5 @@
 import type { AnyProtocol } from '../../../engine/index.js';
+import { nodeKindOf, type NodeKind } from '../../../engine/protocol/node-kind.js';
 import { definePrograms } from '../../define-programs.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../startable-program.js';
@@ -45,13 +46,13 @@ export function maelstromPrograms(system: MaelstromSystem, launcher: NodeLaunche
     // Partitions are the only faults that Maelstrom injects, so its nodes are not written to survive others.
     faultModel: { families: ['partition'], duplicates: false, disk: false, permanent: false },
   });
-  const programs = {
-    ...protocol.programs!,
+  const nodeKind: NodeKind = {
+    ...nodeKindOf(protocol),
     files: launcher.files,
     isRealTime: launcher.isRealTime,
-    services: [...SERVICE_NAMES, 'clients'],
+    reliableNodes: [...SERVICE_NAMES, 'clients'],
     hasSerialClients: true,
     createVariables: () => workloadVariables(system),
   };
-  return { ...protocol, programs } as AnyProtocol;
+  return { ...protocol, nodeKind };
 }

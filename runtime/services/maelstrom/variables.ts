@@ -1,4 +1,5 @@
-import type { Machine, Variables } from '../../../engine/programs/operating-system.js';
+import type { Machine } from '../../../engine/programs/operating-system.js';
+import type { Variables } from '../../../engine/protocol/node-kind.js';
 import type { Plain } from '../../../engine/protocol/shape.js';
 import { toInteger } from '../../../engine/random/choices.js';
 

@@ -1,4 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
 import type { Repro } from '../../repro/repro.js';
@@ -126,7 +127,8 @@ function isCrashFault(event: TraceEvent): boolean {
 /** True for the internal steps of a part that runs a protocol, such as Raft's replication, unless that part is at fault. */
 function isInsideOtherPart({ node, name = '' }: TraceEvent, { scenario, violations }: ScenarioRun): boolean {
   const part = scenario.protocol.system?.partByNode.get(node ?? '');
-  if (part === undefined || part.protocol.programs !== undefined || /^(request|reply):/.test(name)) return false;
+  if (part === undefined || nodeKindOf(part.protocol).explainedBy === 'causes' || /^(request|reply):/.test(name))
+    return false;
   return violations[0]!.part !== part.name;
 }
 

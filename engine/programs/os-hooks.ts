@@ -2,9 +2,9 @@ import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { Plain } from '../protocol/shape.js';
 import type { ClientCall, CrashScope, DiskDamage } from './operating-system.js';
 
-/** The notifications that the engine's components give in a run of programs. `ProgramBridge` implements them. */
-export interface ProgramHooks {
-  /** False for a node of a composed system that runs a protocol. The hooks that take a node do not apply to it. */
+/** The notifications that the engine's components give to an operating system. `ProgramBridge` implements them. */
+export interface OsHooks {
+  /** False for a node whose kind has no operating system. The hooks that take a node do not apply to it. */
   runsOn(endpoint: Endpoint): boolean;
   /** Decides the scope of a crash that does not specify one. */
   crashScope(node: Endpoint): CrashScope;
@@ -15,9 +15,9 @@ export interface ProgramHooks {
   carries(body: Plain, from: Endpoint): boolean;
   /** Reports the loss of any message. */
   dropped(body: Plain, from: Endpoint, to: Endpoint, isReceiverDown: boolean, event: EventId): void;
-  /** Runs a client's function in place of sending a request. The target's protocol must have `Programs.client`. */
+  /** Runs a client's function in place of sending a request. The target's kind must have `NodeKind.client`. */
   call(client: Endpoint, call: ClientCall, event: EventId): void;
-  /** Returns the value of one of `Programs.createVariables`, or undefined if there is no such variable. */
+  /** Returns the value of one of `NodeKind.createVariables`, or undefined if there is no such variable. */
   variable(name: string, client: string): Plain;
   /** The event that the operating system is handling. */
   readonly cause: EventId;

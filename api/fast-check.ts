@@ -7,13 +7,13 @@ import * as fc from 'fast-check';
 import { KeptResults } from '../engine/clients/kept-results.js';
 import { filledIn } from '../engine/clients/template.js';
 import { keyName, usualArguments } from '../engine/clients/workload.js';
-import type { AnyProtocol, FaultFamily, Micros, NodeSelector } from '../engine/index.js';
+import type { FaultFamily, Micros, NodeSelector } from '../engine/index.js';
+import { isComposed, partsOf } from '../engine/parts/parts-of.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import { REQUEST_PREFIX } from '../engine/protocol/runtime.js';
 import { qualified } from '../engine/protocol/system-layout.js';
 import type { Scenario, ScenarioInput } from '../harness/index.js';
 import { entryProtocol } from '../harness/schema/parts.js';
-import { nodesOf } from '../harness/schema/scenario.js';
 import { planSchema } from '../harness/schema/schema.js';
 import { allowedFaults } from '../harness/swarm/allowed-faults.js';
 import type { OneRun } from './test-support/one-run.js';
@@ -131,7 +131,7 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
   const { families } = allowedFaults(scenario);
   if (families.length === 0) return fc.constant([]);
   const target = fc.constantFrom<NodeSelector[]>(...targetsOf(scenario), { random: 1 }, { random: 2 });
-  const types = [...Object.keys(protocol.onMessage), ...(protocol.system === undefined ? [] : callTypes(scenario))];
+  const types = [...Object.keys(protocol.onMessage), ...(isComposed(protocol) ? callTypes(scenario) : [])];
   const kinds = families.map((family) => actions(family, target, types));
   const fault = fc
     .record({
@@ -145,14 +145,12 @@ export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}
 
 /** Returns a few nodes and the leader. In a composed system, returns those of each copy, and the copy as a whole. */
 function targetsOf(scenario: Scenario): string[] {
-  const { protocol } = scenario;
-  const few = (nodes: readonly string[], { roles }: AnyProtocol, leader: string): string[] => [
-    ...nodes.slice(0, SMALL_CLUSTER_SIZE),
-    ...(roles?.includes('leader') === true ? [leader] : []),
-  ];
-  if (protocol.system === undefined) return few(nodesOf(scenario), protocol, 'leader');
-  return protocol.system.parts.flatMap((part) =>
-    part.copies.flatMap(({ name, nodes }) => [...few(nodes, part.protocol, qualified(name, 'leader')), name]),
+  return partsOf(scenario).flatMap(({ protocol: { roles }, copies }) =>
+    copies.flatMap(({ name, nodes }) => [
+      ...nodes.slice(0, SMALL_CLUSTER_SIZE),
+      ...(roles?.includes('leader') === true ? [qualified(name, 'leader')] : []),
+      ...(name === '' ? [] : [name]),
+    ]),
   );
 }
 

@@ -23,12 +23,11 @@ import { TableWorld, type NodeTable } from './nodes/nodes.js';
 import type { StepHooks } from './nodes/step-hooks.js';
 import { StepRunner } from './nodes/step-runner.js';
 import { Calls } from './parts/calls.js';
-import { protocolOfNode } from './parts/system-protocol.js';
+import { isComposed, protocolOfNode, zonesOfParts } from './parts/parts-of.js';
 import { ProgramBridge } from './programs/program-bridge.js';
 import { nodeKindOf } from './protocol/node-kind.js';
 import type { Runtime } from './protocol/runtime.js';
 import type { Plain } from './protocol/shape.js';
-import { zonesOfParts } from './protocol/system-layout.js';
 import { US_PER_MS, type Micros } from './time.js';
 import { NONE } from './trace/log.js';
 
@@ -188,8 +187,8 @@ function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
 }
 
 function withPartsAsZones(config: SimulationConfig): SimulationConfig {
-  const { system } = config.protocol;
-  return system === undefined ? config : { ...config, zones: { ...config.zones, ...zonesOfParts(system) } };
+  const { protocol, zones } = config;
+  return isComposed(protocol) ? { ...config, zones: { ...zones, ...zonesOfParts(protocol) } } : config;
 }
 
 function clientCount(config: SimulationConfig): number {

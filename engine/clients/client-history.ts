@@ -5,6 +5,7 @@ import { isHistoryKept, type ScriptedOperation } from '../config.js';
 import type { HistoryEvent, Value } from '../history.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint, EventId } from '../kernel/numbers.js';
+import { copiesOf } from '../parts/parts-of.js';
 import type { Plain, Writable } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { GrowingList } from '../trace/growing-list.js';
@@ -98,7 +99,7 @@ export class ClientHistory {
     };
     if (keep) scripted.keep = keep;
     if (route.group !== NONE && route.targets.length === 0)
-      scripted.target = kernel.config.protocol.system!.parts.flatMap(({ copies }) => copies)[route.group]!.name;
+      scripted.target = copiesOf(kernel.config)[route.group]!.name;
     else if (isTargeted) scripted.target = kernel.endpointName(asked);
     this.asked.push(scripted);
   }

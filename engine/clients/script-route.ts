@@ -1,6 +1,7 @@
 import type { ScriptedOperation } from '../config.js';
 import { UsageError } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
+import { copiesOf } from '../parts/parts-of.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import { NONE } from '../trace/log.js';
 
@@ -22,10 +23,10 @@ export const BY_POLICY: Route = Object.freeze({ targets: [], group: NONE });
  * @throws UsageError if the target is unknown
  */
 export function routeOf({ nodes, config }: Kernel, { request, target }: ScriptedOperation): Route {
-  const copies = config.protocol.system?.parts.flatMap((part) => part.copies) ?? [];
+  const copies = copiesOf(config);
   if (target === undefined) {
     const entry = nodes.groups.ofClient(0);
-    if (copies[entry]?.requests.includes(request) !== false) return BY_POLICY;
+    if (copies.length === 1 || copies[entry]!.requests.includes(request)) return BY_POLICY;
     // The functions of a client program are known only once it runs.
     if (nodeKindOf(nodes.runtimes[nodes.groups.range(entry)[0]]!.protocol).client !== undefined) return BY_POLICY;
     return { targets: [], group: copies.findIndex(({ requests }) => requests.includes(request)) };

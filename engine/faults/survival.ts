@@ -1,4 +1,5 @@
 import type { Endpoint } from '../kernel/numbers.js';
+import { copiesOf } from '../parts/parts-of.js';
 import type { NodeFaultKind } from './fault-kind.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ActivePartition } from '../network/links.js';
@@ -55,8 +56,7 @@ export class Survival {
   /** Returns the sets of nodes that must each keep a majority. */
   private clusters(): (readonly Endpoint[])[] {
     const { nodes, config } = this.kernel;
-    const copies = config.protocol.system?.parts.flatMap((part) => part.copies.map((copy) => copy.nodes));
-    return (copies ?? [nodes.ids]).map((ids) => ids.map((id) => nodes.index(id)));
+    return copiesOf(config).map((copy) => copy.nodes.map((id) => nodes.index(id)));
   }
 
   private impaired(): Set<number> {

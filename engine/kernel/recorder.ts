@@ -1,3 +1,4 @@
+import { partOfNode } from '../parts/parts-of.js';
 import type { Endpoint, EventId, InternedString } from './numbers.js';
 import type { ObservedEvent, SimulationConfig } from '../config.js';
 import { assert, type ProtocolFault } from '../errors.js';
@@ -221,7 +222,7 @@ export class Recorder {
     node: Endpoint,
     cause: EventId,
     stack: readonly StackFrame[] = [],
-    part = node === NONE ? undefined : this.config.protocol.system?.partByNode.get(this.endpointName(node))?.name,
+    part = node === NONE ? undefined : partOfNode(this.config.protocol, this.endpointName(node))?.name,
   ): EventId {
     const name = this.types.index(property);
     const legacyMessage = this.config.legacyMessages?.[this.violations.length];

@@ -1,6 +1,7 @@
 import type { Endpoint } from '../kernel/numbers.js';
 import type { Kernel } from '../kernel/kernel.js';
 import { ProtocolFault } from '../errors.js';
+import { isComposed, partOfNode } from '../parts/parts-of.js';
 import type { CallRoute, OutgoingCall } from './effects.js';
 import type { Backend, CallOptions } from '../protocol/ports.js';
 import { splitQualified } from '../protocol/system-layout.js';
@@ -25,8 +26,7 @@ export class NodeServices implements StepHost {
   ) {
     this.choices = kernel.choices;
     const { bug, protocol } = kernel.config;
-    [this.bugPart, this.bug] =
-      bug === undefined || protocol.system === undefined ? [undefined, bug] : splitQualified(bug);
+    [this.bugPart, this.bug] = bug === undefined || !isComposed(protocol) ? [undefined, bug] : splitQualified(bug);
   }
 
   endpointName(index: number): string {
@@ -71,7 +71,7 @@ export class NodeServices implements StepHost {
     if (this.bug !== name) return false;
     const { nodes, current, config } = this.kernel;
     if (current > (config.bugUntil ?? Infinity)) return false;
-    if (this.bugPart !== undefined && config.protocol.system!.partByNode.get(nodes.ids[node]!)!.name !== this.bugPart)
+    if (this.bugPart !== undefined && partOfNode(config.protocol, nodes.ids[node]!)!.name !== this.bugPart)
       return false;
     return Object.hasOwn(nodes.runtimes[node]!.protocol.bugs, name);
   }

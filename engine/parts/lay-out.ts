@@ -29,7 +29,9 @@ type Requests = ReadonlyMap<string, ArgumentKinds | undefined>;
 export function layOut(configs: PartConfigs): SystemLayout<AnyProtocol> {
   const requestsOf = requestFinder(configs);
   const entries = Object.entries(configs);
-  const copies = new Map(entries.map(([name, config]) => [name, copiesOf(name, config, [...requestsOf(name).keys()])]));
+  const copies = new Map(
+    entries.map(([name, config]) => [name, nameCopies(name, config, [...requestsOf(name).keys()])]),
+  );
   const parts = entries.map(([name, { protocol, options, uses = {} }]): Part<AnyProtocol> => {
     const ports = Object.entries(uses).map(([port, used]) => [port, [used].flat().flatMap((one) => copies.get(one)!)]);
     // Like `mergedOptions`, this avoids spread syntax, so that handlers see options of one V8 hidden class.
@@ -75,7 +77,7 @@ export function isReachedOnlyBySockets(protocol: AnyProtocol): boolean {
  * A part `db` has the nodes `db-1`, `db-2`, … With several copies, it has `db1-1`, `db1-2`, …, `db2-1`, … A single copy
  * keeps listed names as they are, because a protocol may address a node by a fixed name such as `master`.
  */
-function copiesOf(part: string, { nodes = 1, copies = 1 }: PartConfig, requests: readonly string[]): Backend[] {
+function nameCopies(part: string, { nodes = 1, copies = 1 }: PartConfig, requests: readonly string[]): Backend[] {
   const suffixes = typeof nodes === 'number' ? Array.from({ length: nodes }, (_, i) => String(i + 1)) : nodes;
   return Array.from({ length: copies }, (_, i) => {
     const name = copies === 1 ? part : `${part}${i + 1}`;

@@ -56,11 +56,6 @@ export function mapProtocols(
   return { ...protocol, system: layoutOf(parts), invariants };
 }
 
-/** Returns the protocol that a node starts with. */
-export function protocolOfNode(protocol: AnyProtocol, node: string): AnyProtocol {
-  return protocol.system?.partByNode.get(node)?.protocol ?? protocol;
-}
-
 /** Picks one part's options from a system's: for the part `db`, `db/heartbeatMs` becomes `heartbeatMs`. */
 export function optionsOfPart(part: string, options: Options): Options {
   return Object.fromEntries(

@@ -5,6 +5,7 @@ import type { MessageSender } from '../network/message-sender.js';
 import type { HandlerLog } from '../nodes/handler-log.js';
 import type { Lifecycle } from '../nodes/lifecycle.js';
 import type { NodeTimers } from '../nodes/node-timers.js';
+import { copiesOf, partOfNode } from '../parts/parts-of.js';
 import { optionsOfPart } from '../parts/system-protocol.js';
 import { mergedOptions } from '../protocol/merged-options.js';
 import type { Plain } from '../protocol/shape.js';
@@ -52,7 +53,7 @@ export class EngineMachine implements Machine {
   options(): object {
     const { config, nodes } = this.kernel;
     if (!this.isClient) return nodes.options[this.index]!;
-    const part = config.protocol.system?.partByNode.get(this.members()[0]!);
+    const part = partOfNode(config.protocol, this.members()[0]!);
     if (part === undefined) return mergedOptions(config.protocol, config.options);
     return mergedOptions(part.protocol, config.options && optionsOfPart(part.name, config.options));
   }
@@ -60,8 +61,8 @@ export class EngineMachine implements Machine {
   members(): readonly string[] {
     const { config, nodes } = this.kernel;
     const { groups, ids, count } = nodes;
-    if (config.protocol.system === undefined) return ids;
-    return ids.slice(...groups.range(this.isClient ? groups.ofClient(this.index - count) : groups.of(this.index)));
+    const [first] = groups.range(this.isClient ? groups.ofClient(this.index - count) : groups.of(this.index));
+    return copiesOf(config).find((copy) => copy.nodes.includes(ids[first]!))!.nodes;
   }
 
   monotonic(): Micros {

@@ -25,21 +25,11 @@ export interface SystemLayout<Protocol> {
 
 /** Returns the name by which a scenario refers to a part's option, planted bug or role, such as `db/leader`. */
 export function qualified(part: string, name: string): string {
-  return `${part}/${name}`;
+  return part === '' ? name : `${part}/${name}`;
 }
 
 /** Splits a name such as `db/leader`. The part is undefined if the name is not qualified. */
 export function splitQualified(name: string): readonly [part: string | undefined, name: string] {
   const slash = name.indexOf('/');
   return slash < 0 ? [undefined, name] : [name.slice(0, slash), name.slice(slash + 1)];
-}
-
-/** Returns the nodes of every part and of every copy, by name. Selectors treat these names like zones. */
-export function zonesOfParts({ parts }: SystemLayout<unknown>): Record<string, readonly string[]> {
-  return Object.fromEntries(
-    parts.flatMap(({ name, copies }) => [
-      [name, copies.flatMap(({ nodes }) => nodes)],
-      ...copies.map((copy) => [copy.name, copy.nodes]),
-    ]),
-  ) as Record<string, readonly string[]>;
 }

@@ -1,5 +1,6 @@
 import { formatPlain } from '../content/format-plain.js';
 import { UsageError } from '../errors.js';
+import { protocolOfNode } from '../parts/parts-of.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 
@@ -9,7 +10,7 @@ import type { Plain } from '../protocol/shape.js';
  * @throws UsageError if the protocol's predicate throws
  */
 export function isDeclaredBackground(protocol: AnyProtocol, sender: string, type: string, message: Plain): boolean {
-  const { name, background = {} } = protocol.system?.partByNode.get(sender)?.protocol ?? protocol;
+  const { name, background = {} } = protocolOfNode(protocol, sender);
   const rule: unknown = Object.hasOwn(background, type) && Reflect.get(background, type);
   if (typeof rule !== 'function') return rule === true;
   try {

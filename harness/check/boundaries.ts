@@ -1,6 +1,7 @@
 import { HistoryError, type Judgement } from '../../checkers/index.js';
 import { nothingCompared } from '../../checkers/verdict/undecided.js';
 import { UsageError, type History, type PartResult, type RunResult, type Violation } from '../../engine/index.js';
+import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
 import { guaranteeOf, judgeGuarantee } from './guarantees.js';
@@ -31,7 +32,7 @@ const INCOMPLETE = 'its history is incomplete, because the parts behind it are a
  */
 export function judgeBoundaries(scenario: Scenario, result: RunResult, evidence: boolean): BoundaryJudgement[] {
   if (scenario.history === 'measured' || result.parts === undefined) return [];
-  const { parts, entry } = scenario.protocol.system!;
+  const parts = partsOf(scenario);
   const judged = (part: SystemPart, calls: PartResult): BoundaryJudgement[] => {
     const { check } = scenario.parts![part.name]!;
     if (check !== undefined)
@@ -40,7 +41,7 @@ export function judgeBoundaries(scenario: Scenario, result: RunResult, evidence:
         return { part: part.name, copy, level: levelOf(check), isRequested: true, history, judgement };
       });
     // The scenario's own check takes the place of the guarantee of the part that clients call.
-    const isCovered = scenario.check !== undefined && part.name === (scenario.clients?.to ?? entry);
+    const isCovered = scenario.check !== undefined && part === entryOf(scenario);
     const guarantee = isCovered ? null : guaranteeOf(part, scenario, result);
     if (guarantee === null) return [];
     return [...calls.guaranteedHistories(guarantee.sessionsMax ?? 0)].map(([copy, history]) => {

@@ -1,5 +1,6 @@
 import { HistoryError, modelNamed } from '../../checkers/index.js';
 import { plainEquals, type History, type Plain, type RunResult, type Violation } from '../../engine/index.js';
+import { entryOf, isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
 import { judgeHistory, levelOf, type HistoryCheck } from './history-check.js';
 import { behind, seesAllCalls, type SystemPart } from './part-graph.js';
@@ -15,11 +16,9 @@ type Verdict = 'passed' | 'unchecked' | 'uninvolved' | { readonly failedCopy: st
  * The violation gets a `part` only if no other part can be responsible.
  */
 export function withOrigin(violation: Violation, scenario: Scenario, result: RunResult): Violation {
-  const { system } = scenario.protocol;
-  const { check } = scenario;
-  if (system === undefined || check === undefined) return violation;
-  const { parts } = system;
-  const entry = parts.find(({ name }) => name === (scenario.clients?.to ?? system.entry))!;
+  const { check, protocol } = scenario;
+  if (!isComposed(protocol) || check === undefined) return violation;
+  const [parts, entry] = [partsOf(scenario), entryOf(scenario)];
   const { key } = violation.evidence as { readonly key?: Plain };
   const judged = (part: SystemPart, retries?: 'separate'): Verdict => {
     const verdict = verdictOf(check, result.parts![parts.indexOf(part)]!.histories(retries), key, result);

@@ -1,5 +1,6 @@
 import { isEndless } from '../../engine/faults/fault.js';
 import { formatDuration, seconds, type Micros, type PartResult, type RunResult } from '../../engine/index.js';
+import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
 import { behind, type SystemPart } from './part-graph.js';
 import { ServiceRecord, type RecoveryPeriod } from './service-record.js';
@@ -45,7 +46,7 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
     const message = `${request} was ${why}`;
     return [part ? { part: part.name, request, message: `${copy} stalled: ${message}` } : { request, message }];
   });
-  const parts = scenario.protocol.system?.parts ?? [];
+  const parts = partsOf(scenario);
   const depth = (stall: Stall): number =>
     parts.filter((part) => behind(part, parts).some(({ name }) => name === stall.part)).length;
   return [...stalls, ...stuckQueues(parts, result, period)].sort((a, b) => depth(b) - depth(a));
@@ -53,17 +54,17 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
 
 /** True if a run that ended early might have shown a stall at full length. */
 export function mayStall(scenario: Scenario, result: RunResult, from: Micros): boolean {
-  const parts = scenario.protocol.system?.parts ?? [];
+  const parts = partsOf(scenario);
   return (
     servicesOf(scenario, result).some(({ record }) => record.isInDoubt(from)) ||
     parts.some((part) => stuckQueueLength(part, parts, result.parts!, from) > 0)
   );
 }
 
-function servicesOf({ protocol }: Scenario, { history, parts }: RunResult): Service[] {
+function servicesOf(scenario: Scenario, { history, parts }: RunResult): Service[] {
   if (parts === undefined)
     return [...ServiceRecord.byRequest(history)].map(([request, record]) => ({ request, record }));
-  return protocol.system!.parts.flatMap((part, i) =>
+  return partsOf(scenario).flatMap((part, i) =>
     [...parts[i]!.histories('separate')].flatMap(([copy, calls]) =>
       [...ServiceRecord.byRequest(calls)].map(([request, record]) => ({ part, copy, request, record })),
     ),

@@ -20,6 +20,7 @@ import {
   type Violation,
 } from '../../engine/index.js';
 import { workloadClients } from '../../engine/clients/client-phase.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { checkAvailability } from '../check/availability.js';
 import { boundaryViolations, judgeBoundaries, type BoundaryJudgement } from '../check/boundaries.js';
@@ -329,7 +330,7 @@ export function judge(
     stalls: result.ending === 'finished' ? findStalls(scenario, result, recoveryFrom) : [],
     coverage,
     judgement,
-    ...(scenario.parts !== undefined && { boundaries }),
+    ...(isComposed(scenario.protocol) && { boundaries }),
     consistency: judgement?.kind === 'linearizability' ? judgement.result : null,
     weaker: judgement?.kind === 'levels' ? judgement.result : null,
     isolation: judgement?.kind === 'transactions' ? judgement.result : null,

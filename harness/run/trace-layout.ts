@@ -1,10 +1,11 @@
 import type { TraceLayout, TracePart } from '../../engine/index.js';
+import { entryOf, isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /** Describes the parts of a scenario as plain data. Returns undefined if the scenario has no parts. */
-export function traceLayout({ protocol: { system }, clients }: Scenario): TraceLayout | undefined {
-  if (system === undefined) return undefined;
-  const parts = system.parts.map(({ name, protocol, copies, ports }): TracePart => {
+export function traceLayout(scenario: Scenario): TraceLayout | undefined {
+  if (!isComposed(scenario.protocol)) return undefined;
+  const parts = partsOf(scenario).map(({ name, protocol, copies, ports }): TracePart => {
     const uses = Object.entries(ports).map(([port, backends]) => [
       port,
       [...new Set(backends.map(({ part }) => part))],
@@ -17,7 +18,7 @@ export function traceLayout({ protocol: { system }, clients }: Scenario): TraceL
       ...(protocol.termName !== undefined && { termName: protocol.termName }),
     };
   });
-  const entry = clients?.to ?? system.entry;
+  const entry = entryOf(scenario).name;
   return { entry, parts: inRequestOrder(parts, entry) };
 }
 

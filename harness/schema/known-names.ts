@@ -1,9 +1,10 @@
 import { kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, TargetPolicy, NodeSelector } from '../../engine/index.js';
 import { isReachedOnlyBySockets } from '../../engine/parts/lay-out.js';
+import { isComposed, partNamed, zonesOfParts } from '../../engine/parts/parts-of.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { qualified, splitQualified, zonesOfParts } from '../../engine/protocol/system-layout.js';
+import { qualified, splitQualified } from '../../engine/protocol/system-layout.js';
 import { nearestName } from '../../checkers/values.js';
 import type { Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
@@ -55,7 +56,7 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
   const inTypes = (names: readonly string[] | undefined, path: Path): Problem[] =>
     names?.flatMap((name, i) => inType(name, [...path, i])) ?? [];
   const inRole = (role: string, path: Path): Problem[] => {
-    if (protocols[0]!.system !== undefined) return unknownSelector(role, path, protocols[0]!, data);
+    if (isComposed(protocols[0]!)) return unknownSelector(role, path, protocols[0]!, data);
     return open ? [] : unknownName(role, path, all);
   };
   const inSelector = (selector: NodeSelector | undefined, path: Path): Problem[] =>
@@ -90,15 +91,16 @@ export function unknownNames(data: ScenarioData, protocols: readonly AnyProtocol
 }
 
 /** Checks a name that, in a composed system, must be a part, a copy, a role, or a role within a part or a zone. */
-function unknownSelector(name: string, path: Path, { system, roles }: AnyProtocol, { zones }: ScenarioData): Problem[] {
-  const groups = Object.keys({ ...zonesOfParts(system!), ...zones });
+function unknownSelector(name: string, path: Path, protocol: AnyProtocol, { zones }: ScenarioData): Problem[] {
+  const { roles } = protocol;
+  const groups = Object.keys({ ...zonesOfParts(protocol), ...zones });
   const [group, role] = splitQualified(name);
   if (group === undefined) {
     const known = [...groups, ...(roles ?? [name])];
     return unknownName(name, path, { what: 'part, node or role', owner: 'the system', known });
   }
   if (!groups.includes(group)) return unknownName(group, path, { what: 'part', owner: 'the system', known: groups });
-  const owner = system!.parts.find((part) => part.name === group || part.copies.some((copy) => copy.name === group));
+  const owner = partNamed(protocol, group);
   const declared = owner === undefined ? roles : owner.protocol.role === undefined ? [] : owner.protocol.roles;
   const known = (declared ?? [role]).map((one) => qualified(group, one));
   return unknownName(name, path, { what: 'role', owner: group, known });

@@ -1,6 +1,6 @@
 import { nearestName } from '../../checkers/values.js';
 import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
-import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { partNamed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { describeRule, isValueList, optionRuleOf, satisfiesRule } from '../../engine/protocol/valid-options.js';
 import { unknownName } from './known-names.js';
@@ -37,7 +37,7 @@ export function scenarioOptionProblems(
       // changed. In that case, accept the options if they are valid for at least one version.
       const named = fault.version === undefined ? undefined : versions[fault.version];
       const candidates =
-        named === undefined ? [...protocolsOf(fault.whom, protocol), ...Object.values(versions)] : [named];
+        named === undefined ? [...selectedProtocols(fault.whom, protocol), ...Object.values(versions)] : [named];
       const found = candidates.map((one) => optionProblems(fault.options ?? {}, ['faults', i, 'options'], one, null));
       return found.some((problems) => problems.length === 0) ? [] : found[0]!;
     }),
@@ -45,13 +45,10 @@ export function scenarioOptionProblems(
 }
 
 /** Returns the protocols that the selected nodes may start with. */
-function protocolsOf(target: NodeSelector, protocol: AnyProtocol): AnyProtocol[] {
-  if (protocol.system === undefined) return [protocol];
-  const { parts, partByNode } = protocol.system;
+function selectedProtocols(target: NodeSelector, protocol: AnyProtocol): AnyProtocol[] {
   const name = typeof target === 'string' ? (splitQualified(target)[0] ?? target) : '';
-  const named =
-    partByNode.get(name) ?? parts.find((part) => part.name === name || part.copies.some((copy) => copy.name === name));
-  return (named === undefined ? parts : [named]).map((part) => part.protocol);
+  const named = partNamed(protocol, name);
+  return named === undefined ? protocolsOf(protocol) : [named.protocol];
 }
 
 /**

@@ -1,4 +1,5 @@
 import { parseDuration, type AnyProtocol, type Micros, type Plain } from '../../engine/index.js';
+import { partNamed, zonesOfParts } from '../../engine/parts/parts-of.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import { DURATION_UNITS } from '../../engine/time.js';
 import { LocatedDocument } from '../schema/located-document.js';
@@ -64,12 +65,10 @@ export class ActionLine {
   /** The words that select nodes: their names and, in a composed system, words such as `db`, `db2` and `db/leader`. */
   get selectors(): readonly string[] {
     const { nodes, protocol } = this.cast;
-    const ofParts = (protocol.system?.parts ?? []).flatMap(({ name, copies, protocol: { roles = [] } }) =>
-      [...new Set([name, ...copies.map((copy) => copy.name)])].flatMap((group) => [
-        group,
-        ...roles.map((role) => qualified(group, role)),
-      ]),
-    );
+    const ofParts = Object.keys(zonesOfParts(protocol)).flatMap((group) => {
+      const { roles = [] } = partNamed(protocol, group)!.protocol;
+      return [group, ...roles.map((role) => qualified(group, role))];
+    });
     return [...nodes, ...ofParts];
   }
 

@@ -1,5 +1,5 @@
 import type { AnyProtocol, Plain, Role, TraceEvent } from '../../engine/index.js';
-import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { partOfNode, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { abridged, fieldsText, valueText } from './value-text.js';
 
@@ -142,8 +142,7 @@ export class Answers {
 
   /** True for a request or a reply between two nodes of a composed system. */
   private isCall({ node, peer, name = '' }: TraceEvent): boolean {
-    const { system } = this.protocol;
-    return /^(request|reply):/.test(name) && [node, peer].every((end) => system?.partByNode.has(end!) === true);
+    return /^(request|reply):/.test(name) && [node, peer].every((end) => partOfNode(this.protocol, end!) !== undefined);
   }
 
   private messageName({ msg }: TraceEvent): string {

@@ -1,4 +1,5 @@
 import type { Action, AnyProtocol, Fault, PartitionShape } from '../../engine/index.js';
+import { partNamed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { fault } from '../schema/fault-schema.js';
@@ -114,11 +115,7 @@ function selected(run: StillRun, selectors: readonly string[]): string[] {
 
 /** Returns the protocol of the nodes that a word such as `db-1`, `db` or `db2/leader` selects. */
 function protocolOfSelector(protocol: AnyProtocol, selector: string): AnyProtocol {
-  const word = splitQualified(selector)[0] ?? selector;
-  const part = protocol.system?.parts.find(({ copies }) =>
-    copies.some(({ part: name, name: copy, nodes }) => [name, copy, ...nodes].includes(word)),
-  );
-  return part?.protocol ?? protocol;
+  return partNamed(protocol, splitQualified(selector)[0] ?? selector)?.protocol ?? protocol;
 }
 
 function injecting(action: Action): Command {

@@ -8,8 +8,9 @@ import {
   type Simulation,
   type TraceEvent,
 } from '../../engine/index.js';
+import { isComposed, zonesOfParts } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
-import { splitQualified, zonesOfParts } from '../../engine/protocol/system-layout.js';
+import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { openRun, type LiveRun } from '../run/live-run.js';
 import { withPlan } from '../run/plan.js';
 import type { RunOptions, ScenarioRun } from '../run/run.js';
@@ -45,9 +46,12 @@ export interface MessageInFlight {
 }
 
 /** Returns the message types of a protocol's requests and replies. */
-export function callTypes({ onRequest, system }: AnyProtocol): string[] {
-  const replies = ['ok', 'fail', 'redirect', ...(system === undefined ? [] : ['unknown'])];
-  return [...Object.keys(onRequest).map((name) => `request:${name}`), ...replies.map((name) => `reply:${name}`)];
+export function callTypes(protocol: AnyProtocol): string[] {
+  const replies = ['ok', 'fail', 'redirect', ...(isComposed(protocol) ? ['unknown'] : [])];
+  return [
+    ...Object.keys(protocol.onRequest).map((name) => `request:${name}`),
+    ...replies.map((name) => `reply:${name}`),
+  ];
 }
 
 /**
@@ -57,8 +61,9 @@ export function callTypes({ onRequest, system }: AnyProtocol): string[] {
 export function standingStill(scenario: Scenario): Scenario {
   const types = callTypes(scenario.protocol);
   // The calls between parts have the same types as the messages of clients, but the script must deliver them.
-  const ofParts =
-    scenario.protocol.system === undefined ? [] : [{ from: 'all', to: 'all', types, latency: { constant: NEVER } }];
+  const ofParts = isComposed(scenario.protocol)
+    ? [{ from: 'all', to: 'all', types, latency: { constant: NEVER } }]
+    : [];
   const { faults: _, clients: __, script: ___, ...rest } = scenario;
   return {
     ...rest,
@@ -119,11 +124,9 @@ export class StillRun {
    * @throws UsageError if no running node has the role
    */
   select(word: string): readonly string[] {
-    const { system } = this.scenario.protocol;
-    if (system === undefined) return [word];
-    const zones = new Map(Object.entries(zonesOfParts(system)));
+    const zones = new Map(Object.entries(zonesOfParts(this.scenario.protocol)));
     const [group, role] = splitQualified(word);
-    if (group === undefined) return zones.get(word) ?? [word];
+    if (group === undefined || this.nodes.includes(word)) return zones.get(word) ?? [word];
     const { simulation } = this;
     const found = (zones.get(group) ?? []).filter(
       (node) => simulation.node(node)!.up && simulation.role(node)?.name === role,

@@ -1,4 +1,5 @@
 import type { AnyProtocol } from '../../engine/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { ActionLine } from './action-line.js';
 import { callTypes, type Selection } from './scripted-run.js';
@@ -47,7 +48,7 @@ function ofType(line: ActionLine): { readonly type: string; readonly number?: nu
 }
 
 function messageTypes(protocol: AnyProtocol): string[] {
-  const calls = protocol.system === undefined ? [] : callTypes(protocol);
+  const calls = isComposed(protocol) ? callTypes(protocol) : [];
   return [...Object.keys(protocol.onMessage), ...calls];
 }
 

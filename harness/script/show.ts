@@ -1,4 +1,5 @@
 import { formatDuration, type AnyProtocol, type Plain } from '../../engine/index.js';
+import { partOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import type { ActionLine } from './action-line.js';
 import type { Result } from './actions.js';
 import type { StillRun } from './scripted-run.js';
@@ -62,14 +63,13 @@ function place(line: ActionLine): Asked {
 
 /** Returns the names of the fields in a node's initial state. For a composed system, these are the fields of all parts. */
 export function fieldsOf(protocol: AnyProtocol): string[] {
-  if (protocol.system !== undefined)
-    return [...new Set(protocol.system.parts.flatMap((part) => fieldsOf(part.protocol)))];
-  return ['role', ...Object.keys({ ...(protocol.durable() as object), ...(protocol.volatile() as object) })];
+  const states = protocolsOf(protocol).map((one) => ({ ...(one.durable() as object), ...(one.volatile() as object) }));
+  return [...new Set(['role', ...states.flatMap(Object.keys)])];
 }
 
 function ofNode(run: StillRun, node: string, asked: readonly Asked[]): string[] {
-  const { system } = run.scenario.protocol;
-  const own = system && fieldsOf(system.partByNode.get(node)!.protocol);
+  const part = partOfNode(run.scenario.protocol, node);
+  const own = part && fieldsOf(part.protocol);
   const wanted = asked.filter((one) =>
     one.node === null ? (own?.includes(one.path[0]!) ?? true) : run.select(one.node).includes(node),
   );

@@ -1,6 +1,6 @@
 import { kindOf } from '../../engine/faults/fault.js';
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
-import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { isComposed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 import { swarmFamilies } from '../schema/swarm-schema.js';
 import { plannerOf } from './planner-version.js';
@@ -55,8 +55,8 @@ export function allowedInPart(scenario: Scenario, protocol: AnyProtocol): Allowe
 /** Returns the faults that may affect all nodes. Disk and clock settings reach every part, so each must allow them. */
 export function allowedEverywhere(scenario: Scenario): AllowedFaults {
   const whole = allowedFaults(scenario);
-  if (plannerOf(scenario) < 3) return whole;
-  const parts = (scenario.protocol.system?.parts ?? []).map(({ protocol }) => allowedInPart(scenario, protocol));
+  if (plannerOf(scenario) < 3 || !isComposed(scenario.protocol)) return whole;
+  const parts = protocolsOf(scenario.protocol).map((protocol) => allowedInPart(scenario, protocol));
   return {
     ...whole,
     families: whole.families.filter((family) => parts.every(({ families }) => families.includes(family))),

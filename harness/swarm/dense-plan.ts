@@ -1,6 +1,7 @@
 import type { ClientsConfig, ClockConfig, DiskConfig, Fault, Micros } from '../../engine/index.js';
 import { familyOf } from '../../engine/faults/fault.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
+import { copiesOf, isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { addedBy, type Added } from '../run/added.js';
 import { namesNodeAbove } from '../schema/missing-nodes.js';
@@ -55,7 +56,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(SMALLER);
   const environment = { ...drawEnvironment(dice, written), ...(isSmaller && { nodes: FEW_NODES }) };
   const hasLeader = (focus ?? scenario).protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
-  const isComposed = scenario.protocol.system !== undefined;
+  const hasParts = isComposed(scenario.protocol);
   const hasManyRounds = window.kind === 'short' || window.kind === 'long';
   const frame: PlanFrame = {
     ...window,
@@ -68,14 +69,14 @@ export function densePlan(written: Scenario, seed: string): Swarm {
     isAsynchronous:
       isVersion3 &&
       hasManyRounds &&
-      (!isComposed || focus !== null) &&
+      (!hasParts || focus !== null) &&
       dice.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
     focus: focus?.part,
   };
   const isSerial = hasManyRounds && random.chance(0.35);
-  const temporary = (isComposed ? systemFaults : clusterFaults)(frame, isSerial);
-  const outage = isPermanent ? (isComposed ? outageOfBackend : permanentOutage)(frame) : [];
-  const families = isComposed ? familiesOfParts(scenario) : allowed.families;
+  const temporary = (hasParts ? systemFaults : clusterFaults)(frame, isSerial);
+  const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
+  const families = hasParts ? familiesOfParts(scenario) : allowed.families;
   const planned = [...random.sample(temporary, faultsMax - outage.length), ...outage];
   const optional = optionalAdditions(dice, scenario, allowed.families, planned);
   const faults = [...planned, ...optional.faults];
@@ -96,7 +97,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
       disk: optional.disk ?? drawDisk(frame),
       clocks: drawClocks(frame),
       ...(needsMajority(scenario, faults) && { survivable: true }),
-      clients: clients === undefined ? {} : drawClients(frame, clients, !isComposed && outage.length > 0),
+      clients: clients === undefined ? {} : drawClients(frame, clients, !hasParts && outage.length > 0),
     }),
     ...(endsEarly && { endOnRecoveryFrom: window.end + 1 }),
   };
@@ -104,8 +105,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
 
 /** All parts share one disk setting, so it must suit the fastest of them. */
 function shortestWorkTime(scenario: Scenario): Micros {
-  const groups = scenario.protocol.system?.parts.flatMap(({ copies }) => copies.map(({ nodes }) => nodes));
-  return Math.min(...(groups ?? [nodesOf(scenario)]).map((nodes) => workTimeAmong(scenario, nodes)));
+  return Math.min(...copiesOf(scenario).map(({ nodes }) => workTimeAmong(scenario, nodes)));
 }
 
 /** True if the scenario itself asks for a check that may need the end of the run. */

@@ -1,5 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import { copiesOf, isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
@@ -22,7 +23,7 @@ export interface Focus {
 
 /** Picks the part on which a seed concentrates. Returns null if the seed spreads its faults, or there is no cluster. */
 export function drawFocus(dice: Dice, scenario: Scenario): Focus | null {
-  const clusters = scenario.parts === undefined ? [] : clustersOf(scenario);
+  const clusters = isComposed(scenario.protocol) ? clustersOf(scenario) : [];
   if (clusters.length === 0 || !dice.chance('focused', FOCUSED)) return null;
   const part = dice.pick('focus', clusters);
   const added = hasOwnTimeline(scenario)
@@ -56,12 +57,12 @@ function smallerPart(scenario: Scenario, part: Part<AnyProtocol>, hasFewerNodes:
   const parts = { [part.name]: size };
   const smaller = resizedSystem(scenario, parts);
   if ('problems' in smaller) return {};
-  const kept = namesOf(smaller.protocol);
+  const kept = namesOf(smaller);
   const { nodes: _, ...written } = scenario.input;
   const text = JSON.stringify([written, scenario.protocol.options]);
-  return namesOf(scenario.protocol).some((name) => !kept.includes(name) && text.includes(name)) ? {} : { parts };
+  return namesOf(scenario).some((name) => !kept.includes(name) && text.includes(name)) ? {} : { parts };
 }
 
-function namesOf({ system }: AnyProtocol): string[] {
-  return system!.parts.flatMap(({ copies }) => copies.flatMap(({ name, nodes }) => [name, ...nodes]));
+function namesOf(scenario: Pick<Scenario, 'protocol' | 'nodes'>): string[] {
+  return copiesOf(scenario).flatMap(({ name, nodes }) => [name, ...nodes]);
 }

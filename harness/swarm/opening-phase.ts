@@ -1,5 +1,6 @@
 import type { ClientsConfig, OpeningPhase } from '../../engine/index.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import { isAsynchronous } from './asynchronous-faults.js';
 import type { PlanFrame } from './plan-frame.js';
 import { plannerOf } from './planner-version.js';
@@ -36,7 +37,7 @@ export function drawOpening(frame: PlanFrame, clients: ClientsConfig): OpeningPh
 
 /** True if calls ignore redirects in this seed. They usually do if the clients would reach every node of a bare store. */
 function spreadsCalls({ scenario, random }: PlanFrame, { target = 'leader', calls }: ClientsConfig): boolean {
-  if (plannerOf(scenario) < 3 || scenario.parts === undefined || calls !== undefined) return false;
+  if (plannerOf(scenario) < 3 || !isComposed(scenario.protocol) || calls !== undefined) return false;
   return random.chance(target === 'leader' ? 0.35 : 0.85);
 }
 

@@ -1,4 +1,5 @@
 import type { FaultFamily, Micros } from '../../engine/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 import type { AllowedFaults } from './allowed-faults.js';
@@ -61,7 +62,7 @@ export function trafficOf({
   clients,
 }: Scenario): Pick<PlanFrame, 'types' | 'requests' | 'isDatagram'> {
   // Client programs send ordinary packets, and no requests. In a system, their operations still suggest the calls.
-  const sendsRequests = nodeKindOf(protocol).client === undefined || protocol.system !== undefined;
+  const sendsRequests = nodeKindOf(protocol).client === undefined || isComposed(protocol);
   const operations = sendsRequests ? (clients?.operations ?? []) : [];
   return {
     types: Object.keys(protocol.onMessage),

@@ -1,5 +1,6 @@
 import type { AnyProtocol, Fault, FaultFamily } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
+import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Backend } from '../../engine/protocol/ports.js';
 import type { Part } from '../../engine/protocol/system-layout.js';
@@ -71,7 +72,6 @@ export function outageOfBackend({ random, scenario, end }: PlanFrame): Fault[] {
 
 /** Returns the number of parts on the shortest path from the clients to the most distant part; 1 without parts. */
 export function callDepth(scenario: Scenario): number {
-  if (scenario.protocol.system === undefined) return 1;
   const depths = new Map([[entryOf(scenario), 1]]);
   for (const [caller, depth] of depths)
     for (const part of calleesOf(scenario, caller)) if (!depths.has(part)) depths.set(part, depth + 1);
@@ -139,14 +139,6 @@ function hasPeers({ protocol, copies }: SystemPart): boolean {
 
 function familiesOf(scenario: Scenario, { protocol }: SystemPart): readonly FaultFamily[] {
   return allowedInPart(scenario, protocol).families;
-}
-
-function partsOf({ protocol }: Scenario): readonly SystemPart[] {
-  return protocol.system!.parts;
-}
-
-function entryOf({ protocol: { system }, clients }: Scenario): SystemPart {
-  return system!.parts.find(({ name }) => name === (clients?.to ?? system!.entry))!;
 }
 
 function calleesOf(scenario: Scenario, { ports }: SystemPart): SystemPart[] {

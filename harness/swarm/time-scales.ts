@@ -1,6 +1,6 @@
 import type { Distribution, Micros, NodeSelector } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
-import { zonesOfParts } from '../../engine/protocol/system-layout.js';
+import { zonesOfParts } from '../../engine/parts/parts-of.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 
@@ -45,7 +45,7 @@ export function namedBy(scenario: Scenario, target: NodeSelector): ReadonlySet<s
   const { zones, protocol } = scenario;
   if (target === 'all') return new Set(nodesOf(scenario));
   if (typeof target === 'string') {
-    const groups = { ...(protocol.system && zonesOfParts(protocol.system)), ...zones };
+    const groups = { ...zonesOfParts(protocol), ...zones };
     return Object.hasOwn(groups, target) && !groups[target]!.includes(target)
       ? namedBy(scenario, groups[target]!)
       : new Set([target]);

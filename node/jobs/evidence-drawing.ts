@@ -1,4 +1,5 @@
 import type { Judgement } from '../../checkers/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import type { ScenarioRun } from '../../harness/index.js';
 
 /**
@@ -7,7 +8,7 @@ import type { ScenarioRun } from '../../harness/index.js';
  */
 export function evidenceDrawing(run: ScenarioRun, options: Parameters<Judgement['text']>[0]): string | null {
   const { judgement, boundaries = [] } = run;
-  if (run.scenario.protocol.system === undefined) return hasEvidence(judgement) ? judgement.text(options) : null;
+  if (!isComposed(run.scenario.protocol)) return hasEvidence(judgement) ? judgement.text(options) : null;
   const failed = boundaries.filter((boundary) => hasEvidence(boundary.judgement));
   const histories = [
     ...(hasEvidence(judgement) ? [{ heading: "the clients' operations", judgement }] : []),

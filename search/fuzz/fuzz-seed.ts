@@ -153,7 +153,7 @@ function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: Hand
     events: run.result.events,
     faults: faultOutcome(run.scenario, swarm, run.result),
     marks: Object.fromEntries(run.result.marks),
-    missed: notes.missed(run.scenario.protocol, run.result.marks),
+    missed: notes.missed(run.scenario, run.result.marks),
     checks: totalsOfRun(run.coverage),
     repro: run.verdict === 'violation' ? makeRepro(run, settings) : null,
   };

@@ -1,6 +1,8 @@
 import type { AnyProtocol, HostServices } from '../../engine/index.js';
+import { partsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified, type Part } from '../../engine/protocol/system-layout.js';
+import type { Scenario } from '../../harness/index.js';
 
 /**
  * The marks and handlers that no run reached, and that the campaign therefore did not test. In a composed system, each
@@ -32,13 +34,10 @@ export class HandlerCoverage {
     this.host = { progress: new Int32Array(2), ...host, keyOf };
   }
 
-  missed(protocol: AnyProtocol, marks: ReadonlyMap<string, number>): Missed {
+  missed(scenario: Scenario, marks: ReadonlyMap<string, number>): Missed {
     const unmarked = ({ marks: declared = [] }: AnyProtocol): string[] => declared.filter((mark) => !marks.has(mark));
-    const { system } = protocol;
-    if (system === undefined)
-      return { marks: unmarked(protocol), handlers: handlersOf(protocol).filter((name) => !this.ran.has(name)) };
     const ofParts = (names: (part: Part<AnyProtocol>) => readonly string[]): string[] =>
-      system.parts.flatMap((part) => names(part).map((name) => qualified(part.name, name)));
+      partsOf(scenario).flatMap((part) => names(part).map((name) => qualified(part.name, name)));
     return { marks: ofParts((part) => unmarked(part.protocol)), handlers: ofParts((part) => this.missedIn(part)) };
   }
 

@@ -1,3 +1,4 @@
+import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { fastClientLinks } from '../../harness/swarm/focus.js';
 import type { Swarm } from '../../harness/swarm/swarm-plan.js';
@@ -8,10 +9,10 @@ import type { Swarm } from '../../harness/swarm/swarm-plan.js';
  * In this plan, the calls reach every replica too. The first plan stays as written, because stored seeds refer to it.
  */
 export function spreadCalls(scenario: Scenario, plan: Swarm): Swarm | null {
-  const { swarm, parts, clients } = scenario;
-  if (swarm !== undefined || parts === undefined || clients === undefined) return null;
+  const { swarm, clients } = scenario;
+  if (swarm !== undefined || clients === undefined) return null;
   if ((clients.target ?? 'leader') === 'leader' || clients.calls !== undefined) return null;
-  const hasChoice = scenario.protocol.system!.parts.some(({ ports }) =>
+  const hasChoice = partsOf(scenario).some(({ ports }) =>
     Object.values(ports).some((backends) => backends.some(({ nodes }) => nodes.length > 1)),
   );
   return hasChoice ? { ...plan, added: { ...fastClientLinks(scenario), clients: { calls: 'random' } } } : null;

@@ -1,4 +1,5 @@
 import type { AnyProtocol, HostServices } from '../../engine/index.js';
+import { partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../../harness/index.js';
 import { catalogue, scenarioNamed } from '../../scenarios/index.js';
 import { fuzzSeed, type SeedOutcome } from './fuzz-seed.js';
@@ -59,16 +60,13 @@ export interface ZooFailure {
 /** Returns the protocol's storms, which are the scenarios with many random faults that are designed for fuzzing. */
 export function stormsOf(protocol: AnyProtocol): readonly Scenario[] {
   return catalogue
-    .filter(
-      (entry) => entry.kind === 'scenario' && isAbout(entry.protocol, protocol) && /\/stormy(-|$)/.test(entry.name),
-    )
+    .filter((entry) => entry.kind === 'scenario' && isAbout(entry, protocol) && /\/stormy(-|$)/.test(entry.name))
     .map(({ name }) => scenarioNamed(name) as Scenario);
 }
 
 /** A composed system is named after the part that its scenario is about. */
-function isAbout(tested: AnyProtocol, protocol: AnyProtocol): boolean {
-  if (tested.system === undefined) return tested === protocol;
-  return tested.name === protocol.name && tested.system.parts.some(({ original }) => original === protocol);
+function isAbout(scenario: Scenario, protocol: AnyProtocol): boolean {
+  return scenario.protocol.name === protocol.name && partsOf(scenario).some(({ original }) => original === protocol);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { toJson, type Fault, type ScriptedOperation } from '../../engine/index.js';
+import { partsOf, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { runScenario, type RunOptions, type RunPlan, type Scenario, type ScenarioRun } from '../../harness/index.js';
-import { protocolOfNode } from '../../engine/parts/system-protocol.js';
 import { REQUEST_PREFIX } from '../../engine/protocol/runtime.js';
 import { nodesOf } from '../../harness/schema/scenario.js';
 import type { Repro } from '../repro/repro.js';
@@ -99,9 +99,8 @@ function nodesWithUniqueRole(scenario: Scenario, { seed }: Repro): string[] {
 }
 
 /** Returns the groups of nodes that the scenario lists by name: all nodes, or each copy of a part. */
-function namedGroups({ nodes, parts, protocol: { system } }: Scenario): (readonly string[])[] {
-  if (system === undefined) return typeof nodes === 'number' ? [] : [nodes];
-  const named = system.parts.filter(({ name }) => Array.isArray(parts![name]!.nodes));
+function namedGroups(scenario: Scenario): (readonly string[])[] {
+  const named = partsOf(scenario).filter(({ name }) => Array.isArray((scenario.parts?.[name] ?? scenario).nodes));
   return named.flatMap(({ copies }) => copies.map((copy) => copy.nodes));
 }
 

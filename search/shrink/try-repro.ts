@@ -1,4 +1,5 @@
 import { UsageError } from '../../engine/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
 import type { RunOptions, RunPlan, Scenario } from '../../harness/index.js';
 import { optionProblems } from '../../harness/schema/option-problems.js';
 import { planSchema } from '../../harness/schema/schema.js';
@@ -38,7 +39,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
 /** Like `withPlan`, but skips validation. The fields of a `RunPlan` are already in their parsed form. */
 function withUnvalidatedPlan(scenario: Scenario, plan: RunPlan): Scenario {
   // The nodes and ports of a composed system follow from the sizes of its parts, so it must be composed again.
-  if (scenario.parts !== undefined) return scenarioOf(scenario, { plan });
+  if (isComposed(scenario.protocol)) return scenarioOf(scenario, { plan });
   const checks = Object.entries(scenario).filter(([key]) => key !== 'swarm' && !Object.hasOwn(planSchema.shape, key));
   return { ...(Object.fromEntries(checks) as unknown as Scenario), ...plan, plan } as Scenario;
 }

@@ -1,4 +1,4 @@
-import { protocolOfNode } from '../../engine/parts/system-protocol.js';
+import { protocolOfNode } from '../../engine/parts/parts-of.js';
 import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
 import type { RunModel } from '../../report/model/run-model.js';

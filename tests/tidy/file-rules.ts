@@ -91,6 +91,31 @@ function shortestCycle(start: string, imports: ReadonlyMap<string, readonly stri
   return null;
 }
 
+/** Questions about the identity of a protocol. Each has the files that may ask it, and the replacement. */
+const identityTests = [
+  {
+    pattern: /protocol[!?]?\.(programs|nodeKind)\b|(kind|nodeKindOf\(.*\))\.name [!=]== '(programs|handlers)'/i,
+    allowed: /^engine\/protocol\/node-kind\.ts$/,
+    advice: 'ask nodeKindOf(protocol) for a capability',
+  },
+  {
+    pattern:
+      /protocol[!?]?\.system\b|protocol: \{[^}]*\bsystem\b|\bsystem\b[^=]*\} = [\w.]*protocol;|\bsystem\b[^:]*\}: AnyProtocol|scenario\.parts [!=]==/,
+    // These files build a system from its layout.
+    allowed:
+      /^(engine\/(parts\/.*|system|kernel\/kernel|nodes\/(node-setup|invariants))|harness\/(schema\/(parts|scenario)|run\/resized-system))\.ts$/,
+    advice: 'use engine/parts/parts-of.ts, where a single protocol is a system with one part',
+  },
+];
+
+export function specialCases(tree: Tree): string[] {
+  return linesOf(tree, (path) => modules.test(path) && isSource(path)).flatMap(({ place, line, path }) =>
+    identityTests
+      .filter(({ pattern, allowed }) => pattern.test(line) && !allowed.test(path))
+      .map(({ advice }) => `${place}: ${advice}`),
+  );
+}
+
 const leftOpen = new RegExp(
   ['TO' + 'DO', 'FIX' + 'ME', 'X' + 'XX', 'HA' + 'CK'].map((word) => `\\b${word}\\b`).join('|'),
 );

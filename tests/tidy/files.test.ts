@@ -12,6 +12,7 @@ import {
   longFiles,
   outputBesideSources,
   silencedWithoutReason,
+  specialCases,
 } from './file-rules.js';
 import { readTree, type Tree } from './repository.js';
 
@@ -38,6 +39,11 @@ describe('the repository', () => {
   it('has descriptive kebab-case file names', () => expect(badNames(tree)).toEqual([]));
   it('keeps compiled output in dist', () => expect(outputBesideSources(tree)).toEqual([]));
   it('has no import cycle within a module', () => expect(importCycles(tree)).toEqual([]));
+  it('asks protocols for capabilities, and not for their identity', () => expect(specialCases(tree)).toEqual([]));
+  it('gains no new special case for composed systems', () => {
+    const sources = [...tree].filter(([path]) => !path.startsWith('tests/') && /\.tsx?$/.test(path));
+    expect(sources.flatMap(([, text]) => text.match(/\bisComposed\((?!\{)/g) ?? []).length).toBeLessThanOrEqual(21);
+  });
   it('has no unfinished work or skipped tests', () => expect(unfinishedWork(tree)).toEqual([]));
   it('gives a reason for every suppression', () => expect(silencedWithoutReason(tree)).toEqual([]));
   it('has no machine-specific paths or registry hosts', () => expect(machineSpecificText(tree)).toEqual([]));
@@ -63,6 +69,9 @@ describe('detects', () => {
     ['a cycle of three files', importCycles(cycle('visualizer/a.ts', 'visualizer/b.tsx', 'visualizer/c.ts'))],
     ...sourceModules().map((name) => [`a cycle in ${name}/`, importCycles(cycle(`${name}/a.ts`, `${name}/b.ts`))]),
     ['a file that imports itself', importCycles(cycle('engine/a.ts'))],
+    ['a test for a kind of node', specialCases(planted('search/x.ts', `nodeKindOf(protocol).name === 'programs'`))],
+    ['a test for the default kind', specialCases(planted('search/x.ts', 'scenario.protocol.nodeKind === undefined'))],
+    ['a test for parts', specialCases(planted('search/x.ts', 'const { name, system } = scenario.protocol;'))],
     ['unfinished work', unfinishedWork(planted('engine/x.ts', `// ${'TO' + 'DO'}: later`))],
     ['a focused test', unfinishedWork(planted('tests/x.test.ts', `it.only('x', () => {});`))],
     ['a skipped test', unfinishedWork(planted('tests/x.test.ts', `describe.skip('x', () => {});`))],

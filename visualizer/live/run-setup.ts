@@ -1,6 +1,7 @@
 import { formatDuration, type Plain } from '../../engine/index.js';
 import { usualArguments } from '../../engine/clients/workload.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
+import { isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { AnyProtocol } from '../../engine/protocol/protocol.js';
 import { kindsOf, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
 import { describeRule, isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
@@ -36,15 +37,15 @@ export interface RunSetup {
 
 export function setupOf(scenario: Scenario): RunSetup {
   const { protocol } = scenario;
-  const parts = protocol.system?.parts;
   return {
     bugs: Object.entries(protocol.bugs).map(([name, { summary }]) => ({ name, summary })),
     // An explicit plan replaces the scenario's environment, so these settings would have no effect.
     environment: scenario.plan === undefined ? environmentOf(scenario) : [],
-    options:
-      parts === undefined
-        ? optionsOf(protocol, scenario.options, 'options.', '')
-        : parts.flatMap(({ name, protocol }) => optionsOf(protocol, {}, `parts.${name}.options.`, `${name}: `)),
+    options: isComposed(protocol)
+      ? partsOf(scenario).flatMap(({ name, protocol }) =>
+          optionsOf(protocol, {}, `parts.${name}.options.`, `${name}: `),
+        )
+      : optionsOf(protocol, scenario.options, 'options.', ''),
     requests: Object.keys(protocol.onRequest).map((name) => {
       const kinds = kindsOf(protocol, name);
       return { name, kinds, usual: usualArguments(name, kinds) };
@@ -55,7 +56,7 @@ export function setupOf(scenario: Scenario): RunSetup {
 function environmentOf({ protocol, nodes, network, until }: Scenario): SettingField[] {
   const latency = network?.latency ?? DEFAULT_LATENCY;
   const range = 'uniform' in latency ? latency.uniform : 'constant' in latency ? [latency.constant] : [];
-  const isCounted = typeof nodes === 'number' && protocol.system === undefined;
+  const isCounted = typeof nodes === 'number' && !isComposed(protocol);
   return [
     ...(isCounted ? [{ path: 'nodes', label: 'Nodes', value: String(nodes), expected: 'a number of nodes' }] : []),
     {

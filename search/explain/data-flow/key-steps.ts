@@ -52,7 +52,7 @@ export function traceDataFlow(
   const history = new StepHistory(steps, run.result.trace!);
   const runFacts: RunFacts = {
     nodes: nodesOf(run.scenario),
-    system: scenario.protocol.system,
+    protocol: scenario.protocol,
     bug: run.bug,
     host: options.host,
   };

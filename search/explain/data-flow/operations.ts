@@ -1,5 +1,6 @@
 import type { Judgement } from '../../../checkers/index.js';
 import { plainEquals, type History, type Plain, type TraceEvent } from '../../../engine/index.js';
+import { copiesOf } from '../../../engine/parts/parts-of.js';
 import type { BoundaryJudgement } from '../../../harness/check/boundaries.js';
 import type { ScenarioRun } from '../../../harness/index.js';
 import { replyFact } from './call-causes.js';
@@ -79,8 +80,7 @@ function failedBoundary({ violations: [violation], boundaries }: ScenarioRun): B
 export function boundaryOperations(run: ScenarioRun, { trace }: StepHistory): Operation[] | undefined {
   const boundary = failedBoundary(run);
   if (boundary === undefined) return undefined;
-  const copies = run.scenario.protocol.system!.parts.flatMap((part) => part.copies);
-  const nodes: readonly unknown[] = copies.find(({ name }) => name === boundary.copy)!.nodes;
+  const nodes: readonly unknown[] = copiesOf(run.scenario).find(({ name }) => name === boundary.copy)!.nodes;
   const crossing = [...trace.events(['send', 'deliver'])].filter(({ peer }) => nodes.includes(peer));
   const { calls = [] } = run.violations[0]!.evidence as Evidence;
   const wanted = withContradicted(calls, boundary.judgement, boundary.history);

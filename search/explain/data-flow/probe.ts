@@ -10,6 +10,7 @@ import type {
   Plain,
   Random,
 } from '../../../engine/index.js';
+import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { ProtocolCode } from '../../../engine/protocol/protocol-code.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { splitQualified } from '../../../engine/protocol/system-layout.js';
@@ -48,8 +49,7 @@ export interface Execution {
 /** The facts about a run that all its steps share. */
 export interface RunFacts {
   readonly nodes: readonly string[];
-  /** The layout, if the system is composed. */
-  readonly system: AnyProtocol['system'];
+  readonly protocol: AnyProtocol;
   readonly bug: string | undefined;
   readonly host: HostServices | undefined;
 }
@@ -178,9 +178,9 @@ class Probe implements AccessListener {
 
   /** Returns the services that depend on the node's part. Without parts, the node belongs to the whole system. */
   private partServices(): Record<'isNode' | 'bug' | 'backends' | 'call' | 'forward', unknown> {
-    const { nodes, system, bug = '' } = this.facts;
+    const { nodes, protocol, bug = '' } = this.facts;
     const { id } = this.call.node;
-    const part = system?.partByNode.get(id);
+    const part = partOfNode(protocol, id);
     const group: readonly string[] = part?.copies.find((copy) => copy.nodes.includes(id))!.nodes ?? nodes;
     const [bugPart, bugName] = part === undefined ? [undefined, bug] : splitQualified(bug);
     const forward = (

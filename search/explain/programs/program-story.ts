@@ -1,4 +1,5 @@
 import type { TraceEvent, TraceLog } from '../../../engine/index.js';
+import { partOfNode } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { faultNoteOf } from '../../../engine/trace/fault-note.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.js';
@@ -126,7 +127,7 @@ function isCrashFault(event: TraceEvent): boolean {
 
 /** True for the internal steps of a part that runs a protocol, such as Raft's replication, unless that part is at fault. */
 function isInsideOtherPart({ node, name = '' }: TraceEvent, { scenario, violations }: ScenarioRun): boolean {
-  const part = scenario.protocol.system?.partByNode.get(node ?? '');
+  const part = partOfNode(scenario.protocol, node ?? '');
   if (part === undefined || nodeKindOf(part.protocol).explainedBy === 'causes' || /^(request|reply):/.test(name))
     return false;
   return violations[0]!.part !== part.name;

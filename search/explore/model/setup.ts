@@ -9,6 +9,7 @@ import {
 import { Interner } from '../../../engine/kernel/interner.js';
 import { setUpNodes } from '../../../engine/nodes/node-setup.js';
 import type { NodeTable } from '../../../engine/nodes/nodes.js';
+import { isComposed } from '../../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { simulationConfig } from '../../../harness/run/run.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
@@ -129,7 +130,7 @@ export function notExplorable(what: string, reason: string): UsageError {
 function refuseUnsupported({ name, protocol, groupSize }: Scenario): void {
   const kind = nodeKindOf(protocol);
   if (!kind.canCopyState) throw notExplorable(name, `the state of ${kind.name} cannot be copied or compared`);
-  if (protocol.system !== undefined) throw notExplorable(name, 'calls between the parts of a system are not modelled');
+  if (isComposed(protocol)) throw notExplorable(name, 'calls between the parts of a system are not modelled');
   if (groupSize !== undefined) throw notExplorable(name, 'independent groups of nodes (groupSize) are not modelled');
 }
 

@@ -168,11 +168,11 @@ class PostStepHooks implements StepHooks {
   }
 
   needSync(node: Endpoint): void {
-    this.lifecycle.needSync(node, this.kernel.events);
+    this.lifecycle.syncs.needSync(node, this.kernel.events);
   }
 
   requestSync(node: Endpoint, token: Plain, event: EventId): void {
-    this.lifecycle.requestSync(node, token, event);
+    this.lifecycle.syncs.requestSync(node, token, event);
   }
 
   halted(node: Endpoint, reason: string, event: EventId): void {

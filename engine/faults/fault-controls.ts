@@ -42,7 +42,7 @@ interface LifecycleControls {
   wipe(node: Endpoint, cause: EventId): void;
   spoil(node: Endpoint, how: DiskDamage, noticed: boolean, cause: EventId, field?: string): boolean;
   setFull(node: Endpoint, full: boolean, cause: EventId): void;
-  setSlowSync(node: Endpoint, distribution: Distribution | null): void;
+  readonly syncs: { setSlowSync(node: Endpoint, distribution: Distribution | null): void };
   connectionsChanged(cause: EventId): void;
 }
 

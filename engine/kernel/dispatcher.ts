@@ -38,7 +38,7 @@ export class Dispatcher {
     pending.release(entry);
     if (kind === PENDING.call) (body as (event: EventId) => void)(cause);
     else if (kind === PENDING.wake) this.lifecycle.wake(node, incarnation);
-    else this.lifecycle.synced(node, incarnation, cause);
+    else this.lifecycle.syncs.synced(node, incarnation, cause);
   }
 
   private timerDue(entry: PendingIndex): void {

@@ -111,6 +111,20 @@ export class Kernel {
     this.boundaries = system === undefined ? null : new Boundaries(system, config, nodes, () => this.now);
   }
 
+  /** Schedules an event of the given `PENDING` kind for the current incarnation of a node. */
+  pushForNode(kind: number, node: Endpoint, cause: EventId, at: Micros): void {
+    this.queue.push(
+      at,
+      this.pending.add(kind, node, NONE, NONE, NONE, cause, this.nodes.incarnation[node]!, undefined),
+    );
+  }
+
+  /** Returns a function that draws from a node's random streams. */
+  drawAt(node: Endpoint): (label: string, dull: number) => number {
+    const { choices } = this;
+    return (label, dull) => choices.draw(choices.sharedStream(label, this.nodes.ids[node]!, dull));
+  }
+
   /** The current virtual time. */
   get now(): Micros {
     return this.instant[0]!;

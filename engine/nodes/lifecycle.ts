@@ -1,9 +1,8 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
-import { DEFAULT_CHOICE } from '../random/choices.js';
 import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
+import { DiskSyncs } from './disk-syncs.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
-import { assert } from '../errors.js';
 import { CALL, PENDING } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Connection } from '../network/connections.js';
@@ -13,7 +12,6 @@ import { HELD_UP, STATUS, type DiskState, type NodeTable } from './nodes.js';
 import type { CrashScope } from '../programs/operating-system.js';
 import type { Start, StartReason } from '../protocol/node.js';
 import type { AnyProtocol } from '../protocol/protocol.js';
-import type { Plain } from '../protocol/shape.js';
 import type { AnyHandler, Runtime } from '../protocol/runtime.js';
 import type { StepRunner } from './step-runner.js';
 import { US_PER_MS, type Micros } from '../time.js';
@@ -23,19 +21,18 @@ const NOTICE: Micros = US_PER_MS;
 const CRASH_REASONS = { process: 'process killed', machine: 'machine lost' } as const;
 const FIRST: Start = { reason: 'first', damage: [] };
 
-/** Manages the lifecycle of nodes (start, crash, restart, pause, slowdown and stop) and their disk syncs. */
+/** Manages the lifecycle of nodes (start, crash, restart, pause, slowdown and stop), their disks and their connections. */
 export class Lifecycle {
   /** True if any node is slow, in which case `stepped` must be called after every step. */
   slows = false;
+  readonly syncs: DiskSyncs;
   private readonly nodes: NodeTable;
   private readonly processing = new Map<number, { readonly sampler: Sampler; readonly label: string }>();
-  private readonly syncLatency: Sampler | null;
-  private readonly slowSyncs = new Map<number, Sampler>();
 
   constructor(
     private readonly kernel: Kernel,
     private readonly steps: StepRunner,
-    private readonly sender: MessageSender,
+    sender: MessageSender,
     private readonly timers: NodeTimers,
     /** Handles an event that waited in an inbox. */
     private readonly dispatch: (entry: PendingIndex) => void,
@@ -43,7 +40,7 @@ export class Lifecycle {
     private readonly notice: Micros = NOTICE,
   ) {
     this.nodes = kernel.nodes;
-    this.syncLatency = disk?.syncLatency === undefined ? null : compileDistribution(disk.syncLatency);
+    this.syncs = new DiskSyncs(kernel, steps, sender, disk, (node, cause, why) => this.crash(node, cause, 'halt', why));
     kernel.network.links.connections.supervisor = {
       up: (index) => this.isRunning(index),
       refused: (connection) => this.notifyReset(connection, kernel.events),
@@ -128,7 +125,7 @@ export class Lifecycle {
     const state = nodes.disks[node];
     let lost = 0;
     if (state !== undefined) {
-      lost = state.disk.crash(scope === 'process' ? { loseUnsynced: false } : this.disk!, this.draw(node));
+      lost = state.disk.crash(scope === 'process' ? { loseUnsynced: false } : this.disk!, this.kernel.drawAt(node));
       nodes.disks[node] = idleState(state.disk);
       // Reset the durable state to what actually reached the disk.
       nodes.durables[node] = state.disk.content;
@@ -190,11 +187,6 @@ export class Lifecycle {
     this.slows = this.processing.size > 0;
   }
 
-  setSlowSync(node: Endpoint, distribution: Distribution | null): void {
-    if (distribution === null) this.slowSyncs.delete(node);
-    else this.slowSyncs.set(node, compileDistribution(distribution));
-  }
-
   /** Stops a node. Only a `start` fault can bring it back. */
   leave(node: Endpoint, cause: EventId): void {
     this.crash(node, cause, 'halt', 'stopped');
@@ -217,8 +209,8 @@ export class Lifecycle {
     const slow = this.processing.get(node);
     if (slow === undefined || !this.nodes.isUp(node)) return;
     this.nodes.paused[node]! |= HELD_UP.busy;
-    const takes = slow.sampler.sample(this.draw(node)(slow.label, slow.sampler.dull));
-    this.push(PENDING.wake, node, event, this.kernel.now + takes);
+    const takes = slow.sampler.sample(this.kernel.drawAt(node)(slow.label, slow.sampler.dull));
+    this.kernel.pushForNode(PENDING.wake, node, event, this.kernel.now + takes);
   }
 
   /** Ends a node's busy period. */
@@ -226,117 +218,6 @@ export class Lifecycle {
     if (this.nodes.incarnation[node] !== incarnation) return;
     this.nodes.paused[node]! &= ~HELD_UP.busy;
     this.drain(node);
-  }
-
-  /** Handles a call to `node.sync`. The token is passed to `onDisk` when the sync completes. */
-  requestSync(node: Endpoint, token: Plain, event: EventId): void {
-    const state = this.nodes.disks[node];
-    if (this.kernel.held.isHolding) return this.holdSync(node, token, event);
-    if (state === undefined) {
-      // Without a simulated disk, everything is synced immediately.
-      this.answerSync(node, 'synced', token, undefined, event);
-      return;
-    }
-    state.tokens.push(token);
-    this.needSync(node, this.kernel.events);
-  }
-
-  /** A held sync covers exactly the writes that were made before it was requested. */
-  private holdSync(node: Endpoint, token: Plain, event: EventId): void {
-    const state = this.nodes.disks[node];
-    const written = state?.written ?? 0;
-    this.kernel.held.add(node, NONE, event, (at) => {
-      if (state !== undefined && !state.disk.syncing) {
-        state.disk.beginSync(state.written - written);
-        state.disk.endSync(false);
-        state.synced = Math.max(state.synced, written);
-      }
-      this.notifySync(node, 'synced', token, undefined, at);
-    });
-  }
-
-  /**
-   * Reports the result of a sync that takes no time. The result is delivered in a separate step, because the step that
-   * requested the sync is still running.
-   */
-  private answerSync(
-    node: Endpoint,
-    how: 'synced' | 'failed',
-    token: Plain,
-    error: string | undefined,
-    cause: EventId,
-  ): void {
-    const { kernel, nodes } = this;
-    const incarnation = nodes.incarnation[node];
-    kernel.call(kernel.now, cause, CALL.diskAnswers, node, (at) => {
-      if (nodes.incarnation[node] === incarnation) this.notifySync(node, how, token, error, at);
-    });
-  }
-
-  /** Starts a sync of the unsynced writes, unless one is already running. */
-  needSync(node: Endpoint, cause: EventId): void {
-    const state = this.nodes.disks[node];
-    if (state === undefined || state.disk.syncing || !this.nodes.isUp(node)) return;
-    if (!state.disk.dirty && state.tokens.length === 0) return;
-    if (state.disk.full) {
-      this.refuseSync(node, state, cause);
-      return;
-    }
-    state.disk.beginSync();
-    state.covering = state.written;
-    state.coveredTokens = state.tokens;
-    state.tokens = [];
-    this.push(PENDING.sync, node, cause, this.kernel.now + (this.syncTime(node) ?? 0));
-  }
-
-  /** Draws the duration of a sync, or returns null if neither the configuration nor a fault sets one. */
-  syncTime(node: Endpoint): Micros | null {
-    const sampler = this.slowSyncs.get(node) ?? this.syncLatency;
-    return sampler && sampler.sample(this.draw(node)('disk.sync', sampler.dull));
-  }
-
-  /** Completes the running sync and sends the messages that were waiting for it. */
-  synced(node: Endpoint, incarnation: number, cause: EventId): void {
-    const { nodes, kernel } = this;
-    if (nodes.incarnation[node] !== incarnation || !nodes.isUp(node)) return;
-    const state = nodes.disks[node]!;
-    assert(state.disk.syncing && state.covering <= state.written, 'a completed sync covers more than was written');
-    const lying = this.disk!.lyingSync ?? 0;
-    const lies = lying > 0 && this.draw(node)('disk.lie', DEFAULT_CHOICE.last) < lying;
-    state.disk.endSync(lies);
-    state.synced = state.covering;
-    kernel.statistics.syncs++;
-    const event = kernel.recorder.recordSync(node, cause);
-    const waiting = state.held.findIndex((outbox) => outbox.write > state.synced);
-    const ready = state.held.splice(0, waiting < 0 ? state.held.length : waiting);
-    if (ready.length > 0) {
-      kernel.inTurn(node, event, () => {
-        for (const outbox of ready) for (const send of outbox.sends) this.sender.sendSynced(node, send, outbox.event);
-      });
-    }
-    const tokens = state.coveredTokens;
-    state.coveredTokens = [];
-    for (const token of tokens) this.notifySync(node, 'synced', token, undefined, event);
-    if (nodes.disks[node] !== state) return;
-    if (state.held.length > 0 || state.tokens.length > 0 || this.owes(node, state)) this.needSync(node, event);
-  }
-
-  /** Calls the protocol's `onDisk` handler with the result of a sync. */
-  private notifySync(
-    node: Endpoint,
-    how: 'synced' | 'failed',
-    token: Plain,
-    error: string | undefined,
-    cause: EventId,
-  ): void {
-    const { kernel, nodes } = this;
-    kernel.inTurn(node, cause, (at) => {
-      const handlers = nodes.runtimes[node]!.protocol.onDisk;
-      if (!nodes.isUp(node) || handlers === undefined) return;
-      const name = kernel.types.index(`onDisk.${how}`);
-      const event = kernel.recorder.recordSync(node, at, name);
-      this.steps.run(node, event, handlers[how] as AnyHandler, token, error, name);
-    });
   }
 
   /** Damages a node's disk; see `Disk.spoil`. */
@@ -351,7 +232,8 @@ export class Lifecycle {
     const state = this.nodes.disks[node];
     if (state === undefined) return false;
     const os = this.osOn(node);
-    const what = os === null ? state.disk.spoil(how, noticed, this.draw(node), field) : os.damage(node, how, field);
+    const what =
+      os === null ? state.disk.spoil(how, noticed, this.kernel.drawAt(node), field) : os.damage(node, how, field);
     if (!this.nodes.isUp(node)) this.nodes.durables[node] = state.disk.content;
     kernel.recorder.recordDisk(node, cause, how, what ?? 'nothing there to damage');
     return what !== null;
@@ -426,25 +308,6 @@ export class Lifecycle {
     else kernel.inTurn(node, cause, notify);
   }
 
-  /**
-   * Handles a sync on a full disk. If the protocol has `onDisk` handlers, it is told that the sync failed. Otherwise
-   * the node halts, because it can no longer guarantee durability.
-   */
-  private refuseSync(node: Endpoint, state: DiskState, cause: EventId): void {
-    const tokens = state.tokens;
-    state.tokens = [];
-    if (this.nodes.runtimes[node]!.drivesDisk) {
-      for (const token of tokens) this.answerSync(node, 'failed', token, 'full', cause);
-    } else {
-      this.crash(node, cause, 'halt', 'the disk is full');
-    }
-  }
-
-  /** True if the node has unsynced writes and the engine, rather than the protocol, is responsible for syncing them. */
-  private owes(node: Endpoint, state: DiskState): boolean {
-    return !this.nodes.runtimes[node]!.drivesDisk && state.synced < state.written;
-  }
-
   /** Handles the events in the node's inbox, until the node is paused or busy again. */
   private drain(node: Endpoint): void {
     // Look the inbox up on each iteration, because a crash removes it.
@@ -461,17 +324,6 @@ export class Lifecycle {
     this.nodes.inboxes[node] = undefined;
     // The node is already marked as down, so dispatching a message records it as dropped ("receiver is down").
     for (const entry of inbox) this.dispatch(entry);
-  }
-
-  private push(kind: number, node: Endpoint, cause: EventId, at: Micros): void {
-    const { kernel } = this;
-    const entry = kernel.pending.add(kind, node, NONE, NONE, NONE, cause, this.nodes.incarnation[node]!, undefined);
-    kernel.queue.push(at, entry);
-  }
-
-  private draw(node: Endpoint): (label: string, dull: number) => number {
-    const { choices } = this.kernel;
-    return (label, dull) => choices.draw(choices.sharedStream(label, this.nodes.ids[node]!, dull));
   }
 }
 

@@ -132,7 +132,7 @@ export class EngineMachine implements Machine {
   }
 
   syncTime(): Micros | null {
-    return this.isClient ? null : this.context.parts.lifecycle.syncTime(this.index);
+    return this.isClient ? null : this.context.parts.lifecycle.syncs.syncTime(this.index);
   }
 
   isDiskFull(): boolean {

@@ -43,8 +43,10 @@ export const disk: NodeFaultKind<DiskFault> = {
       return layers.add(`full ${node}`, true, (isStillFull, end) => lifecycle.setFull(node, isStillFull === true, end));
     }
     if (how === 'slow') {
-      lifecycle.setSlowSync(node, syncLatency);
-      return layers.add(`slow disk ${node}`, syncLatency, (before) => lifecycle.setSlowSync(node, before ?? null));
+      lifecycle.syncs.setSlowSync(node, syncLatency);
+      return layers.add(`slow disk ${node}`, syncLatency, (before) =>
+        lifecycle.syncs.setSlowSync(node, before ?? null),
+      );
     }
     if (lifecycle.spoil(node, how, noticed, event, field)) noteDataLoss(node);
     return null;

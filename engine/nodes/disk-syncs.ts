@@ -1,0 +1,167 @@
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import { DEFAULT_CHOICE } from '../random/choices.js';
+import { compileDistribution, type Distribution, type Sampler } from '../random/distribution.js';
+import type { DiskConfig } from './disk.js';
+import { assert } from '../errors.js';
+import { CALL, PENDING } from '../kernel/events.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { MessageSender } from '../network/message-sender.js';
+import type { DiskState, NodeTable } from './nodes.js';
+import type { Plain } from '../protocol/shape.js';
+import type { AnyHandler } from '../protocol/runtime.js';
+import type { StepRunner } from './step-runner.js';
+import type { Micros } from '../time.js';
+import { NONE } from '../trace/log.js';
+
+/** Syncs the disks of nodes, and releases the messages that wait for a sync. */
+export class DiskSyncs {
+  private readonly nodes: NodeTable;
+  private readonly syncLatency: Sampler | null;
+  private readonly slowSyncs = new Map<number, Sampler>();
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly steps: StepRunner,
+    private readonly sender: MessageSender,
+    private readonly disk: DiskConfig | undefined,
+    private readonly halt: (node: Endpoint, cause: EventId, reason: string) => void,
+  ) {
+    this.nodes = kernel.nodes;
+    this.syncLatency = disk?.syncLatency === undefined ? null : compileDistribution(disk.syncLatency);
+  }
+
+  setSlowSync(node: Endpoint, distribution: Distribution | null): void {
+    if (distribution === null) this.slowSyncs.delete(node);
+    else this.slowSyncs.set(node, compileDistribution(distribution));
+  }
+
+  /** Handles a call to `node.sync`. The token is passed to `onDisk` when the sync completes. */
+  requestSync(node: Endpoint, token: Plain, event: EventId): void {
+    const state = this.nodes.disks[node];
+    if (this.kernel.held.isHolding) return this.holdSync(node, token, event);
+    if (state === undefined) {
+      // Without a simulated disk, everything is synced immediately.
+      this.answerSync(node, 'synced', token, undefined, event);
+      return;
+    }
+    state.tokens.push(token);
+    this.needSync(node, this.kernel.events);
+  }
+
+  /** A held sync covers exactly the writes that were made before it was requested. */
+  private holdSync(node: Endpoint, token: Plain, event: EventId): void {
+    const state = this.nodes.disks[node];
+    const written = state?.written ?? 0;
+    this.kernel.held.add(node, NONE, event, (at) => {
+      if (state !== undefined && !state.disk.syncing) {
+        state.disk.beginSync(state.written - written);
+        state.disk.endSync(false);
+        state.synced = Math.max(state.synced, written);
+      }
+      this.notifySync(node, 'synced', token, undefined, at);
+    });
+  }
+
+  /**
+   * Reports the result of a sync that takes no time. The result is delivered in a separate step, because the step that
+   * requested the sync is still running.
+   */
+  private answerSync(
+    node: Endpoint,
+    how: 'synced' | 'failed',
+    token: Plain,
+    error: string | undefined,
+    cause: EventId,
+  ): void {
+    const { kernel, nodes } = this;
+    const incarnation = nodes.incarnation[node];
+    kernel.call(kernel.now, cause, CALL.diskAnswers, node, (at) => {
+      if (nodes.incarnation[node] === incarnation) this.notifySync(node, how, token, error, at);
+    });
+  }
+
+  /** Starts a sync of the unsynced writes, unless one is already running. */
+  needSync(node: Endpoint, cause: EventId): void {
+    const state = this.nodes.disks[node];
+    if (state === undefined || state.disk.syncing || !this.nodes.isUp(node)) return;
+    if (!state.disk.dirty && state.tokens.length === 0) return;
+    if (state.disk.full) {
+      this.refuseSync(node, state, cause);
+      return;
+    }
+    state.disk.beginSync();
+    state.covering = state.written;
+    state.coveredTokens = state.tokens;
+    state.tokens = [];
+    this.kernel.pushForNode(PENDING.sync, node, cause, this.kernel.now + (this.syncTime(node) ?? 0));
+  }
+
+  /** Draws the duration of a sync, or returns null if neither the configuration nor a fault sets one. */
+  syncTime(node: Endpoint): Micros | null {
+    const sampler = this.slowSyncs.get(node) ?? this.syncLatency;
+    return sampler && sampler.sample(this.kernel.drawAt(node)('disk.sync', sampler.dull));
+  }
+
+  /** Completes the running sync and sends the messages that were waiting for it. */
+  synced(node: Endpoint, incarnation: number, cause: EventId): void {
+    const { nodes, kernel } = this;
+    if (nodes.incarnation[node] !== incarnation || !nodes.isUp(node)) return;
+    const state = nodes.disks[node]!;
+    assert(state.disk.syncing && state.covering <= state.written, 'a completed sync covers more than was written');
+    const lying = this.disk!.lyingSync ?? 0;
+    const lies = lying > 0 && this.kernel.drawAt(node)('disk.lie', DEFAULT_CHOICE.last) < lying;
+    state.disk.endSync(lies);
+    state.synced = state.covering;
+    kernel.statistics.syncs++;
+    const event = kernel.recorder.recordSync(node, cause);
+    const waiting = state.held.findIndex((outbox) => outbox.write > state.synced);
+    const ready = state.held.splice(0, waiting < 0 ? state.held.length : waiting);
+    if (ready.length > 0) {
+      kernel.inTurn(node, event, () => {
+        for (const outbox of ready) for (const send of outbox.sends) this.sender.sendSynced(node, send, outbox.event);
+      });
+    }
+    const tokens = state.coveredTokens;
+    state.coveredTokens = [];
+    for (const token of tokens) this.notifySync(node, 'synced', token, undefined, event);
+    if (nodes.disks[node] !== state) return;
+    if (state.held.length > 0 || state.tokens.length > 0 || this.owes(node, state)) this.needSync(node, event);
+  }
+
+  /** Calls the protocol's `onDisk` handler with the result of a sync. */
+  private notifySync(
+    node: Endpoint,
+    how: 'synced' | 'failed',
+    token: Plain,
+    error: string | undefined,
+    cause: EventId,
+  ): void {
+    const { kernel, nodes } = this;
+    kernel.inTurn(node, cause, (at) => {
+      const handlers = nodes.runtimes[node]!.protocol.onDisk;
+      if (!nodes.isUp(node) || handlers === undefined) return;
+      const name = kernel.types.index(`onDisk.${how}`);
+      const event = kernel.recorder.recordSync(node, at, name);
+      this.steps.run(node, event, handlers[how] as AnyHandler, token, error, name);
+    });
+  }
+
+  /**
+   * Handles a sync on a full disk. If the protocol has `onDisk` handlers, it is told that the sync failed. Otherwise
+   * the node halts, because it can no longer guarantee durability.
+   */
+  private refuseSync(node: Endpoint, state: DiskState, cause: EventId): void {
+    const tokens = state.tokens;
+    state.tokens = [];
+    if (this.nodes.runtimes[node]!.drivesDisk) {
+      for (const token of tokens) this.answerSync(node, 'failed', token, 'full', cause);
+    } else {
+      this.halt(node, cause, 'the disk is full');
+    }
+  }
+
+  /** True if the node has unsynced writes and the engine, rather than the protocol, is responsible for syncing them. */
+  private owes(node: Endpoint, state: DiskState): boolean {
+    return !this.nodes.runtimes[node]!.drivesDisk && state.synced < state.written;
+  }
+}

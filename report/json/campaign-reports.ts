@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, marks, notChecked, stack, stalledRuns } from './fields.js';
+import { count, marks, notChecked, objects, stack, stalledRuns, strings } from './fields.js';
 import { added, small } from './reports.js';
 
 export const fuzzShape = z.object({
@@ -12,81 +12,59 @@ export const fuzzShape = z.object({
     ),
   runs: count,
   undecided: count,
-  undecidedFor: z
-    .array(
-      z.object({
-        reason: z.string(),
-        runs: count,
-        first: z.string().describe('The first seed that was undecided for this reason'),
-      }),
-    )
-    .readonly()
-    .describe('Undecided runs, grouped by reason. Includes runs in which splitbrain or a worker crashed'),
+  undecidedFor: objects({
+    reason: z.string(),
+    runs: count,
+    first: z.string().describe('The first seed that was undecided for this reason'),
+  }).describe('Undecided runs, grouped by reason. Includes runs in which splitbrain or a worker crashed'),
   events: count,
   failed: count.describe('The number of failed runs'),
-  failures: z
-    .array(
-      z.object({
-        seed: z.string(),
-        property: z.string().nullable(),
-        message: z.string().nullable(),
-        stack: stack.optional(),
-        repro: z.string().describe('The path of the repro file'),
-        unwritten: z.string().optional().describe('The reason why the repro file could not be written'),
-        reproduce: z.string().describe('The command that reproduces the failure'),
-        digest: z.string().nullable(),
-        added: added.optional(),
-        small: z
-          .object(small)
-          .optional()
-          .describe('The minimized repro. Present only for the first failure with each cause'),
-      }),
-    )
-    .readonly()
-    .describe('The first 100 failures, followed by the first failure for each cause not among them, in seed order'),
-  causes: z
-    .array(
-      z.object({
-        property: z.string().nullable(),
-        message: z.string().nullable().describe('The message of the first failure'),
-        runs: count.describe('The number of runs that failed with this cause'),
-        seeds: z.array(z.string()).readonly().describe('The seeds in `failures` that have this cause'),
-        repro: z.string().describe('The repro file of the first failure'),
-      }),
-    )
-    .readonly()
-    .describe(
-      'Failures grouped by cause. Two failures have the same cause if their property and message match, ignoring names and numbers',
-    ),
+  failures: objects({
+    seed: z.string(),
+    property: z.string().nullable(),
+    message: z.string().nullable(),
+    stack: stack.optional(),
+    repro: z.string().describe('The path of the repro file'),
+    unwritten: z.string().optional().describe('The reason why the repro file could not be written'),
+    reproduce: z.string().describe('The command that reproduces the failure'),
+    digest: z.string().nullable(),
+    added: added.optional(),
+    small: z
+      .object(small)
+      .optional()
+      .describe('The minimized repro. Present only for the first failure with each cause'),
+  }).describe('The first 100 failures, followed by the first failure for each cause not among them, in seed order'),
+  causes: objects({
+    property: z.string().nullable(),
+    message: z.string().nullable().describe('The message of the first failure'),
+    runs: count.describe('The number of runs that failed with this cause'),
+    seeds: strings.describe('The seeds in `failures` that have this cause'),
+    repro: z.string().describe('The repro file of the first failure'),
+  }).describe(
+    'Failures grouped by cause. Two failures have the same cause if their property and message match, ignoring names and numbers',
+  ),
   failingAtMost: z
     .number()
     .nullable()
     .describe(
       'If no run failed, the upper bound on the failure rate with 95% confidence. Null if there were fewer than 30 runs',
     ),
-  checked: z
-    .array(
-      z.object({
-        check: z.string(),
-        runs: count.describe('The number of runs in which the check had data to examine'),
-      }),
-    )
-    .readonly(),
+  checked: objects({
+    check: z.string(),
+    runs: count.describe('The number of runs in which the check had data to examine'),
+  }),
   stalled: stalledRuns,
   notChecked: notChecked.describe('Checks that were disabled or had no data to examine in any run'),
   marks,
   missed: z
     .object({
-      marks: z.array(z.string()).readonly().describe('Marks that the protocol declares but no run reached'),
-      handlers: z.array(z.string()).readonly().describe('Message, timer and request handlers that never ran'),
+      marks: strings.describe('Marks that the protocol declares but no run reached'),
+      handlers: strings.describe('Message, timer and request handlers that never ran'),
     })
     .nullable(),
   faults: z.object({
     struck: z.record(z.string(), count).describe('The number of injected faults, by family'),
-    neverStruck: z
-      .array(z.string())
-      .readonly()
-      .describe('Scenario faults and fault families that were never injected, each with the reason'),
+    neverStruck: strings.describe('Scenario faults and fault families that were never injected, each with the reason'),
   }),
   seconds: z.number(),
   interrupted: z.boolean(),
@@ -94,11 +72,10 @@ export const fuzzShape = z.object({
 });
 
 export const mergeShape = fuzzShape.omit({ campaign: true }).extend({
-  shards: z
-    .array(z.object({ shard: z.string(), file: z.string(), runs: count, interrupted: z.boolean() }))
-    .readonly()
-    .describe('The shards that were merged; 2/4 means the second of four'),
-  missing: z.array(z.string()).readonly().describe('Shards for which no file was given'),
+  shards: objects({ shard: z.string(), file: z.string(), runs: count, interrupted: z.boolean() }).describe(
+    'The shards that were merged; 2/4 means the second of four',
+  ),
+  missing: strings.describe('Shards for which no file was given'),
 });
 
 export type FuzzReport = z.infer<typeof fuzzShape>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, micros } from './fields.js';
+import { count, listOf, micros, objects, strings } from './fields.js';
 
 /* The output of `cap --json`. As in reports.ts, fields may be added but are never removed. */
 
@@ -20,50 +20,38 @@ export const capRowShape = z.object({
     class: z.enum(['L', 'C', 'neither']),
     readSlope: z.number().describe('The increase in median read latency, in ms, per ms of delay between nodes'),
     writeSlope: z.number(),
-    medians: z
-      .array(z.object({ delay: micros, reads: micros, writes: micros }))
-      .readonly()
+    medians: objects({ delay: micros, reads: micros, writes: micros })
       .optional()
       .describe('The median latencies for each delay between nodes. The slopes are computed from these'),
     refuted: z.boolean(),
   }),
   losses: z.object({ acknowledged: count, lost: count }).nullable(),
   lossesBy: z.string().describe('How lost writes were counted or, if losses is null, why they cannot be counted'),
-  cuts: z
-    .array(
-      z.object({
-        cut: z.string(),
-        sides: z.string(),
-        all: z
-          .array(available)
-          .readonly()
-          .describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
-        bySide: z.array(available).readonly(),
-        byNode: z
-          .array(available)
-          .readonly()
-          .describe(
-            'The availability of each node in the run with the first seed. The `sides` field describes the same run',
-          ),
-        verdict: z.enum(['refuted', 'not refuted', 'undecided']),
-        operations: count,
-        contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
-        evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
-        converged: micros
-          .nullable()
-          .describe(
-            'The time from the end of the partition until the nodes agreed; null if they still disagreed at the end of the run',
-          ),
-      }),
-    )
-    .readonly(),
-  seeds: z.array(z.string()).readonly(),
+  cuts: objects({
+    cut: z.string(),
+    sides: z.string(),
+    all: listOf(available).describe('Availability over all nodes, within 1, 2 and 4 times the time bound'),
+    bySide: listOf(available),
+    byNode: listOf(available).describe(
+      'The availability of each node in the run with the first seed. The `sides` field describes the same run',
+    ),
+    verdict: z.enum(['refuted', 'not refuted', 'undecided']),
+    operations: count,
+    contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
+    evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
+    converged: micros
+      .nullable()
+      .describe(
+        'The time from the end of the partition until the nodes agreed; null if they still disagreed at the end of the run',
+      ),
+  }),
+  seeds: strings,
   runs: count,
 });
 export type CapRow = z.infer<typeof capRowShape>;
 
 export const capShape = z.object({
-  rows: z.array(capRowShape).readonly(),
+  rows: listOf(capRowShape),
   boundUs: micros.describe('The time within which a request must be answered'),
   settlingUs: micros.describe('Requests sent within this time after the partition begins are not counted'),
   control: z

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { listOf, objects, strings } from './fields.js';
 
 const axis = z.object({
   label: z.string().describe('The quantity and its unit'),
@@ -20,21 +21,17 @@ export const chartShape = z.union([
     title: z.string(),
     x: axis,
     y: axis,
-    series: z
-      .array(
-        z.object({
-          name: z.string(),
-          points: z.array(value.extend({ x: z.number() })).readonly(),
-          style: z.enum(['curve', 'markers']).optional(),
-        }),
-      )
-      .readonly(),
+    series: objects({
+      name: z.string(),
+      points: listOf(value.extend({ x: z.number() })),
+      style: z.enum(['curve', 'markers']).optional(),
+    }),
   }),
   z.object({
     kind: z.literal('bar'),
     title: z.string(),
     axis,
-    categories: z.array(z.string()).readonly(),
-    series: z.array(z.object({ name: z.string(), values: z.array(value).readonly() })).readonly(),
+    categories: strings,
+    series: objects({ name: z.string(), values: listOf(value) }),
   }),
 ]);

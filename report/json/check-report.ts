@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, verdict } from './fields.js';
+import { count, listOf, objects, strings, verdict } from './fields.js';
 
 const keyVerdict = z.looseObject({ key: z.unknown().optional(), verdict, operations: count });
 
@@ -11,11 +11,10 @@ export const checkShape = z.object({
   model: z.string(),
   consistency: z.string(),
   operations: count,
-  violations: z
-    .array(keyVerdict)
-    .readonly()
-    .describe('The inconsistent keys, violated levels or transaction anomalies, with evidence'),
-  keys: z.array(keyVerdict).readonly(),
+  violations: listOf(keyVerdict).describe(
+    'The inconsistent keys, violated levels or transaction anomalies, with evidence',
+  ),
+  keys: listOf(keyVerdict),
   steps: count,
   memoryBytes: count.describe('The peak memory use of the check, including its tables'),
   certified: z
@@ -36,25 +35,21 @@ export const checkShape = z.object({
     .optional()
     .describe('True if Ctrl-C stopped the check, in which case the results are partial'),
   certificate: z
-    .object({ order: z.array(count).readonly(), snapshots: z.array(count).readonly().optional() })
+    .object({ order: listOf(count), snapshots: listOf(count).optional() })
     .optional()
     .describe(
       'For transactions: a commit order that proves that the isolation level holds, as a list of invocation indices',
     ),
   assumed: z
     .object({
-      says: z.array(z.string()).readonly(),
-      initial: z
-        .array(
-          z.object({
-            key: z.unknown().optional(),
-            name: z.unknown().optional(),
-            value: z.unknown(),
-            by: count,
-            text: z.string(),
-          }),
-        )
-        .readonly()
+      says: strings,
+      initial: objects({
+        key: z.unknown().optional(),
+        name: z.unknown().optional(),
+        value: z.unknown(),
+        by: count,
+        text: z.string(),
+      })
         .optional()
         .describe(
           'The inferred initial value of each register and the operation that reveals it, unless --initial was given',
@@ -72,31 +67,25 @@ export const checkShape = z.object({
     .describe(
       "True if values were interpreted as key-value pairs, as in Jepsen's independent tests, although --independent was not given",
     ),
-  levels: z
-    .array(
-      z.looseObject({
-        level: z.string(),
-        verdict,
-        follows: z.string().optional().describe('The level whose result implies the result of this level'),
-        unjudged: z.string().optional().describe('The reason why the level is undecided'),
-        longest: z
-          .object({ operations: count, of: count, waiting: z.array(count).readonly() })
-          .optional()
-          .describe('For an undecided level: the longest valid order found, and the next operation of each client'),
-        spent: spent.optional().describe('The resources spent on this level'),
-        evidence: z.unknown().optional(),
-      }),
-    )
-    .readonly()
+  levels: listOf(
+    z.looseObject({
+      level: z.string(),
+      verdict,
+      follows: z.string().optional().describe('The level whose result implies the result of this level'),
+      unjudged: z.string().optional().describe('The reason why the level is undecided'),
+      longest: z
+        .object({ operations: count, of: count, waiting: listOf(count) })
+        .optional()
+        .describe('For an undecided level: the longest valid order found, and the next operation of each client'),
+      spent: spent.optional().describe('The resources spent on this level'),
+      evidence: z.unknown().optional(),
+    }),
+  )
     .optional()
     .describe(
       'Results for each consistency or isolation level that was checked, other than plain linearizability. With --consistency all, every level is listed',
     ),
-  strongest: z
-    .array(z.string())
-    .readonly()
-    .optional()
-    .describe('The levels that hold and are not implied by another level that holds'),
+  strongest: strings.optional().describe('The levels that hold and are not implied by another level that holds'),
   staleness: z
     .object({ versions: count, us: count, staleReads: count, reads: count })
     .nullable()
@@ -116,17 +105,17 @@ export const checkShape = z.object({
         .describe('The size of the dependency graph; incomplete if the memory budget ran out'),
       counts: z.record(z.string(), count),
       phenomena: z.record(z.string(), count).describe('The number of occurrences of each SQL phenomenon, P0 to A5B'),
-      strongest: z.array(z.string()).readonly(),
-      not: z.array(z.string()).readonly(),
-      notAlso: z.array(z.string()).readonly(),
-      assumptions: z.array(z.string()).readonly(),
+      strongest: strings,
+      not: strings,
+      notAlso: strings,
+      assumptions: strings,
     })
     .optional()
     .describe(
       'For transactions: the count of each anomaly, the levels that may still hold, and the levels that are ruled out',
     ),
   workload: z
-    .object({ counts: z.record(z.string(), count), notes: z.array(z.string()).readonly(), open: z.string().nullable() })
+    .object({ counts: z.record(z.string(), count), notes: strings, open: z.string().nullable() })
     .optional()
     .describe(
       'For a workload checker: the count of each anomaly, other observations and, if the verdict is undecided, the reason',

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from './fields.js';
+import { count, listOf, objects, strings } from './fields.js';
 import { placedEvent } from './reports.js';
 
 const failingShare = z.object({ event: count, failed: count, runs: count });
@@ -13,12 +13,9 @@ const source = position.extend({
   statement: position.optional().describe('The statement that wrote the traced value or sent the traced message'),
 });
 const chainLink = placedEvent.extend({
-  at: z
-    .array(z.string())
-    .readonly()
-    .describe('The nodes or clients at which the event happened; empty if it affects the whole system'),
+  at: strings.describe('The nodes or clients at which the event happened; empty if it affects the whole system'),
   message: z
-    .object({ from: z.array(z.string()).readonly(), says: z.string(), isLost: z.boolean().optional() })
+    .object({ from: strings, says: z.string(), isLost: z.boolean().optional() })
     .optional()
     .describe('The message that was delivered to those nodes, or lost on the way'),
   did: z.string().describe("A description of the event's effects"),
@@ -33,35 +30,31 @@ export const explainShape = z.object({
   file: z.string(),
   property: z.string().nullable(),
   message: z.string().describe('The violation message'),
-  keySteps: z
-    .array(chainLink)
-    .readonly()
+  keySteps: listOf(chainLink)
     .optional()
     .describe('Up to twelve steps and missing messages that matter most to the failure, in time order'),
   needed: z.object({
-    faults: z.array(z.object({ fault, needed, says })).readonly(),
-    operations: z.array(z.object({ operation: z.looseObject({ request: z.string() }), needed, says })).readonly(),
-    settings: z.array(z.string()).readonly().describe('The clock, network and disk settings that the failure needs'),
+    faults: objects({ fault, needed, says }),
+    operations: objects({ operation: z.looseObject({ request: z.string() }), needed, says }),
+    settings: strings.describe('The clock, network and disk settings that the failure needs'),
   }),
-  sufficient: z
-    .array(z.array(z.object({ fault, says })).readonly())
-    .readonly()
+  sufficient: listOf(objects({ fault, says }))
     .optional()
     .describe('For a repro that has not been minimized: sets of faults that are each sufficient to cause the failure'),
   turning: z
-    .object({ before: failingShare, after: failingShare, curve: z.array(failingShare).readonly() })
+    .object({ before: failingShare, after: failingShare, curve: listOf(failingShare) })
     .nullable()
     .describe(
       'Failure rates of runs that are identical up to an event and then continue with new random choices. Null if no single event changes the rate much',
     ),
   turned: placedEvent.nullable().describe('The event after which the failure became likely'),
-  chain: z.array(chainLink).readonly().describe('The events that led to the failure, in time order'),
+  chain: listOf(chainLink).describe('The events that led to the failure, in time order'),
   mistake: z
     .object({
       summary: z.string().describe('A summary of the planted bug'),
       step: placedEvent,
-      withBug: z.array(says).readonly().describe("The step's effects that occur only with the bug"),
-      withoutBug: z.array(says).readonly().describe("The step's effects that occur only without the bug"),
+      withBug: listOf(says).describe("The step's effects that occur only with the bug"),
+      withoutBug: listOf(says).describe("The step's effects that occur only without the bug"),
     })
     .nullable()
     .describe('For a run with a planted bug: the last step at which the bug must be enabled for the failure to occur'),

@@ -1,8 +1,7 @@
 import { z } from 'zod';
-import { count, notChecked, verdict } from './fields.js';
+import { count, notChecked, strings, verdict } from './fields.js';
 
 const limit = count.nullable().describe('Null means no limit');
-const names = z.array(z.string()).readonly();
 const reduction = z.object({ used: z.boolean(), reason: z.string().optional() });
 
 const search = z.object({
@@ -12,7 +11,7 @@ const search = z.object({
     requests: count,
     attempts: count,
     faults: limit,
-    faultKinds: z.array(z.string()).readonly(),
+    faultKinds: strings,
     timeouts: limit,
     messages: limit,
     ticks: limit,
@@ -31,30 +30,27 @@ const search = z.object({
   collisionProbability: z.number().describe('An upper estimate of the probability that two states had the same hash'),
   symmetry: reduction,
   partialOrder: reduction,
-  checked: z.array(z.string()).readonly(),
+  checked: strings,
   notChecked,
-  vacuous: z
-    .array(z.string())
-    .readonly()
-    .describe('The properties in notChecked that had nothing to check in any state'),
-  assumptions: z.array(z.string()).readonly(),
-  caveats: names.describe('Everything that the search sampled or held fixed, apart from its bounds'),
-  obstacles: names.describe('The reasons why a search without a violation proves nothing'),
+  vacuous: strings.describe('The properties in notChecked that had nothing to check in any state'),
+  assumptions: strings,
+  caveats: strings.describe('Everything that the search sampled or held fixed, apart from its bounds'),
+  obstacles: strings.describe('The reasons why a search without a violation proves nothing'),
   unreached: z
-    .object({ handlers: names, messages: names, timers: names, goals: names })
+    .object({ handlers: strings, messages: strings, timers: strings, goals: strings })
     .describe('The parts of the protocol that no step within the bounds used'),
-  marks: z.array(z.string()).readonly().describe('The marks that some step recorded'),
-  sampled: names.describe('The random choices of which only some values were tried'),
+  marks: strings.describe('The marks that some step recorded'),
+  sampled: strings.describe('The random choices of which only some values were tried'),
   completedRequest: z.boolean().describe('True if a request completed successfully in some state'),
-  growing: z.array(z.string()).readonly().describe('If the search did not finish, the fields that kept growing'),
+  growing: strings.describe('If the search did not finish, the fields that kept growing'),
 });
 
 const counterexample = z.object({
   kind: z.enum(['safety', 'deadlock', 'liveness']),
   property: z.string(),
   message: z.string(),
-  steps: z.array(z.string()).readonly(),
-  cycle: z.array(z.string()).readonly().describe('For liveness, the steps that repeat forever after `steps`'),
+  steps: strings,
+  cycle: strings.describe('For liveness, the steps that repeat forever after `steps`'),
   repro: z.string().optional().describe('The repro file. Absent if the engine did not confirm the counterexample'),
   small: z.string().optional().describe('The minimized repro, if it is shorter'),
   earlyTimer: z.string().optional().describe('The timer that has to fire earlier than its duration allows'),

@@ -2,6 +2,17 @@ import { z } from 'zod';
 
 /* Fields that several reports share. */
 
+/** A read-only array. */
+export function listOf<Item extends z.ZodType>(item: Item): z.ZodReadonly<z.ZodArray<Item>> {
+  return z.array(item).readonly();
+}
+
+/** A read-only array of objects with these fields. */
+export function objects<Fields extends z.ZodRawShape>(fields: Fields) {
+  return listOf(z.object(fields));
+}
+
+export const strings = listOf(z.string());
 export const micros = z.int().min(0).describe('Microseconds of virtual time');
 export const count = z.int().min(0);
 export const verdict = z.enum(['ok', 'violation', 'undecided']);
@@ -11,10 +22,12 @@ export const digest = z
   .describe('A hash of everything that happened in the run. Identical runs have identical digests');
 export const marks = z.record(z.string(), count).describe('How many times each mark was reached');
 
-export const stack = z
-  .array(z.object({ function: z.string().optional(), file: z.string(), line: count, column: count }))
-  .readonly()
-  .describe('If protocol code threw, its stack frames, innermost first');
+export const stack = objects({
+  function: z.string().optional(),
+  file: z.string(),
+  line: count,
+  column: count,
+}).describe('If protocol code threw, its stack frames, innermost first');
 
 export const violation = z.object({
   property: z.string().describe('The invariant or consistency level that was violated'),
@@ -27,13 +40,14 @@ export const violation = z.object({
   stack: stack.optional(),
 });
 
-export const stalledRuns = z
-  .array(z.object({ reason: z.string(), runs: count, first: z.string().describe('The seed of the first such run') }))
-  .readonly()
+export const stalledRuns = objects({
+  reason: z.string(),
+  runs: count,
+  first: z.string().describe('The seed of the first such run'),
+})
   .optional()
   .describe('The runs that passed although a kind of request or a part stalled. Absent if there are none');
 
-export const notChecked = z
-  .array(z.object({ check: z.string(), reason: z.string() }))
-  .readonly()
-  .describe('Checks that were disabled or had no data to examine');
+export const notChecked = objects({ check: z.string(), reason: z.string() }).describe(
+  'Checks that were disabled or had no data to examine',
+);

@@ -1,7 +1,5 @@
 import { z } from 'zod';
-import { notChecked } from './fields.js';
-
-const texts = z.array(z.string()).readonly();
+import { notChecked, strings } from './fields.js';
 
 /** The output of `follow --json`, which reports whether a protocol conforms to a trace of its formal model. */
 export const followShape = z.object({
@@ -12,13 +10,13 @@ export const followShape = z.object({
     .object({
       step: z.int().min(0).describe('The step number, starting at 1; 0 is the initial state'),
       action: z.string().describe("The model's action, with its parameters"),
-      did: texts.describe('The script lines that performed the action'),
-      differences: texts.describe('The differences between the protocol and the model after the step'),
+      did: strings.describe('The script lines that performed the action'),
+      differences: strings.describe('The differences between the protocol and the model after the step'),
     })
     .nullable()
     .describe('The first step after which the protocol differs from the model; null if there is none'),
   undecided: z.string().nullable().describe('Why the verdict is undecided; null for other verdicts'),
-  checked: texts.describe('The variables of the model that were compared at least once'),
+  checked: strings.describe('The variables of the model that were compared at least once'),
   notChecked: notChecked.describe('The variables and other parts of the trace that were not compared'),
 });
 

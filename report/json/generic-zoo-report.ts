@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
-import { count } from './fields.js';
+import { count, listOf, objects } from './fields.js';
 
 /* The output of `zoo --generic --json`. As in reports.ts, fields may be added but are never removed. */
 
@@ -39,7 +39,7 @@ export const genericControlShape = z.object({
   protocol: z.string(),
   runs: count,
   undecided: count,
-  falseAlarms: z.array(failure).readonly(),
+  falseAlarms: listOf(failure),
 });
 export type GenericZooControl = z.infer<typeof genericControlShape>;
 
@@ -66,20 +66,13 @@ const summary = z.object({
 export type GenericZooSummary = z.infer<typeof summary>;
 
 export const genericZooShape = z.object({
-  rows: z.array(row).readonly().describe('The reachable bugs'),
-  controls: z
-    .array(genericControlShape)
-    .readonly()
-    .describe('The protocols with no bug enabled, which should never fail'),
-  unreachable: z
-    .array(
-      z.object({
-        protocol: z.string(),
-        bug: z.string(),
-        needs: z.string().describe('The option or administrative request that the generic scenario lacks'),
-      }),
-    )
-    .readonly(),
+  rows: listOf(row).describe('The reachable bugs'),
+  controls: listOf(genericControlShape).describe('The protocols with no bug enabled, which should never fail'),
+  unreachable: objects({
+    protocol: z.string(),
+    bug: z.string(),
+    needs: z.string().describe('The option or administrative request that the generic scenario lacks'),
+  }),
   summary,
   planner: planner.describe('The version of the default planner'),
   behind: z.enum(FRONT_PARTS).optional().describe('The part in front of each protocol'),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Explanation } from '../../search/explain/explanation.js';
 import { explainShape } from './explain-report.js';
-import { count } from './fields.js';
+import { count, listOf, objects, strings } from './fields.js';
 
 const goal = z.object({
   goal: z.string(),
@@ -18,25 +18,21 @@ const goal = z.object({
 export const gradeShape = z.object({
   exercise: z.string(),
   title: z.string(),
-  goals: z.array(z.string()).readonly(),
+  goals: strings,
   seeds: count.describe('The number of seeds per goal. Every student gets the same seeds'),
-  students: z
-    .array(
-      z.object({
-        name: z.string(),
-        file: z.string().nullable(),
-        passed: z.boolean().describe('True if every goal passed with every seed'),
-        problem: z.string().nullable().describe('The reason why the file could not be fully graded'),
-        goals: z.array(goal).readonly().describe('The goals that were graded'),
-        look: z.string().nullable().describe('The command that opens the most informative failure in the visualizer'),
-        explanation: explainShape
-          .nullable()
-          .describe("An explanation of the student's most informative failure, after shrinking"),
-        feedback: z.string().describe("The path of the student's feedback file"),
-      }),
-    )
-    .readonly(),
-  leftOut: z.array(z.string()).readonly().describe('Files in the submissions folder that were ignored'),
+  students: objects({
+    name: z.string(),
+    file: z.string().nullable(),
+    passed: z.boolean().describe('True if every goal passed with every seed'),
+    problem: z.string().nullable().describe('The reason why the file could not be fully graded'),
+    goals: listOf(goal).describe('The goals that were graded'),
+    look: z.string().nullable().describe('The command that opens the most informative failure in the visualizer'),
+    explanation: explainShape
+      .nullable()
+      .describe("An explanation of the student's most informative failure, after shrinking"),
+    feedback: z.string().describe("The path of the student's feedback file"),
+  }),
+  leftOut: strings.describe('Files in the submissions folder that were ignored'),
   seconds: z.number(),
   interrupted: z.boolean(),
 });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { KINDS, type Kind } from '../../search/mutate/mutant.js';
-import { count } from './fields.js';
+import { count, listOf, objects, strings } from './fields.js';
 
 const mutant = z.object({
   file: z.string(),
@@ -24,18 +24,17 @@ const mutant = z.object({
 
 /** The output of `mutate --json`. Scripts can rely on it: fields may be added but are never removed. */
 export const mutateShape = z.object({
-  targets: z.array(z.string()).readonly(),
-  scenarios: z.array(z.string()).readonly(),
+  targets: strings,
+  scenarios: strings,
   seeds: count.describe('The number of seeds per scenario'),
   total: count,
   killed: count,
   explained: count.describe('The number of surviving mutants that mutants.yaml explains'),
   surviving: count.describe('The number of surviving mutants that have no explanation'),
-  mutants: z.array(mutant).readonly(),
-  stale: z
-    .array(z.object({ file: z.string(), code: z.string(), becomes: z.string().optional(), problem: z.string() }))
-    .readonly()
-    .describe('Explanations that no longer match any mutant, or that match a killed mutant'),
+  mutants: listOf(mutant),
+  stale: objects({ file: z.string(), code: z.string(), becomes: z.string().optional(), problem: z.string() }).describe(
+    'Explanations that no longer match any mutant, or that match a killed mutant',
+  ),
   runs: count,
   seconds: z.number(),
   interrupted: z.boolean(),

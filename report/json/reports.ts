@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { chartShape } from './chart-shape.js';
-import { count, digest, marks, micros, notChecked, verdict, violation } from './fields.js';
+import { count, digest, listOf, marks, micros, notChecked, objects, strings, verdict, violation } from './fields.js';
 import { publishedShape } from './published-report.js';
 
 /*
@@ -18,7 +18,7 @@ const served = count.describe(
 const phase = z.object({
   from: micros,
   to: micros,
-  faults: z.array(z.string()).readonly().describe('Descriptions of the faults that were active during the phase'),
+  faults: strings.describe('Descriptions of the faults that were active during the phase'),
   operations: count.describe('The number of operations that started in the phase'),
   ok: count,
   failed: count,
@@ -53,13 +53,12 @@ const partFigures = z.object({
   inFlightMean: amount.describe('The time-weighted mean number of calls that had begun and not ended'),
 });
 
-const names = z.array(z.string()).readonly();
 const part = z.object({
   name: z.string(),
   protocol: z.string(),
-  copies: z.array(z.object({ name: z.string(), nodes: names })).readonly(),
-  uses: z.record(z.string(), names).describe('The parts behind each connected port'),
-  windows: z.array(partFigures).readonly().describe('Calls are counted as their callers saw them, when they ended'),
+  copies: objects({ name: z.string(), nodes: strings }),
+  uses: z.record(z.string(), strings).describe('The parts behind each connected port'),
+  windows: listOf(partFigures).describe('Calls are counted as their callers saw them, when they ended'),
   total: partFigures,
 });
 
@@ -115,20 +114,18 @@ export const runShape = z.object({
   digest,
   events: count,
   virtualTimeUs: micros,
-  violations: z.array(violation).readonly(),
+  violations: listOf(violation),
   undecided: z.string().nullable().describe('Why the verdict is undecided'),
   marks,
-  checked: z.array(z.string()).readonly(),
+  checked: strings,
   notChecked,
-  stalls: z
-    .array(z.object({ part: z.string().optional(), request: z.string().optional(), message: z.string() }))
-    .readonly()
+  stalls: objects({ part: z.string().optional(), request: z.string().optional(), message: z.string() })
     .optional()
     .describe('The requests and parts that did not recover, with the likely cause first. Absent if there are none'),
   online: z
     .object({
-      judged: z.array(z.string()).readonly().describe('Checks that were evaluated while the run was in progress'),
-      afterwards: z.array(z.string()).readonly().describe('Checks that were evaluated only after the run ended'),
+      judged: strings.describe('Checks that were evaluated while the run was in progress'),
+      afterwards: strings.describe('Checks that were evaluated only after the run ended'),
       refuted: z
         .object({ property: z.string(), event: count, timeUs: micros })
         .nullable()
@@ -144,15 +141,13 @@ export const runShape = z.object({
    * The results for any properties that the scenario defines, apart from invariants and history checks. Each result
    * includes a message unless its verdict is `ok`.
    */
-  properties: z
-    .array(
-      z.strictObject({
-        property: z.string(),
-        verdict: z.enum(['ok', 'violation', 'undecided']),
-        says: z.string().nullable(),
-      }),
-    )
-    .readonly(),
+  properties: listOf(
+    z.strictObject({
+      property: z.string(),
+      verdict: z.enum(['ok', 'violation', 'undecided']),
+      says: z.string().nullable(),
+    }),
+  ),
   operations: z.object({
     total: count,
     ok: count,
@@ -171,37 +166,28 @@ export const runShape = z.object({
   latencies: z
     .object({
       window: micros.describe('The length of a window'),
-      windows: z
-        .array(z.object({ request: z.string(), from: micros, to: micros, ...answers }))
-        .readonly()
-        .describe('Operations grouped by the time window in which they completed'),
-      requests: z
-        .array(z.object({ request: z.string(), ...answers }))
-        .readonly()
-        .describe('Totals for the whole run, by request type'),
+      windows: objects({ request: z.string(), from: micros, to: micros, ...answers }).describe(
+        'Operations grouped by the time window in which they completed',
+      ),
+      requests: objects({ request: z.string(), ...answers }).describe('Totals for the whole run, by request type'),
       all: z.object(answers).describe('Totals over all request types'),
     })
     .describe('Latency over time and by request type. Percentiles are accurate to within 0.4%'),
-  parts: z
-    .array(part)
-    .readonly()
+  parts: listOf(part)
     .optional()
     .describe('For a composed system: the load on each part, in the order of the request path'),
   timeSpent: z
     .object({
       requests: count,
       slowest: count.describe('The number of requests in the slowest group'),
-      parts: z
-        .array(z.object({ what: z.string(), usual: z.number(), slowest: z.number() }))
-        .readonly()
-        .describe(
-          'The mean time that a request spent in each stage, in microseconds, over all requests (usual) and over the slowest group (slowest)',
-        ),
+      parts: objects({ what: z.string(), usual: z.number(), slowest: z.number() }).describe(
+        'The mean time that a request spent in each stage, in microseconds, over all requests (usual) and over the slowest group (slowest)',
+      ),
     })
     .nullable()
     .optional()
     .describe('The latency breakdown from --slowest; null if no request was answered'),
-  availability: z.array(phase).readonly(),
+  availability: listOf(phase),
   messages: z.object({
     sent: count,
     delivered: count,
@@ -214,22 +200,19 @@ export const runShape = z.object({
   syncs: count,
   faults: count.describe('The number of injected faults'),
   added: added.optional(),
-  story: z
-    .array(storyLine)
-    .readonly()
-    .describe('A timeline of faults, leader changes, violations and the console output of programs'),
+  story: listOf(storyLine).describe(
+    'A timeline of faults, leader changes, violations and the console output of programs',
+  ),
   teaches: z.string().optional().describe('The lesson that the scenario teaches'),
   published: publishedShape.optional(),
-  causes: z
-    .array(placedEvent)
-    .readonly()
+  causes: listOf(placedEvent)
     .optional()
     .describe('For a violation: the last steps that led to it, each caused by the previous one'),
   reproduce: z.string(),
   look: z.string().describe('The command that opens the run in the visualizer'),
-  files: z.array(z.string()).readonly().describe('The files that were written'),
-  notWritten: z.array(z.string()).readonly().optional().describe('The reasons why requested files were not written'),
-  notes: z.array(z.string()).readonly(),
+  files: strings.describe('The files that were written'),
+  notWritten: strings.optional().describe('The reasons why requested files were not written'),
+  notes: strings,
 });
 
 const comparison = z.object({
@@ -256,25 +239,21 @@ export const experimentShape = z.object({
     .record(z.string(), z.string())
     .optional()
     .describe('If any parameter was set: the value of every parameter, including defaults'),
-  tables: z
-    .array(
-      z.object({
-        title: z.string(),
-        columns: z.array(z.string()).readonly(),
-        rows: z.array(z.array(z.union([z.string(), z.number()])).readonly()).readonly(),
-        terminalOnly: z.boolean().optional().describe('True for a bar chart drawn with text'),
-      }),
-    )
-    .readonly(),
-  charts: z.array(chartShape).readonly().optional().describe('The data of the plots that --html draws'),
-  comparisons: z.array(comparison).readonly(),
-  notes: z.array(z.string()).readonly(),
+  tables: objects({
+    title: z.string(),
+    columns: strings,
+    rows: listOf(listOf(z.union([z.string(), z.number()]))),
+    terminalOnly: z.boolean().optional().describe('True for a bar chart drawn with text'),
+  }),
+  charts: listOf(chartShape).optional().describe('The data of the plots that --html draws'),
+  comparisons: listOf(comparison),
+  notes: strings,
   digest: z.string(),
   runs: count,
   events: count,
   reproduce: z.string(),
-  files: z.array(z.string()).readonly().optional().describe('The files that were written'),
-  notWritten: z.array(z.string()).readonly().optional().describe('The reasons why requested files were not written'),
+  files: strings.optional().describe('The files that were written'),
+  notWritten: strings.optional().describe('The reasons why requested files were not written'),
 });
 
 /**
@@ -289,7 +268,7 @@ export const runawayShape = z.object({
   verdict: z.literal('violation'),
   expected: z.literal(false),
   digest: z.null(),
-  violations: z.array(violation).readonly(),
+  violations: listOf(violation),
   reproduce: z.string(),
 });
 
@@ -308,9 +287,9 @@ export const seedsShape = z.object({
   scenario: z.string(),
   bug: z.string().optional(),
   runs: count,
-  failures: z.array(outcome).readonly().describe("Seeds whose outcome did not match the scenario's expectation"),
+  failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
-  outcomes: z.array(outcome).readonly(),
+  outcomes: listOf(outcome),
 });
 
 /** The output of `run --json`. */
@@ -345,8 +324,8 @@ const verifyReportShape = z.object({
 export const verifyShape = z.object({
   scenario: z.string(),
   runs: count,
-  differences: z.array(verifyReportShape).readonly(),
-  reports: z.array(verifyReportShape).readonly(),
+  differences: listOf(verifyReportShape),
+  reports: listOf(verifyReportShape),
 });
 
 export const small = {

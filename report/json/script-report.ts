@@ -1,7 +1,5 @@
 import { z } from 'zod';
-import { notChecked } from './fields.js';
-
-const lines = z.array(z.string()).readonly();
+import { listOf, notChecked, strings } from './fields.js';
 
 /** The result of running a script, and the first difference from its expected output. */
 export const scriptReportShape = z.object({
@@ -12,8 +10,8 @@ export const scriptReportShape = z.object({
     .object({
       line: z.int().min(1).describe('The line number of the action'),
       action: z.string(),
-      written: lines.describe('The expected output, as written in the script'),
-      came: lines.describe('The actual output'),
+      written: strings.describe('The expected output, as written in the script'),
+      came: strings.describe('The actual output'),
     })
     .nullable()
     .describe('The first action whose output differs from the expected output; null if there is none'),
@@ -22,6 +20,6 @@ export const scriptReportShape = z.object({
   text: z.string().describe('The script, updated with the actual output'),
 });
 
-export const scriptShape = z.object({ scripts: z.array(scriptReportShape).readonly() });
+export const scriptShape = z.object({ scripts: listOf(scriptReportShape) });
 
 export type ScriptReport = z.infer<typeof scriptReportShape>;

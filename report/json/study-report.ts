@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from './fields.js';
+import { count, listOf, objects, strings } from './fields.js';
 
 const estimate = z
   .object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() })
@@ -21,10 +21,9 @@ const loadWarning = z.object({
   message: z.string(),
   cause: z.string().describe('The scenario setting that differs, such as clients.stop'),
   ratio: z.number().nullable().describe('The largest value divided by the smallest; null if that is not a number'),
-  values: z
-    .array(z.object({ says: z.string(), configurations: z.array(z.string()).readonly() }))
-    .readonly()
-    .describe('Each value of the setting, with the configurations that had it'),
+  values: objects({ says: z.string(), configurations: strings }).describe(
+    'Each value of the setting, with the configurations that had it',
+  ),
   set: z
     .record(z.string(), z.string())
     .describe("The entries for the study's `set` that remove the difference; empty if the scenarios must be edited"),
@@ -38,7 +37,7 @@ const markWarning = z.object({
     ),
   message: z.string(),
   metric: z.string().describe('The name of the entry in `timeUntil`'),
-  configurations: z.array(z.string()).readonly(),
+  configurations: strings,
 });
 
 const scenario = z.object({
@@ -57,20 +56,16 @@ const scenario = z.object({
 const experiment = z.object({
   name: z.string(),
   source: z.string(),
-  notes: z.array(z.string()).readonly(),
-  rows: z
-    .array(
-      z.object({
-        name: z.string(),
-        unit: z.string(),
-        expected: z.number(),
-        estimate,
-        from: z.number().describe('The lower end of the accepted range'),
-        to: z.number().nullable().describe('The upper end of the accepted range; null if there is none'),
-        holds: z.boolean(),
-      }),
-    )
-    .readonly(),
+  notes: strings,
+  rows: objects({
+    name: z.string(),
+    unit: z.string(),
+    expected: z.number(),
+    estimate,
+    from: z.number().describe('The lower end of the accepted range'),
+    to: z.number().nullable().describe('The upper end of the accepted range; null if there is none'),
+    holds: z.boolean(),
+  }),
 });
 
 const failure = z.object({
@@ -88,13 +83,13 @@ const failure = z.object({
 export const studyShape = z.object({
   name: z.string(),
   seeds: count,
-  metrics: z.array(z.object({ name: z.string(), says: z.string() })).readonly(),
-  scenarios: z.array(scenario).readonly(),
-  experiments: z.array(experiment).readonly(),
-  warnings: z.array(z.union([loadWarning, markWarning])).readonly(),
-  failures: z.array(failure).readonly().describe('The runs that ended without measurements'),
+  metrics: objects({ name: z.string(), says: z.string() }),
+  scenarios: listOf(scenario),
+  experiments: listOf(experiment),
+  warnings: listOf(z.union([loadWarning, markWarning])),
+  failures: listOf(failure).describe('The runs that ended without measurements'),
   resumed: count.describe('The number of runs that were reused from an earlier attempt'),
-  files: z.array(z.string()).readonly(),
+  files: strings,
   interrupted: z.boolean(),
 });
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from './fields.js';
+import { count, listOf, objects } from './fields.js';
 
 /* The output of `zoo --json`. As in reports.ts, fields may be added but are never removed. */
 
@@ -18,14 +18,10 @@ export const zooRowShape = z.object({
       'The median number of seeds up to the first failure; null if at least half of the campaigns found nothing',
     ),
   secondsMedian: z.number().min(0).nullable().describe('The median time that one thread took to run those seeds'),
-  campaigns: z
-    .array(
-      z.object({
-        seeds: count.nullable().describe('The number of seeds up to the first failure; null if none failed'),
-        seconds: z.number().min(0),
-      }),
-    )
-    .readonly(),
+  campaigns: objects({
+    seeds: count.nullable().describe('The number of seeds up to the first failure; null if none failed'),
+    seconds: z.number().min(0),
+  }),
   undecided: count.describe('The number of undecided runs'),
   scenario: z
     .string()
@@ -45,7 +41,7 @@ export const zooRowShape = z.object({
 export type ZooRow = z.infer<typeof zooRowShape>;
 
 export const zooShape = z.object({
-  rows: z.array(zooRowShape).readonly(),
+  rows: listOf(zooRowShape),
   budget: count.describe(
     'The maximum number of seeds per campaign. Each seed is run in every storm scenario of the protocol',
   ),

@@ -1,11 +1,10 @@
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { fuzzSeed } from '../search/index.js';
 import type { Scenario } from '../harness/index.js';
 import { scenarioNamed } from '../scenarios/index.js';
+import { inFreshProcess, print, wantsJson } from './command-line.js';
 import { cpuClock } from './cpu-clock.js';
 import { runWorkload } from './ours/run-workload.js';
-import { table } from './report.js';
+import { spreadText, table } from './report.js';
 import { spread } from './statistics.js';
 import { workloadNamed } from './workloads.js';
 
@@ -55,23 +54,13 @@ function measureNamed(name: string): Measured {
   return measure((index) => fuzzSeed(scenario, String(FIRST_SEED + index), { settings: {} }).events);
 }
 
-/** Measures in a fresh process, so that earlier work does not affect the JIT compiler. */
-function inProcess(name: string): Measured {
-  const { status, stdout } = spawnSync(process.execPath, [fileURLToPath(import.meta.url), 'one', name], {
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  if (status !== 0) throw new Error(`measuring ${name} ended with status ${status}`);
-  return JSON.parse(stdout) as Measured;
-}
-
 function main(json: boolean): void {
   const ratios = new Map(Object.keys(STORMS).map((name) => [name, [] as number[]]));
   const rates = new Map(Object.keys(STORMS).map((name) => [name, [] as number[]]));
   for (let round = 0; round < ROUNDS; round++) {
-    const { nsPerEvent } = inProcess(PING_PONG);
+    const { nsPerEvent } = inFreshProcess(import.meta.url, ['one', PING_PONG]) as Measured;
     for (const name of ratios.keys()) {
-      const measured = inProcess(name);
+      const measured = inFreshProcess(import.meta.url, ['one', name]) as Measured;
       ratios.get(name)!.push(measured.nsPerEvent / nsPerEvent);
       rates.get(name)!.push(measured.runsPerSecond);
     }
@@ -82,13 +71,10 @@ function main(json: boolean): void {
     seedsPerSecond: spread(rates.get(name)!),
     goal,
   }));
-  if (json) {
-    process.stdout.write(`${JSON.stringify({ node: process.version, rounds: ROUNDS, rows })}\n`);
-    return;
-  }
+  if (json) return print(JSON.stringify({ node: process.version, rounds: ROUNDS, rows }));
   const lines = rows.map(({ name, ratio, seedsPerSecond, goal }) => [
     name,
-    `${ratio.median.toFixed(1)} (${ratio.min.toFixed(1)}–${ratio.max.toFixed(1)}) events of ping-pong`,
+    `${spreadText(ratio, 1)} events of ping-pong`,
     `${seedsPerSecond.median.toFixed(0)} seeds a second`,
     goal === null ? '' : `${ratio.median <= goal ? '✓' : '✗'} ≤ ${goal}`,
   ]);
@@ -97,8 +83,4 @@ function main(json: boolean): void {
 
 const [mode, name = ''] = process.argv.slice(2);
 if (mode === 'one') process.stdout.write(JSON.stringify(measureNamed(name)));
-else if (mode === undefined || mode === '--json') main(mode === '--json');
-else {
-  process.stderr.write('usage: npm run bench:campaigns -- [--json]\n');
-  process.exitCode = 2;
-}
+else main(wantsJson('campaigns'));

@@ -1,7 +1,6 @@
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { runScenario, withSettings, type Scenario, type Settings } from '../harness/index.js';
 import { scenarioNamed } from '../scenarios/index.js';
+import { inFreshProcess, print, progress, wantsJson } from './command-line.js';
 import { processCpuNs } from './cpu-clock.js';
 import { table } from './report.js';
 
@@ -75,29 +74,17 @@ function measure({ scenario: name = 'raft/happy-path', settings }: GrowthRun): F
   return { events: result.events, cpuMs, peakMb: process.resourceUsage().maxRSS / 1024 };
 }
 
-/** Measures in a fresh process, so that peak memory reflects this run only. */
-function inFreshProcess(run: GrowthRun): Figures {
-  const { says } = run;
-  process.stderr.write(`${says}\n`);
-  const script = fileURLToPath(import.meta.url);
-  const { status, stdout, stderr } = spawnSync(process.execPath, [script, '--run', JSON.stringify(run)], {
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`${says}: status ${String(status)}\n${stderr}`);
-  return JSON.parse(stdout) as Figures;
-}
-
 function timesAsMuch(before: Figures, after: Figures): string {
   const parts = (['events', 'cpuMs', 'peakMb'] as const).map((part) => `×${(after[part] / before[part]).toFixed(1)}`);
   return parts.join('  ');
 }
 
 function main(json: boolean): void {
-  const rows = SERIES.flat().map((run) => ({ ...run, ...inFreshProcess(run) }));
-  if (json) {
-    process.stdout.write(`${JSON.stringify({ node: process.version, rows })}\n`);
-    return;
-  }
+  const rows = SERIES.flat().map((run) => {
+    progress(run.says);
+    return { ...run, ...(inFreshProcess(import.meta.url, ['--run', JSON.stringify(run)]) as Figures) };
+  });
+  if (json) return print(JSON.stringify({ node: process.version, rows }));
   const lines = rows.map(({ says, events, cpuMs, peakMb }, i) => [
     says,
     events.toLocaleString('en'),
@@ -106,17 +93,9 @@ function main(json: boolean): void {
     `${peakMb.toFixed(0)} MB`,
     ...(i % 2 === 0 ? [] : [timesAsMuch(rows[i - 1]!, { events, cpuMs, peakMb })]),
   ]);
-  process.stdout.write(
-    `${table([['', 'events', 'CPU time', 'per event', 'memory', 'relative to previous row'], ...lines])}\n`,
-  );
+  print(table([['', 'events', 'CPU time', 'per event', 'memory', 'relative to previous row'], ...lines]));
 }
 
 const [flag, run] = process.argv.slice(2);
-if (flag === '--run' && run !== undefined) {
-  process.stdout.write(`${JSON.stringify(measure(JSON.parse(run) as GrowthRun))}\n`);
-} else if (flag === undefined || flag === '--json') {
-  main(flag === '--json');
-} else {
-  process.stderr.write('usage: npm run bench:growth -- [--json]\n');
-  process.exit(2);
-}
+if (flag === '--run' && run !== undefined) print(JSON.stringify(measure(JSON.parse(run) as GrowthRun)));
+else main(wantsJson('growth'));

@@ -1,7 +1,6 @@
 // Measures how the CPU time and the memory of importing a failure trace compare with merely splitting it into lines.
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { readRecord, summariseRecord } from '../failure-logs/index.js';
+import { inFreshProcess } from './command-line.js';
 import { processCpuNs } from './cpu-clock.js';
 import { table } from './report.js';
 
@@ -66,11 +65,7 @@ function measure(name: string, rows: number): Figures {
 
 /** Measures in a fresh process, so that peak memory reflects this input only. */
 function resultRow(name: string, rows: number): string[] {
-  const { stdout, stderr, status } = spawnSync(process.execPath, [fileURLToPath(import.meta.url), name, String(rows)], {
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`${name}: ${stderr}`);
-  const { ratio, outages, peakMb } = JSON.parse(stdout) as Figures;
+  const { ratio, outages, peakMb } = inFreshProcess(import.meta.url, [name, String(rows)]) as Figures;
   return [name, String(rows), String(outages), ratio.toFixed(1), peakMb.toFixed(0)];
 }
 

@@ -1,6 +1,7 @@
 import { Simulation, seconds, type SimulationConfig } from '../engine/index.js';
 import { simulationConfig, type Scenario } from '../harness/index.js';
 import { scenarioNamed } from '../scenarios/index.js';
+import { wantsJson } from './command-line.js';
 import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 
@@ -72,11 +73,7 @@ function measure(until: number, goalP95Ms: number): LiveFigures {
   };
 }
 
-const json = process.argv[2] === '--json';
-if (process.argv.length > 2 && !json) {
-  process.stderr.write('usage: npm run bench:live -- [--json]\n');
-  process.exit(2);
-}
+const json = wantsJson('live');
 const rows = RUNS.map(({ until, goalP95Ms }) => measure(until, goalP95Ms));
 if (json) {
   process.stdout.write(`${JSON.stringify({ node: process.version, rows })}\n`);

@@ -1,6 +1,5 @@
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { Simulation, type AnyProtocol } from '../engine/index.js';
+import { inFreshProcess, print, wantsJson } from './command-line.js';
 import { MEMORY_GOALS } from './goals.js';
 import { crowd, flood } from './ours/crowd.js';
 import { table } from './report.js';
@@ -92,27 +91,15 @@ function measureSubject(subject: Subject): MemoryUse {
   };
 }
 
-function inFreshProcess(subject: Subject): MemoryUse {
-  const script = fileURLToPath(import.meta.url);
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--expose-gc', script, '--subject', subject.name], {
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`${subject.name}: status ${String(status)}\n${stderr}`);
-  return JSON.parse(stdout) as MemoryUse;
-}
-
 function main(json: boolean): void {
   const rows = SUBJECTS.map((subject) => {
     process.stderr.write(`${subject.count.toLocaleString('en')} × ${subject.name}\n`);
-    const use = inFreshProcess(subject);
+    const use = inFreshProcess(import.meta.url, ['--subject', subject.name], ['--expose-gc']) as MemoryUse;
     const goalPeakBytes = MEMORY_GOALS.totalBytesMax;
     const met = use.bytesEach <= subject.goalBytesEach && use.peakBytes <= goalPeakBytes;
     return { ...use, goalBytesEach: subject.goalBytesEach, goalPeakBytes, met };
   });
-  if (json) {
-    process.stdout.write(`${JSON.stringify({ node: process.version, rows })}\n`);
-    return;
-  }
+  if (json) return print(JSON.stringify({ node: process.version, rows }));
   const lines = rows.map((row) => [
     `${row.count.toLocaleString('en')} × ${row.subject}`,
     `${row.bytesEach.toFixed(0)} bytes ${row.bytesEach <= row.goalBytesEach ? '✓' : '✗'} ≤ ${row.goalBytesEach}`,
@@ -123,11 +110,5 @@ function main(json: boolean): void {
 
 const [flag, name] = process.argv.slice(2);
 const subject = SUBJECTS.find((each) => each.name === name);
-if (flag === '--subject' && subject !== undefined) {
-  process.stdout.write(`${JSON.stringify(measureSubject(subject))}\n`);
-} else if (flag === undefined || flag === '--json') {
-  main(flag === '--json');
-} else {
-  process.stderr.write('usage: npm run bench:memory -- [--json]\n');
-  process.exit(2);
-}
+if (flag === '--subject' && subject !== undefined) print(JSON.stringify(measureSubject(subject)));
+else main(wantsJson('memory'));

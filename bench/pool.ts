@@ -13,7 +13,7 @@ import { scenarioNamed } from '../scenarios/index.js';
 import { fuzzSeed } from '../search/index.js';
 import { startRedis, usageSince, type BenchRedis } from './pool-redis.js';
 import type { StandIns } from './pool-stand-ins.js';
-import { table } from './report.js';
+import { spreadText, table } from './report.js';
 import { spread } from './statistics.js';
 
 /** Compares a campaign on two worker processes with one on two local threads, and measures the load on Redis. */
@@ -115,9 +115,7 @@ async function main(target: string, runs: number, rounds: number, crowdSize: num
     const crowd = await feedCrowd(redis, target, crowdSize, Math.ceil(of('seedsPerCpuSecond').median));
     if (json) return void console.log(JSON.stringify({ node: process.version, target, runs, rounds: all, crowd }));
     const row = (name: string, key: Parameters<typeof of>[0], digits: number, goal?: number): string[] => {
-      const { median, min, max } = of(key);
-      const range = `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
-      return [name, range, goal === undefined ? '' : verdict(median, goal)];
+      return [name, spreadText(of(key), digits), goal === undefined ? '' : verdict(of(key).median, goal)];
     };
     const rows = [
       row('throughput relative to the local pool, by CPU time', 'cpuRatio', 3, RATIO_GOAL),

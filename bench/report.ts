@@ -3,7 +3,7 @@ import type { Contestant } from './contestants.js';
 import type { Spread } from './statistics.js';
 import type { EventPattern } from './workloads.js';
 
-function spreadText({ median, min, max }: Spread, digits: number): string {
+export function spreadText({ median, min, max }: Spread, digits: number): string {
   return `${median.toFixed(digits)} (${min.toFixed(digits)}–${max.toFixed(digits)})`;
 }
 

@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { FormatError, writeEtcdLog, writeJepsen, writeJsonl, writePorcupineKv } from '../checkers/index.js';
 import type { HistoryEvent } from '../engine/history.js';
+import { print, progress, settingsOrUsage } from './command-line.js';
 import { conformance, conformanceTable, conforms } from './conformance.js';
 import { ROOT } from './contestants.js';
 import { cpuClock } from './cpu-clock.js';
 import { besideHardKeys, objectHistory, withLateFault } from './histories/object-history.js';
-import { table } from './report.js';
+import { spreadText, table } from './report.js';
 import { scaling, scalingReport } from './scaling.js';
 import { spread, type Spread } from './statistics.js';
 import { filledCommand, timeProcess, type ProcessRun } from './timed-process.js';
@@ -166,13 +167,10 @@ async function main(settings: Settings): Promise<void> {
   mkdirSync(settings.out, { recursive: true });
   const rows: Row[] = [];
   for (const one of cases()) rows.push(...(await measure(one, settings)));
-  if (settings.json) {
-    process.stdout.write(`${JSON.stringify({ rounds: settings.rounds, folder: settings.out, rows })}\n`);
-    return;
-  }
+  if (settings.json) return print(JSON.stringify({ rounds: settings.rounds, folder: settings.out, rows }));
   const cells = rows.map((row) => [
     `${row.case}  ${row.checker}`,
-    `${row.wallMs.median.toFixed(0)} (${row.wallMs.min.toFixed(0)}–${row.wallMs.max.toFixed(0)})`,
+    spreadText(row.wallMs, 0),
     row.peakMb.toFixed(0),
     String(row.status),
   ]);
@@ -180,8 +178,6 @@ async function main(settings: Settings): Promise<void> {
     `\nWhole processes, including start-up and parsing. The histories are in ${settings.out}\n${table([['', 'wall ms', 'peak MB', 'exit'], ...cells])}\n`,
   );
 }
-
-const progress = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function mainConformance(folder: string, { rounds, against, timeoutMs, json }: Settings): Promise<void> {
   const rows = await conformance({ folder, rounds, against, timeoutMs, clock: cpuClock(), progress });
@@ -194,13 +190,7 @@ function mainScaling({ rounds, operations, json }: Settings): void {
   process.stdout.write(`${json ? JSON.stringify({ rounds, curves }) : scalingReport(curves)}\n`);
 }
 
-let settings: Settings | 'help';
-try {
-  settings = settingsFrom(process.argv.slice(2));
-} catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${USAGE}\n`);
-  process.exit(2);
-}
+const settings = settingsOrUsage(USAGE, () => settingsFrom(process.argv.slice(2)));
 if (settings === 'help') process.stdout.write(`${USAGE}\n`);
 else {
   try {

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { progress, settingsOrUsage } from './command-line.js';
 import { compare, ratiosOf, type Runnable } from './compare.js';
 import { CONTESTANTS, type Contestant, type Readiness } from './contestants.js';
 import { ratiosTable, timesTable } from './report.js';
@@ -62,8 +63,6 @@ function settingsFrom(argv: readonly string[]): Settings | 'help' {
   };
 }
 
-const progress = (line: string): void => void process.stderr.write(`${line}\n`);
-
 async function main(settings: Settings): Promise<void> {
   const readiness = new Map<Contestant, Readiness>();
   for (const contestant of settings.contestants) {
@@ -105,12 +104,6 @@ async function main(settings: Settings): Promise<void> {
   process.stdout.write(`${lines.join('\n')}\n`);
 }
 
-let settings: Settings | 'help';
-try {
-  settings = settingsFrom(process.argv.slice(2));
-} catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${USAGE}\n`);
-  process.exit(2);
-}
+const settings = settingsOrUsage(USAGE, () => settingsFrom(process.argv.slice(2)));
 if (settings === 'help') process.stdout.write(`${USAGE}\n`);
 else await main(settings);

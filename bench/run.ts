@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { SUITES } from './catalogue.js';
+import { print, settingsOrUsage } from './command-line.js';
 import { cpuClock } from './cpu-clock.js';
 import { table } from './report.js';
 import type { BenchSuite } from './suites.js';
@@ -55,10 +56,7 @@ async function main({ suites, timeMs, json }: ReturnType<typeof settings>): Prom
       results.push(await timeTask(suite.name, task, { timeMs, runsMin: RUNS_MIN, clock }, results));
     }
   }
-  if (json) {
-    process.stdout.write(`${JSON.stringify({ clock: clock.source, node: process.version, results })}\n`);
-    return;
-  }
+  if (json) return print(JSON.stringify({ clock: clock.source, node: process.version, results }));
   for (const suite of suites) {
     const lines = results
       .filter((result) => result.suite === suite.name)
@@ -75,11 +73,4 @@ async function main({ suites, timeMs, json }: ReturnType<typeof settings>): Prom
   process.stdout.write(`\n${source}, median of runs\n`);
 }
 
-let chosen: ReturnType<typeof settings>;
-try {
-  chosen = settings();
-} catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${USAGE}\n`);
-  process.exit(2);
-}
-await main(chosen);
+await main(settingsOrUsage(USAGE, settings));

@@ -17,16 +17,8 @@ import { registerHistory } from '../histories/register-history.js';
 
 function task(operations: number, clients: number, unknownEvery: number): BenchTask {
   const history = registerHistory({ operations, clients, unknownEvery, seed: 'bench' });
-  const invoked = history.filter((event) => event.type === 'invoke').length;
-  return {
-    name: `${operations.toLocaleString('en')} operations, ${clients} clients, one in ${unknownEvery} unknown`,
-    unit: 'operation',
-    run() {
-      const { verdict } = linearizable(history, register);
-      if (verdict !== 'ok') throw new Error(`expected ok for a linearizable history, got ${verdict}`);
-      return invoked;
-    },
-  };
+  const name = `${operations.toLocaleString('en')} operations, ${clients} clients, one in ${unknownEvery} unknown`;
+  return checking(name, register, history, 'ok');
 }
 
 /** A task that checks a history with a known verdict. */

@@ -1,8 +1,8 @@
 import { invariant, type Invariant, type NodeView } from '../../engine/index.js';
 import { forgetOldest } from '../parts/forget-oldest.js';
 import { compareBallots, showBallot, type Ballot } from '../parts/ballot.js';
-import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
-import { sameValue, showValue } from '../parts/values.js';
+import { differingKey, type KeyValueDatum, showCommand } from '../parts/key-value.js';
+import { sameValue } from '../parts/values.js';
 import { slotConfiguration } from './configuration-invariant.js';
 import { copyOfEntry } from './learning.js';
 import type { Entry, MultiPaxos } from './shape.js';
@@ -78,18 +78,8 @@ function showDistinctly(a: Entry, b: Entry): string[] {
 }
 
 function showEntry({ command }: Entry): string {
-  switch (command.op) {
-    case 'noop':
-      return 'no-op';
-    case 'reconfigure':
-      return `reconfigure to ${command.configuration.join(', ')}`;
-    case 'read':
-      return `read ${command.key}`;
-    case 'cas':
-      return `cas ${command.key} ${showValue(command.from)} → ${showValue(command.to)}`;
-    default:
-      return `${command.op} ${command.key} = ${showValue(command.value)}`;
-  }
+  if (command.op === 'noop') return 'no-op';
+  return command.op === 'reconfigure' ? `reconfigure to ${command.configuration.join(', ')}` : showCommand(command);
 }
 
 // -- Same State --

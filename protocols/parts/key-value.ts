@@ -1,6 +1,6 @@
 import type { DeepReadonly, Guarantee, RequestKinds, Session } from '../../engine/index.js';
 import { copySessions, rememberResult, sessionState, type SessionState, type SessionTable } from './sessions.js';
-import { copyValue, sameValue } from './values.js';
+import { copyValue, sameValue, showValue } from './values.js';
 
 type Scalar = string | number | boolean | null;
 type DatumMap = { readonly [field: string]: KeyValueDatum };
@@ -141,4 +141,11 @@ export function applyOnce(
   }
   const record = machine.sessions.get(session.client);
   return { session: state, result: state === 'repeated' && record !== undefined ? record.result : null };
+}
+
+/** Formats a command for a violation message. */
+export function showCommand(command: KeyValueCommand): string {
+  if (command.op === 'read') return `read ${command.key}`;
+  if (command.op === 'cas') return `cas ${command.key} ${showValue(command.from)} → ${showValue(command.to)}`;
+  return `${command.op} ${command.key} = ${showValue(command.value)}`;
 }

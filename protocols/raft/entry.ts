@@ -1,5 +1,6 @@
 import { plainEquals } from '../../engine/index.js';
-import { sameValue, showValue } from '../parts/values.js';
+import { showCommand } from '../parts/key-value.js';
+import { sameValue } from '../parts/values.js';
 import type { ConfigurationCommand, Entry } from './shape.js';
 
 /* Helpers that the invariants use to copy, compare and format log entries. */
@@ -26,17 +27,8 @@ function sameCommand(a: Entry['command'], b: Entry['command']): boolean {
 }
 
 export function showEntry({ command }: Entry): string {
-  switch (command.op) {
-    case 'noop':
-    case 'read':
-      return command.op;
-    case 'configuration':
-      return showConfiguration(command.configuration);
-    case 'cas':
-      return `cas ${command.key} ${showValue(command.from)} → ${showValue(command.to)}`;
-    default:
-      return `${command.op} ${command.key} = ${showValue(command.value)}`;
-  }
+  if (command.op === 'noop' || command.op === 'read') return command.op;
+  return command.op === 'configuration' ? showConfiguration(command.configuration) : showCommand(command);
 }
 
 function showConfiguration({ voters, oldVoters, learners }: ConfigurationCommand['configuration']): string {

@@ -1,7 +1,6 @@
 import { invariant, type DeepReadonly, type Invariant, type NodeView } from '../../engine/index.js';
 import { forgetOldest } from '../parts/forget-oldest.js';
-import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
-import { showValue } from '../parts/values.js';
+import { differingKey, type KeyValueDatum, showCommand } from '../parts/key-value.js';
 import { isPrimary } from './group.js';
 import { entryAt, opNumber } from './log.js';
 import type { Entry, ViewstampedReplication } from './shape.js';
@@ -42,16 +41,7 @@ function isSame(a: Noted, entry: DeepReadonly<Entry>): boolean {
 }
 
 function showEntry({ command }: { readonly command: Command }): string {
-  switch (command.op) {
-    case 'reconfigure':
-      return `reconfigure ${command.configuration.join(' ')}`;
-    case 'read':
-      return `read ${command.key}`;
-    case 'cas':
-      return `cas ${command.key} ${showValue(command.from)} → ${showValue(command.to)}`;
-    default:
-      return `${command.op} ${command.key} = ${showValue(command.value)}`;
-  }
+  return command.op === 'reconfigure' ? `reconfigure ${command.configuration.join(' ')}` : showCommand(command);
 }
 
 interface Noted {

@@ -7,14 +7,15 @@ import {
 } from '../../../protocols/primary-backup/protocol.js';
 import { compareFrequency, percent, Z_9999 } from '../../../harness/experiment/binomial.js';
 import { barChart, type Chart, type ChartValue } from '../../../harness/experiment/chart.js';
+import { compare, type Comparison } from '../../../harness/experiment/experiment.js';
 import {
-  compare,
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly, Mean, MEAN_NOTE, sampleSize } from '../../../harness/experiment/measure.js';
+  type Bench,
+  benchExperiment,
+  exactly,
+  Mean,
+  MEAN_NOTE,
+  sampleSize,
+} from '../../../harness/experiment/measure.js';
 
 const WRITES_PER_SECOND = 200;
 const DELAYS_MS = [10, 25, 50, 100, 200];
@@ -160,46 +161,6 @@ function chartsOf({ points: crashed = [] }: LostWritesSection, { points: cut = [
   ];
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const runs = settings['runs']!;
-  const bench = new Bench();
-  const total = DELAYS_MS.length + CUTS_MS.length + OTHER_MODES.length;
-  let done = 0;
-  const tick = (): void => progress(++done / total);
-  const [crashed, cut, others] = [crashes, cuts, otherModes].map((part) => part(bench, runs, seed, tick)) as [
-    LostWritesSection,
-    LostWritesSection,
-    LostWritesSection,
-  ];
-  return {
-    tables: [
-      {
-        title: `Asynchronous replication, primary crash: acknowledged writes lost at ${WRITES_PER_SECOND} writes per second`,
-        columns: ['replication lag, ms', 'lost', 'predicted', 'runs with losses', 'predicted'],
-        rows: crashed.rows,
-      },
-      {
-        title: 'Asynchronous replication without added lag, primary temporarily partitioned',
-        columns: ['partition, ms', 'lost', 'approx. writes acknowledged by the old primary'],
-        rows: cut.rows,
-      },
-      {
-        title: 'Other modes, with one backup and a witness',
-        columns: ['mode', 'lost in a crash', 'lost in a 1 s partition', 'predicted'],
-        rows: others.rows,
-      },
-    ],
-    charts: chartsOf(crashed, cut),
-    comparisons: [crashed, cut, others].flatMap(({ comparisons }) => comparisons),
-    notes: [
-      `${runs} runs per measurement. Writes arrive as a Poisson process with rate λ, so on average λ · lag of them are acknowledged but not yet replicated.`,
-      'A partition shorter than the election timeout loses no writes, because the primary resends the missing updates. In a longer partition, every write that the old primary acknowledges until it learns of the new one is lost. That is λ · duration writes, regardless of the replication lag.',
-      MEAN_NOTE,
-    ],
-    ...bench.totals(),
-  };
-}
-
 /**
  * Compares the writes lost in a partition with the predicted range. A partition shorter than the minimum election
  * timeout loses nothing. A longer one loses the writes that were in flight when it started, plus all writes that the
@@ -217,7 +178,7 @@ function compareCut(cutMs: number, mean: number, runs: number): Comparison {
   return { name, measured: mean, expected: (least + most) / 2, from, to, unit: 'writes', holds };
 }
 
-export const lostWrites = defineExperiment({
+export const lostWrites = benchExperiment({
   name: 'primary-backup/lost-writes',
   summary:
     'The number of acknowledged writes lost in a failover, by replication lag and by the length of the partition.',
@@ -227,5 +188,41 @@ export const lostWrites = defineExperiment({
   protocol: primaryBackup,
   source: 'Redis Sentinel’s documentation on lost writes; Poisson arrivals',
   settings: { runs: sampleSize(100, 'Runs per measurement') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const runs = settings['runs']!;
+    const total = DELAYS_MS.length + CUTS_MS.length + OTHER_MODES.length;
+    let done = 0;
+    const tick = (): void => progress(++done / total);
+    const [crashed, cut, others] = [crashes, cuts, otherModes].map((part) => part(bench, runs, seed, tick)) as [
+      LostWritesSection,
+      LostWritesSection,
+      LostWritesSection,
+    ];
+    return {
+      tables: [
+        {
+          title: `Asynchronous replication, primary crash: acknowledged writes lost at ${WRITES_PER_SECOND} writes per second`,
+          columns: ['replication lag, ms', 'lost', 'predicted', 'runs with losses', 'predicted'],
+          rows: crashed.rows,
+        },
+        {
+          title: 'Asynchronous replication without added lag, primary temporarily partitioned',
+          columns: ['partition, ms', 'lost', 'approx. writes acknowledged by the old primary'],
+          rows: cut.rows,
+        },
+        {
+          title: 'Other modes, with one backup and a witness',
+          columns: ['mode', 'lost in a crash', 'lost in a 1 s partition', 'predicted'],
+          rows: others.rows,
+        },
+      ],
+      charts: chartsOf(crashed, cut),
+      comparisons: [crashed, cut, others].flatMap(({ comparisons }) => comparisons),
+      notes: [
+        `${runs} runs per measurement. Writes arrive as a Poisson process with rate λ, so on average λ · lag of them are acknowledged but not yet replicated.`,
+        'A partition shorter than the election timeout loses no writes, because the primary resends the missing updates. In a longer partition, every write that the old primary acknowledges until it learns of the new one is lost. That is λ · duration writes, regardless of the replication lag.',
+        MEAN_NOTE,
+      ],
+    };
+  },
 });

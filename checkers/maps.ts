@@ -11,9 +11,11 @@ export function getOrInsert<Key, Item>(map: Lookup<Key, Item>, key: NoInfer<Key>
   return item;
 }
 
-/** Appends an item to the list for a key. */
-export function append<Key, Item>(lists: Lookup<Key, Item[]>, key: NoInfer<Key>, item: NoInfer<Item>): void {
-  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
+/** Appends an item to the list for a key, and returns the item's index in that list. */
+export function append<Key, Item>(lists: Lookup<Key, Item[]>, key: NoInfer<Key>, item: NoInfer<Item>): number {
+  const length = lists.get(key)?.push(item);
+  if (length === undefined) lists.set(key, [item]);
+  return (length ?? 1) - 1;
 }
 
 /** Like `Map.groupBy`, which Node 20 lacks. Groups are in the order of their first items. */

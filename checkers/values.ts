@@ -126,6 +126,15 @@ function editDistance(a: string, b: string): number {
   return row[b.length] as number;
 }
 
+/** Parses JSON, or returns `fallback` if the string is not valid JSON. */
+export function jsonOr(json: string, fallback: unknown): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return fallback;
+  }
+}
+
 /** True for an object that is neither an array nor null. */
 export function isRecord(value: unknown): value is { readonly [key: string]: Value } {
   return typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { legible } from '../../checkers/report/legible.js';
+import { jsonOr } from '../../checkers/values.js';
 import { UsageError } from '../../engine/index.js';
 import { readText, shown, writeAtomically } from '../../node/files/files.js';
 
@@ -48,20 +49,12 @@ export class SeedsFile {
     const text = line.trim();
     if (text === '' || text.startsWith('#') || MERGE_MARK.test(text)) return null;
     const quoted = /^"(?:[^"\\]|\\.)*"/.exec(text)?.[0];
-    const seed = quoted === undefined ? text.replace(/\s+#.*/, '') : unquoted(quoted);
+    const seed = quoted === undefined ? text.replace(/\s+#.*/, '') : (jsonOr(quoted, null) as string | null);
     if (seed !== null && seed !== '' && seed.length <= SEED_MAX) return seed;
     throw new UsageError(
       'seeds-file',
       `${shown(this.path)}:${number}: expected a seed, got ${legible(text.slice(0, 80))}`,
     );
-  }
-}
-
-function unquoted(text: string): string | null {
-  try {
-    return JSON.parse(text) as string;
-  } catch {
-    return null;
   }
 }
 

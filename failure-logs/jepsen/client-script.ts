@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../checkers/maps.js';
 import type { AnyProtocol, Plain } from '../../engine/index.js';
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { argumentProblems } from '../../harness/schema/request-arguments.js';
@@ -43,9 +44,7 @@ class Clients {
   private count = 0;
 
   of(process: number): string {
-    const name = this.names.get(process) ?? this.idle.shift() ?? `c${++this.count}`;
-    this.names.set(process, name);
-    return name;
+    return getOrInsert(this.names, process, () => this.idle.shift() ?? `c${++this.count}`);
   }
 
   free(process: number): void {

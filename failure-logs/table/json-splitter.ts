@@ -1,4 +1,5 @@
 import { jsonFault } from '../../checkers/formats/json-fault.js';
+import { jsonOr } from '../../checkers/values.js';
 import { quoted } from './cells.js';
 import { LINE_CHARS_MAX } from './delimited-rows.js';
 import type { InputLog } from './input-log.js';
@@ -156,11 +157,7 @@ export class JsonSplitter {
 }
 
 function keyIn(source: string): string {
-  try {
-    return JSON.parse(`"${source}"`) as string;
-  } catch {
-    return source;
-  }
+  return jsonOr(`"${source}"`, source) as string;
 }
 
 /** @throws BadRow with the line of the syntax error */

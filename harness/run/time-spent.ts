@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import type { HistoryEvent, Micros, TraceEvent } from '../../engine/index.js';
 
 /**
@@ -75,10 +76,7 @@ class Lineages {
     this.requests[id] = request;
     this.kinds[id] = kind;
     this.names[id] = name;
-    if (request === 0) return;
-    const same = this.events.get(request);
-    if (same === undefined) this.events.set(request, [id]);
-    else same.push(id);
+    if (request !== 0) append(this.events, request, id);
   }
 
   follow(answer: number): { readonly took: Micros; readonly parts: ReadonlyMap<string, Micros> } {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
 import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
@@ -13,7 +13,7 @@ import {
   type CampaignKey,
 } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
-import { removeAbandoned, writeDurably } from '../files/files.js';
+import { namesIn, removeAbandoned, writeDurably } from '../files/files.js';
 import { changedFiles, ReadLog } from '../loading/file-reads.js';
 import { someOf } from '../study/measured.js';
 import { namePart } from './repro-files.js';
@@ -138,13 +138,5 @@ function peek(file: string): StoredCampaign | null {
       : null;
   } catch {
     return null;
-  }
-}
-
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
   }
 }

@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Repro, SeedOutcome } from '../../search/index.js';
 import { reproText } from '../../search/repro/repro-text.js';
 import { reproYaml } from '../../search/repro/repro-yaml.js';
-import { isYaml, readText, writeNew, writeAtomically } from '../files/files.js';
+import { isYaml, readText, textIfReadable, writeAtomically, writeNew } from '../files/files.js';
 import { urlMask } from '../passwords.js';
 import type { CampaignFolder } from './campaign-folder.js';
 
@@ -54,7 +53,7 @@ export function writeUnderFreeName(file: string, repro: Repro): string {
   for (let n = 1; ; n++) {
     const name = n === 1 ? file : file.replace(/(\.\w+)?$/, `-${n}$1`);
     // Check again after a failed write: a concurrent run of the same campaign may have just written the same file.
-    if (contentOf(name) === text || writeNew(name, text) || contentOf(name) === text) return name;
+    if (textIfReadable(name) === text || writeNew(name, text) || textIfReadable(name) === text) return name;
   }
 }
 
@@ -102,12 +101,4 @@ export function namePart(given: string): string {
   const name = text.replace(/[^\w-]+/g, '-');
   if (name.length <= PART_MAX) return name;
   return `${name.slice(0, PART_MAX - 9)}-${createHash('sha256').update(text).digest('hex').slice(0, 8)}`;
-}
-
-function contentOf(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return null;
-  }
 }

@@ -116,12 +116,21 @@ export function removeAbandoned(file: string): void {
   }
 }
 
-function namesIn(folder: string): readonly string[] {
+/** Returns the sorted names in a folder, or none if the folder cannot be read or does not exist yet. */
+export function namesIn(folder: string): readonly string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(folder).sort();
   } catch {
-    // The folder is created on the first write.
     return [];
+  }
+}
+
+/** Returns a file's contents as UTF-8, or undefined if the file cannot be read. */
+export function textIfReadable(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return undefined;
   }
 }
 

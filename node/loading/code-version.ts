@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { isYaml } from '../files/files.js';
+import { isYaml, textIfReadable } from '../files/files.js';
 
 /**
  * The files that an import path can resolve to, following the same rules as the scenario loader. For example,
@@ -44,9 +43,11 @@ export function sourceFiles(
 ): Map<string, string> {
   const texts = new Map<string, string>();
   const add = (path: string): void => {
-    const found = CANDIDATES.map((meant) => meant(path)).find((one) => texts.has(one) || textOf(one) !== undefined);
+    const found = CANDIDATES.map((meant) => meant(path)).find(
+      (one) => texts.has(one) || textIfReadable(one) !== undefined,
+    );
     if (found === undefined || texts.has(found)) return;
-    const text = textOf(found)!;
+    const text = textIfReadable(found)!;
     texts.set(found, text);
     for (const [, imported] of text.matchAll(/\b(?:from|import|require)[\s(]*['"](\.[^'"]+)['"]/g))
       add(resolve(dirname(found), imported!));
@@ -57,12 +58,4 @@ export function sourceFiles(
   };
   for (const file of files) add(resolve(file));
   return texts;
-}
-
-function textOf(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return undefined;
-  }
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { FigureRow, FigureTable } from '../../report/html/figure-table.js';
 import { csvLine } from '../../report/csv.js';
@@ -20,9 +21,8 @@ export function sumUpFigures(study: Study, measured: readonly Measured[]): reado
   return groupsOf(study, measured, 'experiment').map(({ configuration, group }) => {
     const runs = group.flatMap(({ experiment }) => (experiment === undefined ? [] : [experiment]));
     const [first] = runs;
-    const byName = new Map<string, ExperimentFigures['figures'][number][]>();
-    for (const figure of runs.flatMap(({ figures }) => figures))
-      byName.set(figure.name, [...(byName.get(figure.name) ?? []), figure]);
+    const ofAllRuns = runs.flatMap(({ figures }) => figures);
+    const byName = groupBy(ofAllRuns, (figure) => figure.name);
     return {
       name: configurationText(configuration),
       source: first?.source ?? '',

@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import { formatLongDuration, US_PER_MS, US_PER_SECOND, type Micros } from '../../engine/time.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import type { LoadWarning } from '../../report/json/study-report.js';
@@ -192,11 +193,6 @@ function namesOf(configurations: readonly Configuration[], all: readonly Loaded[
   const partly = new Set(all.flatMap(({ configuration: one }) => (listed.has(one) ? [] : [one.scenario])));
   const names = configurations.map((one) => (partly.has(one.scenario) ? configurationText(one) : one.scenario));
   return someOf([...new Set(names)]);
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  if (!lists.has(key)) lists.set(key, []);
-  lists.get(key)!.push(item);
 }
 
 /** The level of a start or stop time. Its amount is the fraction of the run that the time leaves to the clients. */

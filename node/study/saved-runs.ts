@@ -1,5 +1,6 @@
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { jsonOr } from '../../checkers/values.js';
 import { UsageError } from '../../engine/errors.js';
 import { configurationText } from '../../report/html/configuration-text.js';
 import { readText, shown, writeAtomically } from '../files/files.js';
@@ -85,7 +86,7 @@ export class SavedRuns {
     const none = { scenarios: {}, lines: [] };
     if (!existsSync(this.file)) return none;
     const [first = '', ...rest] = readText(this.file).split('\n');
-    const { build, scenarios = {} } = (parsed(first) ?? {}) as Partial<RunsHeader>;
+    const { build, scenarios = {} } = (jsonOr(first, null) ?? {}) as Partial<RunsHeader>;
     if (build !== undefined && build !== header.build) {
       // Another build may measure differently, so its results must not be mixed with new ones.
       this.log(
@@ -94,7 +95,7 @@ export class SavedRuns {
       return none;
     }
     // The last line may be truncated. In that case, its run is repeated.
-    const lines = rest.flatMap((line) => (parsed(line) as Line | null) ?? []);
+    const lines = rest.flatMap((line) => (jsonOr(line, null) as Line | null) ?? []);
     // A scenario without saved runs may change, so that correcting one that failed to load loses nothing.
     const isEdited = ({ scenario }: Line): boolean =>
       scenario in header.scenarios && header.scenarios[scenario] !== scenarios[scenario];
@@ -124,13 +125,5 @@ export class SavedRuns {
       if (join(this.folder, name) !== this.file) rmSync(join(this.folder, name));
     }
     return shown(kept);
-  }
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }

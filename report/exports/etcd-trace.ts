@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import type { TraceEvent } from '../../engine/index.js';
 import type { RunModel } from '../model/run-model.js';
 import { EtcdLines, type RaftState } from './etcd-lines.js';
@@ -57,9 +58,7 @@ function sendsByStep({ events, messages }: RunModel): ReadonlyMap<number, readon
     const send = events[messages.sends.get(msg!)!]!;
     const type = etcdMessage(send)?.type;
     if (type === undefined || (kind === 'duplicate' && type.endsWith('Resp'))) continue;
-    const sent = sends.get(send.cause);
-    if (sent === undefined) sends.set(send.cause, [send]);
-    else sent.push(send);
+    append(sends, send.cause, send);
   }
   return sends;
 }

@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../checkers/maps.js';
 import { isBytes } from '../../engine/content/bytes.js';
 import type { Plain, TraceEvent } from '../../engine/index.js';
 import type { MessageLeg } from '../model/messages.js';
@@ -18,11 +19,8 @@ export function itfText(model: RunModel, { from, until }: Stretch): readonly str
   const meta = { ...FORMAT, description: `${scenario}, seed ${seed}` };
   const pieces = [`{"#meta":${JSON.stringify(meta)},"vars":["time","step","nodes","messages"],"states":[\n`];
   const known = new WeakMap<NodeImage, string>();
-  const textOf = (image: NodeImage): string => {
-    const text = known.get(image) ?? JSON.stringify(itfValue(fieldsOf(image)));
-    known.set(image, text);
-    return text;
-  };
+  const textOf = (image: NodeImage): string =>
+    getOrInsert(known, image, () => JSON.stringify(itfValue(fieldsOf(image))));
   const flying = new Map<MessageLeg, string>();
   let step: TraceEvent | null = null;
   for (let at = 0; at <= events.length; at++) {

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { EvidenceBand } from '../../checkers/report/bands.js';
 import type { EvidenceArrow, EvidenceBar, EvidenceData, EvidenceFinding } from '../../checkers/report/evidence-data.js';
+import { linesOf } from '../text/layout.js';
 import { arrowBetween, type BarPlace } from './arrow.js';
 import { INK, Picture, TimeAxis, Label } from './picture.js';
 import { scaleOf, tenths, type Scale } from './scale.js';
@@ -237,14 +238,5 @@ function rowsOf(bars: readonly EvidenceBar[]): Rows {
 }
 
 function wrapped(content: string): string[] {
-  const found: string[] = [];
-  let line = '';
-  for (const word of content.split(' ')) {
-    if (line !== '' && line.length + word.length >= COLUMNS) {
-      found.push(line);
-      line = '';
-    }
-    line = line === '' ? word : `${line} ${word}`;
-  }
-  return line === '' ? found : [...found, line];
+  return content === '' ? [] : linesOf(content, COLUMNS);
 }

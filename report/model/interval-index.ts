@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../checkers/partition-point.js';
+
 /** The number of intervals per block. */
 const BLOCK = 64;
 
@@ -39,12 +41,5 @@ export class IntervalIndex {
 
 /** Returns the index of the first value above `limit` in a sorted array, or the array's length if there is none. */
 export function firstAbove(values: ArrayLike<number>, limit: number): number {
-  let low = 0;
-  let high = values.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((values[middle] ?? Infinity) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(values, (value) => value <= limit);
 }

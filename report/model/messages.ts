@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import type { TraceEvent } from '../../engine/index.js';
 import { IntervalIndex } from './interval-index.js';
 
@@ -66,9 +67,7 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
       duplicate,
     };
     legs.push(leg);
-    const waiting = open.get(msg);
-    if (waiting === undefined) open.set(msg, [leg]);
-    else waiting.push(leg);
+    append(open, msg, leg);
     return leg;
   };
 

@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { TraceEvent } from '../../engine/index.js';
 import { listed, type NarratedStep, type RunningNode } from '../../protocols/parts/narration.js';
 import { isRecord } from '../../search/explain/words.js';
@@ -196,13 +197,4 @@ export function lossCaption(model: RunModel, at: number): Draft | null {
   const text = `${message.replace(/^a /, 'A ')} from ${from} does not reach ${to}${reason}`;
   // A loss at a crashed node only repeats what the caption of the crash has said.
   return { ...draft, text, topic: why === 'partition' ? why : null };
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    if (!groups.get(key)?.push(item)) groups.set(key, [item]);
-  }
-  return groups;
 }

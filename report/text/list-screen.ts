@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import { isBugScenario } from '../planted-bug.js';
 import type { Listing } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
@@ -25,9 +26,7 @@ export function listScreen(
 type Scenarios = Listing['scenarios'];
 
 function byProtocol(scenarios: Scenarios): [protocol: string, Scenarios][] {
-  const groups = new Map<string, Scenarios[number][]>();
-  for (const scenario of scenarios) groups.set(scenario.protocol, [...(groups.get(scenario.protocol) ?? []), scenario]);
-  return [...groups];
+  return [...groupBy(scenarios, (scenario) => scenario.protocol)];
 }
 
 /** Lists all protocols and their scenario names. */

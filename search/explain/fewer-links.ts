@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import { linkOf, type ChainLink } from './narrator.js';
 
 /** Merges consecutive messages with the same content that have the same sender or the same receiver. */
@@ -92,9 +93,7 @@ function grouped(links: readonly ChainLink[], keyOf: (link: ChainLink) => string
   for (const link of links) {
     const key = keyOf(link);
     if (key === null) continue;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [link]);
-    else group.push(link);
+    append(groups, key, link);
   }
   return groups;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { TraceEvent, TraceLog } from '../../engine/index.js';
 
 /** A timer that has fired more than this many times is assumed to be periodic. */
@@ -15,13 +16,7 @@ export function silentTimers(trace: TraceLog): ReadonlySet<number> {
     ({ kind, role }) => kind === 'crash' || role !== undefined,
   );
   const end = trace.length === 0 ? 0 : trace.event(trace.length).time;
-  const firings = new Map<string, TraceEvent[]>();
-  for (const event of trace.events(['timer'])) {
-    const timer = `${event.node} ${event.name} ${String(event.body)}`;
-    const all = firings.get(timer);
-    if (all === undefined) firings.set(timer, [event]);
-    else all.push(event);
-  }
+  const firings = groupBy(trace.events(['timer']), (event) => `${event.node} ${event.name} ${String(event.body)}`);
   const isForgotten = (all: readonly TraceEvent[]): boolean => {
     const [before, last] = [all.at(-2), all.at(-1)!];
     if (before === undefined || all.length <= PERIODIC_THRESHOLD || !sending.has(before.id)) return false;

@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { causeIn } from '../shrink/cause.js';
@@ -6,14 +7,8 @@ import { causeIn } from '../shrink/cause.js';
 export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'>>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {
-  const causes = new Map<string, [Failure, ...Failure[]]>();
-  for (const failure of failures) {
-    const cause = causeIn(failure.property ?? '', failure.message ?? '');
-    const known = causes.get(cause);
-    if (known === undefined) causes.set(cause, [failure]);
-    else known.push(failure);
-  }
-  return [...causes.values()];
+  const causes = groupBy(failures, ({ property, message }) => causeIn(property ?? '', message ?? ''));
+  return [...causes.values()] as [Failure, ...Failure[]][];
 }
 
 /**

@@ -22,16 +22,12 @@ const NAMES = [
 ] as const;
 
 export type ColourName = (typeof NAMES)[number];
-export type Theme = Readonly<Record<ColourName, string>> & { readonly sans: string; readonly mono: string };
+export type Theme = Readonly<Record<ColourName, string>> & { readonly sans: string };
 
 function readTheme(): Theme {
   const style = getComputedStyle(document.documentElement);
   const colours = Object.fromEntries(NAMES.map((name) => [name, style.getPropertyValue(name).trim()]));
-  return {
-    ...colours,
-    sans: style.getPropertyValue('--sans').trim(),
-    mono: style.getPropertyValue('--mono').trim(),
-  } as Theme;
+  return { ...colours, sans: style.getPropertyValue('--sans').trim() } as Theme;
 }
 
 /** The style sheet's colours, for drawing on canvases. Updates when the system switches between light and dark mode. */

@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { ProcessId } from '../../engine/index.js';
 import { abbreviateOperation, describeOperation, knownAt, type Operation } from '../../report/model/operations.js';
 import type { RunModel } from '../../report/model/run-model.js';
@@ -16,17 +17,12 @@ export interface HistoryRow {
 
 /** Returns one row per process, grouped by client and ordered by first operation. */
 export function historyRows(operations: readonly Operation[]): readonly HistoryRow[] {
-  const rows = new Map<ProcessId, { process: ProcessId; client: string | null; operations: Operation[] }>();
-  for (const operation of operations) {
-    const row = rows.get(operation.process);
-    if (row === undefined)
-      rows.set(operation.process, { process: operation.process, client: operation.client, operations: [operation] });
-    else row.operations.push(operation);
-  }
+  const byProcess = groupBy(operations, ({ process }) => process);
+  const rows = [...byProcess].map(([process, own]) => ({ process, client: own[0]!.client, operations: own }));
   const clients = [...new Set(operations.map((operation) => operation.client))].sort((a, b) =>
     (a ?? '') < (b ?? '') ? -1 : 1,
   );
-  return [...rows.values()].sort((a, b) => clients.indexOf(a.client) - clients.indexOf(b.client));
+  return rows.sort((a, b) => clients.indexOf(a.client) - clients.indexOf(b.client));
 }
 
 export interface HistoryFrame {

@@ -1,3 +1,4 @@
+import { jsonOr } from '../../checkers/values.js';
 import type { Plain } from '../../engine/index.js';
 import type { ArgumentKind, ArgumentKinds } from '../../engine/protocol/request-kinds.js';
 import { isObject } from '../../report/model/json-object.js';
@@ -82,11 +83,7 @@ function valueOf(field: RequestField, text: string): Plain {
 
 /** Reads a number, a boolean, null or any other JSON value. Other text is a string. */
 function scalarOf(text: string): Plain {
-  try {
-    return JSON.parse(text) as Plain;
-  } catch {
-    return text;
-  }
+  return jsonOr(text, text) as Plain;
 }
 
 function textOf(value: Plain): string {

@@ -1,7 +1,8 @@
+import { append, groupBy } from '../../../checkers/maps.js';
 import type { Dependencies, Lead, MissedMessage } from './dependencies.js';
 import type { Fact } from './fact.js';
 import type { RecordedStep } from './recorded-steps.js';
-import { append, type StepHistory } from './step-history.js';
+import type { StepHistory } from './step-history.js';
 import type { Symptoms } from './symptoms.js';
 
 /** A step with the facts that it contributed, most relevant first, or a message that did not arrive. */
@@ -87,8 +88,7 @@ export function mostRelevant(
 }
 
 function candidatesOf(leads: readonly Lead[], { visible }: Symptoms, history: StepHistory): Candidate[] {
-  const byBehaviour = new Map<string, RecordedStep[]>();
-  for (const step of history.steps) append(byBehaviour, behaviourOf(step, history), step);
+  const byBehaviour = groupBy(history.steps, (step) => behaviourOf(step, history));
   const byStep = new Map<RecordedStep, Extract<Lead, { fact: Fact }>[]>();
   const candidates: Candidate[] = [];
   for (const lead of leads) {

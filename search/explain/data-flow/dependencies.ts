@@ -1,3 +1,4 @@
+import { append } from '../../../checkers/maps.js';
 import type { TraceEvent } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
 import { changesBetween } from '../../../engine/trace/changes.js';
@@ -6,7 +7,7 @@ import { ABSENT, behaviourFact, effectFact, writeFact, type Fact } from './fact.
 import { fingerprint, probe, type Call, type Execution, type RunFacts } from './probe.js';
 import type { RecordedStep } from './recorded-steps.js';
 import { overlaps, type Path } from './state-reads.js';
-import { append, type StepHistory, type Write } from './step-history.js';
+import type { StepHistory, Write } from './step-history.js';
 
 /** A message that had been sent but had not arrived, and whose arrival would have changed a fact. */
 export interface MissedMessage {

@@ -1,3 +1,4 @@
+import { append } from '../../../checkers/maps.js';
 import { formatPlain } from '../../../engine/content/format-plain.js';
 import { formatDuration, type Plain, type TraceEvent } from '../../../engine/index.js';
 import { formatPath, valueAt } from '../../../engine/trace/changes.js';
@@ -11,7 +12,7 @@ import type { Fact } from './fact.js';
 import { fingerprint } from './probe.js';
 import type { RecordedStep } from './recorded-steps.js';
 import { startsWith, type Path } from './state-reads.js';
-import { append, type StepHistory } from './step-history.js';
+import type { StepHistory } from './step-history.js';
 
 const WRITES_MAX = 2;
 const TEXT_MAX = 60;

@@ -1,3 +1,4 @@
+import { append } from '../../../checkers/maps.js';
 import { applyChanges, type Micros, type TraceEvent, type TraceLog } from '../../../engine/index.js';
 import { changesBetween, valueAt } from '../../../engine/trace/changes.js';
 import { median } from '../../../harness/statistics.js';
@@ -152,10 +153,4 @@ export class StepHistory {
     );
     return this.writable.has(`${title} ${path[1]}`);
   }
-}
-
-/** Appends an item to the list under a key, and returns the item's position in that list. */
-export function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): number {
-  if (!lists.has(key)) lists.set(key, []);
-  return lists.get(key)!.push(item) - 1;
 }

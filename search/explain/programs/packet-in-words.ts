@@ -1,3 +1,4 @@
+import { jsonOr } from '../../../checkers/values.js';
 import { shorten } from '../../../engine/content/format-plain.js';
 import type { Plain, TraceEvent } from '../../../engine/index.js';
 import { inWords, isRecord } from '../words.js';
@@ -29,7 +30,7 @@ export function packetInWords(label: string, packet: Plain): string {
   const { data: sent } = packet as Fields;
   const data = sent instanceof Uint8Array && label.startsWith('ws ') ? (webSocketText(sent) ?? sent) : sent;
   if (typeof data !== 'string') return data instanceof Uint8Array ? `${label} (${data.length} bytes)` : label;
-  const json = parsed(data);
+  const json = jsonOr(data, undefined) as Plain;
   if (isRecord(json)) return inWords(label, json);
   const payload = HTTP_HEAD.test(data)
     ? httpBody(data)
@@ -49,14 +50,6 @@ function webSocketText(frame: Uint8Array): string | undefined {
   const unmasked = (byte: number, i: number): number => (isMasked ? byte ^ frame[keyAt + (i % 4)]! : byte);
   const text = Array.from(frame.subarray(start), (byte, i) => String.fromCharCode(unmasked(byte, i))).join('');
   return text.length === length && /^[\s -~]*$/.test(text) ? text : undefined;
-}
-
-function parsed(text: string): Plain {
-  try {
-    return JSON.parse(text) as Plain;
-  } catch {
-    return undefined;
-  }
 }
 
 function httpBody(message: string): string {

@@ -1,33 +1,25 @@
 import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { powerFailures } from '../shared/fault-plans.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
 
 export const unsyncedDisk: ScenarioDefinition = {
+  ...powerFailures,
   protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk',
   summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before responding.',
   teaches:
     'A node sends a promise or a vote only after it is on disk, so a power failure loses nothing that another node ' +
     'has seen.',
-  nodes: 3,
-  until: '8s',
   network: dataCentre,
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
-  clients: {
-    count: 6,
-    keys: 3,
-    operations: [{ request: 'read' }, { request: 'write', weight: 3 }],
-    think: { exponential: { mean: '10ms' } },
-    retry: true,
-    stop: '7500ms',
-  },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 5, every: '1100ms' }],
   check: linearizableStore,
   progress: '2s',
   swarm: { planner: 2 },
 };
 
 export const unsyncedDiskCareless: ScenarioDefinition = {
+  ...powerFailures,
   protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk-careless',
   summary:
@@ -36,18 +28,10 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   teaches:
     'Paxos assumes that acceptors never forget. If they do not wait for the disk, a power failure breaks that ' +
     'assumption.',
-  nodes: 3,
   until: '16s',
   network: dataCentre,
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5, syncBeforeSend: false },
-  clients: {
-    count: 6,
-    keys: 3,
-    operations: [{ request: 'read' }, { request: 'write', weight: 3 }],
-    think: { exponential: { mean: '10ms' } },
-    retry: true,
-    stop: '15500ms',
-  },
+  clients: { ...powerFailures.clients, stop: '15500ms' },
   faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 12, every: '1100ms' }],
   check: linearizableStore,
   expects: { violation: 'Agreement' },

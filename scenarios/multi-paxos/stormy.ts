@@ -1,6 +1,7 @@
 import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { damagedDisks } from '../shared/damaged-disks.js';
+import { leaderStorm } from '../shared/fault-plans.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../shared/liveness-properties.js';
 import { shortElections } from '../shared/short-elections.js';
@@ -9,22 +10,15 @@ import { linearizableWithAdministration } from './administration.js';
 const served = succeedAfterFaults('3s', 'read', 'write');
 
 export const stormy: ScenarioDefinition = {
+  ...leaderStorm,
   protocol: multiPaxos,
   name: 'multi-paxos/stormy',
   summary: 'Nodes restart constantly, leaders crash or are partitioned, and messages are delayed, duplicated or lost.',
   teaches:
     'Safety does not depend on timing: whatever faults occur, no two nodes learn different commands for the same ' +
     'slot. Fuzz this scenario with --bug to see how quickly a planted bug is found.',
-  nodes: 5,
   options: { snapshotAfter: 20 },
-  until: '11s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
-  clients: { ...mixedWorkload, stop: '10500ms' },
-  faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-  ],
   check: linearizableStore,
   progress: '2s',
   properties: [...shortElections('multi-paxos', 'usual'), ...served],

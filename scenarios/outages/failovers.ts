@@ -2,6 +2,7 @@ import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
 import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { twoAgainstThree } from '../shared/fault-plans.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { repaired } from './repaired.js';
 
@@ -141,19 +142,7 @@ const minorityWithThePrimary = {
     electionTimeoutMsMax: 5_000,
   },
   until: '40s',
-  faults: [
-    {
-      do: 'partition',
-      shape: {
-        groups: [
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ],
-      },
-      at: '10s',
-      for: '20s',
-    },
-  ],
+  faults: [{ do: 'partition', shape: twoAgainstThree, at: '10s', for: '20s' }],
   check: linearizableStore,
   expects: { violation: 'linearizable' },
 } as const satisfies Partial<ScenarioInput>;

@@ -1,5 +1,6 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { twoAgainstThree } from '../shared/fault-plans.js';
 import { mixedWorkload } from '../shared/key-value-workload.js';
 import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
 import {
@@ -39,17 +40,7 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   nodeOptions: standingAfter(5, { n1: 150, n3: 160 }),
   until: '1s',
   faults: [
-    {
-      do: 'partition',
-      shape: {
-        groups: [
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ],
-      },
-      at: 0,
-      for: '400ms',
-    },
+    { do: 'partition', shape: twoAgainstThree, at: 0, for: '400ms' },
     { do: 'link', types: ['RequestVoteReply'], rule: { duplicate: 1 }, at: 0 },
   ],
 };

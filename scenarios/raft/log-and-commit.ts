@@ -1,5 +1,6 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { twoAgainstThree } from '../shared/fault-plans.js';
 import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
 import { threeScriptedServers } from './workload.js';
 
@@ -25,12 +26,7 @@ export const bugFigure8: ScenarioDefinition = {
     {
       do: 'partition',
       name: 'a',
-      shape: {
-        groups: [
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ],
-      },
+      shape: twoAgainstThree,
       at: '250ms',
       for: '350ms',
     },
@@ -87,19 +83,7 @@ export const bugMinorityCommit: ScenarioDefinition = {
   nodeOptions: standingAfter(5, { n1: 150, n3: 400 }),
   until: '1500ms',
   script: [write('350ms', 'c1', 'n1', 1)],
-  faults: [
-    {
-      do: 'partition',
-      shape: {
-        groups: [
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ],
-      },
-      at: '250ms',
-      for: '750ms',
-    },
-  ],
+  faults: [{ do: 'partition', shape: twoAgainstThree, at: '250ms', for: '750ms' }],
 };
 
 /**

@@ -1,6 +1,7 @@
 import { raft } from '../../protocols/raft/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import { damagedDisks } from '../shared/damaged-disks.js';
+import { leaderStorm } from '../shared/fault-plans.js';
 import { mixedWorkload, mostlyQuick, sometimesVeryLate } from '../shared/key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../shared/liveness-properties.js';
 import { shortElections } from '../shared/short-elections.js';
@@ -16,6 +17,7 @@ const servesAndReconfigures = [
 ];
 
 export const stormy: ScenarioDefinition = {
+  ...leaderStorm,
   protocol: raft,
   name: 'raft/stormy',
   summary:
@@ -23,16 +25,11 @@ export const stormy: ScenarioDefinition = {
   teaches:
     'Whatever faults occur, each term has at most one leader and all servers apply the same log. Fuzz this scenario ' +
     'with --bug: it finds more planted bugs than any other, and the correct protocol passes it.',
-  nodes: 5,
   // One entry per message gives faults more opportunities to interrupt replication.
   options: { entriesPerAppendMax: 1 },
-  until: '11s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
-  clients: { ...mixedWorkload, stop: '10500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
+    ...leaderStorm.faults,
     // Crash servers that have just voted.
     { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, for: '2ms', times: 12 },
   ],
@@ -104,9 +101,7 @@ export const stormyMembership: ScenarioDefinition = {
   },
   faults: [
     { do: 'start', whom: 'n7', at: '2s' },
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
+    ...leaderStorm.faults,
     // Partition or crash servers that have just appended a configuration.
     {
       do: 'partition',
@@ -277,11 +272,7 @@ export const stormyLocal: ScenarioDefinition = {
       target,
     })),
   ]),
-  faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-  ],
+  faults: leaderStorm.faults,
   properties: [
     { name: 'reads are answered', property: 'eventually', holds: { event: 'ok', name: 'read' }, within: '6500ms' },
     ...succeedAtAll('3s', 'write'),

@@ -1,5 +1,6 @@
 import { splitBrain } from '../../protocols/split-brain/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { twoAgainstThree } from '../shared/fault-plans.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { CLUSTER, clients, partitioned } from './workload.js';
 
@@ -104,18 +105,7 @@ export const idleSuccessor: ScenarioDefinition = {
     args: {},
     target: `n${3 + (i % 3)}`,
   })),
-  faults: [
-    {
-      do: 'partition',
-      shape: {
-        groups: [
-          ['n1', 'n2'],
-          ['n3', 'n4', 'n5'],
-        ],
-      },
-      at: '1s',
-    },
-  ],
+  faults: [{ do: 'partition', shape: twoAgainstThree, at: '1s' }],
 };
 
 export const stormy: ScenarioDefinition = {

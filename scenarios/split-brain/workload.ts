@@ -1,6 +1,7 @@
 import { splitBrain } from '../../protocols/split-brain/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { twoAgainstThree } from '../shared/fault-plans.js';
 
 export const CLUSTER = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
@@ -37,18 +38,6 @@ export function partitioned(
     options,
     until: '4s',
     clients: { ...clients, stop: '3800ms' },
-    faults: [
-      {
-        do: 'partition',
-        shape: {
-          groups: [
-            ['n1', 'n2'],
-            ['n3', 'n4', 'n5'],
-          ],
-        },
-        at: PARTITION_AT,
-        for: HEALED_AT - PARTITION_AT,
-      },
-    ],
+    faults: [{ do: 'partition', shape: twoAgainstThree, at: PARTITION_AT, for: HEALED_AT - PARTITION_AT }],
   };
 }

@@ -1,6 +1,7 @@
 import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { leaderStorm } from '../shared/fault-plans.js';
 import { leaseReaders, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { happens, succeedAfterFaults, succeedAtAll } from '../shared/liveness-properties.js';
 import { shortElections } from '../shared/short-elections.js';
@@ -20,6 +21,7 @@ const replicasRecover = {
 } as const satisfies NonNullable<ScenarioInput['properties']>[number];
 
 export const stormy: ScenarioDefinition = {
+  ...leaderStorm,
   protocol: viewstampedReplication,
   name: 'viewstamped-replication/stormy',
   summary:
@@ -28,16 +30,8 @@ export const stormy: ScenarioDefinition = {
   teaches:
     'A replica that has lost its state can recover from the others, as long as at most f replicas are down or ' +
     'recovering at the same time. Fuzz this scenario with --bug, or with --set options.crashVectors=false.',
-  nodes: 5,
   options: { checkpointAfter: 20 },
-  until: '11s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
-  clients: { ...mixedWorkload, stop: '10500ms' },
-  faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-  ],
   survivable: true,
   check: linearizableStore,
   progress: '2s',

@@ -1,24 +1,8 @@
 import { zab } from '../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
-import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { powerFailures } from '../shared/fault-plans.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { dataCentreConnections } from './workload.js';
-
-const powerFailures = {
-  nodes: 3,
-  until: '8s',
-  network: dataCentreConnections,
-  clients: {
-    count: 6,
-    keys: 3,
-    operations: [{ request: 'read' }, { request: 'write', weight: 3 }],
-    think: { exponential: { mean: '10ms' } },
-    retry: true,
-    stop: '7500ms',
-  },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 5, every: '1100ms' }],
-  check: linearizableStore,
-} as const satisfies Partial<ScenarioInput>;
 
 export const unsyncedDisk: ScenarioDefinition = {
   ...powerFailures,
@@ -28,6 +12,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   teaches:
     'The leader sends a proposal while it is still writing the proposal to its own disk. Only the acknowledgements ' +
     '(ACK-E, ACK-LD and ACK) promise that data is durable, so they are the only messages that must wait for a sync.',
+  network: dataCentreConnections,
+  check: linearizableStore,
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
   progress: '2s',
   swarm: { planner: 2 },
@@ -42,6 +28,8 @@ export const lyingDisk: ScenarioDefinition = {
   teaches:
     'Zab assumes that acknowledged data survives a crash. A disk that lies about a sync can make a whole quorum ' +
     'forget a write, and no protocol can detect that.',
+  network: dataCentreConnections,
+  check: linearizableStore,
   disk: { syncLatency: { uniform: ['1ms', '10ms'] }, lyingSync: 1 },
   expects: { violation: 'Primary Integrity' },
 };

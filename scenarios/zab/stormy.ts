@@ -1,21 +1,15 @@
 import { zab } from '../../protocols/zab/protocol.js';
 import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { leaderStorm } from '../shared/fault-plans.js';
 import { linearizableStore, mixedWorkload, mostlyQuick, sometimesVeryLate } from '../shared/key-value-workload.js';
 import { succeedAfterFaults, succeedAtAll } from '../shared/liveness-properties.js';
 import { shortElections } from '../shared/short-elections.js';
 
 const storm = {
-  nodes: 5,
-  until: '11s',
+  ...leaderStorm,
   network: { latency: mostlyQuick, loss: 0.05, retransmit: '20ms' },
   disk: { syncLatency: { uniform: ['0ms', '10ms'] }, torn: 0.5 },
-  clients: { ...mixedWorkload, stop: '10500ms' },
-  faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
-    { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
-  ],
   check: linearizableStore,
   progress: '2s',
   properties: [

@@ -57,7 +57,7 @@ function measure(until: number, goalP95Ms: number): LiveFigures {
     const event = Math.floor((choice / 2 ** 32) * plain.events);
     return timedMs(() => void live.goTo({ event }));
   }).toSorted((a, b) => a - b);
-  const at = (share: number): number => times[Math.min(times.length - 1, Math.floor(share * times.length))]!;
+  const at = (fraction: number): number => times[Math.min(times.length - 1, Math.floor(fraction * times.length))]!;
   live.goTo({ event: Math.floor(plain.events / 2) });
   const kept: unknown[] = [];
   return {

@@ -48,8 +48,8 @@ export function ratiosTable(workloads: readonly EventPattern[], ratios: readonly
     const own = workloads.flatMap((workload) =>
       ratios.filter((ratio) => `${ratio.mode} ÷ ${ratio.peer}` === key && ratio.workload === workload.name),
     );
-    const judged = ({ goal, met }: Ratio): string => (goal === null ? '' : ` ${met === true ? '✓' : '✗'} ≥ ${goal}`);
-    lines.push([key, ...own.map((ratio) => `${spreadText(ratio.speed, 2)}${judged(ratio)}`)]);
+    const goalText = ({ goal, met }: Ratio): string => (goal === null ? '' : ` ${met === true ? '✓' : '✗'} ≥ ${goal}`);
+    lines.push([key, ...own.map((ratio) => `${spreadText(ratio.speed, 2)}${goalText(ratio)}`)]);
   }
   return table(lines);
 }

@@ -38,7 +38,7 @@ export type ReadLevel = (typeof READ_LEVELS)[number];
 export class OnlineReads {
   private readonly objects = new ValueMap<OnlineRegister>();
   private readonly open = new Map<ProcessId, { readonly object: OnlineRegister; readonly operation: Operation }>();
-  private place = 0;
+  private eventCount = 0;
   private answer: OnlineAnswer = 'ok';
 
   /**
@@ -57,7 +57,7 @@ export class OnlineReads {
    * violations on other keys are still detected.
    */
   feed(event: HistoryEvent): OnlineAnswer {
-    const at = this.place++;
+    const at = this.eventCount++;
     if (event.process === 'nemesis' || this.answer === 'violation') return this.answer;
     const before = this.open.get(event.process);
     if (event.type === 'invoke') {

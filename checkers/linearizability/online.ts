@@ -39,7 +39,7 @@ export interface OnlineOptions {
 export class OnlineLinearizability {
   private readonly objects = new ValueMap<OnlineObject>();
   private readonly open = new Map<ProcessId, { readonly object: OnlineObject; readonly pending: Pending }>();
-  private place = 0;
+  private eventCount = 0;
   private answer: OnlineAnswer = 'ok';
 
   constructor(
@@ -52,7 +52,7 @@ export class OnlineLinearizability {
    * later calls return `violation`. After returning `gave-up`, it still detects violations on other keys.
    */
   feed(event: HistoryEvent): OnlineAnswer {
-    const at = this.place++;
+    const at = this.eventCount++;
     if (event.process === 'nemesis' || this.answer === 'violation') return this.answer;
     const before = this.open.get(event.process);
     if (event.type === 'invoke') {
@@ -203,26 +203,26 @@ class OnlineObject {
   private readEarlier(read: Pending, configuration: Configuration): Configuration[] {
     const found: Configuration[] = [];
     const { order } = configuration;
-    for (let place = order.length - 1; place >= 0 && respectsRealTimeAt(read, order, place); place--) {
-      this.readAt(read, configuration, place, found);
+    for (let index = order.length - 1; index >= 0 && respectsRealTimeAt(read, order, index); index--) {
+      this.readAt(read, configuration, index, found);
     }
     return found;
   }
 
   /**
-   * Tries the read at index `place` of the order, both on its own and preceded by indeterminate updates that are not in
+   * Tries the read at index `index` of the order, both on its own and preceded by indeterminate updates that are not in
    * the order yet.
    */
-  private readAt(read: Pending, configuration: Configuration, place: number, found: Configuration[]): void {
+  private readAt(read: Pending, configuration: Configuration, index: number, found: Configuration[]): void {
     if (this.tooMany()) return;
     const { base, order, used, loose } = configuration;
-    const withIt = this.ordered(base, order.toSpliced(place, 0, read), used);
+    const withIt = this.ordered(base, order.toSpliced(index, 0, read), used);
     if (withIt !== undefined) found.push(withIt);
     for (const lost of this.changes) {
-      if (lost.phase !== 'lost' || isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, place)) continue;
+      if (lost.phase !== 'lost' || isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, index)) continue;
       if (loose && this.overwrites(lost)) continue;
-      const next = { ...configuration, order: order.toSpliced(place, 0, lost), loose: true };
-      this.readAt(read, next, place + 1, found);
+      const next = { ...configuration, order: order.toSpliced(index, 0, lost), loose: true };
+      this.readAt(read, next, index + 1, found);
     }
   }
 
@@ -289,11 +289,11 @@ function isPlaced({ order, used }: Configuration, pending: Pending): boolean {
 }
 
 /**
- * True if real time allows the operation to be inserted at index `place`. This is the case unless an operation at that
+ * True if real time allows the operation to be inserted at index `index`. This is the case unless an operation at that
  * index or later had already returned when the new operation was invoked.
  */
-function respectsRealTimeAt({ operation }: Pending, order: readonly Pending[], place: number): boolean {
-  return order.slice(place).every((later) => later.operation.return > operation.call);
+function respectsRealTimeAt({ operation }: Pending, order: readonly Pending[], index: number): boolean {
+  return order.slice(index).every((later) => later.operation.return > operation.call);
 }
 
 function withOneMore(used: readonly Pending[], one: Pending): Pending[] {

@@ -124,9 +124,9 @@ export class RegisterWalk {
     const { pure, return: returns, slot } = this.problem;
     const { open, standings } = this;
     const value = this.value[i] as number;
-    let place = open.length;
-    while (place > 0 && (returns[open[place - 1] as number] as number) > (returns[i] as number)) place--;
-    open.splice(place, 0, i);
+    let offset = open.length;
+    while (offset > 0 && (returns[open[offset - 1] as number] as number) > (returns[i] as number)) offset--;
+    open.splice(offset, 0, i);
     for (const { value: held, left } of standings) if (pure[i] === 0 || held !== value) flip(left, slot[i] as number);
   }
 
@@ -140,8 +140,8 @@ export class RegisterWalk {
   private serve(standing: Candidate, returning: number, next: Candidate[]): void {
     const { pure, return: returns } = this.problem;
     const at = returns[returning] as number;
-    const writeBefore = (place: number): number =>
-      pure[returning] === 1 ? this.firstWrite(standing, this.value[returning] as number, place) : returning;
+    const writeBefore = (offset: number): number =>
+      pure[returning] === 1 ? this.firstWrite(standing, this.value[returning] as number, offset) : returning;
     const earlier = writeBefore(standing.since);
     if (earlier !== NONE && this.callOf(returning) < standing.since) next.push(this.passing(standing, earlier));
     const write = writeBefore(at);

@@ -64,7 +64,7 @@ class Count {
    * yet.
    */
   private readonly open: MaximumTree;
-  private readonly place: Int32Array;
+  private readonly rank: Int32Array;
   private readonly byReturn: Float64Array;
 
   constructor(
@@ -73,8 +73,8 @@ class Count {
     private readonly cut: number,
   ) {
     this.byReturn = sortedBy(adds.length, (i) => Math.min(this.returned(adds[i] as Operation), MAX_PLACE));
-    this.place = new Int32Array(adds.length);
-    this.byReturn.forEach((add, place) => (this.place[add] = place));
+    this.rank = new Int32Array(adds.length);
+    this.byReturn.forEach((add, rank) => (this.rank[add] = rank));
     this.open = new MaximumTree(adds.length, () => -Infinity);
   }
 
@@ -108,7 +108,7 @@ class Count {
 
   private call(i: number): MonitorVerdict | undefined {
     if (i < this.adds.length) {
-      this.open.set(this.place[i] as number, 1);
+      this.open.set(this.rank[i] as number, 1);
       return undefined;
     }
     const { operation, seen } = this.reads[i - this.adds.length] as Read;
@@ -120,8 +120,8 @@ class Count {
 
   private end(i: number): MonitorVerdict | undefined {
     if (i < this.adds.length) {
-      const place = this.place[i] as number;
-      if (this.open.value(place) === 1) this.happen(place);
+      const rank = this.rank[i] as number;
+      if (this.open.value(rank) === 1) this.happen(rank);
       return undefined;
     }
     const { operation, seen } = this.reads[i - this.adds.length] as Read;
@@ -134,9 +134,9 @@ class Count {
     return undefined;
   }
 
-  private happen(place: number): void {
-    this.open.set(place, -Infinity);
-    this.order.push(this.adds[this.byReturn[place] as number] as Operation);
+  private happen(rank: number): void {
+    this.open.set(rank, -Infinity);
+    this.order.push(this.adds[this.byReturn[rank] as number] as Operation);
     this.count++;
     for (const read of this.waiting.get(this.count) ?? []) this.order.push(read);
     this.waiting.delete(this.count);

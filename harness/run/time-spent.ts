@@ -20,7 +20,7 @@ export interface TimeSpent {
   readonly parts: readonly TimePart[];
 }
 
-const SLOWEST_SHARE = 0.01;
+const SLOWEST_FRACTION = 0.01;
 const CLIENT = /^c\d+$/;
 const OPERATION: ReadonlySet<TraceEvent['kind']> = new Set(['invoke', 'ok', 'fail', 'info']);
 
@@ -43,7 +43,7 @@ export function timeSpent(events: Iterable<TraceEvent>): TimeSpent | null {
   }
   if (requests.length === 0) return null;
   requests.sort((a, b) => b.took - a.took);
-  const slowest = requests.slice(0, Math.max(1, Math.floor(requests.length * SLOWEST_SHARE)));
+  const slowest = requests.slice(0, Math.max(1, Math.floor(requests.length * SLOWEST_FRACTION)));
   const mean = (some: typeof requests, what: string): Micros =>
     some.reduce((sum, { parts }) => sum + (parts.get(what) ?? 0), 0) / some.length;
   const parts = [...new Set(requests.flatMap(({ parts: all }) => [...all.keys()]))]

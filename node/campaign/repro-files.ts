@@ -22,14 +22,14 @@ export class ReproFiles {
   constructor(
     private readonly folder: CampaignFolder,
     private readonly name: string,
-    private readonly ending: '.json' | '.yaml' = '.json',
+    private readonly extension: '.json' | '.yaml' = '.json',
   ) {}
 
   /** Returns the failure with its file name. If an earlier write failed, it is retried. */
   save(failure: SeedOutcome): SavedFailure {
     const known = this.saved.get(failure);
     if (known !== undefined && known.unwritten === undefined) return known;
-    const file = join(this.folder.path, `${this.name}-${namePart(failure.seed)}${this.ending}`);
+    const file = join(this.folder.path, `${this.name}-${namePart(failure.seed)}${this.extension}`);
     const saved = { ...failure, ...this.write(file, failure.repro!) };
     this.saved.set(failure, saved);
     return saved;
@@ -84,9 +84,9 @@ function schemaFrom(folder: string): string | undefined {
 }
 
 /** Returns the file name for a minimized repro: `a.json` becomes `a-small.json`. */
-export function shrunkName(file: string, ending?: '.yaml'): string {
+export function shrunkName(file: string, extension?: '.yaml'): string {
   const [, name = file, own = ''] = /^(.*?)(?:-small)?(\.\w+)?$/s.exec(file) ?? [];
-  return `${name}-small${ending ?? own}`;
+  return `${name}-small${extension ?? own}`;
 }
 
 /**

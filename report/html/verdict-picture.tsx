@@ -76,7 +76,7 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
   const rows = rowsOf(bars);
   const tall = finding.arrows.length > 0 ? ROW_WITH_ARROWS : ROW;
   const barsBottom = barsTop + rows.count * tall;
-  const places = new Map(
+  const extents = new Map(
     bars.map((bar) => [
       bar.id,
       { a: x(bar.from), b: x(bar.to ?? until), top: barsTop + rows.of.get(bar.id)! * tall + 3 },
@@ -98,10 +98,10 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
           {data.lanes[lane] ?? ''}
         </Label>
       ))}
-      {bars.map((bar) => boxOf(bar, places.get(bar.id)!, bar.id === finding.fitsNowhere))}
-      {finding.arrows.map((arrow) => arrowOf(arrow, places))}
+      {bars.map((bar) => boxOf(bar, extents.get(bar.id)!, bar.id === finding.fitsNowhere))}
+      {finding.arrows.map((arrow) => arrowOf(arrow, extents))}
       {/* Draw labels last, so that arrows do not cover them. */}
-      {bars.map((bar) => labelOf(bar, places.get(bar.id)!, bar.id === finding.fitsNowhere))}
+      {bars.map((bar) => labelOf(bar, extents.get(bar.id)!, bar.id === finding.fitsNowhere))}
       {tail.drawn}
     </>
   );
@@ -193,8 +193,8 @@ function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: BarExtent, isMar
   );
 }
 
-function arrowOf(arrow: EvidenceArrow, places: ReadonlyMap<number, BarExtent>): JSX.Element | null {
-  const [from, to] = [places.get(arrow.from), places.get(arrow.to)];
+function arrowOf(arrow: EvidenceArrow, extents: ReadonlyMap<number, BarExtent>): JSX.Element | null {
+  const [from, to] = [extents.get(arrow.from), extents.get(arrow.to)];
   if (from === undefined || to === undefined) return null;
   const placeOf = ({ a, b, top }: BarExtent): BarPlace => ({ left: a, right: b, top, bottom: top + BAR });
   const { start, bend, end, name } = arrowBetween(placeOf(from), placeOf(to));

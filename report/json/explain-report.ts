@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { count, listOf, objects, strings } from './fields.js';
 import { placedEvent } from './reports.js';
 
-const failingShare = z.object({ event: count, failed: count, runs: count });
+const failureRate = z.object({ event: count, failed: count, runs: count });
 const position = z.object({
   file: z.string(),
   line: count,
@@ -42,7 +42,7 @@ export const explainShape = z.object({
     .optional()
     .describe('For a repro that has not been minimized: sets of faults that are each sufficient to cause the failure'),
   turning: z
-    .object({ before: failingShare, after: failingShare, curve: listOf(failingShare) })
+    .object({ before: failureRate, after: failureRate, curve: listOf(failureRate) })
     .nullable()
     .describe(
       'Failure rates of runs that are identical up to an event and then continue with new random choices. Null if no single event changes the rate much',

@@ -70,7 +70,7 @@ const storyLine = z.object({
 });
 
 const times = z.record(z.string(), z.int().min(1));
-const share = z.number().optional();
+const probability = z.number().optional();
 
 export const added = z
   .object({
@@ -86,10 +86,10 @@ export const added = z
       .optional()
       .describe('Present if a few messages were heavily delayed during part of the run'),
     network: z
-      .looseObject({ loss: share, duplicate: share })
+      .looseObject({ loss: probability, duplicate: probability })
       .optional()
       .describe('Network settings that apply until the end of the run'),
-    disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: share }).optional(),
+    disk: z.looseObject({ syncLatency: z.unknown().optional(), torn: probability }).optional(),
     requests: times.optional().describe('The number of administrative requests, by type'),
     permanentOutage: z.literal(true).optional().describe('Present if nodes were crashed and never restarted'),
     clocksReset: z.literal(true).optional().describe('Present if monotonic clocks start again from 0 on a restart'),

@@ -43,7 +43,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'snapshot-after-what-had-returned',
     'certificate/commit-order',
-    'if ((this.order[place] as Transaction).return < t.call) return place;',
+    'if ((this.order[position] as Transaction).return < t.call) return position;',
     '',
   ),
   mutant('read-from-the-snapshot', 'certificate/commit-order', 'if (from >= end)', 'if (false)'),
@@ -65,8 +65,8 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'sees-through-others',
     'certificate/commit-order',
-    'for (const place of seen) if (place > floor)',
-    'for (const place of []) if (place > floor)',
+    'for (const position of seen)',
+    'for (const position of [])',
   ),
   mutant('writer-commits-first', 'certificate/versions-in-order', 'if (from > at)', 'if (false)'),
   mutant('written-once', 'certificate/versions-in-order', '(byValue.get(value)?.by ?? ABORTED) !== ABORTED', 'false'),

@@ -28,12 +28,12 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('answers-worked-out-anew', 'online', 'this.ordered(base, kept, used));', 'configuration);'),
   mutant('reads-go-earlier', 'online', 'if (isRead && happened) for', 'if (false) for'),
-  mutant('reads-not-before-their-call', 'online', 'place >= 0 && respectsRealTimeAt(read, order, place)', 'place >= 0'),
+  mutant('reads-not-before-their-call', 'online', 'index >= 0 && respectsRealTimeAt(read, order, index)', 'index >= 0'),
   mutant('reads-see-the-lost', 'online', "if (lost.phase !== 'lost' ||", "if (true || lost.phase !== 'lost' ||"),
   mutant(
     'the-lost-not-before-their-call',
     'online',
-    'isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, place)',
+    'isPlaced(configuration, lost) || !respectsRealTimeAt(lost, order, index)',
     'isPlaced(configuration, lost)',
   ),
   mutant(

@@ -273,8 +273,8 @@ function drawPoints(
   const labelled = geometry.last - geometry.first < 900;
   const flags: { readonly x: number; readonly y: number; readonly name: string }[] = [];
   const points = crowded ? model.marksAt : model.marksAndTimersAt;
-  for (let place = firstAbove(points, geometry.first - 1); points[place]! <= geometry.last; place += 1) {
-    const at = points[place]!;
+  for (let offset = firstAbove(points, geometry.first - 1); points[offset]! <= geometry.last; offset += 1) {
+    const at = points[offset]!;
     const { node, kind, name = '' } = model.events[at]!;
     const y = node === null ? undefined : geometry.y(node);
     if (y === undefined) continue;

@@ -36,9 +36,9 @@ export interface Convergence {
  */
 function quiescentPeriods(history: RegisterHistory): QuiescentPeriod[] {
   const quiet = history.keys.map(() => ({ from: -1, at: 0, reads: [] as number[], written: false }));
-  const over = (key: number, place: number, at: Micros): void => {
+  const over = (key: number, offset: number, at: Micros): void => {
     const one = quiet[key]!;
-    if (place > one.from) Object.assign(one, { from: place, at });
+    if (offset > one.from) Object.assign(one, { from: offset, at });
   };
   const landed = new Set<number>();
   for (let i = 0; i < history.size; i++) {

@@ -49,10 +49,10 @@ export function staleReads(history: RegisterHistory): StaleRead[] {
   const reads: number[][] = history.keys.map(() => []);
   for (let i = 0; i < history.size; i++)
     if (history.writes[i] === 0) (reads[history.key[i] as number] as number[]).push(i);
-  const place = new Int32Array(history.size);
+  const callRank = new Int32Array(history.size);
   for (const key of history.keys.keys()) {
     const writes = history.writersOf(key).flat();
-    for (const one of staleReadsOfKey(history, writes, reads[key] as number[], place)) stale.push(one);
+    for (const one of staleReadsOfKey(history, writes, reads[key] as number[], callRank)) stale.push(one);
   }
   return stale.sort((a, b) => a.read - b.read);
 }
@@ -67,7 +67,7 @@ function staleReadsOfKey(
   writes: readonly number[],
   reads: readonly number[],
   /** Scratch space that records each write's index when the writes are sorted by invocation. */
-  place: Int32Array,
+  callRank: Int32Array,
 ): StaleRead[] {
   const operation = (i: number): RegisterHistory['operations'][number] => history.operations[i]!;
   // Operation numbers follow invocation order.
@@ -80,7 +80,7 @@ function staleReadsOfKey(
     const here = byCall[n] as number;
     firstToEnd[n] = later === undefined || operation(here).return <= operation(later).return ? here : later;
   }
-  for (const [n, i] of byCall.entries()) place[i] = n;
+  for (const [n, i] of byCall.entries()) callRank[i] = n;
   const ended = new Fenwick(byCall.length);
   const byReturn = [...writes].sort((a, b) => operation(a).return - operation(b).return);
   let next = 0;
@@ -88,7 +88,7 @@ function staleReadsOfKey(
   for (const read of reads) {
     const { call, invokedAt } = operation(read);
     for (; next < byReturn.length && operation(byReturn[next] as number).return < call; next++) {
-      ended.add(place[byReturn[next] as number] as number);
+      ended.add(callRank[byReturn[next] as number] as number);
     }
     const source = history.from[read] as number;
     if (source < INITIAL) continue;

@@ -132,7 +132,9 @@ class Replay {
       if (from >= end) return `${says()}, written by ${this.versions.nameOf(from)}, which committed after the snapshot`;
       if (lastBelow(key.writers, end) <= from) return undefined;
       const seen = this.seenBy(at, reads, i);
-      const stale = key.writers.find((place) => place > from && place < end && (seen === 'all' || seen.has(place)));
+      const stale = key.writers.find(
+        (position) => position > from && position < end && (seen === 'all' || seen.has(position)),
+      );
       return stale === undefined
         ? undefined
         : `${says()}, but must see ${this.versions.nameOf(stale)}, which overwrote that value`;
@@ -151,10 +153,11 @@ class Replay {
     overwritten: readonly number[],
   ): number | undefined {
     const { keeps } = this.guarantee;
-    const missed = overwritten.find((place) => place >= end);
+    const missed = overwritten.find((position) => position >= end);
     if (missed !== undefined || keeps === 'nothing') return missed;
     if (keeps === 'sessions') return (this.previous[at] as number) >= end ? this.previous[at] : undefined;
-    for (let place = end; place < at; place++) if ((this.order[place] as Transaction).return < t.call) return place;
+    for (let position = end; position < at; position++)
+      if ((this.order[position] as Transaction).return < t.call) return position;
     return undefined;
   }
 
@@ -170,12 +173,13 @@ class Replay {
     const { from: floor } = reads[i] as ReadInOrder;
     const seen = new Set(this.causes[at]);
     if (sees === 'read') {
-      let place = keeps === 'sessions' ? (this.previous[at] as number) : INITIAL;
-      for (; place > floor; place = this.previous[place] as number) seen.add(place);
+      let position = keeps === 'sessions' ? (this.previous[at] as number) : INITIAL;
+      for (; position > floor; position = this.previous[position] as number) seen.add(position);
       return seen;
     }
     // Set iteration also visits the items added during the loop.
-    for (const place of seen) if (place > floor) for (const cause of this.causes[place] as number[]) seen.add(cause);
+    for (const position of seen)
+      if (position > floor) for (const cause of this.causes[position] as number[]) seen.add(cause);
     return seen;
   }
 }
@@ -184,7 +188,7 @@ function later(a: Transaction | undefined, b: Transaction | undefined): Transact
   return a === undefined || (b !== undefined && b.call > a.call) ? b : a;
 }
 
-/** Returns the last of the sorted `places` that is below `end`, or INITIAL if there is none. */
-function lastBelow(places: readonly number[], end: number): number {
-  return places[partitionPoint(places, (place) => place < end) - 1] ?? INITIAL;
+/** Returns the last of the sorted `positions` that is below `end`, or INITIAL if there is none. */
+function lastBelow(positions: readonly number[], end: number): number {
+  return positions[partitionPoint(positions, (position) => position < end) - 1] ?? INITIAL;
 }

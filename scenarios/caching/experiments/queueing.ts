@@ -113,8 +113,8 @@ function comparisonsOf(
   const what = `${one.queue}, ${one.load * 100} % busy`;
   const expected = expectedMs(one);
   const tolerance = one.tolerance * Math.sqrt(60 / virtualSeconds);
-  const within = (name: string, measured: number, right: number, share: number, unit: string) =>
-    compare(`${what}: ${name}`, measured, right, right * share, unit);
+  const within = (name: string, measured: number, right: number, fraction: number, unit: string) =>
+    compare(`${what}: ${name}`, measured, right, right * fraction, unit);
   return [
     within('mean time', timeMs.mean, expected, tolerance, 'ms'),
     // The response time of an M/M/1 queue is exponentially distributed.

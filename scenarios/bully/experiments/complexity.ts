@@ -2,13 +2,8 @@ import { Choices, toInteger } from '../../../engine/random/choices.js';
 import { ms, type RunResult, seconds } from '../../../engine/index.js';
 import { bully, type Bully } from '../../../protocols/bully/protocol.js';
 import { type Chart, lineChart } from '../../../harness/experiment/chart.js';
-import {
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { bar, Bench, exactly, sampleSize } from '../../../harness/experiment/measure.js';
+import type { Comparison } from '../../../harness/experiment/experiment.js';
+import { bar, type Bench, benchExperiment, exactly, sampleSize } from '../../../harness/experiment/measure.js';
 
 type Variant = Bully['options']['variant'];
 
@@ -163,62 +158,7 @@ function chartOf(rows: readonly Extremes[]): Chart {
   });
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const cases = settings['cases']!;
-  const bench = new Bench();
-  const rows = SIZES.map((n) => extremes(bench, n, seed));
-  let ticks = 0;
-  const tick = (): void => progress(++ticks / (2 * SIZES.length));
-  const drawn = (['textbook', 'garcia-molina'] as const).flatMap((v) => randomCases(bench, v, cases, seed, tick));
-  const largest = total(rows.at(-1)!.worst);
-  return {
-    tables: [
-      {
-        title: 'Messages in one election after the highest of n nodes crashes',
-        columns: [
-          'n',
-          'textbook, best',
-          'n − 1',
-          'worst',
-          '(n−1)² + (n−2)',
-          'paper, highest',
-          '6(n−2) + 1',
-          'lowest',
-          '2n − 3',
-        ],
-        rows: rows.map(({ n, best, worst, paperBest, paperLow }) => [
-          ...[n, `${total(best)} (${best['Coordinator']!} COORDINATOR)`, n - 1, total(worst), textbookWorst(n)],
-          ...[total(paperBest), 6 * (n - 2) + 1, total(paperLow), 2 * n - 3],
-        ]),
-      },
-      {
-        title: 'Bar chart of the same counts',
-        terminalOnly: true,
-        columns: ['n', 'case', 'messages', ''],
-        rows: rows.flatMap(({ n, best, worst, paperBest }) =>
-          (
-            [
-              ['textbook, best', best],
-              ['paper, highest', paperBest],
-              ['textbook, worst', worst],
-            ] as const
-          ).map(([name, counts]) => [n, name, total(counts), bar(total(counts), largest)]),
-        ),
-      },
-    ],
-    charts: [chartOf(rows)],
-    comparisons: [...rows.flatMap(comparisonsOf), ...drawn],
-    notes: [
-      'Textbook variant: ELECTION, ANSWER and COORDINATOR messages are all counted, including those sent to crashed nodes. Only the starter detects the failure. The often-quoted best case of n − 2 counts only COORDINATOR messages.',
-      'The paper’s algorithm uses three rounds of requests and replies, and both are counted. A lower node that finds a higher ' +
-        'node alive sends nothing more, so there is no cascade.',
-      `${cases} random cases per n and variant, with random crashed nodes and a random starter. The count of each message type must match the prediction exactly.`,
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const bullyComplexity = defineExperiment({
+export const bullyComplexity = benchExperiment({
   name: 'bully/complexity',
   summary:
     'Message counts of the bully algorithm in the best, worst and random cases, for the textbook and original variants.',
@@ -229,5 +169,56 @@ export const bullyComplexity = defineExperiment({
   source:
     'Garcia-Molina 1982; textbook: best n − 2 COORDINATOR messages, worst (n − 1)² + (n − 2) when the lowest starts',
   settings: { cases: sampleSize(300, 'Random cases per cluster size and variant') },
-  run,
+  run({ seed, settings, progress }, bench) {
+    const cases = settings['cases']!;
+    const rows = SIZES.map((n) => extremes(bench, n, seed));
+    let ticks = 0;
+    const tick = (): void => progress(++ticks / (2 * SIZES.length));
+    const drawn = (['textbook', 'garcia-molina'] as const).flatMap((v) => randomCases(bench, v, cases, seed, tick));
+    const largest = total(rows.at(-1)!.worst);
+    return {
+      tables: [
+        {
+          title: 'Messages in one election after the highest of n nodes crashes',
+          columns: [
+            'n',
+            'textbook, best',
+            'n − 1',
+            'worst',
+            '(n−1)² + (n−2)',
+            'paper, highest',
+            '6(n−2) + 1',
+            'lowest',
+            '2n − 3',
+          ],
+          rows: rows.map(({ n, best, worst, paperBest, paperLow }) => [
+            ...[n, `${total(best)} (${best['Coordinator']!} COORDINATOR)`, n - 1, total(worst), textbookWorst(n)],
+            ...[total(paperBest), 6 * (n - 2) + 1, total(paperLow), 2 * n - 3],
+          ]),
+        },
+        {
+          title: 'Bar chart of the same counts',
+          terminalOnly: true,
+          columns: ['n', 'case', 'messages', ''],
+          rows: rows.flatMap(({ n, best, worst, paperBest }) =>
+            (
+              [
+                ['textbook, best', best],
+                ['paper, highest', paperBest],
+                ['textbook, worst', worst],
+              ] as const
+            ).map(([name, counts]) => [n, name, total(counts), bar(total(counts), largest)]),
+          ),
+        },
+      ],
+      charts: [chartOf(rows)],
+      comparisons: [...rows.flatMap(comparisonsOf), ...drawn],
+      notes: [
+        'Textbook variant: ELECTION, ANSWER and COORDINATOR messages are all counted, including those sent to crashed nodes. Only the starter detects the failure. The often-quoted best case of n − 2 counts only COORDINATOR messages.',
+        'The paper’s algorithm uses three rounds of requests and replies, and both are counted. A lower node that finds a higher ' +
+          'node alive sends nothing more, so there is no cascade.',
+        `${cases} random cases per n and variant, with random crashed nodes and a random starter. The count of each message type must match the prediction exactly.`,
+      ],
+    };
+  },
 });

@@ -2,12 +2,7 @@ import { ms, seconds, type TraceEvent } from '../../../engine/index.js';
 import { raft } from '../../../protocols/raft/protocol.js';
 import { protocolNamed } from '../../../harness/built-in-protocols.js';
 import { barChart } from '../../../harness/experiment/chart.js';
-import {
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { Bench, exactly } from '../../../harness/experiment/measure.js';
+import { type Bench, benchExperiment, exactly } from '../../../harness/experiment/measure.js';
 import { messageCounts } from '../../generated/message-counts.js';
 import type { MessageCount } from '../../shared/message-count.js';
 import { operationCost } from './operation-costs.js';
@@ -73,49 +68,7 @@ function countIn(events: readonly TraceEvent[], counted: readonly string[] | und
   return count;
 }
 
-function run({ seed, progress }: ExperimentContext): ExperimentReport {
-  const bench = new Bench();
-  const rows = rowsOf(seed, bench);
-  const measured = rows.map((row, done) => {
-    const counts = new Map(SIZES.map((n) => [n, row.measured(n)]));
-    progress((done + 1) / rows.length);
-    return { row, counts };
-  });
-  return {
-    tables: [
-      {
-        title: `Measured and predicted messages without failures, n = ${SHOWN}`,
-        columns: ['protocol', 'what', 'measured', 'predicted', 'formula', 'source'],
-        rows: measured.map(({ row, counts }) => [
-          ...[row.name, row.what, counts.get(SHOWN)!, row.predicted(SHOWN), row.formula, row.source],
-        ]),
-      },
-    ],
-    charts: [
-      barChart(
-        `Messages without failures, n = ${SHOWN}`,
-        { label: 'messages between nodes', log: true },
-        measured,
-        // The descriptions are long, so use them only to tell a store's two rows apart.
-        ({ row }) => (rows.filter(({ name }) => name === row.name).length > 1 ? `${row.name}, ${row.what}` : row.name),
-        {
-          messages: ({ row, counts }) => ({ measured: counts.get(SHOWN)!, expected: row.predicted(SHOWN) }),
-        },
-      ),
-    ],
-    comparisons: measured.flatMap(({ row, counts }) =>
-      SIZES.map((n) => exactly(`${row.name}, ${row.what}, n = ${n}`, counts.get(n)!, row.predicted(n), 'messages')),
-    ),
-    notes: [
-      'Only messages that nodes exchange on behalf of an operation are counted. This excludes heartbeats and a node’s messages to ' +
-        'itself.',
-      'For elections measured over thousands of random configurations, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const messages = defineExperiment({
+export const messages = benchExperiment({
   name: 'compare/messages',
   summary:
     'Counts each protocol’s messages for one failure-free operation, and compares the count with the formula in its paper.',
@@ -125,5 +78,43 @@ export const messages = defineExperiment({
   protocol: raft,
   source: 'the papers cited in each row',
   settings: {},
-  run,
+  run({ seed }, bench) {
+    const rows = rowsOf(seed, bench);
+    const measured = bench.map(rows, (row) => {
+      const counts = new Map(SIZES.map((n) => [n, row.measured(n)]));
+      return { row, counts };
+    });
+    return {
+      tables: [
+        {
+          title: `Measured and predicted messages without failures, n = ${SHOWN}`,
+          columns: ['protocol', 'what', 'measured', 'predicted', 'formula', 'source'],
+          rows: measured.map(({ row, counts }) => [
+            ...[row.name, row.what, counts.get(SHOWN)!, row.predicted(SHOWN), row.formula, row.source],
+          ]),
+        },
+      ],
+      charts: [
+        barChart(
+          `Messages without failures, n = ${SHOWN}`,
+          { label: 'messages between nodes', log: true },
+          measured,
+          // The descriptions are long, so use them only to tell a store's two rows apart.
+          ({ row }) =>
+            rows.filter(({ name }) => name === row.name).length > 1 ? `${row.name}, ${row.what}` : row.name,
+          {
+            messages: ({ row, counts }) => ({ measured: counts.get(SHOWN)!, expected: row.predicted(SHOWN) }),
+          },
+        ),
+      ],
+      comparisons: measured.flatMap(({ row, counts }) =>
+        SIZES.map((n) => exactly(`${row.name}, ${row.what}, n = ${n}`, counts.get(n)!, row.predicted(n), 'messages')),
+      ),
+      notes: [
+        'Only messages that nodes exchange on behalf of an operation are counted. This excludes heartbeats and a node’s messages to ' +
+          'itself.',
+        'For elections measured over thousands of random configurations, see chang-roberts/complexity, lcr/complexity, flood-max/complexity and bully/complexity.',
+      ],
+    };
+  },
 });

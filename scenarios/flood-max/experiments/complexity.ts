@@ -9,13 +9,8 @@ import {
   type TopologyName,
 } from '../../../protocols/parts/topology.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
-import {
-  type Comparison,
-  defineExperiment,
-  type ExperimentContext,
-  type ExperimentReport,
-} from '../../../harness/experiment/experiment.js';
-import { bar, Bench, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
+import type { Comparison } from '../../../harness/experiment/experiment.js';
+import { bar, type Bench, benchExperiment, exactly, Mean, sampleSize } from '../../../harness/experiment/measure.js';
 import { placement } from '../../chang-roberts/experiments/rings.js';
 
 const SIZES = [4, 9, 16, 25];
@@ -95,56 +90,7 @@ function chartOf(rows: readonly Row[]): Chart {
   );
 }
 
-function run({ seed, settings, progress }: ExperimentContext): ExperimentReport {
-  const placements = settings['placements']!;
-  const bench = new Bench();
-  const cells = TOPOLOGIES.flatMap((topology) => SIZES.map((n) => ({ topology, n })));
-  const rows = cells.map(({ topology, n }, i) => {
-    const row = measure(bench, topology, n, placements, seed);
-    progress((i + 1) / cells.length);
-    return row;
-  });
-  const pictured = rows.filter(({ n }) => n === SIZES.at(-1));
-  const largest = Math.max(...pictured.map(({ basic }) => basic.mean));
-  return {
-    tables: [
-      {
-        title: 'Rounds and messages per election, by topology',
-        columns: [
-          'topology',
-          'n',
-          'rounds = diameter',
-          'directed edges',
-          'messages',
-          'diameter × edges',
-          'optimised (95 %)',
-        ],
-        rows: rows.map(({ topology, n, diameter, edges, basic, expected, optimised }) => [
-          ...[topology, n, topology === 'random' ? 'varies' : diameter, topology === 'random' ? 'varies' : edges],
-          ...[basic.mean.toFixed(1), expected.mean.toFixed(1), optimised.tell(1)],
-        ]),
-      },
-      {
-        title: `Messages at n = ${SIZES.at(-1)}: basic (upper bar) and optimised (lower bar)`,
-        terminalOnly: true,
-        columns: ['topology', 'messages', ''],
-        rows: pictured.flatMap(({ topology, basic, optimised }) => [
-          [topology, basic.mean.toFixed(1), bar(basic.mean, largest)],
-          ['', optimised.mean.toFixed(1), bar(optimised.mean, largest)],
-        ]),
-      },
-    ],
-    charts: [chartOf(pictured)],
-    comparisons: rows.flatMap((row) => comparisons(row, placements)),
-    notes: [
-      `Each topology and size is tested with ${placements} random assignments of identifiers to nodes. The random topology uses a new graph for each run: a random tree plus n/2 random edges.`,
-      'Every run must take exactly the number of rounds and messages predicted for its graph.',
-    ],
-    ...bench.totals(),
-  };
-}
-
-export const floodMaxComplexity = defineExperiment({
+export const floodMaxComplexity = benchExperiment({
   name: 'flood-max/complexity',
   summary:
     'Rounds and messages of FloodMax on seven topologies, compared with the predictions from diameter and edge count.',
@@ -153,5 +99,46 @@ export const floodMaxComplexity = defineExperiment({
   protocol: floodMax,
   source: 'Lynch 1996, section 4.1: diam rounds, diam · |E| messages',
   settings: { placements: sampleSize(60, 'Random identifier assignments per topology and size') },
-  run,
+  run({ seed, settings }, bench) {
+    const placements = settings['placements']!;
+    const cells = TOPOLOGIES.flatMap((topology) => SIZES.map((n) => ({ topology, n })));
+    const rows = bench.map(cells, ({ topology, n }) => measure(bench, topology, n, placements, seed));
+    const pictured = rows.filter(({ n }) => n === SIZES.at(-1));
+    const largest = Math.max(...pictured.map(({ basic }) => basic.mean));
+    return {
+      tables: [
+        {
+          title: 'Rounds and messages per election, by topology',
+          columns: [
+            'topology',
+            'n',
+            'rounds = diameter',
+            'directed edges',
+            'messages',
+            'diameter × edges',
+            'optimised (95 %)',
+          ],
+          rows: rows.map(({ topology, n, diameter, edges, basic, expected, optimised }) => [
+            ...[topology, n, topology === 'random' ? 'varies' : diameter, topology === 'random' ? 'varies' : edges],
+            ...[basic.mean.toFixed(1), expected.mean.toFixed(1), optimised.tell(1)],
+          ]),
+        },
+        {
+          title: `Messages at n = ${SIZES.at(-1)}: basic (upper bar) and optimised (lower bar)`,
+          terminalOnly: true,
+          columns: ['topology', 'messages', ''],
+          rows: pictured.flatMap(({ topology, basic, optimised }) => [
+            [topology, basic.mean.toFixed(1), bar(basic.mean, largest)],
+            ['', optimised.mean.toFixed(1), bar(optimised.mean, largest)],
+          ]),
+        },
+      ],
+      charts: [chartOf(pictured)],
+      comparisons: rows.flatMap((row) => comparisons(row, placements)),
+      notes: [
+        `Each topology and size is tested with ${placements} random assignments of identifiers to nodes. The random topology uses a new graph for each run: a random tree plus n/2 random edges.`,
+        'Every run must take exactly the number of rounds and messages predicted for its graph.',
+      ],
+    };
+  },
 });

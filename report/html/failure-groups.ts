@@ -1,3 +1,4 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { StudyFailure } from '../json/study-report.js';
 import { configurationText } from './configuration-text.js';
 
@@ -7,13 +8,9 @@ const SEEDS_LISTED = 10;
 export function failureGroups(
   failures: readonly StudyFailure[],
 ): { readonly title: string; readonly first: StudyFailure }[] {
-  const groups = new Map<string, { readonly first: StudyFailure; readonly seeds: number[] }>();
-  for (const failure of failures) {
-    const key = `${failure.cause} ${configurationText(failure)}`;
-    if (!groups.has(key)) groups.set(key, { first: failure, seeds: [] });
-    groups.get(key)!.seeds.push(failure.seed);
-  }
-  return [...groups.values()].map(({ first, seeds }) => {
+  const groups = groupBy(failures, (failure) => `${failure.cause} ${configurationText(failure)}`);
+  return [...groups.values()].map((group) => {
+    const [first, seeds] = [group[0]!, group.map(({ seed }) => seed)];
     const more = seeds.length > SEEDS_LISTED ? ` and ${seeds.length - SEEDS_LISTED} more` : '';
     const listed = `${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, SEEDS_LISTED).join(', ')}${more}`;
     return { title: `${configurationText(first)} failed with ${listed}`, first };

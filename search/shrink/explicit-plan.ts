@@ -1,3 +1,4 @@
+import { append } from '../../checkers/maps.js';
 import { toJson, type Fault, type ScriptedOperation } from '../../engine/index.js';
 import { partsOf, protocolOfNode } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -149,9 +150,7 @@ function operationsWithTargets({ operations, trace }: ScenarioRun['result']): Sc
     if (name?.startsWith(REQUEST_PREFIX) !== true) continue;
     const [operation] = (body as { readonly ref: string }).ref.split('.') as [string];
     if (!operation.startsWith(`${node!}#`)) continue;
-    const nodes = asked.get(operation);
-    if (nodes === undefined) asked.set(operation, [peer!]);
-    else nodes.push(peer!);
+    append(asked, operation, peer!);
   }
   const counts = new Map<string, number>();
   return operations.map((operation) => {

@@ -12,8 +12,10 @@ const packageExports = packageJson.exports as unknown as Readonly<
 /** Returns the file of a package export, relative to `dist/`. */
 const fileOf = (entry: string, kind: 'types' | 'default'): string =>
   packageExports[`./${entry}`]![kind].replace('./dist/', '');
-const deprecatedOf = (entry: string): string => `types/${entry === 'fuzz' ? 'search' : entry}/deprecated.d.ts`;
-const paths = entries.flatMap((entry) => [dist + fileOf(entry, 'types'), dist + deprecatedOf(entry)]);
+const MODULES: Readonly<Record<string, string[]>> = { fuzz: ['search'], scenarios: ['harness', 'scenarios'] };
+const deprecatedOf = (entry: string): string[] =>
+  (MODULES[entry] ?? [entry]).map((module) => `types/${module}/deprecated.d.ts`);
+const paths = entries.flatMap((entry) => [fileOf(entry, 'types'), ...deprecatedOf(entry)]).map((path) => dist + path);
 const program = ts.createProgram(paths, {
   module: ts.ModuleKind.NodeNext,
   lib: ['lib.es2023.d.ts'],
@@ -72,7 +74,7 @@ describe.each(entries)('the entry point %s', (entry) => {
   });
 
   it('names a replacement for every deprecated export', () => {
-    const deprecated = exportsOf(deprecatedOf(entry));
+    const deprecated = new Map(deprecatedOf(entry).flatMap((path) => [...exportsOf(path)]));
     expect(deprecated.size).toBeGreaterThan(0);
     expect([...deprecated].filter(([, symbol]) => !advice(symbol)).map(([name]) => name)).toEqual([]);
     const current = [...exported.keys()].filter((name) => !deprecated.has(name));

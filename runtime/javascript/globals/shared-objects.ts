@@ -83,8 +83,7 @@ class SharedObjects {
    */
   enter(changes: SharedChanges): () => void {
     const realSettings = SETTINGS.map(([, get]) => get());
-    // The host's own changes between runs, such as its polyfills, must stay.
-    for (const one of this.watched) if (!one.original.isCurrent()) one.original = one.original.retake();
+    for (const one of this.watched) if (!one.original.isCurrent()) this.acceptHostChanges(one);
     SETTINGS.forEach(([, , set], i) => set(changes.settings[i]!));
     this.frozen = changes.frozen;
     for (const { owner } of changes.objects) this.byOwner.get(owner)!.isRedefined = true;
@@ -130,6 +129,17 @@ class SharedObjects {
       ),
       patchFunction(Reflect, 'preventExtensions', ({ original }, target) => isShared(target) || original(target)),
     ];
+  }
+
+  /** The host's own changes between runs, such as its polyfills, must stay. Programs share the new methods too. */
+  private acceptHostChanges(one: Watched): void {
+    one.original = one.original.retake();
+    const { owner } = one.original;
+    if (owner === realGlobal) return;
+    for (const key of Reflect.ownKeys(owner)) {
+      const value: unknown = Object.getOwnPropertyDescriptor(owner, key)!.value;
+      if (typeof value === 'function') this.watch(value);
+    }
   }
 
   private add(original: Snapshot): void {

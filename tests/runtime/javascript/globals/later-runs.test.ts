@@ -55,6 +55,11 @@ test('no object that a program can reach keeps a mark from the run before', asyn
   const scenario = scenarioOf({ 'main.js': main, 'data.json': '{ "list": [] }' });
   const crawl = () => inMacrotask(() => runScenario(scenario, { seed: '1', trace: 'events' }));
   await crawl();
+  // The runtime makes a new replacement for a function that the host has replaced.
+  const { random } = Math;
+  onTestFinished(() => void (Math.random = random));
+  Math.random = () => random();
+  await crawl();
   const run = await crawl();
   expect(run.violations).toEqual([]);
   const { marked, count } = JSON.parse(printed(run).at(-1)!) as { marked: string[]; count: number };

@@ -120,9 +120,9 @@ export class Kernel {
   }
 
   /** Returns a function that draws from a node's random streams. */
-  drawAt(node: Endpoint): (label: string, dull: number) => number {
+  drawAt(node: Endpoint): (label: string, defaultDraw: number) => number {
     const { choices } = this;
-    return (label, dull) => choices.draw(choices.sharedStream(label, this.nodes.ids[node]!, dull));
+    return (label, defaultDraw) => choices.draw(choices.sharedStream(label, this.nodes.ids[node]!, defaultDraw));
   }
 
   /** The current virtual time. */

@@ -62,8 +62,8 @@ export class LatencyStreams {
    * Returns a `Stream` that continues from the link's generator, for use once the link has a `Link` object. `next` must
    * not be called for that link and message type afterwards.
    */
-  stream(from: Endpoint, to: Endpoint, type: InternedString, dull: number): Stream {
-    const stream = this.choices.stream(LABEL, this.scopeOf(from, to, type), dull);
+  stream(from: Endpoint, to: Endpoint, type: InternedString, defaultDraw: number): Stream {
+    const stream = this.choices.stream(LABEL, this.scopeOf(from, to, type), defaultDraw);
     if (this.generation !== this.choices.generation) return stream;
     stream.generator = this.generators[type]?.get(from, to) ?? -1;
     if (stream.generator < 0 && this.hasDrawn(from, to, type)) stream.generator = this.seed(from, to, type);

@@ -35,7 +35,7 @@ export interface DiskConfig {
 export type Durable = Readonly<Record<string, Plain>>;
 
 /** Draws a random number in [0, 1) for one node's disk. `label` names the decision being made. */
-export type Draw = (label: string, dull: number) => number;
+export type Draw = (label: string, defaultDraw: number) => number;
 
 /**
  * One node's disk: the persisted state (the image) and the writes that are not yet persisted. Durable states are

@@ -227,12 +227,12 @@ class NodeRandom implements Random {
     return this.draw(label, DEFAULT_CHOICE.first);
   }
 
-  private draw(label: string, dull: number): number {
+  private draw(label: string, defaultDraw: number): number {
     const index = this.node.index;
     if (index < 0) throw new ProtocolFault('no-waiting', `a handler drew the random value "${label}" after returning`);
     const { choices } = this.host;
     let streams = this.streams.get(label);
     if (streams === undefined) this.streams.set(label, (streams = []));
-    return choices.draw((streams[index] ??= choices.stream(`node.${label}`, this.node.id, dull)));
+    return choices.draw((streams[index] ??= choices.stream(`node.${label}`, this.node.id, defaultDraw)));
   }
 }

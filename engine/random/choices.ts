@@ -104,7 +104,7 @@ export class Choices {
   readonly rarely: number;
   private readonly replaying: ChoiceLog | null;
   private readonly overrides: ReadonlyMap<string, number | 'dull'> | null;
-  private readonly missingIsDull: boolean;
+  private readonly defaultsMissing: boolean;
   private readonly revise: ChoicesOptions['revise'];
   private isForked = false;
   /** True if nothing is recorded, replayed or overridden, which enables the fast paths. */
@@ -125,10 +125,10 @@ export class Choices {
     this.log = options.record === true ? emptyChoiceLog() : null;
     this.replaying = options.replay ?? null;
     this.overrides = options.overrides?.size === 0 ? null : (options.overrides ?? null);
-    this.missingIsDull = options.missing === 'dull';
+    this.defaultsMissing = options.missing === 'dull';
     this.rarely = options.rarely ?? RARELY;
     this.revise = options.revise;
-    const isChosen = this.overrides !== null || this.missingIsDull || this.revise !== undefined;
+    const isChosen = this.overrides !== null || this.defaultsMissing || this.revise !== undefined;
     this.plain = this.log === null && this.replaying === null && !isChosen;
   }
 
@@ -216,7 +216,7 @@ export class Choices {
       const override = this.overrideOf(name, stream.count);
       // Advance the stream even if this choice is overridden, so that the override does not shift the stream's later
       // choices.
-      const drawn = this.missingIsDull && !this.isForked ? stream.dull : this.generate(stream);
+      const drawn = this.defaultsMissing && !this.isForked ? stream.dull : this.generate(stream);
       value = override === 'dull' ? stream.dull : (override ?? drawn);
       if (this.revise !== undefined && !this.isForked) value = this.revise(value, name, stream.dull, this.now());
     }

@@ -28,21 +28,23 @@ export interface RelivedHistory {
   readonly untold: readonly Untranslated[];
 }
 
-export function reliveHistory(
+export function scenarioOfHistory(
   history: History,
   { nodes, from: begin, length, speed, protocol }: HistoryReplayOptions,
 ): RelivedHistory {
-  const { strikes, untold } = nemesisFaults(history);
+  const { timedFaults, untold } = nemesisFaults(history);
   const clients = clientScript(history, protocol);
   const end = begin + length;
   const isInside = (time: number): boolean => time >= begin && time <= end;
   const lasting = (time: number): string => `${Math.round(time / speed) / 1_000} ms`;
-  const names = nodes ?? usualNames(strikes.flatMap(({ action }) => nodesIn(action)));
+  const names = nodes ?? usualNames(timedFaults.flatMap(({ action }) => nodesIn(action)));
   const simulated = new Map(names.map((name, place) => [name, `n${place + 1}`]));
-  const faults = [...strikes]
+  const faults = [...timedFaults]
     .sort((a, b) => a.from - b.from)
     .filter(
-      (strike) => isInside(strike.from) || (strike.from < begin && (strike.to ?? end) > begin && isLasting(strike)),
+      (timedFault) =>
+        isInside(timedFault.from) ||
+        (timedFault.from < begin && (timedFault.to ?? end) > begin && isLasting(timedFault)),
     )
     .map(({ from: began, to, action, every }) => {
       const at = Math.max(began, begin);

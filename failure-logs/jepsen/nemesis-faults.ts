@@ -24,7 +24,7 @@ export interface Untranslated {
 }
 
 export interface NemesisFaults {
-  readonly strikes: readonly TimedFault[];
+  readonly timedFaults: readonly TimedFault[];
   readonly untold: readonly Untranslated[];
 }
 
@@ -79,7 +79,7 @@ function ownFault(value: Value): Value | undefined {
 }
 
 class NemesisReader implements NemesisFaults {
-  readonly strikes: TimedFault[] = [];
+  readonly timedFaults: TimedFault[] = [];
   readonly untold: Untranslated[] = [];
   /** Each node's total clock shift since its last reset, in milliseconds. */
   private readonly clocks = new Map<string, number>();
@@ -88,13 +88,13 @@ class NemesisReader implements NemesisFaults {
   read({ f, value, time }: HistoryEvent): string | null {
     const own = ownFault(value);
     if (own !== undefined) {
-      if (own !== null) this.strikes.push(ownTimedFault(own, time));
+      if (own !== null) this.timedFaults.push(ownTimedFault(own, time));
       return own === null && !/^stop|leader/.test(f) ? `${f} does not describe the fault` : null;
     }
     if (/clock|bump|strobe|reset/.test(f)) return this.clock(f, value, time);
     const grudge = grudgeOf(value);
     if (grudge !== undefined) {
-      for (const action of partitionsOf(grudge)) this.strikes.push({ from: time, to: null, action });
+      for (const action of partitionsOf(grudge)) this.timedFaults.push({ from: time, to: null, action });
       return null;
     }
     if (/partition|heal/.test(f) || (typeof value === 'string' && HEALED.test(value))) {
@@ -121,7 +121,7 @@ class NemesisReader implements NemesisFaults {
     for (const [node, result] of results) {
       const said = `${String(Array.isArray(result) ? result[0] : result)} ${isEnd ? '' : f}`;
       const kind = CRASHED.test(said) ? 'crash' : PAUSED.test(said) ? 'pause' : null;
-      if (kind !== null) this.strikes.push({ from: time, to: null, action: { do: kind, whom: node } });
+      if (kind !== null) this.timedFaults.push({ from: time, to: null, action: { do: kind, whom: node } });
       else if (isEnd) this.end(time, (action) => isOver(action) && 'whom' in action && action.whom === node);
       else return IGNORED.test(f) ? null : `${f} has no equivalent fault`;
     }
@@ -146,8 +146,13 @@ class NemesisReader implements NemesisFaults {
       if (![delta, period, duration].every((part) => typeof part === 'number')) return `${f} has no equivalent fault`;
       const [apart, from] = [(period as number) * 1_000, time - (duration as number) * 1_000_000];
       const jump = (by: number): FaultAction => ({ do: 'clock', whom: node, jump: `${by} ms` });
-      this.strikes.push({ from, to: time, action: jump(delta as number), every: 2 * apart });
-      this.strikes.push({ from: from + apart, to: time + apart, action: jump(-(delta as number)), every: 2 * apart });
+      this.timedFaults.push({ from, to: time, action: jump(delta as number), every: 2 * apart });
+      this.timedFaults.push({
+        from: from + apart,
+        to: time + apart,
+        action: jump(-(delta as number)),
+        every: 2 * apart,
+      });
     }
     return perNode(value) === undefined ? `${f} does not say which nodes it affected` : null;
   }
@@ -155,11 +160,12 @@ class NemesisReader implements NemesisFaults {
   private jump(node: string, ms: number, time: number): void {
     if (ms === 0) return;
     this.clocks.set(node, (this.clocks.get(node) ?? 0) + ms);
-    this.strikes.push({ from: time, to: null, action: { do: 'clock', whom: node, jump: `${ms} ms` } });
+    this.timedFaults.push({ from: time, to: null, action: { do: 'clock', whom: node, jump: `${ms} ms` } });
   }
 
   private end(time: number, matches: (action: FaultAction) => boolean): void {
-    for (const strike of this.strikes) if (strike.to === null && matches(strike.action)) strike.to = time;
+    for (const timedFault of this.timedFaults)
+      if (timedFault.to === null && matches(timedFault.action)) timedFault.to = time;
   }
 }
 

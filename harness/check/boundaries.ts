@@ -4,8 +4,8 @@ import { UsageError, type History, type PartResult, type RunResult, type Violati
 import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
 import type { Scenario } from '../schema/scenario.js';
-import { guaranteeOf, judgeGuarantee } from './guarantees.js';
-import { judgeHistory, levelOf, timeOfBreach } from './history-check.js';
+import { guaranteeOf, checkGuarantee } from './guarantees.js';
+import { checkRunHistory, levelOf, timeOfViolation } from './history-check.js';
 import { seesAllCalls, type SystemPart } from './part-graph.js';
 
 /** The result of checking the calls to one copy of a part. */
@@ -30,14 +30,14 @@ const INCOMPLETE = 'its history is incomplete, because the parts behind it are a
  *
  * @throws UsageError if a part's history does not fit its `check`
  */
-export function judgeBoundaries(scenario: Scenario, result: RunResult, evidence: boolean): BoundaryJudgement[] {
+export function checkBoundaries(scenario: Scenario, result: RunResult, evidence: boolean): BoundaryJudgement[] {
   if (scenario.history === 'measured' || result.parts === undefined) return [];
   const parts = partsOf(scenario);
   const judged = (part: SystemPart, calls: PartResult): BoundaryJudgement[] => {
     const { check } = scenario.parts![part.name]!;
     if (check !== undefined)
       return [...calls.histories()].map(([copy, history]) => {
-        const judgement = withLocation(part.name, copy, () => judgeHistory(check, history, result, evidence));
+        const judgement = withLocation(part.name, copy, () => checkRunHistory(check, history, result, evidence));
         return { part: part.name, copy, level: levelOf(check), isRequested: true, history, judgement };
       });
     // The scenario's own check takes the place of the guarantee of the part that clients call.
@@ -45,7 +45,7 @@ export function judgeBoundaries(scenario: Scenario, result: RunResult, evidence:
     const guarantee = isCovered ? null : guaranteeOf(part, scenario, result);
     if (guarantee === null) return [];
     return [...calls.guaranteedHistories(guarantee.sessionsMax ?? 0)].map(([copy, history]) => {
-      const judgement = judgeGuarantee(guarantee, history, evidence);
+      const judgement = checkGuarantee(guarantee, history, evidence);
       return { part: part.name, copy, level: guarantee.consistency, isRequested: false, history, judgement };
     });
   };
@@ -78,14 +78,14 @@ function withLocation(part: string, copy: string, judge: () => Judgement | null)
  */
 export function boundaryViolations(boundaries: readonly BoundaryJudgement[]): Violation[] {
   return boundaries.flatMap(({ part, copy, history, judgement }) =>
-    (judgement?.breaches ?? []).map((breach) => {
-      const time = timeOfBreach(breach, history);
+    (judgement?.breaches ?? []).map((violation) => {
+      const time = timeOfViolation(violation, history);
       return {
-        property: qualified(part, breach.property),
-        message: `at the boundary of ${copy}: ${breach.message}`,
+        property: qualified(part, violation.property),
+        message: `at the boundary of ${copy}: ${violation.message}`,
         ...(time !== undefined && { time }),
         part,
-        evidence: { ...breach.evidence, operations: [], copy, calls: breach.evidence.operations },
+        evidence: { ...violation.evidence, operations: [], copy, calls: violation.evidence.operations },
       };
     }),
   );

@@ -92,20 +92,20 @@ const STRONGEST_WITHOUT_TIMES = 'strong-session-serializable';
 export function checkHistory(read: ReadHistory, shown: string, asked: Asked): CheckedHistory {
   const { model, notes = [] } = asked.recorded ?? {};
   const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
-  const judged = located(read, shown, () => judgeByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
+  const judged = located(read, shown, () => checkByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
   const ofModel = recorded && `model ${recorded.value}, according to ${recorded.source}; --model overrides it`;
   return withNotes(judged, [...notes, ofModel]);
 }
 
-function judgeByModel(read: ReadHistory, asked: Asked): CheckedHistory {
+function checkByModel(read: ReadHistory, asked: Asked): CheckedHistory {
   const { model, consistency = '' } = asked;
   const workload = model === undefined ? workloadOf(read.history) : workloadNamed(model);
-  if (workload !== undefined) return judgeAsWorkload(read, workload, asked);
+  if (workload !== undefined) return checkAsWorkload(read, workload, asked);
   const ofTransactions =
     model === undefined
       ? read.history.some(({ f }) => f === 'txn') || (isEmpty(read) && Object.hasOwn(isolationLevels, consistency))
       : KINDS.includes(model as TransactionKind);
-  return ofTransactions ? judgeAsTransactions(read, asked) : checkOperations(read, asked);
+  return ofTransactions ? checkAsTransactions(read, asked) : checkOperations(read, asked);
 }
 
 /**
@@ -155,7 +155,7 @@ export function knownModel(name: string): void {
   modelNamed(name, [...KINDS, ...workloads.map((workload) => workload.name)]);
 }
 
-function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): CheckedHistory {
+function checkAsWorkload({ history }: ReadHistory, workload: Workload, asked: Asked): CheckedHistory {
   rejectUnusedOptions(asked, `${workload.name} is a workload`);
   if (asked.consistency !== undefined) {
     const hint = `omit --consistency: ${workload.name} defines its own properties`;
@@ -165,7 +165,7 @@ function judgeAsWorkload({ history }: ReadHistory, workload: Workload, asked: As
   return { judgement, model: undefined };
 }
 
-function judgeAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): CheckedHistory {
+function checkAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): CheckedHistory {
   rejectUnusedOptions({ ...asked, initial: undefined }, 'in transactions, null always means that the key is absent');
   const isolation = asked.consistency === undefined ? asked.recorded?.isolation : undefined;
   const level = asked.consistency ?? isolation?.value ?? usualIsolationLevel(hasTimes);

@@ -38,7 +38,7 @@ export function guaranteeOf(part: SystemPart, scenario: Scenario, { struckFaults
 }
 
 /** Checks the calls to one copy of a part against its guarantee. Returns null if none can be checked. */
-export function judgeGuarantee(
+export function checkGuarantee(
   { consistency, model: name }: Guarantee,
   calls: History,
   wantsEvidence: boolean,

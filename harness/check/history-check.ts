@@ -2,7 +2,7 @@ import { modelNamed, type Judgement } from '../../checkers/index.js';
 import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
 import type { History, ProcessId, RunResult } from '../../engine/index.js';
 import { stalenessOf, type Scenario } from '../schema/scenario.js';
-import { judgeWorkload } from './workload-check.js';
+import { checkRunWorkload } from './workload-check.js';
 
 /** A scenario's or a part's `check`. */
 export type HistoryCheck = NonNullable<Scenario['check']>;
@@ -26,7 +26,7 @@ const SEARCH_STEPS = { base: 2_000_000, perEvent: 1_000 };
  * @returns null if a check with a model has no operation to examine
  * @throws HistoryError if the history does not fit the check
  */
-export function judgeHistory(
+export function checkRunHistory(
   check: HistoryCheck,
   whole: History,
   result: RunResult,
@@ -35,7 +35,7 @@ export function judgeHistory(
   const { leaveOut = [] } = check;
   const history = leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f));
   if ('isolation' in check) return checkTransactions(history, { consistency: check.isolation });
-  if ('workload' in check) return judgeWorkload(check, history, result);
+  if ('workload' in check) return checkRunWorkload(check, history, result);
   if (history.length === 0) return null;
   return checkSingleOperations(history, modelNamed(check.model), check.consistency, {
     evidence,
@@ -48,7 +48,7 @@ export function judgeHistory(
 }
 
 /** Returns the time at which a violation became certain: the completion of the last operation in its evidence. */
-export function timeOfBreach({ at, evidence }: Judgement['breaches'][number], history: History): number | undefined {
+export function timeOfViolation({ at, evidence }: Judgement['breaches'][number], history: History): number | undefined {
   const wanted = new Set(evidence.operations);
   const asked = new Map<ProcessId, number>();
   let last: number | undefined;

@@ -50,7 +50,7 @@ export function checkWithout(
 ): CheckedWith {
   const model = modelWith(plain, { initial, nil });
   const found =
-    initial === undefined ? judgeFromReads(history, model, judge) : { judgement: judge(model), model, assumed: [] };
+    initial === undefined ? checkFromReads(history, model, judge) : { judgement: judge(model), model, assumed: [] };
   const assumed = [...found.assumed, ...assumedOfNull(history, found, nil)];
   return { model: found.model, judgement: withAssumptions(found.judgement, assumed) };
 }
@@ -126,7 +126,7 @@ interface Found extends CheckedWith {
   readonly assumed: readonly Assumed[];
 }
 
-function judgeFromReads(history: History, model: AnyModel, judge: (model: AnyModel) => Judgement): Found {
+function checkFromReads(history: History, model: AnyModel, judge: (model: AnyModel) => Judgement): Found {
   if (mayBeginElsewhere(model, history)) {
     const { shown, initial } = new Beginnings(model, history);
     if (shown.length > 0) {

@@ -2,7 +2,7 @@ import { HistoryError, modelNamed } from '../../checkers/index.js';
 import { plainEquals, type History, type Plain, type RunResult, type Violation } from '../../engine/index.js';
 import { entryOf, isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
-import { judgeHistory, levelOf, type HistoryCheck } from './history-check.js';
+import { checkRunHistory, levelOf, type HistoryCheck } from './history-check.js';
 import { behind, seesAllCalls, type SystemPart } from './part-graph.js';
 
 /** The result of applying the clients' check to a part. `uninvolved` means that it received no relevant call. */
@@ -67,7 +67,7 @@ function verdictOf(
     const history = whole.filter((event) => isOperation(event) && (!isKeySeen || hasKey(event)));
     if (history.length === 0) continue;
     try {
-      const judgement = judgeHistory(check, history, result, false);
+      const judgement = checkRunHistory(check, history, result, false);
       if (judgement?.verdict === 'violation') return { failedCopy: copy };
       if (judgement?.verdict === 'undecided' && judgement.isUnanswered !== true) verdict = 'unchecked';
       else if (verdict === 'uninvolved') verdict = 'passed';

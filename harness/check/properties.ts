@@ -63,7 +63,7 @@ export interface JudgedProperty {
 /** Checks a scenario's `properties`. */
 export function checkProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
   return properties.map((property) => {
-    const { found, at } = judgeOne(property, observation);
+    const { found, at } = checkProperty(property, observation);
     const name = property.name ?? property.property;
     const reason = whyNotChecked(property, found.verdict, observation);
     if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
@@ -104,7 +104,7 @@ interface Found {
   readonly at: (position: number) => Micros;
 }
 
-function judgeOne(property: Property, observation: Observation): Found {
+function checkProperty(property: Property, observation: Observation): Found {
   switch (property.property) {
     case 'always':
     case 'eventually':

@@ -5,7 +5,7 @@ import { isEndless } from '../../engine/faults/fault.js';
 import type { History, Micros, RunResult } from '../../engine/index.js';
 
 /** Applies a scenario's `check: { workload }` to the history of a run. */
-export function judgeWorkload(
+export function checkRunWorkload(
   { workload, settle }: { readonly workload: string; readonly settle?: Micros | undefined },
   history: History,
   result: RunResult,

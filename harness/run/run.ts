@@ -23,9 +23,9 @@ import { workloadClients } from '../../engine/clients/client-phase.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { addedBy, type Added } from './added.js';
 import { checkAvailability } from '../check/availability.js';
-import { boundaryViolations, judgeBoundaries, type BoundaryJudgement } from '../check/boundaries.js';
+import { boundaryViolations, checkBoundaries, type BoundaryJudgement } from '../check/boundaries.js';
 import { checkExplored, withoutUnchecked, type ExploredFindings } from '../check/explored-run.js';
-import { judgeHistory, levelOf, timeOfBreach } from '../check/history-check.js';
+import { checkRunHistory, levelOf, timeOfViolation } from '../check/history-check.js';
 import { withOrigin } from '../check/origin.js';
 import { coverageOf, type CheckCoverage } from '../check/coverage.js';
 import { nearest } from '../nearest.js';
@@ -282,11 +282,11 @@ export function judge(
     violations.push({ property: 'no-livelock', message: result.endingMessage, time: result.virtualTime });
   const { check } = scenario;
   const evidence = options.evidence !== false;
-  const judgement = check === undefined ? null : judgeHistory(check, result.history, result, evidence);
+  const judgement = check === undefined ? null : checkRunHistory(check, result.history, result, evidence);
   const breaches = (judgement?.breaches ?? []).map((breach) => asViolation(breach, result));
   // Finding the origin checks every boundary, so it is skipped along with the evidence, as when shrinking.
   violations.push(...breaches.map((one, i) => (evidence && i === 0 ? withOrigin(one, scenario, result) : one)));
-  const boundaries = judgeBoundaries(scenario, result, evidence);
+  const boundaries = checkBoundaries(scenario, result, evidence);
   violations.push(...boundaryViolations(boundaries));
   if (violations.length === 0) violations.push(...(explored?.violations ?? []));
   if (result.ending === 'finished') violations.push(...checkAvailability(scenario.availability, result.history));
@@ -375,7 +375,7 @@ function brokenProperty({ property, says, time }: JudgedProperty): Violation {
 
 function asViolation(breach: Breach, { history }: RunResult): Violation {
   const { property, message, evidence } = breach;
-  const time = timeOfBreach(breach, history);
+  const time = timeOfViolation(breach, history);
   return { property, message, ...(time !== undefined && { time }), evidence };
 }
 

@@ -81,7 +81,7 @@ export function summarize(
       times.length === 0
         ? null
         : { p50: quantile(times, 0.5), p90: quantile(times, 0.9), p99: quantile(times, 0.99), max: times.at(-1)! },
-    phases: judgePhases(phasesOf(faults, until), operations),
+    phases: checkPhases(phasesOf(faults, until), operations),
   };
 }
 
@@ -105,7 +105,7 @@ export function measuredSummary({ all }: Latencies, until: Micros): WorkloadSumm
  * Computes the statistics of each phase. A long run has many phases, so this takes a single pass over the phases and
  * operations, which are both sorted by time.
  */
-function judgePhases(
+function checkPhases(
   phases: readonly Pick<Phase, 'from' | 'to' | 'faults'>[],
   operations: readonly Finished[],
 ): Phase[] {

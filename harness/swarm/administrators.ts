@@ -1,6 +1,6 @@
 import type { Fault, Micros, Plain, ScriptedOperation } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 
 /** An administrative request, such as `addServer`, `elect` or `leave`. */
 export interface AdministratorRequest {
@@ -26,23 +26,23 @@ const REACTION_MS_MAX = 200;
  * @param end the latest time for a request
  */
 export function administratorRequests(
-  dice: Dice,
+  draws: SeededDraws,
   requests: readonly AdministratorRequest[],
   faults: readonly Fault[],
   clients: number,
   end: Micros,
 ): readonly ScriptedOperation[] {
-  const wanted = requests.filter((_, i) => dice.chance(`request ${i}`, 0.5));
+  const wanted = requests.filter((_, i) => draws.chance(`request ${i}`, 0.5));
   if (wanted.length === 0) return [];
   const faultTimes = faults.flatMap(({ at }) => (at === undefined ? [] : [at]));
-  const count = dice.integer('requests', 1, REQUESTS_MAX);
+  const count = draws.integer('requests', 1, REQUESTS_MAX);
   const script = Array.from({ length: count }, (_, i): ScriptedOperation => {
-    const { request, args } = dice.pick(`asked ${i}`, wanted);
-    const reacts = faultTimes.length > 0 && dice.chance(`reacts ${i}`, 0.5);
+    const { request, args } = draws.pick(`asked ${i}`, wanted);
+    const reacts = faultTimes.length > 0 && draws.chance(`reacts ${i}`, 0.5);
     const at = reacts
-      ? dice.pick(`reacts to ${i}`, faultTimes) + dice.integer(`reacts after ${i}`, 0, REACTION_MS_MAX) * US_PER_MS
-      : Math.floor(dice.unit(`asked at ${i}`) * end);
-    const client = `c${clients + dice.integer(`administrator ${i}`, 1, ADMINISTRATORS)}`;
+      ? draws.pick(`reacts to ${i}`, faultTimes) + draws.integer(`reacts after ${i}`, 0, REACTION_MS_MAX) * US_PER_MS
+      : Math.floor(draws.unit(`asked at ${i}`) * end);
+    const client = `c${clients + draws.integer(`administrator ${i}`, 1, ADMINISTRATORS)}`;
     return { at: Math.min(at, end), client, request, ...(args === undefined ? {} : { args }) };
   });
   return script.sort((a, b) => a.at - b.at);

@@ -22,7 +22,7 @@ import {
 } from './plan-frame.js';
 import { PlanRandom } from './plan-random.js';
 import { plannerOf } from './planner-version.js';
-import { Dice } from './seeded-draws.js';
+import { SeededDraws } from './seeded-draws.js';
 import { drawEnvironment, withEnvironment } from './swarm-environment.js';
 import type { Swarm } from './swarm-plan.js';
 import { callDepth, familiesOfParts, outageOfBackend, systemFaults } from './system-faults.js';
@@ -45,16 +45,16 @@ const LEADING_ROLES: readonly string[] = ['leader', 'primary'];
  */
 export function densePlan(written: Scenario, seed: string): Swarm {
   const { clients, swarm: { faultsMax = Infinity } = {} } = written;
-  const [random, dice] = [new PlanRandom(seed), new Dice(seed)];
+  const [random, draws] = [new PlanRandom(seed), new SeededDraws(seed)];
   const isVersion3 = plannerOf(written) >= 3;
-  const focus = isVersion3 ? drawFocus(dice, written) : null;
+  const focus = isVersion3 ? drawFocus(draws, written) : null;
   const scenario = withEnvironment(written, focus?.added ?? {});
   const allowed = allowedEverywhere(scenario);
   const window = drawWindow(random, scenario);
   const isPermanent = mayLoseNodes(scenario, allowed) && random.chance(window.kind === 'flood' ? 0.6 : 0.12);
   // A protocol may have a fixed quorum size, which a smaller cluster still reaches only while all its nodes are up.
   const isSmaller = !isPermanent && mayUseFewerNodes(scenario) && random.chance(SMALLER);
-  const environment = { ...drawEnvironment(dice, written), ...(isSmaller && { nodes: FEW_NODES }) };
+  const environment = { ...drawEnvironment(draws, written), ...(isSmaller && { nodes: FEW_NODES }) };
   const hasLeader = (focus ?? scenario).protocol.roles?.some((role) => LEADING_ROLES.includes(role)) === true;
   const hasParts = isComposed(scenario.protocol);
   const hasManyRounds = window.kind === 'short' || window.kind === 'long';
@@ -70,7 +70,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
       isVersion3 &&
       hasManyRounds &&
       (!hasParts || focus !== null) &&
-      dice.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
+      draws.chance('asynchronous', ASYNCHRONOUS[hasLeader ? 'withLeader' : 'leaderless']),
     focus: focus?.part,
   };
   const isSerial = hasManyRounds && random.chance(0.35);
@@ -78,7 +78,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
   const families = hasParts ? familiesOfParts(scenario) : allowed.families;
   const planned = [...random.sample(temporary, faultsMax - outage.length), ...outage];
-  const optional = optionalAdditions(dice, scenario, allowed.families, planned);
+  const optional = optionalAdditions(draws, scenario, allowed.families, planned);
   const faults = [...planned, ...optional.faults];
   // Only the `membership` family generates `restart` faults.
   const drawn = faults.map((fault) => (fault.do === 'restart' ? 'membership' : familyOf(fault)));

@@ -8,7 +8,7 @@ import type { Added } from '../run/added.js';
 import { resizedSystem } from '../run/resized-system.js';
 import type { Scenario } from '../schema/scenario.js';
 import { FEW_NODES, hasOwnTimeline, mayBeQuorumSize, SMALLER } from './plan-frame.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 import { callDepth, clustersOf } from './system-faults.js';
 
 /** The fraction of a system's seeds that disturb only one cluster. Other faults would keep requests from reaching it. */
@@ -22,13 +22,13 @@ export interface Focus {
 }
 
 /** Picks the part on which a seed concentrates. Returns null if the seed spreads its faults, or there is no cluster. */
-export function drawFocus(dice: Dice, scenario: Scenario): Focus | null {
+export function drawFocus(draws: SeededDraws, scenario: Scenario): Focus | null {
   const clusters = isComposed(scenario.protocol) ? clustersOf(scenario) : [];
-  if (clusters.length === 0 || !dice.chance('focused', FOCUSED)) return null;
-  const part = dice.pick('focus', clusters);
+  if (clusters.length === 0 || !draws.chance('focused', FOCUSED)) return null;
+  const part = draws.pick('focus', clusters);
   const added = hasOwnTimeline(scenario)
     ? {}
-    : { ...fastClientLinks(scenario), ...smallerPart(scenario, part, dice.chance('smaller part', SMALLER)) };
+    : { ...fastClientLinks(scenario), ...smallerPart(scenario, part, draws.chance('smaller part', SMALLER)) };
   return { part: part.name, protocol: part.protocol, added };
 }
 

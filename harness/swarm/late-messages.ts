@@ -1,7 +1,7 @@
 import type { Distribution, Fault, FaultFamily, Micros, NodeSelector } from '../../engine/index.js';
 import { DEFAULT_LATENCY } from '../../engine/network/links.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /**
@@ -22,14 +22,14 @@ const LATE_PERCENT = { datagram: [2, 5, 10], connection: [0.5, 1, 2] } as const;
  * @param allowed the permitted fault families; restarts require `crash`, and isolating the leader requires `partition`
  */
 export function lateMessages(
-  dice: Dice,
+  draws: SeededDraws,
   { until, network = {}, protocol }: Scenario,
   allowed: readonly FaultFamily[],
 ): readonly Fault[] {
   const transport = network.transport ?? protocol.transport ?? 'datagram';
-  const at = Math.floor(dice.unit('late from') * 0.2 * until);
-  const lasts = Math.floor((0.4 + 0.2 * dice.unit('late for')) * until);
-  const percent = dice.pick('late percent', LATE_PERCENT[transport]);
+  const at = Math.floor(draws.unit('late from') * 0.2 * until);
+  const lasts = Math.floor((0.4 + 0.2 * draws.unit('late for')) * until);
+  const percent = draws.pick('late percent', LATE_PERCENT[transport]);
   const links = network.links ?? [];
   // A link with its own latency setting needs a separate fault, which mixes the late messages into that link's latency
   // distribution.
@@ -49,7 +49,7 @@ export function lateMessages(
       for: lasts,
     };
   });
-  return [...tails, ...disturbance(dice, at, lasts, allowed)];
+  return [...tails, ...disturbance(draws, at, lasts, allowed)];
 }
 
 /** True for a generated fault that makes some messages late. No other generated fault uses a latency mixture. */
@@ -72,17 +72,17 @@ export function withTail(usual: Distribution, percent: number, late: Distributio
  * isolated about half the time keeps losing and regaining leadership, and can then receive messages that were meant for
  * one of its earlier terms.
  */
-function disturbance(dice: Dice, at: Micros, lasts: Micros, allowed: readonly FaultFamily[]): readonly Fault[] {
+function disturbance(draws: SeededDraws, at: Micros, lasts: Micros, allowed: readonly FaultFamily[]): readonly Fault[] {
   const families = (['crash', 'partition'] as const).filter((family) => allowed.includes(family));
   if (families.length === 0) return [];
-  const every = dice.integer('disturbed every', 400, 1_000) * US_PER_MS;
+  const every = draws.integer('disturbed every', 400, 1_000) * US_PER_MS;
   const recurring = { at, every, times: Math.max(1, Math.floor(lasts / every)) };
-  if (dice.pick('disturbed by', families) === 'partition') {
-    const away = 0.4 + 0.3 * dice.unit('cut off for');
+  if (draws.pick('disturbed by', families) === 'partition') {
+    const away = 0.4 + 0.3 * draws.unit('cut off for');
     return [{ do: 'partition', shape: { isolate: 'leader' }, for: Math.floor(every * away), ...recurring }];
   }
-  const target: NodeSelector = dice.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
+  const target: NodeSelector = draws.chance('restarts leader', 0.5) ? 'leader' : { random: 1 };
   return [
-    { do: 'crash', whom: target, for: Math.floor(every * dice.pick('restarts after', [0.01, 0.5])), ...recurring },
+    { do: 'crash', whom: target, for: Math.floor(every * draws.pick('restarts after', [0.01, 0.5])), ...recurring },
   ];
 }

@@ -4,7 +4,7 @@ import { lateMessages } from './late-messages.js';
 import { powerCuts, tearingDisk } from './power-cuts.js';
 import { clientsOf } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 
 /** The fraction of a run, from its start, in which administrative requests are sent. */
 const REQUEST_PERIOD = 0.6;
@@ -19,19 +19,19 @@ export interface OptionalAdditions {
 
 /** @param planned the seed's other faults, to which administrators may react */
 export function optionalAdditions(
-  dice: Dice,
+  draws: SeededDraws,
   scenario: Scenario,
   families: readonly FaultFamily[],
   planned: readonly Fault[],
 ): OptionalAdditions {
   const { until, swarm: { late, powerCutsAfter = [], requests = [] } = {} } = scenario;
-  const delays = late === true && dice.chance('late', 0.5) ? lateMessages(dice, scenario, families) : [];
-  const cuts = powerCuts(dice, powerCutsAfter, until);
+  const delays = late === true && draws.chance('late', 0.5) ? lateMessages(draws, scenario, families) : [];
+  const cuts = powerCuts(draws, powerCutsAfter, until);
   const faults = [...delays, ...cuts];
   const clients = clientsOf(scenario).length;
   return {
     faults,
-    script: administratorRequests(dice, requests, [...planned, ...faults], clients, REQUEST_PERIOD * until),
-    ...(scenario.disk === undefined && cuts.length > 0 && { disk: tearingDisk(dice) }),
+    script: administratorRequests(draws, requests, [...planned, ...faults], clients, REQUEST_PERIOD * until),
+    ...(scenario.disk === undefined && cuts.length > 0 && { disk: tearingDisk(draws) }),
   };
 }

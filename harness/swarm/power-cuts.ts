@@ -1,6 +1,6 @@
 import type { DiskConfig, Fault, Micros, NodeSelector } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 
 const CUTS_MAX = 4;
 /**
@@ -13,21 +13,21 @@ const SOON_MS_MAX = 10;
  * Returns crashes that happen a few milliseconds after one of these marks. Each crash affects the node that emitted the
  * mark, one other node, or all nodes.
  */
-export function powerCuts(dice: Dice, marks: readonly string[], until: Micros): readonly Fault[] {
-  const wanted = marks.filter((mark) => dice.chance(`power ${mark}`, 0.5));
+export function powerCuts(draws: SeededDraws, marks: readonly string[], until: Micros): readonly Fault[] {
+  const wanted = marks.filter((mark) => draws.chance(`power ${mark}`, 0.5));
   const targets: readonly NodeSelector[] = ['subject', 'all', { random: 1, of: { not: 'subject' } }];
   return wanted.map((mark) => ({
     do: 'crash',
-    whom: dice.pick(`power of ${mark}`, targets),
-    when: { mark, from: Math.floor(dice.unit(`power from ${mark}`) * 0.4 * until) },
-    after: dice.integer(`power after ${mark}`, 0, SOON_MS_MAX) * US_PER_MS,
-    for: dice.pick(`power for ${mark}`, [5, 50, 300]) * US_PER_MS,
-    times: dice.integer(`power times ${mark}`, 1, CUTS_MAX),
+    whom: draws.pick(`power of ${mark}`, targets),
+    when: { mark, from: Math.floor(draws.unit(`power from ${mark}`) * 0.4 * until) },
+    after: draws.integer(`power after ${mark}`, 0, SOON_MS_MAX) * US_PER_MS,
+    for: draws.pick(`power for ${mark}`, [5, 50, 300]) * US_PER_MS,
+    times: draws.integer(`power times ${mark}`, 1, CUTS_MAX),
   }));
 }
 
 /** Returns disk settings with delayed syncs and torn writes, so that a power cut can interrupt a write. */
-export function tearingDisk(dice: Dice): DiskConfig {
-  const longest = dice.pick('tearing sync latency', [2, 10, 30]) * US_PER_MS;
-  return { syncLatency: { uniform: [0, longest] }, torn: dice.pick('tearing torn', [0.5, 1]) };
+export function tearingDisk(draws: SeededDraws): DiskConfig {
+  const longest = draws.pick('tearing sync latency', [2, 10, 30]) * US_PER_MS;
+  return { syncLatency: { uniform: [0, longest] }, torn: draws.pick('tearing torn', [0.5, 1]) };
 }

@@ -6,7 +6,7 @@ import { singleDraw } from '../../engine/random/single-draw.js';
  * itself uses. Each draw has its own label, so adding a new draw does not change the other draws, and existing seeds
  * still generate the same faults.
  */
-export class Dice {
+export class SeededDraws {
   constructor(private readonly seed: string) {}
 
   unit(label: string): number {

@@ -1,7 +1,7 @@
 import type { OptionsToTry, Plain } from '../../engine/index.js';
 import type { Added } from '../run/added.js';
 import { resizedSystem } from '../run/resized-system.js';
-import type { Dice } from './seeded-draws.js';
+import type { SeededDraws } from './seeded-draws.js';
 import { optionProblems } from '../schema/option-problems.js';
 import { ScenarioError, type Scenario } from '../schema/scenario.js';
 
@@ -13,13 +13,13 @@ type Environment = Pick<Added, 'nodes' | 'parts' | 'options' | 'clients' | 'cloc
  * appear sooner in small configurations. For example, in a three-node cluster two votes are enough to elect a leader,
  * and if a snapshot is taken after every two entries, every fault coincides with a snapshot.
  */
-export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
+export function drawEnvironment(draws: SeededDraws, scenario: Scenario): Environment {
   const { nodes, swarm = {}, options = {}, protocol } = scenario;
-  const count = typeof nodes === 'number' ? drawCount(dice, swarm.nodesMin ?? nodes, nodes) : undefined;
+  const count = typeof nodes === 'number' ? drawCount(draws, swarm.nodesMin ?? nodes, nodes) : undefined;
   const usual = { ...(protocol.options as Options), ...options };
-  const drawn = optionsToTry(dice, scenario)
+  const drawn = optionsToTry(draws, scenario)
     .flatMap((together) => Object.entries(together))
-    .map(([option, values]) => [option, dice.pick(`option ${option}`, values!)] as const)
+    .map(([option, values]) => [option, draws.pick(`option ${option}`, values!)] as const)
     .filter(([option, value]) => value !== usual[option]);
   return {
     ...(count === undefined || count === nodes ? {} : { nodes: count }),
@@ -28,21 +28,24 @@ export function drawEnvironment(dice: Dice, scenario: Scenario): Environment {
 }
 
 /** Picks a node count. Half of the runs use the minimum, and the others pick a count uniformly from the range. */
-function drawCount(dice: Dice, least: number, most: number): number {
-  return dice.chance('fewest nodes', 0.5) ? least : dice.integer('nodes', least, most);
+function drawCount(draws: SeededDraws, least: number, most: number): number {
+  return draws.chance('fewest nodes', 0.5) ? least : draws.integer('nodes', least, most);
 }
 
 /**
  * Returns the groups of options to vary for this seed. Like a fault family, each group is enabled in only half of the
  * runs, because one feature can mask bugs in another. For example, pre-vote hides bugs in the ordinary voting code.
  */
-function optionsToTry(dice: Dice, { swarm, options = {}, protocol }: Scenario): readonly OptionsToTry<Options>[] {
+function optionsToTry(
+  draws: SeededDraws,
+  { swarm, options = {}, protocol }: Scenario,
+): readonly OptionsToTry<Options>[] {
   const asked = swarm?.options ?? false;
   if (typeof asked === 'object') return [asked];
   const all: readonly OptionsToTry<Options>[] = asked ? (protocol.optionsToTry ?? []) : [];
   return all.filter((together) => {
     const names = Object.keys(together);
-    return !names.some((option) => Object.hasOwn(options, option)) && dice.chance(`options ${names.join(' ')}`, 0.5);
+    return !names.some((option) => Object.hasOwn(options, option)) && draws.chance(`options ${names.join(' ')}`, 0.5);
   });
 }
 

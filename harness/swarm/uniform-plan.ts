@@ -11,7 +11,7 @@ import { familyOf } from '../../engine/faults/fault.js';
 import { DISK_FAULTS } from '../../engine/faults/kinds/disk.js';
 import { US_PER_MS } from '../../engine/time.js';
 import { addedBy } from '../run/added.js';
-import { Dice } from './seeded-draws.js';
+import { SeededDraws } from './seeded-draws.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawEnvironment } from './swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
@@ -33,20 +33,20 @@ const LONGEST_OUTAGE = 0.2;
 export function uniformPlan(scenario: Scenario, seed: string): Swarm {
   const profile = scenario.swarm ?? {};
   const { until } = scenario;
-  const dice = new Dice(seed);
+  const seeded = new SeededDraws(seed);
   const { families: allowed, duplicates, disk } = allowedFaults(scenario);
-  const families = allowed.filter((family) => dice.chance(`family ${family}`, 0.5));
-  const planner = new Planner(dice, until);
-  const count = families.length === 0 ? 0 : dice.integer('faults', 1, profile.faultsMax ?? FAULTS_MAX);
-  const drawn = Array.from({ length: count }, (_, i) => dice.pick(`fault ${i}`, families));
+  const families = allowed.filter((family) => seeded.chance(`family ${family}`, 0.5));
+  const planner = new Planner(seeded, until);
+  const count = families.length === 0 ? 0 : seeded.integer('faults', 1, profile.faultsMax ?? FAULTS_MAX);
+  const drawn = Array.from({ length: count }, (_, i) => seeded.pick(`fault ${i}`, families));
   const faults = drawn.map((family, i) => planner.fault(family, i));
-  const optional = optionalAdditions(dice, scenario, allowed, faults);
+  const optional = optionalAdditions(seeded, scenario, allowed, faults);
   return {
     allowed,
     families,
     drawn: [...drawn, ...optional.faults.map(familyOf)],
     added: addedBy({
-      ...drawEnvironment(dice, scenario),
+      ...drawEnvironment(seeded, scenario),
       faults: [...faults, ...optional.faults],
       network: planner.network(families.includes('link'), duplicates),
       disk: optional.disk ?? planner.disk(disk),
@@ -57,7 +57,7 @@ export function uniformPlan(scenario: Scenario, seed: string): Swarm {
 
 class Planner {
   constructor(
-    private readonly dice: Dice,
+    private readonly seeded: SeededDraws,
     private readonly until: Micros,
   ) {}
 
@@ -69,11 +69,11 @@ class Planner {
       case 'crash':
         return { do: 'crash', whom: target, ...times };
       case 'pause':
-        return this.dice.chance(at('slow'), 0.3)
+        return this.seeded.chance(at('slow'), 0.3)
           ? {
               do: 'slow',
               whom: target,
-              processing: { exponential: { mean: this.dice.integer(at('processing'), 1, 20) * US_PER_MS } },
+              processing: { exponential: { mean: this.seeded.integer(at('processing'), 1, 20) * US_PER_MS } },
               ...times,
             }
           : { do: 'pause', whom: target, ...times };
@@ -82,9 +82,9 @@ class Planner {
       case 'link':
         return { do: 'link', ...this.linkScope(number), rule: this.linkRule(number), ...times };
       case 'clock':
-        return this.dice.chance(at('jump'), 0.4)
-          ? { do: 'clock', whom: target, jump: this.dice.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
-          : { do: 'clock', whom: target, driftPpm: this.dice.integer(at('drift'), -200_000, 200_000), ...times };
+        return this.seeded.chance(at('jump'), 0.4)
+          ? { do: 'clock', whom: target, jump: this.seeded.integer(at('by'), -5_000, 5_000) * US_PER_MS, ...times }
+          : { do: 'clock', whom: target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times };
       case 'disk':
         return this.diskFault(number, target, times);
       case 'membership':
@@ -95,34 +95,34 @@ class Planner {
   network(links: boolean, duplicates: boolean): NetworkConfig {
     if (!links) return {};
     return {
-      ...(this.dice.chance('loss on', 0.5) ? { loss: this.dice.integer('loss', 1, 20) / 100 } : {}),
-      ...(duplicates && this.dice.chance('duplicate on', 0.5)
-        ? { duplicate: this.dice.integer('duplicate', 1, 20) / 100 }
+      ...(this.seeded.chance('loss on', 0.5) ? { loss: this.seeded.integer('loss', 1, 20) / 100 } : {}),
+      ...(duplicates && this.seeded.chance('duplicate on', 0.5)
+        ? { duplicate: this.seeded.integer('duplicate', 1, 20) / 100 }
         : {}),
     };
   }
 
   /** Delays disk syncs, so that a crash can lose or tear unsynced writes. */
   disk(draws: boolean): DiskConfig {
-    const { dice } = this;
-    if (!draws || !dice.chance('disk on', 0.4)) return {};
-    const longest = dice.pick('sync latency', [200, 2 * US_PER_MS, 10 * US_PER_MS]);
-    return { syncLatency: { uniform: [0, longest] }, torn: dice.pick('torn', [0, 0.3, 1]) };
+    const { seeded } = this;
+    if (!draws || !seeded.chance('disk on', 0.4)) return {};
+    const longest = seeded.pick('sync latency', [200, 2 * US_PER_MS, 10 * US_PER_MS]);
+    return { syncLatency: { uniform: [0, longest] }, torn: seeded.pick('torn', [0, 0.3, 1]) };
   }
 
   private times(number: number): Pick<Fault, 'at' | 'when' | 'after' | 'for'> {
-    const { dice, until } = this;
-    const at = Math.floor(dice.unit(`at ${number}`) * FAULT_PERIOD * until);
+    const { seeded, until } = this;
+    const at = Math.floor(seeded.unit(`at ${number}`) * FAULT_PERIOD * until);
     // Vary the order of magnitude: an outage of milliseconds finds bugs that an outage of seconds does not.
-    const scale = dice.pick(`scale ${number}`, [0.01, 0.1, 1]);
-    const lasts = Math.max(1, Math.floor(dice.unit(`for ${number}`) * LONGEST_OUTAGE * scale * until));
+    const scale = seeded.pick(`scale ${number}`, [0.01, 0.1, 1]);
+    const lasts = Math.max(1, Math.floor(seeded.unit(`for ${number}`) * LONGEST_OUTAGE * scale * until));
     return { at, for: lasts };
   }
 
   private target(number: number): NodeSelector {
-    return this.dice.chance(`leader ${number}`, 0.4)
+    return this.seeded.chance(`leader ${number}`, 0.4)
       ? 'leader'
-      : { random: this.dice.chance(`two ${number}`, 0.25) ? 2 : 1 };
+      : { random: this.seeded.chance(`two ${number}`, 0.25) ? 2 : 1 };
   }
 
   private shape(number: number): PartitionShape {
@@ -139,31 +139,31 @@ class Planner {
       { constrained: { leader: 'leader', hub: { random: 1 } } },
       { chain: true },
     ];
-    return this.dice.pick(`shape ${number}`, shapes);
+    return this.seeded.pick(`shape ${number}`, shapes);
   }
 
   private linkScope(number: number): { from?: NodeSelector; bothWays?: boolean } {
-    return this.dice.chance(`everywhere ${number}`, 0.4)
+    return this.seeded.chance(`everywhere ${number}`, 0.4)
       ? {}
-      : { from: { random: 1 }, bothWays: this.dice.chance(`both ${number}`, 0.5) };
+      : { from: { random: 1 }, bothWays: this.seeded.chance(`both ${number}`, 0.5) };
   }
 
   private linkRule(number: number): Extract<Fault, { do: 'link' }>['rule'] {
-    const { dice } = this;
-    switch (dice.integer(`rule ${number}`, 0, 3)) {
+    const { seeded } = this;
+    switch (seeded.integer(`rule ${number}`, 0, 3)) {
       case 0:
-        return { loss: dice.integer(`bad loss ${number}`, 5, 60) / 100 };
+        return { loss: seeded.integer(`bad loss ${number}`, 5, 60) / 100 };
       case 1:
-        return { latency: { exponential: { mean: dice.integer(`slow ${number}`, 10, 300) * US_PER_MS } } };
+        return { latency: { exponential: { mean: seeded.integer(`slow ${number}`, 10, 300) * US_PER_MS } } };
       case 2:
         return { hold: true };
       default:
-        return { corrupt: dice.integer(`corrupt ${number}`, 1, 20) / 100 };
+        return { corrupt: seeded.integer(`corrupt ${number}`, 1, 20) / 100 };
     }
   }
 
   private diskFault(number: number, target: NodeSelector, times: Pick<Fault, 'at' | 'for'>): Fault {
-    const how = this.dice.pick(`disk ${number}`, DISK_FAULTS);
+    const how = this.seeded.pick(`disk ${number}`, DISK_FAULTS);
     return { do: 'disk', whom: target, how, ...times };
   }
 }

@@ -74,7 +74,7 @@ async function failuresOf(files: InputFiles, flags: ImportOptions): Promise<Impo
     },
     toScenario() {
       const base = baseScenario(flags.scenario);
-      const { faults, until, nodes, remarks } = reliveRecord(record, flags, fixedNodes(base));
+      const { faults, until, nodes, remarks } = scenarioOfRecord(record, flags, fixedNodes(base));
       const { changes, notes } = adapted(base, nodes.length, until);
       const summary = `Replays the failures in ${basename(file)}${others}.`;
       return {
@@ -121,7 +121,7 @@ async function latenciesOf(text: AsyncIterable<string>, file: string, flags: Imp
 }
 
 /** @param fixed the nodes of the base scenario, if the replay must keep them */
-function reliveRecord(record: FailureRecord, flags: ImportOptions, fixed: readonly string[] | undefined): Relived {
+function scenarioOfRecord(record: FailureRecord, flags: ImportOptions, fixed: readonly string[] | undefined): Relived {
   const { nodes = fixed && String(fixed.length), fill, from = 0, for: length, speed, slowness } = flags;
   const named = nodes === undefined || /^\d+$/.test(nodes) ? undefined : nodes.split(',').filter((name) => name !== '');
   const count = named?.length ?? Number(nodes);

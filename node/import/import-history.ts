@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { readHistory } from '../../checkers/index.js';
 import { formatDuration, UsageError, US_PER_SECOND, type History } from '../../engine/index.js';
 import { counted } from '../../report/text/layout.js';
-import { reliveHistory, type RelivedHistory } from '../../failure-logs/jepsen/history-scenario.js';
+import { scenarioOfHistory, type RelivedHistory } from '../../failure-logs/jepsen/history-scenario.js';
 import { shown } from '../files/files.js';
 import { baseScenario } from './base-scenario.js';
 import { DEFAULT_NODES, type Imported, type ImportOptions } from './imported.js';
@@ -54,7 +54,7 @@ export async function importHistory(
   const { nodes: wanted = DEFAULT_NODES } = flags;
   const named = /^\d+$/.test(wanted) ? undefined : wanted.split(',');
   const asks = input.clients;
-  const relived = reliveHistory(history, { ...(named && { nodes: named }), from, length, speed, protocol });
+  const relived = scenarioOfHistory(history, { ...(named && { nodes: named }), from, length, speed, protocol });
   const { faults, script, nodes } = relived;
   const untold = relived.untold.map(({ at, why }) => ({ line: read.lineOf(at), why }));
   const until = Math.round(length / speed) + GRACE_US;

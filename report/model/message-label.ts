@@ -20,7 +20,7 @@ const NUMBER_MAX = 1_000_000;
 const REFUSING_TYPE = /^(no|nack|refuse|reject|den[iy]|fenced|gone)(d|ed)?$/i;
 const VERDICT_FIELD = /^(ok|success|\w*granted|accepted)$/i;
 /** The fields that a reader looks for first. */
-const TELLING_FIELD = /^(term|ballot|epoch|view|token|version|index|command|result)$/;
+const IDENTIFYING_FIELD = /^(term|ballot|epoch|view|token|version|index|command|result)$/;
 
 const labelsOf = perRun(() => new Map<number, MessageLabel>());
 
@@ -70,7 +70,7 @@ export function valuesOf(content: Plain, room = VALUES_MAX): string {
   const { key, value, ...others } = content;
   if (key !== undefined && 'from' in others && 'to' in others) return swapInWords(key, others['from'], others['to']);
   const named = Object.entries(others)
-    .filter(([name, part]) => isTelling(name, part))
+    .filter(([name, part]) => isIdentifying(name, part))
     .sort(([a], [b]) => rankOf(a) - rankOf(b))
     .flatMap(([name, part]) => fieldText(name, part, room) ?? []);
   const [first = '', ...rest] = [...pairText(key, value), ...named];
@@ -84,7 +84,7 @@ function pairText(key: Plain, value: Plain): readonly string[] {
 }
 
 /** False for empty fields, and for timestamps, nonces and request ids, which mean nothing to a reader. */
-function isTelling(name: string, value: Plain): boolean {
+function isIdentifying(name: string, value: Plain): boolean {
   if (NOISE_FIELD.test(name) || isEmpty(value)) return false;
   if (typeof value === 'number') return Math.abs(value) < NUMBER_MAX;
   return typeof value === 'string' ? !/#\d/.test(value) : value !== false || VERDICT_FIELD.test(name);
@@ -92,7 +92,7 @@ function isTelling(name: string, value: Plain): boolean {
 
 function rankOf(field: string): number {
   if (VERDICT_FIELD.test(field)) return 0;
-  return TELLING_FIELD.test(field) ? 1 : 2;
+  return IDENTIFYING_FIELD.test(field) ? 1 : 2;
 }
 
 /** Formats a field, or only the size of a long collection. Returns null for a record that is too complex to show. */

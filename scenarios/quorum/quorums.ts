@@ -85,7 +85,7 @@ export const strictQuorum: ScenarioDefinition = {
     'partition is unavailable.',
 };
 
-export const bugDoubledAcknowledgement: ScenarioDefinition = {
+export const bugDuplicatedAcknowledgement: ScenarioDefinition = {
   ...scriptedSetup,
   protocol: quorum,
   name: 'quorum/bug-doubled-acknowledgement',
@@ -127,6 +127,6 @@ export const quorumOverlapScenarios = [
   notLinearizable,
   sloppyQuorum,
   strictQuorum,
-  bugDoubledAcknowledgement,
+  bugDuplicatedAcknowledgement,
   bugFirstReply,
 ];

@@ -1,6 +1,6 @@
 import type { Fault, Micros } from '../../engine/index.js';
 import { US_PER_MS } from '../../engine/time.js';
-import { Dice } from '../../harness/swarm/seeded-draws.js';
+import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
 import type { RunPlan } from '../../harness/index.js';
 import { planEntries, withEntries, withOption, type PlanEntry } from './plan-entries.js';
 import { idleTimes, planWithout } from './idle-times.js';
@@ -14,8 +14,8 @@ import type { WrittenOut } from './explicit-plan.js';
  */
 export type Constraints = Pick<WrittenOut, 'special' | 'counts' | 'uponFirstEvents'>;
 
-/** Applies one random change to a plan. `dice` is a random number generator used only by this change. */
-type Change = (plan: RunPlan, dice: Dice, constraints: Constraints) => RunPlan;
+/** Applies one random change to a plan. `draws` is a random number generator used only by this change. */
+type Change = (plan: RunPlan, draws: SeededDraws, constraints: Constraints) => RunPlan;
 
 const inMs = (...times: number[]): Micros[] => times.map((ms) => ms * US_PER_MS);
 /** Step sizes for moving a fault or operation in time. An entry moves by up to ten steps in either direction. */
@@ -44,13 +44,13 @@ const CHANGES: readonly Change[] = [
  * and no variation has more.
  */
 export function nearbyPlan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
-  const dice = new Dice(seed);
-  const isSmaller = dice.chance('smaller', 0.5);
+  const draws = new SeededDraws(seed);
+  const isSmaller = draws.chance('smaller', 0.5);
   let near = plan;
-  for (let i = 0; (i === 0 && !isSmaller) || dice.chance(`change ${i}`, 0.5); i++)
-    near = dice.pick(`which ${i}`, CHANGES)(near, new Dice(`${seed} ${i}`), constraints);
-  for (let i = 0; isSmaller && (i === 0 || dice.chance(`fewer ${i}`, 0.25)); i++)
-    near = changed(near, [dice.pick(`without ${i}`, planEntries(near))], () => null);
+  for (let i = 0; (i === 0 && !isSmaller) || draws.chance(`change ${i}`, 0.5); i++)
+    near = draws.pick(`which ${i}`, CHANGES)(near, new SeededDraws(`${seed} ${i}`), constraints);
+  for (let i = 0; isSmaller && (i === 0 || draws.chance(`fewer ${i}`, 0.25)); i++)
+    near = changed(near, [draws.pick(`without ${i}`, planEntries(near))], () => null);
   return near;
 }
 
@@ -61,59 +61,59 @@ export function nearbyPlan(plan: RunPlan, constraints: Constraints, seed: string
  * make n3 the highest-numbered reachable node. With three nodes and a different seed, one partition is enough.
  */
 export function randomSubplan(plan: RunPlan, constraints: Constraints, seed: string): RunPlan {
-  const dice = new Dice(seed);
+  const draws = new SeededDraws(seed);
   const all = planEntries(plan)
-    .map((one, i) => ({ one, place: dice.unit(`place ${i}`) }))
+    .map((one, i) => ({ one, place: draws.unit(`place ${i}`) }))
     .sort((a, b) => a.place - b.place)
     .map(({ one }) => one);
   // Use the larger of two random sizes, because most subsets that still fail contain nearly all the entries.
-  const count = Math.max(dice.integer('count', 1, all.length - 1), dice.integer('count again', 1, all.length - 1));
+  const count = Math.max(draws.integer('count', 1, all.length - 1), draws.integer('count again', 1, all.length - 1));
   let part = changed(plan, all, (one, i) => {
     if (i >= count) return null;
-    const own = new Dice(`${seed} ${i}`);
+    const own = new SeededDraws(`${seed} ${i}`);
     const timed = own.chance('moved', 0.5) ? moved(one, own) : one;
     return own.chance('elsewhere', 0.4) ? retargeted(timed, plan, own, constraints) : timed;
   });
-  for (let i = 0; dice.chance(`fewer nodes ${i}`, 0.5); i++)
-    part = oneNodeFewer(part, new Dice(`${seed} ${i}`), constraints);
-  return dice.chance('idle time stays', 0.3) ? part : lessIdle(part);
+  for (let i = 0; draws.chance(`fewer nodes ${i}`, 0.5); i++)
+    part = oneNodeFewer(part, new SeededDraws(`${seed} ${i}`), constraints);
+  return draws.chance('idle time stays', 0.3) ? part : lessIdle(part);
 }
 
-function oneMoved(plan: RunPlan, dice: Dice): RunPlan {
-  return changed(plan, [dice.pick('one', planEntries(plan))], (one) => moved(one, dice));
+function oneMoved(plan: RunPlan, draws: SeededDraws): RunPlan {
+  return changed(plan, [draws.pick('one', planEntries(plan))], (one) => moved(one, draws));
 }
 
 /**
  * Picks a random fault or operation and shifts it, and all later entries, by the same amount. Shifts towards earlier
  * times are more likely, because shorter runs are faster.
  */
-function restMoved(plan: RunPlan, dice: Dice): RunPlan {
+function restMoved(plan: RunPlan, draws: SeededDraws): RunPlan {
   const timed = planEntries(plan).filter(({ at }) => at !== undefined);
   if (timed.length === 0) return plan;
-  const from = dice.pick('from', timed).at!;
-  const by = dice.integer('steps', -10, 5) * dice.pick('step', inMs(10, 50));
+  const from = draws.pick('from', timed).at!;
+  const by = draws.integer('steps', -10, 5) * draws.pick('step', inMs(10, 50));
   const rest = timed.filter(({ at }) => at! >= from);
   return changed(plan, rest, (one) => ({ ...one, at: Math.max(0, one.at! + by) }));
 }
 
-function otherDuration(plan: RunPlan, dice: Dice): RunPlan {
+function otherDuration(plan: RunPlan, draws: SeededDraws): RunPlan {
   const ending = (plan.faults ?? []).filter((fault) => fault.for !== undefined);
   if (ending.length === 0) return plan;
-  const fault = dice.pick('fault', ending);
-  const scaled = Math.ceil((fault.for! * dice.pick('factor', [0.5, 0.7, 1.5, 2, 4])) / US_PER_MS) * US_PER_MS;
-  const lasts = dice.chance('scaled', 0.5) ? scaled : dice.pick('duration', DURATIONS);
+  const fault = draws.pick('fault', ending);
+  const scaled = Math.ceil((fault.for! * draws.pick('factor', [0.5, 0.7, 1.5, 2, 4])) / US_PER_MS) * US_PER_MS;
+  const lasts = draws.chance('scaled', 0.5) ? scaled : draws.pick('duration', DURATIONS);
   return changed(plan, [fault], () => ({ ...fault, for: lasts }));
 }
 
-function oneRetargeted(plan: RunPlan, dice: Dice, constraints: Constraints): RunPlan {
-  return changed(plan, [dice.pick('one', planEntries(plan))], (one) => retargeted(one, plan, dice, constraints));
+function oneRetargeted(plan: RunPlan, draws: SeededDraws, constraints: Constraints): RunPlan {
+  return changed(plan, [draws.pick('one', planEntries(plan))], (one) => retargeted(one, plan, draws, constraints));
 }
 
 /**
  * Converts a timed fault to an event-triggered one. For example, a crash then still interrupts a disk write even if
  * earlier events have changed.
  */
-function oneTriggered(plan: RunPlan, dice: Dice, { uponFirstEvents }: Constraints): RunPlan {
+function oneTriggered(plan: RunPlan, draws: SeededDraws, { uponFirstEvents }: Constraints): RunPlan {
   const targetOf = (fault: Fault): unknown => ('whom' in fault ? fault.whom : null);
   const pairs = (plan.faults ?? []).flatMap((fault) =>
     uponFirstEvents
@@ -121,19 +121,19 @@ function oneTriggered(plan: RunPlan, dice: Dice, { uponFirstEvents }: Constraint
       .map((one) => [fault, one] as const),
   );
   if (pairs.length === 0) return plan;
-  const [fault, upon] = dice.pick('fault', pairs);
+  const [fault, upon] = draws.pick('fault', pairs);
   return changed(plan, [fault], () => upon);
 }
 
-function smallerCount(plan: RunPlan, dice: Dice, { counts }: Constraints): RunPlan {
+function smallerCount(plan: RunPlan, draws: SeededDraws, { counts }: Constraints): RunPlan {
   const names = Object.keys(counts);
   if (names.length === 0) return plan;
-  return withOption(plan, dice.pick('option', names), dice.pick('count', [1, 1, 2]));
+  return withOption(plan, draws.pick('option', names), draws.pick('count', [1, 1, 2]));
 }
 
-function oneNodeFewer(plan: RunPlan, dice: Dice, { special }: Constraints): RunPlan {
+function oneNodeFewer(plan: RunPlan, draws: SeededDraws, { special }: Constraints): RunPlan {
   const smaller = fewerNodes(plan, special);
-  return smaller.length < 2 ? plan : dice.pick('node', smaller);
+  return smaller.length < 2 ? plan : draws.pick('node', smaller);
 }
 
 function lessIdle(plan: RunPlan): RunPlan {
@@ -141,18 +141,18 @@ function lessIdle(plan: RunPlan): RunPlan {
   return idle === undefined ? plan : planWithout(plan, idle);
 }
 
-function moved(one: PlanEntry, dice: Dice): PlanEntry {
-  if ('when' in one && one.when !== undefined) return { ...one, after: dice.pick('delay', DELAYS) };
-  return { ...one, at: Math.max(0, (one.at ?? 0) + dice.integer('steps', -10, 10) * dice.pick('step', STEPS)) };
+function moved(one: PlanEntry, draws: SeededDraws): PlanEntry {
+  if ('when' in one && one.when !== undefined) return { ...one, after: draws.pick('delay', DELAYS) };
+  return { ...one, at: Math.max(0, (one.at ?? 0) + draws.integer('steps', -10, 10) * draws.pick('step', STEPS)) };
 }
 
 /** Swaps two random nodes in one fault or operation. In a composed system, they belong to the same copy. */
-function retargeted(one: PlanEntry, plan: RunPlan, dice: Dice, { special }: Constraints): PlanEntry {
+function retargeted(one: PlanEntry, plan: RunPlan, draws: SeededDraws, { special }: Constraints): PlanEntry {
   const groups = nodeGroupsOf(plan).map((nodes) => nodes.filter((name) => !special.includes(name)));
   const named = JSON.stringify(one);
   const names = groups.find((nodes) => nodes.some((node) => named.includes(JSON.stringify(node)))) ?? groups[0]!;
   if (names.length < 2) return one;
-  const [a, b] = [dice.pick('from', names), dice.pick('to', names)];
+  const [a, b] = [draws.pick('from', names), draws.pick('to', names)];
   const swapped = withNames(withEntries(plan, [one]), (name) => (name === a ? b : name === b ? a : name));
   return planEntries(swapped)[0] ?? one;
 }

@@ -199,7 +199,7 @@ export class ShrinkSearch {
   private *untried(candidates: Iterable<Candidate>): Generator<IndexedCandidate, void> {
     let place = 0;
     for (const offered of candidates) {
-      const candidate = this.withPeace(offered);
+      const candidate = this.withRecoveryPeriod(offered);
       if (!this.isTried(candidate)) yield { candidate, place };
       place++;
     }
@@ -225,7 +225,7 @@ export class ShrinkSearch {
    * Adds a recovery period to a candidate; see `recovery-period.ts`. The candidate is left unchanged if the original
    * repro uses default choices and has no recovery period.
    */
-  private withPeace(candidate: Candidate): Candidate {
+  private withRecoveryPeriod(candidate: Candidate): Candidate {
     const { repro, outcome } = this.found;
     if (!outcome.isMissing || (repro.others === 'dull' && recoveryStartOf(repro) === undefined)) return candidate;
     return withRecoveryStart(candidate, candidate.others === 'dull' ? latestRecoveryStart(this.outcome) : undefined);

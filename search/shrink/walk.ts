@@ -1,6 +1,6 @@
 import type { Micros } from '../../engine/index.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
-import { Dice } from '../../harness/swarm/seeded-draws.js';
+import { SeededDraws } from '../../harness/swarm/seeded-draws.js';
 import type { RunPlan } from '../../harness/index.js';
 import { entryCount } from './plan-entries.js';
 import { timesOf } from './idle-times.js';
@@ -80,14 +80,14 @@ export class Walk {
     const near = isMissing ? plan : { ...plan, until: until(NEARBY_SPARE) };
     for (let step = this.steps + 1; step <= this.steps + 4 * PATIENCE_MAX; step++) {
       const seed = search.seedOf(step);
-      const dice = new Dice(seed);
-      const next = dice.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
+      const draws = new SeededDraws(seed);
+      const next = draws.chance('part', PARTS) ? null : nearbyPlan(near, constraints, seed);
       // For a liveness violation, never move the last fault or operation later. The run could then fail simply because
       // the system has too little time to recover.
       if (next === null || (isMissing && lastTime(next) > lastTime(plan)))
         yield search.withSeed(step, randomSubplan(whole, constraints, seed));
       // An unchanged plan would only repeat the current run, unless it gets a new seed.
-      else if (next === near || dice.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
+      else if (next === near || draws.chance('new seed', NEW_SEEDS)) yield search.withSeed(step, next);
       else yield { ...search.withChoices(choices), plan: next };
     }
   }

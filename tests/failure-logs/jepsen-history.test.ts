@@ -4,7 +4,7 @@ import { raft } from '../../protocols/raft/protocol.js';
 import { transactions } from '../../protocols/transactions/protocol.js';
 import { clientScript } from '../../failure-logs/jepsen/client-script.js';
 import { nemesisFaults } from '../../failure-logs/jepsen/nemesis-faults.js';
-import { reliveHistory } from '../../failure-logs/jepsen/history-scenario.js';
+import { scenarioOfHistory } from '../../failure-logs/jepsen/history-scenario.js';
 
 /** Builds a history whose events are one second apart. */
 function historyOf(...events: (readonly [process: number | 'nemesis', f: string, value: Value, type?: string])[]) {
@@ -19,7 +19,7 @@ const set = (...nodes: string[]): Value => ({ '#set': nodes });
 
 describe('partitions', () => {
   const shapeOf = (value: Value) =>
-    nemesisFaults(historyOf(did('start-partition', value))).strikes.map(
+    nemesisFaults(historyOf(did('start-partition', value))).timedFaults.map(
       ({ action }) => 'shape' in action && action.shape,
     );
 
@@ -58,7 +58,7 @@ describe('partitions', () => {
 
 describe('other faults', () => {
   const strikesOf = (...events: ReturnType<typeof did>[]) =>
-    nemesisFaults(historyOf(...events)).strikes.map(({ from, to, action }) => [
+    nemesisFaults(historyOf(...events)).timedFaults.map(({ from, to, action }) => [
       from / 1e6,
       to === null ? null : to / 1e6,
       action,
@@ -94,7 +94,7 @@ describe('other faults', () => {
       did('check-clock-offsets', null),
       did('strobe-clock', { n1: { delta: 20, period: 100, duration: 1 } }),
     );
-    const { faults } = reliveHistory(history, { from: 0, length: 1e6, speed: 1, protocol: raft });
+    const { faults } = scenarioOfHistory(history, { from: 0, length: 1e6, speed: 1, protocol: raft });
     expect(faults).toEqual([
       { do: 'clock', whom: 'n1', jump: '20 ms', at: '0 ms', every: '200 ms', times: 5 },
       { do: 'clock', whom: 'n1', jump: '-20 ms', at: '100 ms', every: '200 ms', times: 5 },
@@ -102,10 +102,10 @@ describe('other faults', () => {
   });
 
   it('an event without an equivalent fault is reported with its index', () => {
-    const { strikes, untold } = nemesisFaults(
+    const { timedFaults, untold } = nemesisFaults(
       historyOf(did('bitflip', { n1: { file: '/x' } }), did('start-packet', ['one', {}])),
     );
-    expect(strikes).toEqual([]);
+    expect(timedFaults).toEqual([]);
     expect(untold).toEqual([
       { at: 0, why: 'bitflip has no equivalent fault' },
       { at: 1, why: 'start-packet has no equivalent fault' },
@@ -162,8 +162,8 @@ it('a window of a history can be replayed at a higher speed and with renamed nod
     did('start', { web1: 'started' }),
   );
   const wish = { nodes: ['db', 'web1'], from: 1_500_000, length: 1_000_000, speed: 10, protocol: raft };
-  const { faults, script } = reliveHistory(history, wish);
+  const { faults, script } = scenarioOfHistory(history, wish);
   expect(faults).toEqual([{ do: 'crash', whom: 'n2', at: '0 ms' }]);
   expect(script).toEqual([{ at: '50 ms', client: 'c1', request: 'read', args: { key: 'x' } }]);
-  expect(() => reliveHistory(history, { ...wish, nodes: ['db'] })).toThrow('--nodes must include web1');
+  expect(() => scenarioOfHistory(history, { ...wish, nodes: ['db'] })).toThrow('--nodes must include web1');
 });

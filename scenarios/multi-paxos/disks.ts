@@ -32,7 +32,7 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   network: dataCentre,
   disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5, syncBeforeSend: false },
   clients: { ...powerFailures.clients, stop: '15500ms' },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 12, every: '1100ms' }],
+  faults: [{ do: 'crash', target: 'all', at: '1s', for: '200ms', times: 12, every: '1100ms' }],
   check: linearizableStore,
   expects: { violation: 'Agreement' },
 };

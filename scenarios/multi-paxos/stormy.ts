@@ -90,10 +90,10 @@ export const stormyReconfiguration: ScenarioDefinition = {
     stop: '12500ms',
   },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '130ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '1100ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '130ms' },
+    { do: 'crash', target: 'leader', at: '700ms', for: '300ms', times: 8, every: '1100ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '1100ms' },
-    { do: 'crash', whom: 'subject', when: { mark: 'placed-configuration', from: '2s' }, for: '200ms', times: 4 },
+    { do: 'crash', target: 'subject', when: { mark: 'placed-configuration', from: '2s' }, for: '200ms', times: 4 },
   ],
   check: linearizableWithAdministration,
   progress: '3s',

@@ -59,7 +59,7 @@ export const bugForgottenVote: ScenarioDefinition = {
   faults: [
     { do: 'link', from: 'n1', to: 'n3', rule: { loss: 1 }, at: 0, for: '300ms' },
     { do: 'link', from: 'n1', to: 'n2', types: ['AppendEntries'], rule: { loss: 1 }, at: 0, for: '300ms' },
-    { do: 'crash', whom: 'n2', when: { mark: 'vote-granted', node: 'n2' }, for: '1ms' },
+    { do: 'crash', target: 'n2', when: { mark: 'vote-granted', node: 'n2' }, for: '1ms' },
   ],
 };
 
@@ -131,7 +131,7 @@ export const bugStaleCandidate: ScenarioDefinition = {
   script: [write('300ms', 'c1', 'n1', 1), write('350ms', 'c1', 'n1', 2)],
   faults: [
     { do: 'partition', shape: { isolate: 'n3' }, at: '250ms', for: '350ms' },
-    { do: 'crash', whom: 'n1', at: '600ms' },
+    { do: 'crash', target: 'n1', at: '600ms' },
   ],
 };
 
@@ -156,7 +156,7 @@ export const bugLongStaleLog: ScenarioDefinition = {
   ],
   faults: [
     { do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '750ms' },
-    { do: 'crash', whom: 'n2', at: '1s' },
+    { do: 'crash', target: 'n2', at: '1s' },
   ],
 };
 
@@ -178,7 +178,7 @@ export const bugFormerLeader: ScenarioDefinition = {
   until: '5s',
   clients: { ...mixedWorkload, stop: '4500ms' },
   faults: [
-    { do: 'crash', whom: 'n3', at: '800ms' },
+    { do: 'crash', target: 'n3', at: '800ms' },
     { do: 'partition', shape: { isolate: 'n1' }, at: '1s', for: '400ms' },
   ],
   progress: '2s',

@@ -31,9 +31,9 @@ export const bugFigure8: ScenarioDefinition = {
       for: '350ms',
     },
     // (b) n1 crashes. n5 wins term 2 with votes from n3 and n4, appends its no-op, and crashes before replicating it.
-    { do: 'crash', whom: 'n1', at: '350ms', for: '300ms' },
+    { do: 'crash', target: 'n1', at: '350ms', for: '300ms' },
     { do: 'link', from: 'n5', types: ['AppendEntries'], rule: { loss: 1 }, at: '250ms', for: '400ms' },
-    { do: 'crash', whom: 'n5', when: { mark: 'became-leader', node: 'n5' }, for: '700ms' },
+    { do: 'crash', target: 'n5', when: { mark: 'became-leader', node: 'n5' }, for: '700ms' },
     // (c) n1 leads term 3 and replicates the write to n3 or n4, so a majority has it. n1 is then partitioned.
     ...['n3', 'n4'].map((peer) => ({
       do: 'partition' as const,

@@ -31,7 +31,7 @@ export const stormy: ScenarioDefinition = {
   faults: [
     ...leaderStorm.faults,
     // Crash servers that have just voted.
-    { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, for: '2ms', times: 12 },
+    { do: 'crash', target: 'subject', when: { mark: 'vote-granted', from: '1s' }, for: '2ms', times: 12 },
   ],
   check: linearizableWithAdministration,
   // The limit is generous because, during fuzzing, the network may lose 20% of all messages for the whole run.
@@ -100,7 +100,7 @@ export const stormyMembership: ScenarioDefinition = {
     stop: '17500ms',
   },
   faults: [
-    { do: 'start', whom: 'n7', at: '2s' },
+    { do: 'start', target: 'n7', at: '2s' },
     ...leaderStorm.faults,
     // Partition or crash servers that have just appended a configuration.
     {
@@ -110,7 +110,7 @@ export const stormyMembership: ScenarioDefinition = {
       for: '250ms',
       times: 12,
     },
-    { do: 'crash', whom: 'subject', when: { mark: 'appended-configuration', from: '2s' }, for: '200ms', times: 6 },
+    { do: 'crash', target: 'subject', when: { mark: 'appended-configuration', from: '2s' }, for: '200ms', times: 6 },
   ],
   check: linearizableWithAdministration,
   // The limit is generous because the cluster may shrink to two servers, and an election then succeeds only if none of
@@ -153,8 +153,8 @@ export const stormySnapshots: ScenarioDefinition = {
   faults: [
     // An old leader rejoins with uncommitted entries and is sent a snapshot that replaces them.
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '300ms', times: 12, every: '800ms' },
-    { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
-    { do: 'crash', whom: 'subject', when: { mark: 'appended-configuration' }, for: '10ms', times: 30 },
+    { do: 'crash', target: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
+    { do: 'crash', target: 'subject', when: { mark: 'appended-configuration' }, for: '10ms', times: 30 },
   ],
   check: linearizableWithAdministration,
   progress: '4s',
@@ -206,7 +206,7 @@ export const stormyReads: ScenarioDefinition = {
   faults: [
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '400ms', times: 10, every: '900ms' },
     { do: 'partition', shape: { isolate: { random: 1 } }, at: '800ms', for: '250ms', times: 10, every: '850ms' },
-    { do: 'crash', whom: { random: 1, of: { not: 'leader' } }, at: '11200ms' },
+    { do: 'crash', target: { random: 1, of: { not: 'leader' } }, at: '11200ms' },
   ],
   check: linearizableWithAdministration,
   progress: '4s',
@@ -232,8 +232,8 @@ export const stormyLease: ScenarioDefinition = {
   clients: { ...readersOfOneKey, stop: '11500ms' },
   faults: [
     { do: 'partition', shape: { isolate: 'leader' }, at: '700ms', for: '500ms', times: 6, every: '1300ms' },
-    { do: 'pause', whom: 'leader', at: '1400ms', for: '250ms', times: 5, every: '1300ms' },
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 30, every: '230ms' },
+    { do: 'pause', target: 'leader', at: '1400ms', for: '250ms', times: 5, every: '1300ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 30, every: '230ms' },
   ],
   check: linearizableWithAdministration,
   progress: '3s',
@@ -302,11 +302,11 @@ export const stormySmall: ScenarioDefinition = {
   options: { entriesPerAppendMax: 1, snapshotAfter: 2 },
   disk: { syncLatency: { uniform: ['0ms', '2ms'] }, torn: 0.7 },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '500ms', for: '300ms', times: 12, every: '800ms' },
     // Crash servers that have just sent a vote or truncated their log.
-    { do: 'crash', whom: 'subject', when: { mark: 'vote-granted', from: '1s' }, after: '2ms', for: '2ms', times: 20 },
-    { do: 'crash', whom: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
+    { do: 'crash', target: 'subject', when: { mark: 'vote-granted', from: '1s' }, after: '2ms', for: '2ms', times: 20 },
+    { do: 'crash', target: 'subject', when: { mark: 'truncated-log' }, after: '1ms', for: '10ms', times: 8 },
   ],
   // The faults end only 1.4 s before the end of the run. That leaves too little time to require a successful request
   // afterwards.

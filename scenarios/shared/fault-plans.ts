@@ -15,8 +15,8 @@ export const leaderStorm = {
   until: '11s',
   clients: { ...mixedWorkload, stop: '10500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '110ms' },
+    { do: 'crash', target: 'leader', at: '700ms', for: '300ms', times: 8, every: '900ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '900ms' },
   ],
 } as const satisfies Partial<ScenarioInput>;
@@ -33,5 +33,5 @@ export const powerFailures = {
     retry: true,
     stop: '7500ms',
   },
-  faults: [{ do: 'crash', whom: 'all', at: '1s', for: '200ms', times: 5, every: '1100ms' }],
+  faults: [{ do: 'crash', target: 'all', at: '1s', for: '200ms', times: 5, every: '1100ms' }],
 } as const satisfies Partial<ScenarioInput>;

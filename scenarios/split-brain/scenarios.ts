@@ -82,7 +82,7 @@ export const rivalCandidates: ScenarioDefinition = {
   options: { electionMs: 200 },
   until: '20s',
   clients: { ...clients, count: 2, think: '30ms', stop: '19s' },
-  faults: [{ do: 'crash', whom: 'leader', at: '1s', for: '300ms', times: 14, every: '1200ms' }],
+  faults: [{ do: 'crash', target: 'leader', at: '1s', for: '300ms', times: 14, every: '1200ms' }],
   progress: '2s',
 };
 
@@ -120,9 +120,9 @@ export const stormy: ScenarioDefinition = {
   until: '20s',
   clients: { ...clients, count: 3, think: '30ms', target: 'leader', stop: '19s' },
   faults: [
-    { do: 'pause', whom: 'leader', at: '800ms', for: '900ms', times: 4, every: '2100ms' },
+    { do: 'pause', target: 'leader', at: '800ms', for: '900ms', times: 4, every: '2100ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1500ms', for: '800ms', times: 4, every: '1900ms' },
-    { do: 'crash', whom: { random: 2 }, at: '600ms', for: '150ms', times: 8, every: '1100ms' },
+    { do: 'crash', target: { random: 2 }, at: '600ms', for: '150ms', times: 8, every: '1100ms' },
   ],
   progress: '4s',
   properties: [marksOnce('a leader is elected', 'became-leader', '4s')],

@@ -79,8 +79,8 @@ export const stormyReconfiguration: ScenarioDefinition = {
     stop: '11500ms',
   },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '150ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 8, every: '1100ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 60, every: '150ms' },
+    { do: 'crash', target: 'leader', at: '700ms', for: '300ms', times: 8, every: '1100ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '400ms', times: 8, every: '1100ms' },
   ],
   survivable: true,
@@ -121,8 +121,8 @@ export const stormyFastReads: ScenarioDefinition = {
   clocks: { driftPpmMax: 40_000 },
   clients: { ...leaseReaders, stop: '9500ms' },
   faults: [
-    { do: 'crash', whom: { random: 1 }, at: '300ms', for: '4ms', times: 25, every: '230ms' },
-    { do: 'crash', whom: 'leader', at: '700ms', for: '300ms', times: 5, every: '1300ms' },
+    { do: 'crash', target: { random: 1 }, at: '300ms', for: '4ms', times: 25, every: '230ms' },
+    { do: 'crash', target: 'leader', at: '700ms', for: '300ms', times: 5, every: '1300ms' },
     { do: 'partition', shape: { isolate: 'leader' }, at: '1200ms', for: '500ms', times: 5, every: '1300ms' },
   ],
   survivable: true,

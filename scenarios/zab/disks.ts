@@ -47,8 +47,8 @@ export const damagedDisk: ScenarioDefinition = {
   disk: { syncLatency: { uniform: ['1ms', '10ms'] }, torn: 0.5 },
   clients: { ...mixedWorkload, stop: '6500ms' },
   faults: [
-    { do: 'crash', whom: ['n2', 'n5'], at: '1s', for: '500ms' },
-    { do: 'disk', whom: ['n2', 'n5'], how: 'corrupt', at: '1200ms' },
+    { do: 'crash', target: ['n2', 'n5'], at: '1s', for: '500ms' },
+    { do: 'disk', target: ['n2', 'n5'], how: 'corrupt', at: '1200ms' },
   ],
   survivable: true,
   check: linearizableStore,

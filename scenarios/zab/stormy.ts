@@ -89,7 +89,7 @@ export const stormySync: ScenarioDefinition = {
     stop: '9500ms',
   },
   faults: [
-    { do: 'crash', whom: { random: 1, of: 'follower' }, at: '500ms', for: '60ms', times: 12, every: '700ms' },
+    { do: 'crash', target: { random: 1, of: 'follower' }, at: '500ms', for: '60ms', times: 12, every: '700ms' },
     {
       do: 'partition',
       shape: { isolate: { random: 1, of: 'follower' } },

@@ -61,7 +61,7 @@ function afterCrash(bench: Bench, options: Partial<PrimaryBackupOptions>, runs: 
   const stream = choices.stream('crash', '', 0);
   for (let i = 0; i < runs; i++) {
     const at = seconds(1) + Math.floor(choices.draw(stream) * ms(200));
-    add(losses, lostIn(bench, { nodes, options, faults: [{ do: 'crash', whom: 'n1', at }] }, `${seed} ${i}`));
+    add(losses, lostIn(bench, { nodes, options, faults: [{ do: 'crash', target: 'n1', at }] }, `${seed} ${i}`));
   }
   return losses;
 }

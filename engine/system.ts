@@ -5,7 +5,7 @@ import { checkConfig } from './config-check.js';
 import type { ClientsConfig, SimulationConfig } from './config.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
-import { familyOf, type Fault } from './faults/fault.js';
+import { kindOf, type Fault } from './faults/fault.js';
 import { resolveTarget } from './faults/resolve-target.js';
 import { withWhomKey } from './faults/target-key.js';
 import { Dispatcher } from './kernel/dispatcher.js';
@@ -182,7 +182,7 @@ class PostStepHooks implements StepHooks {
 
 /** Enables simulated disks if the plan contains a disk fault, because perfect disks cannot be damaged. */
 function withDiskIfNeeded(config: SimulationConfig): SimulationConfig {
-  const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => familyOf(fault) === 'disk');
+  const faulty = config.disk === undefined && (config.faults ?? []).some((fault) => kindOf(fault).family === 'disk');
   return faulty ? { ...config, disk: {} } : config;
 }
 

@@ -10,25 +10,29 @@ type Kinds = typeof FAULT_KINDS;
 /** The name of a kind of fault, which is the value of a fault's `do` key. */
 export type FaultKindName = keyof Kinds;
 
-type DetailsOf<Name extends FaultKindName> =
-  Kinds[Name] extends FaultKind<infer Fields> ? { readonly do: Name } & Fields : never;
-type ActionOf<Name extends FaultKindName> = DetailsOf<Name> &
-  (Kinds[Name] extends Pick<NodeFaultKind<never>, 'begin'> ? { readonly whom: NodeSelector } : unknown);
-/** Merges an intersection into one object type, which editors and the API reference can show. */
+/** Both types distribute over `Name`, so they give a union with one member per kind. */
+type DetailsOf<Name> = Name extends FaultKindName
+  ? Kinds[Name] extends FaultKind<infer Fields>
+    ? Merged<{ readonly do: Name } & Fields>
+    : never
+  : never;
+type ActionOf<Name> = Name extends FaultKindName
+  ? Kinds[Name] extends Pick<NodeFaultKind<never>, 'begin'>
+    ? Merged<DetailsOf<Name> & { readonly whom: NodeSelector }>
+    : DetailsOf<Name>
+  : never;
+/** Merges an intersection into one object type, which editors can show. */
 type Merged<T> = { [Key in keyof T]: T[Key] } & {};
 
-/**
- * A kind of fault and its own fields, without a target.
- * @useDeclaredType
- */
-export type FaultDetails = { [Name in FaultKindName]: Merged<DetailsOf<Name>> }[FaultKindName];
+/** An `Action` without its target: the kind of fault and its own fields. */
+export type FaultDetails = DetailsOf<FaultKindName>;
 
 /**
- * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. A fault that
- * was written with `target` has the key `whom` once it has been read.
- * @useDeclaredType
+ * The action of a fault. `do` selects the kind, and the other fields specify the affected nodes or links. The section
+ * "Faults" of the scenario reference lists the kinds and their fields. A fault that was written with `target` has the
+ * key `whom` once it has been read.
  */
-export type Action = { [Name in FaultKindName]: Merged<ActionOf<Name>> }[FaultKindName];
+export type Action = ActionOf<FaultKindName>;
 
 /** Triggers a fault on a protocol event: a mark, a send or a delivery. */
 export interface Trigger {
@@ -102,7 +106,7 @@ export function kindOf({ do: name }: { readonly do: string }): FaultKind {
 }
 
 /** Returns the family that a fault belongs to. */
-export function familyOf(action: FaultDetails): FaultFamily {
+export function familyOf(action: Action): FaultFamily {
   return kindOf(action).family;
 }
 

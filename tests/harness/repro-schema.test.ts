@@ -2,11 +2,7 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { reproSchema } from '../../harness/schema/repro-schema.js';
 
-const schema = { title: 'A splitbrain repro', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
-
-it('docs/schema has the current JSON Schema of repros (-u updates it)', async () => {
-  await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot('../../docs/schema/repro.schema.json');
-});
+const schema = z.toJSONSchema(reproSchema, { io: 'input' });
 
 interface Field {
   readonly description?: string;

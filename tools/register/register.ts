@@ -10,7 +10,7 @@ import { importLists } from './import-lists.js';
 /** The import lists come first. Later steps run the project's code, so they are loaded only after the lists are written. */
 export const STEPS: Readonly<Record<string, () => Promise<Files>>> = {
   'the import lists': importLists,
-  'the scenario schema': async () => (await import('./scenario-schema.js')).scenarioSchemaFile(),
+  'the JSON Schemas': async () => (await import('./json-schemas.js')).jsonSchemas(),
   'the tables in the manual': async () => (await import('./manual-tables.js')).manualTables(),
   'the digests of planted bugs': async () => (await import('./planted-bug-digests.js')).plantedBugDigestsFile(),
 };

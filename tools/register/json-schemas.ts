@@ -3,11 +3,21 @@ import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { protocols } from '../../harness/index.js';
 import { programsSchema } from '../../harness/schema/programs-schema.js';
+import { reproSchema } from '../../harness/schema/repro-schema.js';
 import { scenarioSchema } from '../../harness/schema/schema.js';
 import type { Files } from './checkout.js';
 
+/** Returns the JSON Schemas with which editors complete and validate scenario and repro files. */
+export function jsonSchemas(): Files {
+  const repro = { title: 'A splitbrain repro', ...z.toJSONSchema(reproSchema, { io: 'input' }) };
+  return {
+    'docs/schema/scenario.schema.json': `${JSON.stringify(scenarioFileSchema(), null, 2)}\n`,
+    'docs/schema/repro.schema.json': `${JSON.stringify(repro, null, 2)}\n`,
+  };
+}
+
 /** Builds the JSON Schema of scenario files: the fields of `defineScenario`, with `protocol` as a name or a file, or programs. */
-export function scenarioSchemaFile(): Files {
+function scenarioFileSchema(): object {
   const { properties = {}, required = [], ...rest } = z.toJSONSchema(scenarioSchema, { io: 'input' });
   const protocol = {
     type: 'string',
@@ -23,7 +33,7 @@ export function scenarioSchemaFile(): Files {
     oneOf: [{ required: ['protocol'] }, { required: ['programs'] }],
     allOf: protocols.map(optionsCondition),
   };
-  const schema = {
+  return {
     ...rest,
     title: 'A splitbrain scenario',
     properties: { protocol, ...programs, ...properties, parts: { ...parts, additionalProperties: partSchema } },
@@ -35,7 +45,6 @@ export function scenarioSchemaFile(): Files {
       ...Object.fromEntries(protocols.map((one) => [`${one.name}-options`, optionsSchema(one)])),
     },
   };
-  return { 'docs/schema/scenario.schema.json': `${JSON.stringify(schema, null, 2)}\n` };
 }
 
 /** Lets editors complete and validate the options of the protocol that the file names. */

@@ -2,7 +2,7 @@ import { DEADLOCK } from '../harness/check/explored-run.js';
 import type { Bounds } from '../search/explore/model/bounds.js';
 import type { ModelCoverage } from '../search/explore/model/coverage.js';
 import type { GrowingField } from '../search/explore/model/growing-fields.js';
-import type { ModelViolation } from '../search/explore/model/handler-runner.js';
+import type { ModelViolation } from '../search/explore/model/violation.js';
 import type { Step } from '../search/explore/model/step.js';
 import type { Counterexample, SearchResult } from '../search/explore/search/search-types.js';
 import { stepsInWords } from '../search/explore/steps-in-words.js';
@@ -76,8 +76,10 @@ export function counterexampleReport(
   endViolation: ModelViolation | null,
 ): FoundCounterexample {
   const common = { kind: found.kind, steps: stepsInWords(found.steps), cycle: [] };
-  if (found.kind === 'safety') return { ...common, ...found.violation };
-  if (found.kind === 'deadlock') return { ...common, ...endViolation! };
+  if (found.kind !== 'liveness') {
+    const { property, message } = found.kind === 'safety' ? found.violation : endViolation!;
+    return { ...common, property, message };
+  }
   const how = found.cycle.length === 0 ? 'the system stops' : 'a fair run repeats a cycle forever';
   const message = `${how} without reaching the goal`;
   return { ...common, cycle: stepsInWords(found.cycle), property: found.goal, message };
@@ -124,10 +126,16 @@ function summaryOf(facts: Omit<ExploreReport, 'verdict' | 'summary'>): string {
   const cuts = Object.entries(cutOff).filter(([, steps]) => steps > 0);
   const cut =
     cuts.length === 0
-      ? 'no bound cut off a step'
+      ? uncutText(facts)
       : `the bounds cut off steps (${cuts.map(([bound, steps]) => `${bound}: ${grouped(steps)}`).join(', ')})`;
   const collision = `the probability of a hash collision is below ${roundedUp(facts.collisionProbability)}`;
   return `No violation in any of the ${states} of ${subject}; ${idle && `${idle}; `}${cut}, and ${collision}.${qualifications(facts)}`;
+}
+
+/** Faults and requests never have to happen, so their bounds limit a search without counting as cutting off a step. */
+function uncutText({ bounds: { faults, faultKinds } }: SearchReport): string {
+  const more = faults !== null && faultKinds.length > 0 ? 'faults or requests' : 'requests';
+  return `the bounds on timeouts and messages cut off no step (runs with more ${more} were not searched)`;
 }
 
 /** A protocol may need the number of nodes that its scenario has, so a violation with fewer may not apply. */

@@ -8,6 +8,7 @@ import { UsageError } from '../../engine/errors.js';
 import type { Snapshot } from '../../search/explore/search/coordinator.js';
 import { fileProblem, shown, writeAtomically } from '../files/files.js';
 import { changedFiles, type FileReads } from '../loading/file-reads.js';
+import { changedVariables, type VariableReads } from '../loading/variable-reads.js';
 import { someOf } from '../study/measured.js';
 import type { ModelDiagnostics } from './load-model.js';
 
@@ -25,6 +26,10 @@ export interface Checkpoint extends Pick<ModelDiagnostics, 'bounds' | 'transport
   readonly key: CheckpointKey;
   /** The files that the scenario's code has read. Earlier builds did not store them. */
   readonly reads: FileReads | undefined;
+  /** The environment variables that it has read. Earlier builds did not store them. */
+  readonly variables: VariableReads | undefined;
+  /** With `--keep-going`, the earlier searches that found a violation. */
+  readonly violations: readonly unknown[] | undefined;
   /** If the search belongs to a series, the searches of that series that had finished. */
   readonly series: readonly unknown[] | undefined;
   readonly snapshot: Snapshot;
@@ -40,7 +45,7 @@ interface Header extends Omit<Checkpoint, 'snapshot' | 'visited'> {
 }
 
 /** The description of a saved search. Version 1 has its bounds only inside a hash, and no series. */
-export interface CheckpointHeader extends Partial<Pick<Header, 'bounds' | 'transport' | 'series'>> {
+export interface CheckpointHeader extends Partial<Pick<Header, 'bounds' | 'transport' | 'series' | 'violations'>> {
   readonly version: number;
   readonly totals: Pick<Snapshot['totals'], 'states' | 'transitions' | 'depth'>;
   /** The number of nodes, or 0 if that cannot be recovered. */
@@ -90,12 +95,21 @@ export function writeCheckpoint(file: string, checkpoint: Checkpoint, isOverdue:
  * Reads a checkpoint and passes it to `use`. The visited set is read piece by piece while `use` iterates over it.
  *
  * @throws UsageError if the file is not a checkpoint, has a later version, is damaged or does not match `key`, or
- * if a file that its search has read has changed
+ * if a file or an environment variable that its search has read has changed
  */
 export function readCheckpoint<T>(file: string, key: CheckpointKey, use: (checkpoint: Checkpoint) => T): T {
   return withFile(file, (opened) => {
     const sections = opened.verifiedSections();
     const { totals, evidence, waitingCount, ...described } = nextValue<Header>(sections);
+    // The key covers the source files too, but cannot say which of them has changed.
+    const { reads = {}, variables } = described;
+    const changed = [...changedFiles(reads), ...(variables ? changedVariables(variables) : [])];
+    if (changed.length > 0)
+      throw new UsageError(
+        'checkpoint-mismatch',
+        `cannot resume ${shown(file)}: ${someOf(changed)} changed after it was saved`,
+        START_AGAIN,
+      );
     const saved = described.key;
     const other = Object.keys(key).find((name) => saved[name] !== key[name]);
     if (other !== undefined)
@@ -104,13 +118,6 @@ export function readCheckpoint<T>(file: string, key: CheckpointKey, use: (checkp
         `${shown(file)} is from another search: ` +
           `its ${other} is ${saved[other] ?? 'missing'}, but now it is ${key[other]}`,
         `repeat the command that wrote the checkpoint, or ${START_AGAIN}`,
-      );
-    const changed = changedFiles(described.reads ?? {});
-    if (changed.length > 0)
-      throw new UsageError(
-        'checkpoint-mismatch',
-        `cannot resume ${shown(file)}: ${someOf(changed)} changed after it was saved`,
-        START_AGAIN,
       );
     const waiting = Array.from({ length: waitingCount }, () => nextValue<Snapshot['waiting'][number]>(sections));
     return use({ ...described, snapshot: { totals, evidence, waiting }, visited: sections });

@@ -108,20 +108,26 @@ function reportOf(result: WorkerSearchResult): SearchReport {
 
 function seriesFacts({ main, smaller, unfinished, defaultsNotReached, shortfall }: PlanResult) {
   const report = reportOf(main);
-  const { checkpointFile } = unfinished ?? main;
   return {
     ...report,
     ...(shortfall !== undefined && { obstacles: [...report.obstacles, shortfall] }),
     ...(smaller.length > 0 && { smaller: smaller.map(reportOf) }),
-    ...(unfinished && { unfinished: reportOf(unfinished) }),
     ...(defaultsNotReached && { defaultsNotReached }),
+    ...unfinishedFacts(main, unfinished),
+  };
+}
+
+function unfinishedFacts(main: WorkerSearchResult, unfinished: WorkerSearchResult | undefined) {
+  const { checkpointFile } = unfinished ?? main;
+  return {
+    ...(unfinished && { unfinished: reportOf(unfinished) }),
     ...(checkpointFile !== undefined && { checkpoint: checkpointFile }),
   };
 }
 
 /** Confirms each counterexample. The first one that the engine reproduces gives the verdict. */
 async function violationFacts(
-  { main, violations }: PlanResult,
+  { main, violations, unfinished }: PlanResult,
   confirm: (result: WorkerSearchResult) => Promise<NonNullable<ExploreReport['counterexample']>>,
 ) {
   if (violations.length === 0) return { ...reportOf(main), counterexample: await confirm(main) };
@@ -129,7 +135,7 @@ async function violationFacts(
   for (const result of violations) all.push({ ...reportOf(result), counterexample: await confirm(result) });
   const first = all.find(({ counterexample }) => counterexample.unconfirmed === undefined) ?? all[0]!;
   const listed = all.map(({ bounds, counterexample }) => ({ ...counterexample, bounds }));
-  return { ...first, violations: listed, continued: reportOf(main) };
+  return { ...first, violations: listed, continued: reportOf(main), ...unfinishedFacts(main, unfinished) };
 }
 
 async function sourceOf(target: string, { bounds = {}, bug, set = {}, at }: ExploreOptions): Promise<ModelSource> {
@@ -180,11 +186,14 @@ async function confirmed(
   task: Task,
 ): Promise<NonNullable<ExploreReport['counterexample']>> {
   const described = counterexampleReport(counterexample!, endViolation);
-  const job = { kind: 'counterexample', source: { ...source, bounds }, counterexample: counterexample! } as const;
+  const path = { ...counterexample!, ...(counterexample!.kind === 'deadlock' && { violation: endViolation! }) };
+  const job = { kind: 'counterexample', source: { ...source, bounds }, counterexample: path } as const;
   const confirmation = await task.executor.submit(job);
   if ('unconfirmed' in confirmation) return { ...described, ...confirmation };
   const { repro, ...timing } = confirmation;
   const saved = { ...described, ...timing, repro: writeUnderFreeName(file, repro) };
+  // Shrinking preserves only the first violation of a run, and could lose another one of the same step.
+  if (repro.property !== described.property) return saved;
   const small = await shrinkOnWorkers(await readReproFile(saved.repro), SHRINK_RUNS, task).catch(ignoreRunaway);
   if (small === null || small.repro.digest === repro.digest) return saved;
   return { ...saved, small: writeUnderFreeName(shrunkName(saved.repro), small.repro) };

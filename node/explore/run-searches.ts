@@ -1,8 +1,8 @@
+import { UsageError } from '../../engine/errors.js';
 import { searchSeries, type Finished, type SearchShare, type Series } from '../../search/explore/deepening.js';
-import { knownViolation, type KnownViolation } from '../../search/explore/known-violations.js';
 import type { Bounds } from '../../search/explore/model/bounds.js';
 import { sizeAttempts, type SizeAttempt } from '../../search/explore/own-size.js';
-import { removeIfExists } from '../files/files.js';
+import { removeIfExists, shown } from '../files/files.js';
 import type { CheckpointHeader } from './checkpoint.js';
 import type { Deadline } from './deadline.js';
 import type { SearchWorkers, WorkerSearchResult } from './search-on-workers.js';
@@ -36,8 +36,7 @@ export function runSearches(workers: SearchWorkers, plan: SearchPlan): Promise<P
 }
 
 class PlanRun {
-  private readonly violations: WorkerSearchResult[] = [];
-  private readonly known: KnownViolation[] = [];
+  private readonly violations: WorkerSearchResult[];
   /** The checkpoint that the next saved search continues. */
   private resumed: CheckpointHeader | undefined;
 
@@ -46,6 +45,13 @@ class PlanRun {
     private readonly plan: SearchPlan,
   ) {
     this.resumed = plan.resumed;
+    this.violations = [...((plan.resumed?.violations ?? []) as WorkerSearchResult[])];
+    if (this.violations.length > 0 && !plan.keepGoing)
+      throw new UsageError(
+        'checkpoint-mismatch',
+        `${shown(plan.checkpointFile)} is from a search with --keep-going, which had already found a violation`,
+        'add --keep-going, or leave out --resume',
+      );
   }
 
   async run(): Promise<PlanResult> {
@@ -57,7 +63,13 @@ class PlanRun {
     }
     const attempts = sizeAttempts<Series<WorkerSearchResult>>(size, (series) => this.isDecided(series));
     let next = attempts.next();
-    while (next.done !== true) next = attempts.next(await this.attempt(next.value));
+    while (next.done !== true) {
+      const { bounds, trialStatesMax } = next.value;
+      const series = await this.attempt(next.value);
+      // A violation settles the size, so a trial that has found one continues without its limits, and can be saved.
+      const isCutShort = trialStatesMax !== undefined && violations.length > 0 && series.main.verdict === 'undecided';
+      next = attempts.next(isCutShort ? await this.attempt({ bounds }) : series);
+    }
     return { ...next.value, violations };
   }
 
@@ -93,18 +105,15 @@ class PlanRun {
       const result = await this.searchOnce(bounds, share);
       if (result.counterexample === undefined || !this.plan.keepGoing) return result;
       this.violations.push(result);
-      this.known.push(knownViolation(result.counterexample, result.diagnostics.endViolation));
     }
   }
 
   private async searchOnce(bounds: Partial<Bounds>, share: Share): Promise<WorkerSearchResult> {
     const { checkpointFile, deadline, statesMax = Infinity } = this.plan;
-    const { known } = this;
-    // A checkpoint does not hold the violations, so a search that follows one is not saved.
-    const saves = share.finished !== undefined && known.length === 0;
+    const saves = share.finished !== undefined;
     const resumes = saves && this.resumed !== undefined;
     const result = await this.workers.search(bounds, {
-      known,
+      violations: this.violations,
       timeMsMax: share.timeFraction * deadline.msLeft,
       statesMax: Math.min(statesMax, share.statesMax ?? Infinity),
       ...(saves && { checkpointFile }),

@@ -7,7 +7,7 @@ import type {
   SearchResult,
 } from '../../search/explore/search/search-types.js';
 import { bytesAt, reservedBytes, VisitedSet } from '../../search/explore/search/visited-set.js';
-import type { KnownViolation } from '../../search/explore/known-violations.js';
+import { knownViolation } from '../../search/explore/known-violations.js';
 import type { ModelViolation } from '../../search/explore/model/build-model.js';
 import { mergedCoverage, type ModelCoverage } from '../../search/explore/model/coverage.js';
 import type { Step } from '../../search/explore/model/step.js';
@@ -15,10 +15,12 @@ import { checkOutputs, shown } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';
 import { codeVersion } from '../loading/code-version.js';
 import { ReadLog } from '../loading/file-reads.js';
+import { variableReads } from '../loading/variable-reads.js';
 import { BUILD_KEY, readCheckpoint, writeCheckpoint, type Checkpoint, type CheckpointKey } from './checkpoint.js';
 import { Deadline } from './deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
+import type { InputRead } from './worker-protocol.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 
@@ -43,7 +45,8 @@ interface SingleSearchOptions extends Pick<
   WorkerSearchOptions,
   'timeMsMax' | 'statesMax' | 'checkpointFile' | 'resumeFile'
 > {
-  readonly known?: readonly KnownViolation[];
+  /** The searches whose violations are not to be reported again. They are stored in the checkpoint. */
+  readonly violations?: readonly WorkerSearchResult[];
   /** The finished searches of the series, to be stored in the checkpoint. */
   readonly series?: readonly unknown[];
 }
@@ -75,8 +78,9 @@ export class SearchWorkers {
   private running: { readonly threads: readonly SearchThread[]; readonly set: VisitedSet } | undefined;
   private readonly bytesMax: number;
   private readonly deadline: Deadline;
-  /** The files that any of the searches has read, including those before a checkpoint. */
+  /** The files and environment variables that any of the searches has read, including those before a checkpoint. */
   private readonly readLog = new ReadLog();
+  private readonly variables = new Set<string>();
 
   constructor(
     private readonly source: ModelSource,
@@ -102,7 +106,7 @@ export class SearchWorkers {
    */
   async search(bounds: ModelSource['bounds'], own: SingleSearchOptions = {}): Promise<WorkerSearchResult> {
     const options = { ...this.options, ...own };
-    const { checkpointFile } = options;
+    const { checkpointFile, resumeFile } = options;
     checkOutputs([checkpointFile]);
     const startedAt = performance.now();
     const outline = await this.outline(bounds);
@@ -119,12 +123,14 @@ export class SearchWorkers {
       const stuck = new Set(steps.flatMap((running) => running() ?? []));
       const obstacles = Array.from(stuck, (code) => `${code} had not returned when the time ran out`);
       this.close();
+      // The time may have run out before the checkpoint was checked, and its finished searches can give a verdict.
+      if (resumeFile !== undefined && latest === NO_PROGRESS)
+        readCheckpoint(resumeFile, checkpointKey(this.source, outline, options), () => {});
       return { ...outOfTime(latest), diagnostics: emptyDiagnostics(outline, obstacles), elapsedMs };
     }
     const { result, diagnostics } = stopped;
     const isLast = result.verdict === 'undecided' && checkpointFile !== undefined;
-    const isSaved =
-      isLast && coordinator.canResume && (await this.save(checkpointFile, coordinator, stopped, own.series));
+    const isSaved = isLast && coordinator.canResume && (await this.save(checkpointFile, coordinator, stopped, own));
     const growingFields = isLast ? await this.growingFields() : [];
     if (withHeaps(result.memoryBytes, threads) > REUSE_FRACTION_MAX * this.bytesMax) this.close();
     return { ...result, diagnostics: { ...diagnostics, growingFields }, elapsedMs, ...(isSaved && { checkpointFile }) };
@@ -144,12 +150,17 @@ export class SearchWorkers {
     startedAt: number,
     onRound: (progress: SearchProgress) => void,
   ): Promise<Stopped> {
-    const { known = [], checkpointFile, resumeFile, timeMsMax = Infinity } = options;
+    const { violations = [], checkpointFile, resumeFile, timeMsMax = Infinity } = options;
     const { threads, set } = this.running!;
+    const known = violations.map((one) => knownViolation(one.counterexample!, one.diagnostics.endViolation));
     await Promise.all(threads.map((thread) => thread.ask({ bounds, known })));
-    const key = checkpointKey(this.source, outline, await drive(coordinator.identity(), threads), options);
+    const key = {
+      ...checkpointKey(this.source, outline, options),
+      model: await drive(coordinator.identity(), threads),
+    };
     const saved = resumeFile === undefined ? undefined : restore(resumeFile, key, set, this.bytesMax);
     this.readLog.add(saved?.reads ?? {});
+    for (const [name] of saved?.variables?.hashes ?? []) this.variables.add(name);
     const searchMs = checkpointFile === undefined ? timeMsMax : timeMsMax / (1 + SAVING_FRACTION);
     const limits = limitsOf({ ...options, timeMsMax: searchMs }, threads, startedAt);
     const result = (await drive(coordinator.run(saved?.snapshot), threads, (progress) => {
@@ -160,14 +171,20 @@ export class SearchWorkers {
   }
 
   /** Returns false if the deadline came first. An earlier checkpoint then stays as it is. */
-  private async save(file: string, coordinator: Coordinator, stopped: Stopped, series: SingleSearchOptions['series']) {
+  private async save(
+    file: string,
+    coordinator: Coordinator,
+    stopped: Stopped,
+    { series, violations }: SingleSearchOptions,
+  ) {
     const { threads, set } = this.running!;
     const snapshot = await this.inTime(drive(coordinator.snapshot(), threads));
     if (snapshot === undefined) return false;
     set.setCapacity(snapshot.totals.capacity);
     const { bounds, transport, coverage } = stopped.diagnostics;
-    const checkpoint = { key: stopped.key, bounds, transport, coverage, series, snapshot, visited: set.contents() };
-    return writeCheckpoint(file, { ...checkpoint, reads: this.readLog.reads }, () => this.deadline.isOverdue);
+    const checkpoint = { key: stopped.key, bounds, transport, coverage, series, violations, snapshot };
+    const inputs = { reads: this.readLog.reads, variables: variableReads(this.variables) };
+    return writeCheckpoint(file, { ...checkpoint, ...inputs, visited: set.contents() }, () => this.deadline.isOverdue);
   }
 
   private async growingFields(): Promise<ModelDiagnostics['growingFields']> {
@@ -188,7 +205,9 @@ export class SearchWorkers {
     const visited = new SharedArrayBuffer(reservedBytes(bytesMax));
     const endedRound = new Int32Array(new SharedArrayBuffer(4));
     const data = { source, visited, bytesMax, isAlone: workers === 1, endedRound };
-    const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, this.readLog, signal));
+    const onRead = (read: InputRead): void =>
+      void (read.type === 'reads' ? this.readLog.add(read.reads) : this.variables.add(read.name));
+    const threads = Array.from({ length: workers }, () => new SearchThread(data, workers, onRead, signal));
     return { threads, set: new VisitedSet(bytesMax, { buffer: visited }) };
   }
 }
@@ -258,16 +277,15 @@ function limitsOf(
   };
 }
 
-function checkpointKey(
-  source: ModelSource,
-  { bounds }: ModelOutline,
-  identity: string,
-  options: SearchOptions,
-): CheckpointKey {
+/** Returns the entries of the key that are known before the model is built. */
+function checkpointKey(source: ModelSource, { bounds }: ModelOutline, options: SearchOptions): CheckpointKey {
   const onOrOff = (isOn = true): string => (isOn ? 'on' : 'off');
+  const settings = Object.entries(source.settings).map(([name, value]) => `${name}=${value}`);
   return {
+    'list of settings': settings.sort().join(' ') || 'empty',
+    // Unless it is given, a resumed search takes this bound from its checkpoint.
+    'requested number of nodes': String(source.bounds.nodes ?? 'the default'),
     ...Object.fromEntries(Object.entries(bounds).map(([name, value]) => [`bound ${name}`, String(value)])),
-    model: identity,
     'search order': options.order ?? 'breadth-first',
     'symmetry reduction': onOrOff(options.symmetry),
     'partial-order reduction': onOrOff(options.partialOrder),
@@ -281,8 +299,8 @@ function restore(
   key: CheckpointKey,
   set: VisitedSet,
   bytesMax: number,
-): Pick<Checkpoint, 'snapshot' | 'coverage' | 'reads'> {
-  return readCheckpoint(file, key, ({ snapshot, coverage, reads, visited }) => {
+): Pick<Checkpoint, 'snapshot' | 'coverage' | 'reads' | 'variables'> {
+  return readCheckpoint(file, key, ({ snapshot, coverage, reads, variables, visited }) => {
     const bytes = bytesAt(snapshot.totals.capacity);
     if (bytes > reservedBytes(bytesMax))
       throw new UsageError(
@@ -292,6 +310,6 @@ function restore(
       );
     set.setCapacity(snapshot.totals.capacity);
     set.restore(visited);
-    return { snapshot, coverage, reads };
+    return { snapshot, coverage, reads, variables };
   });
 }

@@ -2,7 +2,6 @@ import { deserialize, serialize } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { UsageError } from '../../engine/errors.js';
 import { formatDuration, ms } from '../../engine/time.js';
-import type { ReadLog } from '../loading/file-reads.js';
 import { RunawayHandler, WorkerFailure } from '../pool/executor.js';
 import { isDebugged } from '../pool/is-debugged.js';
 import { HANG_MS, LOADING_MS, POLL_MS } from '../pool/job-watchdog.js';
@@ -11,7 +10,13 @@ import { deserializeError, outOfMemory } from '../pool/pool.js';
 import { smallHeapError, startThread } from '../pool/start-thread.js';
 import { serializeError } from '../pool/serialize-error.js';
 import { ShareOfProcess, StepWatch, threadUsage } from '../pool/thread-time.js';
-import { WATCHED_CALLS, type SearchReply, type SearchRequest, type SearchWorkerData } from './worker-protocol.js';
+import {
+  WATCHED_CALLS,
+  type InputRead,
+  type SearchReply,
+  type SearchRequest,
+  type SearchWorkerData,
+} from './worker-protocol.js';
 
 /** After an abort, a step gets this long to return before the search ends without a result. */
 const ABORTING_MS = 1_000;
@@ -29,7 +34,7 @@ export class SearchThread {
   constructor(
     data: Omit<SearchWorkerData, 'progress'>,
     threadCount: number,
-    readLog: ReadLog,
+    onRead: (read: InputRead) => void,
     signal: AbortSignal | undefined,
   ) {
     // The bundler can put this module in any subfolder of dist.
@@ -37,7 +42,7 @@ export class SearchThread {
     this.worker = startThread(entry, { ...data, progress: this.progress } satisfies SearchWorkerData);
     this.worker.on('message', (bytes: Uint8Array) => {
       const reply = deserialize(bytes) as SearchReply;
-      if (reply.type === 'reads') return void readLog.add(reply.reads);
+      if (reply.type === 'reads' || reply.type === 'variable') return onRead(reply);
       if (reply.type === 'error') return this.fail(deserializeError(reply.error, 0));
       ({ heapBytes: this.heapBytes, isHeapFull: this.isHeapFull } = reply);
       this.pending?.resolve(reply.result);

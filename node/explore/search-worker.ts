@@ -6,7 +6,9 @@ import type { ProtocolModel } from '../../search/explore/model/build-model.js';
 import { execute } from '../../search/explore/search/coordinator.js';
 import { Searcher } from '../../search/explore/search/searcher.js';
 import { VisitedSet } from '../../search/explore/search/visited-set.js';
+import { portableName } from '../loading/file-reads.js';
 import { ReadRecorder } from '../loading/read-recorder.js';
+import { recordVariables } from '../loading/variable-reads.js';
 import { watchAmbientCalls } from '../pool/ambient-calls.js';
 import { LOADING, SHARED } from '../pool/jobs.js';
 import { restrictProcess } from '../pool/protocol-process.js';
@@ -85,7 +87,10 @@ async function answer(request: SearchRequest): Promise<SearchReply> {
 
 const send = (reply: SearchReply): void => port.postMessage(serialize(reply));
 
-new ReadRecorder((reads) => send({ type: 'reads', reads })).begin([source.target]);
+// A scenario outside the working directory may use packages that have no portable name.
+const nameOf = (path: string): string => portableName(path) ?? path;
+new ReadRecorder((reads) => send({ type: 'reads', reads }), nameOf).begin([source.target]);
+recordVariables((name) => send({ type: 'variable', name }));
 
 port.on('message', (bytes: Uint8Array) => {
   answer(deserialize(bytes) as SearchRequest)

@@ -36,9 +36,13 @@ export type SearchReply =
       readonly heapBytes: number;
       readonly isHeapFull: boolean;
     }
-  /** The files that the scenario's code has read. This is not the answer to a request. */
-  | { readonly type: 'reads'; readonly reads: FileReads }
+  | InputRead
   | { readonly type: 'error'; readonly error: SerializedError };
+
+/** Files, or an environment variable, that the scenario's code has read. This is not the answer to a request. */
+export type InputRead =
+  | { readonly type: 'reads'; readonly reads: FileReads }
+  | { readonly type: 'variable'; readonly name: string };
 
 /** The model's methods that run protocol code, and what to call that code. `SHARED.handler` is the index plus one. */
 export const WATCHED_CALLS = [

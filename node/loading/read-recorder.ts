@@ -39,8 +39,14 @@ export class ReadRecorder {
   private own = root;
   private isBusy = false;
 
-  /** @param report is called at once, because the job may never end */
-  constructor(private readonly report: (reads: FileReads) => void) {}
+  /**
+   * @param report is called at once, because the job may never end
+   * @param nameOf returns the name under which a file is recorded, or undefined to leave it out
+   */
+  constructor(
+    private readonly report: (reads: FileReads) => void,
+    private readonly nameOf = portableName,
+  ) {}
 
   /** Starts a job. Nothing is recorded unless one of its targets is a file. */
   begin(targets: readonly string[]): void {
@@ -110,7 +116,7 @@ export class ReadRecorder {
   private examine(path: string, detail: number, isRecursive: boolean): void {
     if ((this.seen.get(path) ?? 0) >= detail && !isRecursive) return;
     this.seen.set(path, Math.max(detail, this.seen.get(path) ?? 0));
-    const name = this.isInput(path, detail) ? portableName(path) : undefined;
+    const name = this.isInput(path, detail) ? this.nameOf(path) : undefined;
     if (name === undefined) return;
     const [print, known] = [fingerprint(path, detail), this.record!.get(name)];
     if (known === undefined || !agree(known, print) || print.length > known.length) {

@@ -1,3 +1,4 @@
+import { KNOWN_VIOLATIONS } from '../../search/explore/known-violations.js';
 import type { SearchProgress } from '../../search/explore/search/search-types.js';
 import { boundsText } from '../explore-summary.js';
 import type { ExploreReport, SearchReport } from '../json/explore-report.js';
@@ -41,10 +42,9 @@ function restartNotice(old: NonNullable<ExploreReport['oldCheckpoint']>): string
   );
 }
 
-function violationLines({ counterexample, violations, continued }: ExploreReport, terminal: Terminal): string[] {
+function violationLines(report: ExploreReport, terminal: Terminal): string[] {
+  const { counterexample, violations, continued, unfinished, checkpoint } = report;
   if (violations === undefined || continued === undefined) return counterexampleLines(counterexample!, terminal);
-  const extent = continued.stopped === 'exhausted' ? 'all' : 'the first';
-  const rest = `no other violation in ${extent} ${many(continued.states, 'state')} with ${boundsText(continued)}`;
   return [
     ...violations.flatMap((one, i) => [
       '',
@@ -53,8 +53,23 @@ function violationLines({ counterexample, violations, continued }: ExploreReport
       ...counterexampleLines(one, terminal),
     ]),
     '',
-    ...flowed('kept going', [rest, ...continued.obstacles].join('; '), terminal),
+    ...flowed('kept going', keptGoingText(continued, unfinished), terminal),
+    ...(checkpoint === undefined ? [] : flowed('resume', RESUME_ADVICE.ok, terminal)),
   ];
+}
+
+/** Describes how far the search for further violations got, and where others may remain. */
+function keptGoingText(continued: SearchReport, unfinished: SearchReport | undefined): string {
+  const extent = (search: SearchReport): string => `${many(search.states, 'state')} with ${boundsText(search)}`;
+  const hiding = [continued, unfinished].some((search) => (search?.cutOff[KNOWN_VIOLATIONS] ?? 0) > 0);
+  return [
+    continued.stopped === 'exhausted'
+      ? `found nothing more in ${extent(continued)}`
+      : `the search is unfinished, and found nothing more in the first ${extent(continued)}`,
+    ...(unfinished === undefined ? [] : [`a larger search is unfinished after ${extent(unfinished)}`]),
+    ...(hiding ? ['a run ends at its first violation, so those above may hide others'] : []),
+    ...continued.obstacles,
+  ].join('; ');
 }
 
 /** A search that did not finish says nothing about what cannot be reached. */

@@ -1,23 +1,23 @@
-import type { ModelViolation, ProtocolModel } from './model/build-model.js';
+import type { ProtocolModel } from './model/build-model.js';
 import type { NodeMove } from './model/context.js';
 import type { Step } from './model/step.js';
+import { separated, violationKey, type ModelViolation } from './model/violation.js';
 import type { Counterexample } from './search/search-types.js';
 import { CUT, VIOLATED } from './transition-system.js';
 
+/** The name under which a search counts the steps that it cut off because of a known violation. */
+export const KNOWN_VIOLATIONS = 'known violations';
+
 /** A violation that has been reported. Failures of different handlers are distinct, even under one property. */
-export interface KnownViolation {
-  readonly property: string;
-  /** The event of the last step. It matters only if that event's handler itself failed, for example by throwing. */
-  readonly event: string | null;
-}
+export type KnownViolation = string;
 
 /** @param endViolation for a deadlock, the problem with the last state */
 export function knownViolation(
   found: Counterexample<Step, ModelViolation>,
   endViolation: ModelViolation | null,
 ): KnownViolation {
-  if (found.kind === 'safety') return { property: found.violation.property, event: eventOf(found.steps.at(-1)!) };
-  return { property: found.kind === 'liveness' ? found.goal : endViolation!.property, event: null };
+  if (found.kind === 'liveness') return violationKey({ property: found.goal });
+  return violationKey(separated(found.kind === 'safety' ? found.violation : endViolation!)[0]!);
 }
 
 /**
@@ -27,29 +27,33 @@ export function knownViolation(
 export function withoutKnown(model: ProtocolModel, known: readonly KnownViolation[]): ProtocolModel {
   if (known.length === 0) return model;
   const cut = CUT - model.bounds.length;
-  const isKnown = (name: string, event: string | null = null): boolean =>
-    known.some((one) => one.property === name && (event === null || one.event === event));
+  const firstNew = (violation: ModelViolation): ModelViolation | undefined =>
+    separated(violation).find((one) => !known.includes(violationKey(one)));
   const cutOff = (move: NodeMove): NodeMove =>
-    move.outcome === VIOLATED && isKnown(model.violation(move).property, eventOf(move.step))
-      ? { ...move, outcome: cut }
-      : move;
-  const openGoals = model.goals.reduce((mask, goal, bit) => (isKnown(goal) ? mask : mask | (1 << bit)), 0);
+    move.outcome === VIOLATED && firstNew(model.violation(move)) === undefined ? { ...move, outcome: cut } : move;
+  const openGoals = model.goals.reduce(
+    (mask, property, bit) => (known.includes(violationKey({ property })) ? mask : mask | (1 << bit)),
+    0,
+  );
+  let endViolation: ModelViolation | null = null;
   return {
     ...model,
-    bounds: [...model.bounds, 'known violations'],
+    bounds: [...model.bounds, KNOWN_VIOLATIONS],
     moves: (part) => model.moves(part).map(cutOff),
     deliveries: (part, receiver) => model.deliveries(part, receiver).map(cutOff),
     apply(operation, part, read) {
       const result = model.apply(operation, part, read);
       if (result !== VIOLATED) return result;
       // With a cause, the move plays no part.
-      return isKnown(model.violation(undefined as never, { operation, part, read }).property) ? cut : result;
+      return firstNew(model.violation(undefined as never, { operation, part, read })) === undefined ? cut : result;
     },
-    isValidEnd: (row) => model.isValidEnd(row) || isKnown(model.endViolation()!.property),
+    violation: (move, cause) => firstNew(model.violation(move, cause))!,
+    isValidEnd(row) {
+      const violation = model.isValidEnd(row) ? undefined : firstNew(model.endViolation()!);
+      endViolation = violation ?? endViolation;
+      return violation === undefined;
+    },
+    endViolation: () => endViolation,
     unmetGoals: (slots) => model.unmetGoals(slots) & openGoals,
   };
-}
-
-function eventOf(step: Step): string {
-  return 'message' in step ? step.message.type : 'name' in step ? `${step.kind} ${step.name}` : step.kind;
 }

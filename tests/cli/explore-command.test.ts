@@ -112,6 +112,42 @@ describe('splitbrain explore', () => {
       expect(JSON.parse(readFileSync(place.path(repro!), 'utf8'))).toMatchObject({ property });
   });
 
+  it('lists the violations that share a handler, a step or an end state', async () => {
+    const invariant = (name: string, hook: string): string =>
+      `{ name: '${name}', says: '', memory: () => null, afterStep: () => null, ${hook} }`;
+    const file = scenarioFile('shared', 1, {
+      onMessage: `const k = node.random.integer('k', 0, 4);
+        if (k === 0) throw new Error('oops');
+        if (k === 1) node.send('nobody', { type: 'Hi' });
+        node.durable.seen = k;`,
+      invariants: [
+        ...['A', 'B'].map((name) => invariant(name, `afterStep: (_, n) => (n.durable.seen === 2 ? 'no' : null)`)),
+        invariant('throws', `afterStep: (_, n) => (n.durable.seen === 3 ? n.durable.a.b : null)`),
+        ...['C', 'D'].map((name) => invariant(name, `atEnd: () => 'no'`)),
+      ].join(),
+    });
+    const { violations = [] } = await explored(`${file} --bound faults=0 --keep-going`, 1);
+    const confirmed = violations.filter(({ repro }) => repro !== undefined).map(({ property }) => property);
+    expect(confirmed.sort()).toEqual(['A', 'B', 'C', 'D', 'known-receivers', 'no-exceptions', 'no-exceptions']);
+  });
+
+  it('saves a search that kept going with its violations, and says that it is unfinished', async () => {
+    const file = scenarioFile('saved', 4, {
+      onMessage: `if (node.random.chance('fails', 0.5)) throw new Error('oops'); node.durable.seen++;`,
+    });
+    const line = `${file} --bound faults=0 --keep-going`;
+    const first = await explored(`${line} --states 20`, 1);
+    expect(first).toMatchObject({ continued: { stopped: 'states' }, checkpoint: expect.any(String) });
+    expect(await place.refusal(['explore', file, '--bound', 'faults=0', '--resume'])).toContain('add --keep-going');
+    const resumed = await explored(`${line} --resume`, 1);
+    expect(resumed).toMatchObject({ violations: first.violations, continued: { stopped: 'exhausted', states: 31 } });
+
+    const series = await place.run(`explore ${file} --keep-going --states 40 --out kept -w 1`.split(' '));
+    expect(series.stdout.replace(/\s+/g, ' ')).toMatch(
+      /a larger search is unfinished after .* may hide others resume /,
+    );
+  });
+
   it('tries the size of the scenario first, and three nodes if that has too many states', async () => {
     const onMessage = `if (node.id === 'n4') throw new Error('oops');`;
     const broken = await explored(`${scenarioFile('four', 4, { onMessage })} --bound faults=0`, 1);
@@ -121,6 +157,7 @@ describe('splitbrain explore', () => {
       0,
     );
     expect(large.summary).toMatch(/with 3 nodes.*the scenario's 9 nodes are reduced/);
+    expect(large.summary).toContain('cut off no step (runs with more faults or requests were not searched)');
   });
 
   it('keeps a Buffer in a state that passes through a checkpoint and other threads', async () => {

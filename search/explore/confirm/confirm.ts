@@ -6,7 +6,7 @@ import { openRun, type RunPlan, type Scenario, type ScenarioRun, type Settings }
 import { reproOf, type Repro } from '../../repro/repro.js';
 import { optionsOf, runRepro, scenarioOf } from '../../repro/run-repro.js';
 import type { Bounds } from '../model/bounds.js';
-import type { ModelViolation } from '../model/handler-runner.js';
+import type { ModelViolation } from '../model/violation.js';
 import { freshState, initialRow } from '../model/initial-state.js';
 import { Model } from '../model/model.js';
 import { setUp, type Setup } from '../model/setup.js';
@@ -17,7 +17,8 @@ import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRa
 
 /** A path that exploration found, with the run that its model stands for. */
 export interface FoundPath {
-  readonly counterexample: Counterexample<Step, ModelViolation>;
+  /** A deadlock may have a `violation` too: the problem with its last state. Without it, any such problem counts. */
+  readonly counterexample: Counterexample<Step, ModelViolation> & { readonly violation?: ModelViolation };
   readonly bounds: Bounds;
   /** The scenario's name, file, settings and planted bug. With `at`, the whole run that the path continues. */
   readonly repro: Repro;
@@ -155,17 +156,18 @@ function take(
 function whyDifferent(run: ScenarioRun, counterexample: FoundPath['counterexample']): string | null {
   const property = run.violations[0]?.property;
   const actual = `the run violates ${property ?? 'no property'}`;
-  // The search does not say whether an end state is a deadlock or fails an invariant's final check.
+  const { kind, violation } = counterexample;
   const expected =
-    counterexample.kind === 'safety'
-      ? [counterexample.violation.property]
-      : counterexample.kind === 'liveness'
-        ? [counterexample.goal]
-        : [DEADLOCK, ...finalChecks(run.scenario)];
-  if (property !== undefined && expected.includes(property)) return null;
+    kind === 'liveness'
+      ? [counterexample.goal]
+      : violation === undefined
+        ? [DEADLOCK, ...finalChecks(run.scenario)]
+        : [violation.property];
+  // One step, or one end state, can violate several properties.
+  if (run.violations.some((one) => expected.includes(one.property))) return null;
   const reason = run.coverage.find(({ check }) => check === expected[0])?.reason;
-  if (counterexample.kind !== 'safety' && property === undefined && reason) return reason;
-  return counterexample.kind === 'deadlock' ? actual : `${actual}, whereas the model violates ${expected[0]}`;
+  if (kind !== 'safety' && property === undefined && reason) return reason;
+  return expected.length > 1 ? actual : `${actual}, whereas the model violates ${expected[0]}`;
 }
 
 function finalChecks({ protocol }: Scenario): string[] {

@@ -16,7 +16,6 @@ import type { NodeMove } from './context.js';
 import { coverageOf, whyNoDeadlockCheck, type ModelCoverage } from './coverage.js';
 import { encode } from './encoding.js';
 import { growingFields, type GrowingField } from './growing-fields.js';
-import type { ModelViolation } from './handler-runner.js';
 import { freshState, initialRow, withSilentStarts } from './initial-state.js';
 import { Model } from './model.js';
 import { CUTTING_BOUNDS } from './operations.js';
@@ -24,6 +23,7 @@ import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './reached.js';
 import { setUp, type ScenarioSize, type Setup } from './setup.js';
 import { silentStep, type Step } from './step.js';
+import { together, type ModelViolation } from './violation.js';
 
 export type { ModelViolation };
 
@@ -100,7 +100,7 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
     violation: (move: NodeMove, cause) =>
       cause ? (model.operations.all[cause.operation]!(cause.part, cause.read) as ModelViolation) : move.violation!,
     isValidEnd(row) {
-      const violation = violationAtEnd(model, row);
+      const violation = together([model.invariants.atEnd(row), deadlockIn(model, row)]);
       endViolation = violation ?? endViolation;
       return violation === null;
     },
@@ -176,9 +176,7 @@ function slotsOf(
   );
 }
 
-function violationAtEnd(model: Model, row: readonly Part[]): ModelViolation | null {
-  const violation = model.invariants.atEnd(row);
-  if (violation !== null) return violation;
+function deadlockIn(model: Model, row: readonly Part[]): ModelViolation | null {
   // After a fault, a client that gets no reply times out, which is no error.
   const { budget, clients } = model;
   if (whyNoDeadlockCheck(model) !== null || budget.table.get(row[budget.slot]!).faults > 0) return null;

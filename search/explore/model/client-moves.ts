@@ -5,7 +5,7 @@ import { Clients, refOf, type Attempt, type ClientsState } from './clients.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
-import type { ModelViolation } from './handler-runner.js';
+import type { ModelViolation } from './violation.js';
 import type { HistoryMonitor } from './history-monitor.js';
 import { NEW_REQUESTS } from './mailboxes.js';
 import type { Network } from './network.js';

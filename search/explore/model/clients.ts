@@ -2,7 +2,7 @@ import { compareText } from '../../../checkers/values.js';
 import { completionOf, isRecord, keyOf, valueOf } from '../../../engine/clients/operation-value.js';
 import { formatRef, parseRef } from '../../../engine/clients/request-ref.js';
 import type { Plain } from '../../../engine/index.js';
-import type { ModelViolation } from './handler-runner.js';
+import type { ModelViolation } from './violation.js';
 import type { ClientEvent, Histories, HistoryMonitor } from './history-monitor.js';
 import type { Setup } from './setup.js';
 import type { StepMessage, StepRequest } from './step.js';

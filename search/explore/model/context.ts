@@ -2,7 +2,7 @@ import type { FairStep } from '../../../engine/index.js';
 import type { Move, Part, Reductions, Update } from '../transition-system.js';
 import type { Budget } from './budget.js';
 import type { Renaming } from './deep-copy.js';
-import type { ModelViolation } from './handler-runner.js';
+import type { ModelViolation } from './violation.js';
 import type { Envelope } from './node-state.js';
 import type { Operations } from './operations.js';
 import type { Parts } from './parts.js';

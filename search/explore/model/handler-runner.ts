@@ -2,7 +2,6 @@ import { freeze } from 'immer';
 import { compareText } from '../../../checkers/values.js';
 import { copyBytes, mapBytes } from '../../../engine/content/bytes.js';
 import { createDraft, finishDraft } from '../../../engine/drafts/draft.js';
-import { asProtocolFault } from '../../../engine/errors.js';
 import { clone, ProtocolFault, type Micros, type Plain } from '../../../engine/index.js';
 import { EFFECT } from '../../../engine/nodes/effects.js';
 import { StepNode, type StepHost } from '../../../engine/nodes/step.js';
@@ -12,12 +11,7 @@ import { crashed, type Envelope, type NodeState, type Timer } from './node-state
 import type { Setup } from './setup.js';
 import { SharedObjects } from './shared-objects.js';
 import { SURVIVORS, type StepChoice } from './step.js';
-
-/** A property that a step violates. */
-export interface ModelViolation {
-  readonly property: string;
-  readonly message: string;
-}
+import { violationOf, type ModelViolation } from './violation.js';
 
 /** A call of a handler. */
 export interface HandlerCall {
@@ -91,7 +85,7 @@ export class HandlerRunner {
       } catch (error) {
         const isCutOff = error instanceof TooManyDraws;
         const where = `${this.setup.protocol.name}'s ${call.name} at ${call.state.id}`;
-        const violation = isCutOff ? null : violationOf(error, where);
+        const violation = isCutOff ? null : violationOf(error, call.name, where);
         return { state: call.state, sent: [], choices, marks, violation, isCutOff };
       } finally {
         this.node.index = -1;
@@ -219,11 +213,4 @@ export class HandlerRunner {
       isBug: (_, name) => name === config.bug,
     };
   }
-}
-
-/** Converts an exception in protocol code to a violation, and rethrows errors that are not the protocol's. */
-export function violationOf(error: unknown, where: string): ModelViolation {
-  const fault = asProtocolFault(error, where);
-  if (!(fault instanceof ProtocolFault)) throw fault;
-  return { property: fault.property, message: fault === error ? `${fault.message} (in ${where})` : fault.message };
 }

@@ -5,7 +5,7 @@ import { canonical } from '../../../checkers/values.js';
 import type { HistoryEvent } from '../../../engine/index.js';
 import { levelOf } from '../../../harness/check/history-check.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
-import type { ModelViolation } from './handler-runner.js';
+import type { ModelViolation } from './violation.js';
 import { afterCompletion, afterInvocation, emptyHistory, type Linearizations } from './linearizations.js';
 
 /** The possible linearizations of each object, by key. */

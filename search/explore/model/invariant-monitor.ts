@@ -5,11 +5,11 @@ import { NONE, type Part, type Read, type Refutation, type Update } from '../tra
 import type { ModelContext } from './context.js';
 import { deepCopy, type Renaming } from './deep-copy.js';
 import { encode } from './encoding.js';
-import { violationOf, type ModelViolation } from './handler-runner.js';
 import type { ModelWorld } from './model-world.js';
 import type { NodeState } from './node-state.js';
 import type { PartTable } from './parts.js';
 import { portableMemory } from './portable-memory.js';
+import { together, violationKey, violationOf, type ModelViolation } from './violation.js';
 
 type AnyInvariant = Invariant<object>;
 /** The number of the memory after a step, or the violation. */
@@ -89,21 +89,22 @@ export class InvariantMonitor {
     this.hasCheckedEnd = true;
     if (this.slot === NONE) return null;
     const read: Read = (slot) => row[slot]!;
+    let violation: ModelViolation | null = null;
     for (const [i, memory] of this.combined.get(row[this.slot]!).entries()) {
       const group = this.groups[i]!;
       if (group.checked.every((invariant) => invariant.atEnd === undefined)) continue;
-      const violation = this.finalVerdictOf(group, memory, read);
-      if (typeof violation !== 'number') return violation;
+      const verdict = this.finalVerdictOf(group, memory, read);
+      if (typeof verdict !== 'number') violation = together([violation, verdict]);
       for (const renaming of this.renamings) {
         const image = this.finalVerdictOf(
           group,
           this.model.parts.rename(memory, renaming),
           this.renamed(read, renaming),
         );
-        if (typeof image !== 'number') this.refuteSymmetry(group);
+        if (typeof image !== 'number') this.expectSame(group, image, verdict);
       }
     }
-    return null;
+    return violation;
   }
 
   /** Returns the invariants that have checked something so far, and the others with the reason. */
@@ -152,12 +153,14 @@ export class InvariantMonitor {
   private afterStep(memory: Part, node: number, state: Part, read: Read): Verdict {
     const before = this.combined.get(memory);
     let after = before;
+    let failed: Map<number, ModelViolation> | undefined;
     for (let i = 0; i < before.length; i++) {
       const verdict = this.verdictOf(this.groups[i]!, before[i]!, node, state, read);
-      if (typeof verdict !== 'number') return verdict;
-      if (verdict !== before[i]) after = after.with(i, verdict);
+      if (typeof verdict !== 'number') (failed ??= new Map()).set(i, verdict);
+      else if (verdict !== before[i]) after = after.with(i, verdict);
     }
-    for (const renaming of this.renamings) this.checkRenamed(before, after, node, state, read, renaming);
+    for (const renaming of this.renamings) this.checkRenamed(before, after, failed, node, state, read, renaming);
+    if (failed !== undefined) return together([...failed.values()])!;
     return after === before ? memory : this.combined.intern(after);
   }
 
@@ -180,6 +183,7 @@ export class InvariantMonitor {
   private checkRenamed(
     before: readonly Part[],
     after: readonly Part[],
+    failed: ReadonlyMap<number, ModelViolation> | undefined,
     node: number,
     state: Part,
     read: Read,
@@ -190,7 +194,8 @@ export class InvariantMonitor {
     const [stateImage, readImage] = [parts.rename(state, renaming), this.renamed(read, renaming)];
     this.groups.forEach((group, i) => {
       const verdict = this.verdictOf(group, parts.rename(before[i]!, renaming), image, stateImage, readImage);
-      if (verdict !== parts.rename(after[i]!, renaming)) this.refuteSymmetry(group);
+      if (failed?.has(i) === true) this.expectSame(group, verdict, failed.get(i)!);
+      else if (verdict !== parts.rename(after[i]!, renaming)) this.refuteSymmetry(group);
     });
   }
 
@@ -198,6 +203,11 @@ export class InvariantMonitor {
     const { parts, setup } = this.model;
     const images = setup.nodes.ids.map((id) => setup.nodes.index(renaming(id)));
     return (slot) => parts.rename(read(images.indexOf(slot)), renaming);
+  }
+
+  /** A violation must not depend on names either, or one could hide another from a search that keeps going. */
+  private expectSame(group: Group, image: Verdict, verdict: Verdict): void {
+    if (signatureOf(image) !== signatureOf(verdict)) this.refuteSymmetry(group);
   }
 
   private refuteSymmetry(group: Group): void {
@@ -226,28 +236,28 @@ export class InvariantMonitor {
     if (known !== MISSING) return known;
     const call = (other: Read): Verdict => {
       this.world.show(other, 0);
-      for (const invariant of group.checked.filter((one) => one.atEnd !== undefined)) {
+      const finalCheck = (invariant: AnyInvariant): ModelViolation | null => {
         const copy = deepCopy(group.memories.get(memory));
         const violation = attempt(invariant, () => invariant.atEnd!(copy, this.world));
-        if (violation !== null) return violation;
-        this.noteCoverage(invariant, copy);
-      }
-      return memory;
+        if (violation === null) this.noteCoverage(invariant, copy);
+        return violation;
+      };
+      return together(group.checked.filter((one) => one.atEnd !== undefined).map(finalCheck)) ?? memory;
     };
     return this.endResults.compute(memory, 0, read, (other) => this.observed(group, other, call));
   }
 
   private observed(group: Group, read: Read, call: (read: Read) => Verdict): Verdict {
-    const signature = (verdict: Verdict): string => (typeof verdict === 'number' ? String(verdict) : verdict.property);
-    return this.model.parts.merges.observe(() => subjectOf(group), read, call, signature);
+    return this.model.parts.merges.observe(() => subjectOf(group), read, call, signatureOf);
   }
 
   private check({ owner, checked }: Group, memory: unknown, node: number): ModelViolation | null {
     const { world } = this;
     const view = world.views[node]!;
-    let violation = attempt(owner, () => void owner.note?.(memory, view, world));
-    for (const invariant of checked) violation ??= attempt(invariant, () => invariant.afterStep(memory, view, world));
-    return violation;
+    return (
+      attempt(owner, () => void owner.note?.(memory, view, world)) ??
+      together(checked.map((invariant) => attempt(invariant, () => invariant.afterStep(memory, view, world))))
+    );
   }
 
   /** For `vacuous`, the other nodes appear as they were at their latest checked steps. */
@@ -263,6 +273,10 @@ export class InvariantMonitor {
     if (reason === null) this.vacuous.delete(invariant);
     else this.vacuous.set(invariant, reason.message);
   }
+}
+
+function signatureOf(verdict: Verdict): string {
+  return typeof verdict === 'number' ? String(verdict) : violationKey(verdict);
 }
 
 function subjectOf({ owner }: Group): string {

@@ -1,5 +1,6 @@
 import type { Micros, Plain } from '../../../engine/index.js';
 import type { Move } from '../transition-system.js';
+import type { ModelViolation } from './violation.js';
 
 /** A message between two nodes, or a reply from a node to a client. */
 export interface StepMessage {
@@ -91,9 +92,11 @@ export function silentStep(action: StepAction): Step {
 }
 
 /** Returns a string that is equal for moves with the same effects. */
-export function effectsKey({ source, receiver, sends = [], updates = [], outcome }: Move<Step>): string {
+export function effectsKey(move: Move<Step> & { readonly violation?: ModelViolation }): string {
+  const { source, receiver, sends = [], updates = [], outcome, violation } = move;
   const sorted = (numbers: readonly number[]): number[] => numbers.toSorted((a, b) => a - b);
-  return [source, receiver, sorted(sends), sorted(updates.map(({ operation }) => operation)), outcome].join(' ');
+  const operations = sorted(updates.map(({ operation }) => operation));
+  return [source, receiver, sorted(sends), operations, outcome, violation?.property].join(' ');
 }
 
 /** Returns a message without the fields that only the model uses. */

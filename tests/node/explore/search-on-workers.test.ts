@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { afterAll, describe, expect, it } from 'vitest';
+import { existsSync, readFileSync } from 'node:fs';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ModelSource } from '../../../node/explore/load-model.js';
 import type * as Workers from '../../../node/explore/search-on-workers.js';
 import { Workplace } from '../../cli/workplace.js';
@@ -16,10 +16,11 @@ const here = new Workplace();
 afterAll(() => here.remove());
 
 /** Writes a scenario in which each node sends the numbers 1 to 6 to the next, which handles them with `code`. */
-function ring(name: string, code: string): ModelSource {
+function ring(name: string, code: string, imports = ''): ModelSource {
   const file = here.write(
     `${name}.mjs`,
     `import { readFileSync } from 'node:fs';
+     ${imports}
      import { defineProtocol } from 'splitbrain';
      import { defineScenario } from 'splitbrain/scenarios';
      const protocol = defineProtocol({
@@ -76,6 +77,41 @@ it('does not resume a search after a file that its handlers read has changed', a
   expect(await searchOnWorkers(source, resuming)).toMatchObject({ stopped: 'states', checkpointFile });
   here.write('limit.txt', '0');
   await expect(searchOnWorkers(source, resuming)).rejects.toThrow('limit.txt changed after it was saved');
+});
+
+it('does not resume after a change to a package, an environment variable or a setting', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  here.write('node_modules/limits/package.json', '{ "type": "module", "main": "index.js" }');
+  here.write('node_modules/limits/index.js', 'export const limit = 9;');
+  const imports = `import { limit } from 'limits'; import { env } from 'node:process'; const { RING_UNSET } = env;`;
+  const source = ring('inputs', 'if (value > limit || !process.env.RING_SECRET) throw new Error("large");', imports);
+  const checkpointFile = here.path('inputs.checkpoint');
+  const resuming = { checkpointFile, resumeFile: checkpointFile, statesMax: 1 };
+  vi.stubEnv('RING_SECRET', 'swordfish');
+  await searchOnWorkers(source, { checkpointFile, statesMax: 20 });
+  expect(readFileSync(checkpointFile, 'latin1')).not.toContain('swordfish');
+  // Only the compiler reads this variable. This search runs no handler, so it must take over the reads of the first.
+  vi.stubEnv('JITI_DEBUG', 'false');
+  expect(await searchOnWorkers(source, resuming)).toMatchObject({ stopped: 'states', checkpointFile });
+  await expect(searchOnWorkers({ ...source, settings: { nodes: '4' } }, resuming)).rejects.toThrow(
+    'its list of settings is empty, but now it is nodes=4',
+  );
+  here.write('node_modules/limits/index.js', 'export const limit = 0;');
+  vi.stubEnv('RING_SECRET', 'tuna').stubEnv('RING_UNSET', '');
+  await expect(searchOnWorkers(source, resuming)).rejects.toThrow(
+    /index.js, the environment variable RING_UNSET, the environment variable RING_SECRET changed after it was saved/,
+  );
+});
+
+it('does not resume with a new environment variable if the scenario has copied them all', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const source = ring('copies', '', `process.env.PATH += ''; const { RING_NEW } = { ...process.env };`);
+  const checkpointFile = here.path('copies.checkpoint');
+  await searchOnWorkers(source, { checkpointFile, statesMax: 2 });
+  vi.stubEnv('RING_NEW', '1');
+  await expect(searchOnWorkers(source, { resumeFile: checkpointFile })).rejects.toThrow(
+    ': the list of environment variables changed',
+  );
 });
 
 describe('a faulty handler', () => {

@@ -1,8 +1,8 @@
-// Each mutant makes exploration miss states of the engine.
+// Each mutant makes exploration miss states or violations of the engine. The differential test alone must notice.
 
 import type { Mutant } from './harness/mutant.js';
 
-const tests = ['differential', 'true-verdicts'].map((name) => `tests/search/explore/${name}.test.ts`);
+const tests = ['tests/search/explore/differential.test.ts'];
 const inModel = (name: string, file: string, find: string, replace: string): Mutant => {
   return { name, file: `search/explore/model/${file}.ts`, find, replace, tests };
 };

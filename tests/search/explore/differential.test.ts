@@ -1,4 +1,5 @@
-// Compares exploration with the engine: every state that runs of a random protocol reach must also be explored.
+// Compares exploration with the engine: every state that runs of a random protocol reach must also be explored,
+// and every invariant, final check or goal that such a run violates must be reported.
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -23,17 +24,24 @@ const statesOf = ({ nodes }): string[] =>
 /** Leaves out the order of the nodes, which symmetry may permute. */
 const joined = (states: string[]) => states.toSorted((a, b) => a.localeCompare(b)).join(' | ');
 
-type Observer = (states: string[]) => string | null;
+type Observer = (states: string[]) => string | undefined;
 
-function protocolWith(description, afterStep: Observer, atEnd?: Observer) {
+/** The properties that a protocol checks, as functions of the nodes' states. */
+interface Checks {
+  readonly afterStep?: Observer;
+  readonly atEnd?: Observer;
+  readonly goal?: (states: string[]) => boolean;
+}
+
+function protocolWith(description, { afterStep, atEnd, goal }: Checks) {
   const recorder = invariant({
     name: 'recorder',
     says: '',
     memory: () => null,
-    afterStep: (_, __, world) => afterStep(statesOf(world)),
-    ...(atEnd && { atEnd: (_, world) => atEnd(statesOf(world)) }),
+    afterStep: (_, __, world) => afterStep?.(statesOf(world)) ?? null,
+    ...(atEnd && { atEnd: (_, world) => atEnd(statesOf(world)) ?? null }),
   });
-  return protocolOf(description, [recorder]);
+  return protocolOf(description, [recorder], goal && [{ name: 'progress', holds: (world) => goal(statesOf(world)) }]);
 }
 
 const FIRST = { request: 'put', args: { value: '$unique', last: null }, keep: 'last' };
@@ -50,11 +58,10 @@ function engineStates(description) {
   /** The states after all nodes have started, and those in which nothing more can happen. */
   const [started, final] = [[], []] as [string[][], string[][]];
   let last: string[];
-  const protocol = protocolWith(
-    description,
-    (states) => void all.push(states) ?? null,
-    (states) => void (last = states) ?? null,
-  );
+  const protocol = protocolWith(description, {
+    afterStep: (states) => void all.push(states),
+    atEnd: (states) => void (last = states),
+  });
   const choices = fc.record({
     at: fc.nat(ms(8)),
     node: fc.constantFrom('n1', 'n2'),
@@ -95,11 +102,11 @@ function engineStates(description) {
   return { all, started, final };
 }
 
-function modelOf(description, afterStep: Observer, { atEnd = undefined, messages = Infinity } = {}) {
+function modelOf(description, checks: Checks, tighter = {}) {
   const { nodes, clients, crashes } = description;
   const scenario = defineScenario({
     ...{
-      protocol: protocolWith(description, afterStep, atEnd),
+      protocol: protocolWith(description, checks),
       name: 'random',
       summary: 'A test.',
       nodes,
@@ -113,15 +120,16 @@ function modelOf(description, afterStep: Observer, { atEnd = undefined, messages
     faults: Number(crashes),
     faultKinds: ['crash'],
     timeouts: Infinity,
-    messages,
+    messages: Infinity,
+    ...tighter,
   } as const;
   return { scenario, model: buildModel(scenario, { bounds }) };
 }
 
 /** Returns the engine's states that a search misses, or null if the search gives no proof. */
-function missed(description, reductions, reached: () => string[][], messages = Infinity): string[] | null {
+function missed(description, reductions, reached: () => string[][]): string[] | null {
   const explored = new Set<string>();
-  const { model } = modelOf(description, (states) => void explored.add(joined(states)) ?? null, { messages });
+  const { model } = modelOf(description, { afterStep: (states) => void explored.add(joined(states)) });
   const { verdict } = searchToEnd(model, { ...reductions, statesMax: STATES_MAX });
   expect(verdict).not.toBe('violation');
   if (verdict !== 'ok' || model.coverage().obstacles.some((text) => text.includes('the same object'))) return null;
@@ -134,13 +142,19 @@ function missed(description, reductions, reached: () => string[][], messages = I
 }
 
 /**
- * Searches for one state as a violation, and has the engine confirm the path. The order of the nodes counts here, so
- * the invariant is not symmetric.
+ * Returns the states after the nodes' starts that a bound on messages keeps a search from visiting. A goal records the
+ * states, because an invariant would also see the steps that a bound cuts off.
  */
-function finds(description, wanted: string[], when: 'afterStep' | 'atEnd'): boolean {
-  const check: Observer = (states) => (states.join() === wanted.join() ? 'found' : null);
-  const { scenario, model } =
-    when === 'atEnd' ? modelOf(description, () => null, { atEnd: check }) : modelOf(description, check);
+function missedStarts(description, started: string[][]): string[] {
+  const visited = new Set<string>();
+  const goal = (states: string[]) => Boolean(visited.add(joined(states)));
+  const { model } = modelOf(description, { goal }, { messages: 1, timeouts: 0, faults: 0, requests: 0 });
+  expect(searchToEnd(model, REDUCTIONS[0]).verdict).toBe('ok');
+  return started.map(joined).filter((state) => !visited.has(state));
+}
+
+/** Returns true if a search with both reductions finds a violation, which the engine must confirm. */
+function violates(description, { scenario, model }: ReturnType<typeof modelOf>): boolean {
   const { counterexample } = searchToEnd(model, REDUCTIONS.at(-1));
   if (counterexample === undefined) return false;
   const repro = startingRepro(scenario, {}, undefined);
@@ -150,18 +164,44 @@ function finds(description, wanted: string[], when: 'afterStep' | 'atEnd'): bool
   return true;
 }
 
+/** Searches for one state as a violation. The order of the nodes counts here, so the invariant is not symmetric. */
+function finds(description, wanted: string[], when: 'afterStep' | 'atEnd'): boolean {
+  const check: Observer = (states) => (states.join() === wanted.join() ? 'found' : undefined);
+  return violates(description, modelOf(description, { [when]: check }));
+}
+
+/** Checks the verdicts for properties that fail at the end of a run on the engine. */
+function compareEnds(description, final: string[][]): void {
+  const name = JSON.stringify(description);
+  const end = hardest(final);
+  // Symmetry keeps only one of the states that differ in the order of their nodes.
+  const orders = new Map(final.filter((one) => joined(one) === joined(end)).map((one) => [one.join(), one]));
+  for (const one of orders.values()) expect(finds(description, one, 'atEnd'), name).toBe(true);
+  const goal = (states: string[]) => states.join().length > end.join().length;
+  const tight = modelOf(description, { goal }, { timeouts: 0, messages: 1 });
+  if (violates(description, tight)) return;
+  // The bounds have cut that run off. The result must say so, and a search without them must find the run.
+  const { obstacles, caveats } = tight.model.coverage();
+  expect([...obstacles, ...caveats].join(), name).toContain('the goal "progress"');
+  expect(violates(description, modelOf(description, { goal })), name).toBe(true);
+}
+
 /** Returns a state in which the nodes have taken many steps, and have different logs if possible. */
 function hardest(states: string[][]): string[] {
   const weight = (nodes: string[]) => (nodes.includes('down') ? 0 : [...new Set(nodes)].join().length);
   return states.reduce((a, b) => (weight(b) > weight(a) ? b : a));
 }
 
+const themes = Object.entries(focusedDescriptions);
+
 it.each([
-  ['focused', focusedDescriptions],
-  ['general', descriptions],
-])('exploration reaches every state that the engine does, with each reduction on and off: %s', (_, arbitrary) => {
+  ...themes.map(([theme, arbitrary]) => [theme, Math.ceil(PROTOCOLS / themes.length), arbitrary] as const),
+  ['all features', PROTOCOLS, descriptions] as const,
+])('exploration agrees with the engine, with each reduction on and off: %s', (_, count, arbitrary) => {
   let compared = 0;
-  for (const description of fc.sample(arbitrary, { seed: 1, numRuns: 20 * PROTOCOLS })) {
+  for (const description of fc.sample(arbitrary, { seed: 1, numRuns: 20 * count })) {
+    // Retries together with a crash exceed `STATES_MAX`, which takes long to find out.
+    if (description.clients === 'retry' && description.crashes) continue;
     let states: ReturnType<typeof engineStates> | undefined;
     const reached = () => (states ??= engineStates(description)).all;
     const first = missed(description, REDUCTIONS[0], reached);
@@ -169,15 +209,14 @@ it.each([
     const { all, started, final } = states;
     const name = JSON.stringify(description);
     expect(first, name).toEqual([]);
-    for (const reductions of REDUCTIONS.slice(1)) expect(missed(description, reductions, reached), name).toEqual([]);
-    // No bound on messages may keep the nodes from starting.
-    expect(
-      missed(description, REDUCTIONS[0], () => started, 1),
-      name,
-    ).toEqual([]);
+    // Without symmetric nodes, a search with symmetry is the same as one without.
+    const isSymmetric = modelOf(description, {}).model.permutationCount > 1;
+    for (const reductions of REDUCTIONS.slice(1))
+      if (isSymmetric || !reductions.symmetry) expect(missed(description, reductions, reached), name).toEqual([]);
+    expect(missedStarts(description, started), name).toEqual([]);
     expect(finds(description, hardest(all), 'afterStep'), name).toBe(true);
-    if (final.length > 0) expect(finds(description, hardest(final), 'atEnd'), name).toBe(true);
-    if (++compared === PROTOCOLS) break;
+    if (final.length > 0) compareEnds(description, final);
+    if (++compared === count) break;
   }
-  expect(compared).toBe(PROTOCOLS);
+  expect(compared).toBe(count);
 });

@@ -11,38 +11,48 @@ const EFFECTS = [
 const ANSWERS = ['reply', 'reply-rank', 'fail', 'redirect', 'unknown', 'forward', 'twice'];
 const EVENTS = ['start', 'restart', 'message', 'own', 'timer', 'request', 'synced', 'reset', 'open'];
 
-const descriptionsWith = (effects, nodes, clients) =>
-  fc.record({
-    nodes: fc.constantFrom(...nodes),
-    on: fc.record(Object.fromEntries(EVENTS.map((event) => [event, effects]))),
-    /** The number of inputs to which one node reacts with effects, which keeps the protocol finite. */
-    fuel: fc.constantFrom(1, 2),
-    answer: fc.constantFrom(...ANSWERS),
-    clients: fc.constantFrom(...clients),
-    transport: fc.constantFrom('datagram', 'datagram', 'connection'),
-    drivesDisk: fc.boolean(),
-    crashes: fc.boolean(),
-    declares: fc.subarray(['symmetric', 'sets', 'ignored', 'saturating']),
-  });
+const handlers = (start, later = start) =>
+  fc.record(Object.fromEntries(EVENTS.map((event) => [event, event === 'start' ? start : later])));
+
+const FIELDS = {
+  nodes: fc.constantFrom(2, 2, 2, 3),
+  on: handlers(fc.array(fc.constantFrom(...EFFECTS), { maxLength: 2 })),
+  /** The number of inputs after its start to which a node reacts with effects, which keeps the protocol finite. */
+  fuel: fc.constantFrom(1, 2),
+  answer: fc.constantFrom(...ANSWERS),
+  clients: fc.constantFrom('none', 'none', 'two', 'retry'),
+  transport: fc.constantFrom('datagram', 'datagram', 'connection'),
+  drivesDisk: fc.boolean(),
+  crashes: fc.boolean(),
+  declares: fc.subarray(['symmetric', 'sets', 'ignored', 'saturating']),
+};
 
 /** Descriptions of protocols, with their scenarios. The declarations may be wrong. */
-export const descriptions = descriptionsWith(
-  fc.array(fc.constantFrom(...EFFECTS), { maxLength: 2 }),
-  [2, 2, 2, 3],
-  ['none', 'none', 'two', 'retry'],
-);
+export const descriptions = fc.record(FIELDS);
 
-/** Protocols that do little else than use effects that interact, which a uniform choice rarely brings together. */
-export const focusedDescriptions = fc
-  .constantFrom(
-    ['send-self', 'send-peer'],
-    ['rank-self'],
-    ['send-self', 'hide'],
-    ['store', 'sync'],
-    ['timer', 'chance'],
-  )
-  .chain((effects) => descriptionsWith(fc.subarray(effects, { minLength: 1 }), [2], ['none']))
-  .map((description) => ({ ...description, fuel: description.fuel - 1 }));
+const someOf = (...effects) => fc.subarray(effects, { minLength: 1 });
+
+/** @param fixed the features without which the effects would not matter */
+const focused = (on, fixed = {}) =>
+  fc
+    .record({ ...FIELDS, on, fuel: fc.constantFrom(0, 1) })
+    .map((description) => ({ ...description, nodes: 2, clients: 'none', ...fixed }));
+
+/** Protocols that do little else than use features that interact, which a uniform choice rarely brings together. */
+export const focusedDescriptions = {
+  'queued messages': focused(handlers(someOf('burst', 'timer'), someOf('send-self', 'mark')), {
+    fuel: 1,
+    crashes: false,
+  }),
+  'messages to oneself': focused(handlers(someOf('send-self', 'send-peer'))),
+  'symmetric nodes': focused(handlers(someOf('timer', 'chance'), someOf('chance', 'rank-self')), {
+    fuel: 1,
+    transport: 'datagram',
+    declares: ['symmetric'],
+  }),
+  'ignored fields': focused(handlers(someOf('send-self', 'hide'))),
+  'unsynced writes': focused(handlers(someOf('store', 'sync')), { drivesDisk: true, crashes: true }),
+};
 
 const rankOf = (node) => node.members.indexOf(node.id);
 const note = (node, word) => void (node.volatile.log += `${word} `);
@@ -52,6 +62,7 @@ const PERFORM = {
   'send-self': (node) => send(node, node.id),
   'send-peer': (node, from) => send(node, from ?? node.random.pick('peer', node.peers)),
   'send-members': (node) => node.members.forEach((member) => send(node, member)),
+  burst: (node) => [0, 1].forEach((value) => node.broadcast({ type: 'Note', value })),
   broadcast: (node) => node.broadcast({ type: 'Note', value: node.volatile.count }),
   timer: (node) => node.setTimer('wake', ms(2)),
   'keyed-timer': (node) => node.setTimer('wake', ms(1), { value: 1 }, 'key'),
@@ -91,7 +102,7 @@ const ANSWER = {
 };
 
 /** Every handler logs its input, so a node's state shows the order of its steps. */
-export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }, invariants) {
+export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }, invariants, goals?) {
   const handle = (node, event, word, from?) => {
     const { hidden, written, read } = node.volatile;
     if (written !== null) written.count++;
@@ -137,6 +148,7 @@ export function protocolOf({ on, fuel, answer, transport, drivesDisk, declares }
     }),
     exploration: {
       unchecked: { deadlock: 'a node may halt' },
+      ...(goals && { eventually: goals }),
       ...(declares.includes('symmetric') && { symmetric: true }),
       ...(declares.includes('sets') && { sets: ['volatile.senders'] }),
       ...(declares.includes('ignored') && { ignored: ['durable.stored', 'volatile.hidden'] }),

@@ -3,4 +3,4 @@ export type { CallError, ProgramCallOptions, ProgramHooks } from './javascript/p
 export { inMacrotask } from './javascript/process/macrotask.js';
 export type { BuiltInProgram, ClientContext, Program } from './program.js';
 export type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
-export { redis, type RedisOptions } from './services/redis/redis.js';
+export * from './services/index.js';

@@ -11,6 +11,7 @@ import type {
   OperatingSystem,
   Packet,
 } from '../engine/programs/operating-system.js';
+import { WIRE_FORMATS } from './services/all-services.js';
 import { FileSystem } from './system/fs/file-system.js';
 import { asAddressSpaceError } from './system/address-space.js';
 import { SimulatedWorld } from './javascript/globals/simulated-world.js';
@@ -200,7 +201,7 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   private readonly hostOf = (machine: Machine): Host =>
-    (this.hosts[machine.index] ??= new Host(machine, this.cluster, this.hostOf));
+    (this.hosts[machine.index] ??= new Host(machine, this.cluster, WIRE_FORMATS, this.hostOf));
 }
 
 /** The exports of the programs that a client has loaded. It needs one for each part that it calls. */

@@ -18,7 +18,7 @@ export const mayImport = {
   checkers: { modules: [], types: ['engine'], packages: [] },
   runtime: {
     modules: ['engine'],
-    packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase', 'acorn', 'cjs-module-lexer', 'jiti'],
+    packages: ['seedrandom/lib/alea.js', 'fengari', 'sucrase', 'acorn', 'cjs-module-lexer', 'jiti', 'zod'],
     node: true,
   },
   harness: { modules: ['engine', 'protocols', 'checkers'], packages: ['immer', 'zod', 'yaml'] },
@@ -69,6 +69,7 @@ const message = {
     typesOnly: '{{ from }} may import only types from {{ to }}: use `import type { … }`.',
     protocol: 'A protocol may not import another protocol. Move shared code to protocols/parts/.',
     entryPoint: "Protocols must import the engine through '../../engine/index.js', which is all that users can reach.",
+    system: 'Every kind of process uses runtime/system/, so it may not import the rest of runtime/.',
     node: 'Only runtime/, node/, cli/ and api/ may import node:*; the other modules also run in browsers.',
     package: '{{ from }} may not import the package {{ to }}; the list is in tools/module-imports.js.',
     dynamic: 'Dynamic imports are not allowed here: simulation code must be loaded before a run starts.',
@@ -105,6 +106,7 @@ const moduleImports = {
       const target = path.posix.normalize(path.posix.join(path.posix.dirname(file), source));
       const to = moduleOf(target) ?? target.replace(/\/.*/, '');
       if (from === 'protocols' && to === 'engine' && target !== 'engine/index.js') return { messageId: 'entryPoint' };
+      if (file.startsWith('runtime/system/') && /^runtime\/(?!system\/)/.test(target)) return { messageId: 'system' };
       if (to === from) return from === 'protocols' ? betweenProtocols(target) : null;
       if (allowed.modules.includes(to)) return null;
       if (!allowed.types?.includes(to)) return { messageId: 'module', data: { from, to } };

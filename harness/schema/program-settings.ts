@@ -1,20 +1,26 @@
+import type { z } from 'zod';
 import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import { programsSchema, type ProgramFields } from './programs-schema.js';
 
-type Define = (fields: ProgramFields) => AnyProtocol;
+/** The way from the YAML fields that name programs to a protocol. It depends on the runtime, so only Node has one. */
+export interface ProgramSource {
+  readonly schema: z.ZodObject;
+  /** @throws ScenarioError if a field is invalid although it fits the schema */
+  define(fields: object): AnyProtocol;
+}
 
 /** The YAML fields from which a protocol was made. A scenario's input holds only the protocol. */
-const origins = new WeakMap<object, { readonly fields: ProgramFields; readonly define: Define }>();
+const origins = new WeakMap<object, { readonly fields: object; readonly source: ProgramSource }>();
 
-/** Records how a protocol was made from the fields of a YAML file, so that settings can change those fields. */
-export function withProgramFields(protocol: AnyProtocol, fields: ProgramFields, define: Define): AnyProtocol {
-  origins.set(protocol, { fields, define });
+/** Makes a protocol from validated fields, and records them so that settings can change them. */
+export function protocolFromFields(source: ProgramSource, fields: object): AnyProtocol {
+  const protocol = source.define(fields);
+  origins.set(protocol, { fields, source });
   return protocol;
 }
 
 /** True if `key` is one of the YAML fields from which this protocol was made, such as `crashScope`. */
 export function isProgramField(protocol: unknown, key: string): protocol is AnyProtocol {
-  return origins.has(protocol as object) && Object.hasOwn(programsSchema.shape, key);
+  return Object.hasOwn(origins.get(protocol as object)?.source.schema.shape ?? {}, key);
 }
 
 /**
@@ -28,11 +34,11 @@ export function withChangedFields(
   path: string,
   change: (fields: Record<string, unknown>) => void,
 ): AnyProtocol {
-  const { fields, define } = origins.get(protocol)!;
+  const { fields, source } = origins.get(protocol)!;
   const changed = JSON.parse(JSON.stringify(fields)) as Record<string, unknown>;
   change(changed);
-  const parsed = programsSchema.safeParse(changed);
-  if (parsed.success) return define(parsed.data);
+  const parsed = source.schema.safeParse(changed);
+  if (parsed.success) return protocolFromFields(source, parsed.data);
   const problem = parsed.error.issues[0]!.message;
   throw new UsageError('bad-setting', `cannot set ${path}: ${problem[0]!.toLowerCase()}${problem.slice(1)}`);
 }

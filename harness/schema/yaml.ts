@@ -2,7 +2,7 @@ import { UsageError, type AnyProtocol } from '../../engine/index.js';
 import { LocatedDocument, type FilePosition } from './located-document.js';
 import type { PartProtocols } from './parts.js';
 import { excerpt, parseWith, type Problem } from './problems.js';
-import { programsSchema, type ProgramFields } from './programs-schema.js';
+import { protocolFromFields, type ProgramSource } from './program-settings.js';
 import { protocolNamed as shippedProtocol } from '../built-in-protocols.js';
 import {
   EITHER_PROTOCOL_OR_PARTS,
@@ -44,8 +44,7 @@ export function readYamlScenario(text: string, file: string, protocolNamed = shi
 /** The ways to obtain the protocol of a YAML scenario. */
 export interface ProtocolSources {
   readonly protocolNamed?: (name: string) => AnyProtocol;
-  /** Only Node can supply this function. It throws a `ScenarioError` if a field is invalid. */
-  readonly definePrograms?: (fields: ProgramFields) => AnyProtocol;
+  readonly programSource?: ProgramSource;
 }
 
 /** Like `readYamlScenario`, but can also read a scenario that names programs. */
@@ -130,10 +129,10 @@ function problemsIn(error: unknown, field: string): readonly Problem[] {
   return [{ path: [field], message: `${error.message}${error.hint === undefined ? '' : `; ${error.hint}`}` }];
 }
 
-function withPrograms(content: object, file: string, { definePrograms }: ProtocolSources): SplitContent {
+function withPrograms(content: object, file: string, { programSource }: ProtocolSources): SplitContent {
   if ('protocol' in content)
     throw new ScenarioError(file, [{ path: ['protocol'], message: 'expected either protocol or programs, got both' }]);
-  if (definePrograms === undefined) {
+  if (programSource === undefined) {
     throw new UsageError(
       'programs',
       'programs run only in Node, from a scenario file, and not in a browser or a script',
@@ -142,11 +141,11 @@ function withPrograms(content: object, file: string, { definePrograms }: Protoco
   }
   const fields = (areOfPrograms: boolean): object =>
     Object.fromEntries(
-      Object.entries(content).filter(([key]) => Object.hasOwn(programsSchema.shape, key) === areOfPrograms),
+      Object.entries(content).filter(([key]) => Object.hasOwn(programSource.schema.shape, key) === areOfPrograms),
     );
-  const parsed = parseWith(programsSchema, fields(true));
+  const parsed = parseWith(programSource.schema, fields(true));
   if ('problems' in parsed) throw new ScenarioError(file, parsed.problems);
-  return { protocol: definePrograms(parsed.data), input: fields(false) };
+  return { protocol: protocolFromFields(programSource, parsed.data), input: fields(false) };
 }
 
 /** Returns a hint if there is a syntax error at the very end of the file, which suggests that the file is truncated. */

@@ -64,5 +64,5 @@ async function loadYaml(text: string, file: string): Promise<Scenario> {
   // Other scenarios do not pay for loading the runtime.
   if (!text.includes('programs')) return readYamlWith(text, file, { protocolNamed });
   const { yamlPrograms } = await import('./yaml-programs.js');
-  return readYamlWith(text, file, { protocolNamed, definePrograms: (fields) => yamlPrograms(fields, file) });
+  return readYamlWith(text, file, { protocolNamed, programSource: yamlPrograms(file) });
 }

@@ -1,58 +1,43 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { UsageError, type AnyProtocol } from '../../engine/index.js';
-import {
-  definePrograms,
-  redis,
-  type Program,
-  type ProgramsDefinition,
-  type RedisOptions,
-} from '../../runtime/index.js';
+import type { AnyProtocol } from '../../engine/index.js';
 import type { Problem } from '../../harness/schema/problems.js';
-import { withProgramFields } from '../../harness/schema/program-settings.js';
-import type { ProgramFields } from '../../harness/schema/programs-schema.js';
+import type { ProgramSource } from '../../harness/schema/program-settings.js';
 import { ScenarioError } from '../../harness/schema/scenario.js';
+import { definePrograms, type Program, type ProgramsDefinition } from '../../runtime/index.js';
+import { SERVICES } from '../../runtime/services/all-services.js';
+import { serviceProgram } from '../../runtime/services/service.js';
 import { shown } from '../files/files.js';
+import { programsSchema, serviceSchema, type ProgramFields } from './programs-schema.js';
 
-type WrittenProgram = string | { readonly redis: object };
+type WrittenProgram = string | Readonly<Record<string, unknown>>;
 
-/**
- * Defines the programs that a YAML scenario names.
- *
- * @param base the scenario file, to which paths are relative
- * @throws ScenarioError if a program's file does not exist, or the options of a Redis server are invalid
- */
-export function yamlPrograms(fields: ProgramFields, base: string): AnyProtocol {
+/** @param base the scenario file, to which paths are relative */
+export function yamlPrograms(base: string): ProgramSource {
+  return { schema: programsSchema, define: (fields: ProgramFields) => define(fields, base) };
+}
+
+/** @throws ScenarioError if a program's file does not exist */
+function define(fields: ProgramFields, base: string): AnyProtocol {
   const problems: Problem[] = [];
-  const fileAt = (path: Problem['path'], written: string): Program => {
+  const programAt = (path: Problem['path'], written: WrittenProgram): Program => {
+    if (typeof written !== 'string') {
+      const service = SERVICES.find(({ name }) => name in written)!;
+      return serviceProgram(service, written[service.name]);
+    }
     const file = resolve(base, '..', written);
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
       problems.push({ path, message: `there is no file ${shown(file)}` });
     return file;
   };
-  const redisAt = (path: Problem['path'], options: RedisOptions): Program => {
-    try {
-      return redis(options);
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      const message = error.hint === undefined ? error.message : `${error.message}; ${error.hint}`;
-      throw new ScenarioError(shown(base), [{ path, message }]);
-    }
-  };
-  const programAt = (path: Problem['path'], written: WrittenProgram): Program =>
-    typeof written === 'string' ? fileAt(path, written) : redisAt(path, written.redis as RedisOptions);
-  const programs = isOneProgram(fields.programs)
-    ? programAt(['programs'], fields.programs)
-    : Object.fromEntries(
-        Object.entries(fields.programs).map(([node, written]) => [node, programAt(['programs', node], written)]),
-      );
-  const client = fields.client === undefined ? undefined : fileAt(['client'], fields.client);
+  // `{ redis: { port: 1 } }` is one service, whereas `{ redis: { redis: {} } }` is that of a node named redis.
+  const programs =
+    typeof fields.programs === 'string' || serviceSchema.safeParse(fields.programs).success
+      ? programAt(['programs'], fields.programs)
+      : Object.fromEntries(
+          Object.entries(fields.programs).map(([node, written]) => [node, programAt(['programs', node], written)]),
+        );
+  const client = fields.client === undefined ? undefined : programAt(['client'], fields.client);
   if (problems.length > 0) throw new ScenarioError(shown(base), problems);
-  const protocol = definePrograms({ ...fields, programs, client } as ProgramsDefinition);
-  return withProgramFields(protocol, fields, (changed) => yamlPrograms(changed, base));
-}
-
-/** Tells `{ redis: { port: 1 } }` from the programs of a node named redis, such as `{ redis: { redis: {} } }`. */
-function isOneProgram(written: ProgramFields['programs']): written is WrittenProgram {
-  return typeof written === 'string' || (typeof written.redis === 'object' && !('redis' in written.redis));
+  return definePrograms({ ...fields, programs, client } as ProgramsDefinition);
 }

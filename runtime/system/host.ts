@@ -1,4 +1,6 @@
 import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs/operating-system.js';
+import type { WireFormat } from './labels/stream-scanner.js';
+import type { Loopback } from './net/loopback.js';
 
 /**
  * A part of a host's kernel, such as its TCP stack or its file system. A device outlives the host's processes. Only
@@ -31,6 +33,8 @@ export class Host {
   isPowered = true;
   /** The number of processes that have been started on this host. */
   starts = 0;
+  /** The loopback interface of the host's process, or null between its steps. */
+  loopback: Loopback | null = null;
   /** The devices that have been used so far, in order of first use. */
   readonly devices: Device[] = [];
   private readonly byClass = new Map<DeviceClass, Device>();
@@ -39,6 +43,8 @@ export class Host {
   constructor(
     readonly machine: Machine,
     readonly cluster: Cluster,
+    /** The protocols by which the messages on the host's connections are labelled. */
+    readonly wireFormats: readonly WireFormat[],
     private readonly hostOf: (machine: Machine) => Host,
   ) {
     this.name = machine.name;

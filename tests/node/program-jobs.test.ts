@@ -119,7 +119,8 @@ describe('a YAML scenario with programs', () => {
   it.each([
     ['programs: { n1: ./other.js }', /test\.yaml:3:17: programs\.n1: there is no file .*other\.js$/],
     ['programs: { n1: { redis: { replicaof: db } } }', /test\.yaml:3:28: .*did you mean replicaOf\?/],
-    ['programs: { n1: { redis: { promoteAfterMs: 5 } } }', /test\.yaml:3:17: .*applies only to a replica; add/],
+    ['programs: { n1: { redis: { promoteAfterMs: 5 } } }', /test\.yaml:3:26: .*applies only to a replica; add/],
+    ['programs: { redis: { replicaOf: "redis://db" } }', /test\.yaml:3:33: .*expected a node name, or host:port/],
     ['programs: main.js\nclient: 3', /test\.yaml:4:9: client: expected a string, got 3/],
     ['programs: main.js\nonFailure: restrat', /test\.yaml:4:12: .*did you mean restart\?/],
     ['programs: main.js\nprotocol: raft', /test\.yaml:4:11: protocol: expected either protocol or programs/],

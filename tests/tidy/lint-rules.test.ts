@@ -127,6 +127,12 @@ const imports: Case[] = [
   ...everywhere('module-imports', `import { chunk } from 'lodash';`, `import { x } from './y.js';`),
   ['module-imports', 'visualizer/x.ts', `import fs from 'node:fs';`, `import { x } from '../engine/index.js';`],
   ['module-imports', 'cli/x.ts', `import { x } from 'splitbrain/checkers';`, `import fs from 'node:fs';`],
+  [
+    'module-imports',
+    'runtime/system/x.ts',
+    `import type { X } from '../javascript/y.js';`,
+    `import { x } from './host.js';`,
+  ],
   ['module-imports', 'engine/x.ts', `import { x } from 'yaml';`, `import { produce } from 'immer';`],
   ['module-imports', 'engine/x.ts', `import { x } from '../checkers/index.js';`, `import { x } from './trace/log.js';`],
   ['module-imports', 'engine/x.ts', `export * from '../protocols/raft/protocol.js';`, `export * from './time.js';`],

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import type { AnyProtocol, OptionRule } from '../../engine/index.js';
 import { isValueList, optionRuleOf } from '../../engine/protocol/valid-options.js';
 import { protocols } from '../../harness/index.js';
-import { programsSchema } from '../../harness/schema/programs-schema.js';
 import { reproSchema } from '../../harness/schema/repro-schema.js';
 import { scenarioSchema } from '../../harness/schema/schema.js';
+import { programsSchema } from '../../node/loading/programs-schema.js';
 import type { Files } from './checkout.js';
 
 /** Returns the JSON Schemas with which editors complete and validate scenario and repro files. */

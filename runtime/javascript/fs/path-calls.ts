@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { BaseImage } from './project-image.js';
+import { ProjectImage } from './project-image.js';
 import { FileSystem } from '../../system/fs/file-system.js';
 import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
@@ -13,7 +13,7 @@ export class PathCalls {
   readonly tree: FileTree;
 
   constructor(private readonly process: SimulatedProcess) {
-    this.tree = process.host.device(FileSystem).mount(BaseImage.of(process.program));
+    this.tree = process.host.device(FileSystem).mount(ProjectImage.of(process.program));
   }
 
   /** Looks up a path that need not exist, although its directory must. */

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync, type Sta
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { outsideProcess } from '../process/simulated-process.js';
-import { DEVICE_NAMES, type DeviceName } from '../../system/fs/inodes.js';
+import { DEVICE_NAMES, type BaseEntry, type BaseImage, type DeviceName } from '../../system/fs/inodes.js';
 
 const WORKING_DIRECTORY = '/data';
 const SYSTEM_DIRECTORIES = [
@@ -17,21 +17,14 @@ const RESOURCE_NAME = /^\.env|^package\.json$|config|settings|schema|openapi/;
 const RESOURCE_EXTENSION =
   /\.([cm]?[jt]s|lua|wasm|html|css|ejs|hbs|md|sql|proto|graphql|ya?ml|toml|ini|conf|pem|crt|key)$/;
 
-export type BaseEntry =
-  | { readonly kind: 'system directory' | 'directory' }
-  /** The project has this entry, but the working directory does not offer it. */
-  | { readonly kind: 'withheld' }
-  | { readonly kind: 'device'; readonly name: DeviceName }
-  | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer };
-
-const images = new Map<string, BaseImage>();
+const images = new Map<string, ProjectImage>();
 
 /**
  * The files of a new machine: a few empty directories and devices, and the program's project. The project appears at
  * its real path. Most of its entries can also be opened in the working directory, so that `./config.json` works, but
  * they are not listed there. This is the only part of the file system that touches the real disk, and it only reads.
  */
-export class BaseImage {
+export class ProjectImage implements BaseImage {
   /** The real files and directories that are visible. */
   private readonly mounts: string[] = [];
   /** The real directory from which the program would normally be started. */
@@ -47,10 +40,10 @@ export class BaseImage {
   }
 
   /** @param program a path relative to the real working directory, or the name of a built-in program */
-  static of(program: string): BaseImage {
+  static of(program: string): ProjectImage {
     return outsideProcess(() => {
       const file = resolve(program);
-      if (!images.has(file)) images.set(file, new BaseImage(file));
+      if (!images.has(file)) images.set(file, new ProjectImage(file));
       return images.get(file)!;
     });
   }

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
+import { USER_IDS } from '../../system/fs/inodes.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exitMembers } from './process-exit.js';
 import { outputOf, standardInput, writeToDescriptor } from './standard-streams.js';
@@ -9,7 +10,7 @@ const US_PER_SECOND = 1_000_000;
 
 /** The fixed properties of every simulated computer, which `process`, `os` and `v8` report. */
 export const COMPUTER = {
-  user: { uid: 1000, gid: 1000, username: 'node', homedir: '/home/node', shell: '/bin/sh' },
+  user: { ...USER_IDS, username: 'node', homedir: '/home/node', shell: '/bin/sh' },
   memoryBytes: 8192 * MIB,
   freeBytes: 4096 * MIB,
   memoryUsage: { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB, external: 2 * MIB, arrayBuffers: MIB },

@@ -1,20 +1,15 @@
-import alea from 'seedrandom/lib/alea.js';
 import { UsageError } from '../../../engine/errors.js';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
-import type { Host } from '../../system/host.js';
+import { Process } from '../../system/process.js';
 import { callSite } from './call-site.js';
 import { drain } from './macrotask.js';
 import { Immediate, Timeout, Timers, type Callback } from './timers.js';
 
-/** The date that a wall clock without offset shows at the start of a run: 2030-01-01T00:00:00Z. */
-const EPOCH_MS = 1_893_456_000_000;
 /** After this many iterations of the event loop in one step, time passes, so that polling with immediates can end. */
 const ITERATIONS_MAX = 100;
 /** The probability that the event loop is slow to reach its immediates, which lets I/O overtake them. */
 const SLOW_ITERATION = 0.05;
 const SLOW_ITERATION_TIME: Micros = US_PER_MS;
-/** Time stands still during a step, so a loop that reads the clock this often is waiting in vain. */
-const CLOCK_READS_MAX = 5_000_000;
 
 /** The reason why a process has ended by itself. */
 export type ProcessEnd =
@@ -44,78 +39,29 @@ export function outsideProcess<T>(body: () => T): T {
   }
 }
 
-/** One incarnation of a program on a host: its event loop, its clocks and its random generator. */
-export class SimulatedProcess {
+/** A process that runs JavaScript, with an event loop like Node's. */
+export class SimulatedProcess extends Process {
   /** Set when the process has ended. None of its callbacks runs after that. */
   end: ProcessEnd | null = null;
   /** Offers an exception to the program's `uncaughtException` or `unhandledRejection` listeners, if it has any. */
   offerError: ((error: unknown, origin: 'uncaughtException' | 'unhandledRejection') => boolean) | null = null;
   /** True while the main module is being evaluated, which a top-level `await` prolongs. */
   isLoading = false;
-  readonly timers: Timers;
+  readonly timers = new Timers(this.host.machine);
   /** The open handles. */
   readonly handles = new Set<Handle>();
-  /** A generator of numbers in [0, 1) with 32 random bits each. */
-  private generator: (() => number) | null = null;
-  private readonly locals = new Map<object, unknown>();
   private readonly cleanups = new Set<() => void>();
   private readonly fatalErrors = new WeakMap<object, () => UsageError>();
   private readonly completions: (() => void)[] = [];
   private immediates: Immediate[] = [];
   private slowIteration: Timeout | null = null;
-  private readonly startedAt: Micros;
-  private clockReads = 0;
-
-  /**
-   * @param program the file, or the name of the built-in program, for messages
-   * @param env the initial environment variables
-   */
-  constructor(
-    readonly host: Host,
-    readonly program: string,
-    readonly env: Readonly<Record<string, string>>,
-  ) {
-    this.timers = new Timers(host.machine);
-    this.startedAt = host.machine.monotonic();
-  }
-
-  /** The time since the process started, on its host's monotonic clock. */
-  uptime(): Micros {
-    this.countClockRead();
-    return this.host.machine.monotonic() - this.startedAt;
-  }
-
-  /** The value of `Date.now()`. */
-  wallMs(): number {
-    this.countClockRead();
-    return EPOCH_MS + Math.floor(this.host.machine.wall() / US_PER_MS);
-  }
-
-  /**
-   * Returns a number in [0, 1) with 32 random bits. One named choice seeds all of a process's randomness. With a choice
-   * per call, shrinking would set them all to 0, and every UUID would be the same.
-   */
-  random(): number {
-    const { name, starts, machine } = this.host;
-    return (this.generator ??= alea(`${name} ${starts} ${machine.draw('process.seed')}`))();
-  }
-
-  /** Returns this process's instance of something, which `create` makes on first use. */
-  local<T>(create: (process: SimulatedProcess) => T): T {
-    let value = this.locals.get(create) as T | undefined;
-    if (value === undefined) this.locals.set(create, (value = create(this)));
-    return value;
-  }
 
   /** Completes a simulated system call later in this step, after the current callback's ticks and microtasks. */
   soon(callback: () => void): void {
     this.completions.push(callback);
   }
 
-  /**
-   * Completes a simulated system call in a later step, in the current asynchronous context.
-   * @param call the call in a few words, such as `fsync log.txt`, for traces. It is not part of the digest.
-   */
+  /** The callback runs in the current asynchronous context. */
   after(delay: Micros, callback: () => void, call = 'a system call'): Timeout {
     return new Timeout(this.timers, 'io', delay, callback, [], call);
   }
@@ -157,12 +103,6 @@ export class SimulatedProcess {
     }
   }
 
-  /**
-   * Ends the run, because the program has used something that cannot be simulated. Catching the error does not help.
-   * @param what completes "server.js on web1 uses …", such as `child_process.spawn`
-   * @param advice what to do instead
-   * @returns the error for the caller to throw
-   */
   refuse(what: string, advice: string): UsageError {
     return this.abort(this.refusal(what, advice));
   }
@@ -196,13 +136,14 @@ export class SimulatedProcess {
   /** Runs `callback`, and then everything that follows from it without any time passing. */
   step(callback: () => void): void {
     running.process = this;
-    this.clockReads = 0;
+    this.beginStep();
     try {
       this.turn(callback);
       this.runEventLoop();
       if (this.end?.kind !== 'refusal') for (const device of this.host.devices) device.flush?.();
       this.timers.flush();
     } finally {
+      this.endStep();
       running.process = null;
     }
   }
@@ -259,10 +200,5 @@ export class SimulatedProcess {
     this.slowIteration?.close();
     this.slowIteration = null;
     for (const immediate of immediates) this.turn(() => immediate.fire());
-  }
-
-  private countClockRead(): void {
-    if (++this.clockReads <= CLOCK_READS_MAX) return;
-    throw this.refuse('a loop that waits for the clock', 'time stands still while a callback runs: await a timer');
   }
 }

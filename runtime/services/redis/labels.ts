@@ -1,12 +1,14 @@
-import { INCOMPLETE, INVALID, lineEnd, type TokenReader } from '../../system/labels/stream-scanner.js';
+import { INCOMPLETE, INVALID, lineEnd, type TokenReader, type WireFormat } from '../../system/labels/stream-scanner.js';
 
 const COMMAND_NAME = /^[a-z][a-z._]{0,23}$/i;
 const COMMAND_BYTES_MAX = 24;
 /** The number of values that follow the header of an aggregate, per unit of its count. */
 const VALUES_PER_COUNT: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%': 2 };
 
-/** Returns the readers for the two directions of a connection to Redis, in RESP2 or RESP3. */
-export function redisReaders(): [TokenReader, TokenReader] {
+/** The protocol of Redis, in versions 2 and 3. */
+export const RESP: WireFormat = { start: /^\*\d+\r\n/, readers: redisReaders };
+
+function redisReaders(): [TokenReader, TokenReader] {
   const unanswered: string[] = [];
   let hasSubscribed = false;
 

@@ -1,5 +1,5 @@
 import type * as Net from 'node:net';
-import { formatValue } from '../../../engine/content/format-plain.js';
+import { z } from 'zod';
 import { UsageError } from '../../../engine/errors.js';
 import type { CrashScope } from '../../../engine/programs/operating-system.js';
 import { US_PER_MS } from '../../../engine/time.js';
@@ -7,12 +7,12 @@ import type { Device } from '../../system/host.js';
 import { builtIn } from '../../javascript/built-ins/built-ins.js';
 import { programHooks } from '../../javascript/process/hooks.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
-import type { BuiltInProgram } from '../../program.js';
-import type { StartableProgram } from '../../startable-program.js';
+import { defineService } from '../service.js';
 import { allCommands } from './commands/all-commands.js';
 import type { Settings } from './config.js';
 import type { AppendOnlyFile, Environment, Link, Receiver } from './environment.js';
 import { keyView } from './key-view.js';
+import { RESP } from './labels.js';
 import { RedisServer } from './server.js';
 
 /** The argument of `redis`. */
@@ -39,59 +39,57 @@ const DEFAULT_PORT = 6379;
 const SYNC_INTERVAL_MS = 1000;
 const HOST_AND_PORT = /^([\w.-]+)(?::(\d+))?$/;
 
-const isPort = (value: unknown): boolean => Number.isInteger(value) && Number(value) > 0 && Number(value) < 65_536;
+const port = z.int('expected an integer from 1 to 65535').min(1).max(65_535);
 
-const RULES: Readonly<Record<keyof RedisOptions, readonly [expected: string, test: (value: unknown) => boolean]>> = {
-  port: ['an integer from 1 to 65535', isPort],
-  password: ['a string', (value) => typeof value === 'string'],
-  replicaOf: [
-    'a node name, or host:port',
-    (value) => typeof value === 'string' && HOST_AND_PORT.test(value) && isPort(addressOf(value).port),
-  ],
-  promoteAfterMs: ['a number above 0', (value) => Number.isFinite(value) && Number(value) > 0],
-  persistence: ['none, everysec or always', (value) => ['none', 'everysec', 'always'].includes(value as string)],
-};
+const options = z
+  .strictObject({
+    port: port.optional().describe('The port to listen on. Default: 6379'),
+    password: z.string('expected a string').optional().describe('The password that clients must give'),
+    replicaOf: z
+      .string('expected a node name, or host:port')
+      .refine((text) => HOST_AND_PORT.test(text) && port.safeParse(addressOf(text).port).success)
+      .optional()
+      .describe('The primary to replicate, as host or host:port'),
+    promoteAfterMs: z
+      .number('expected a number above 0')
+      .positive()
+      .optional()
+      .describe('A replica promotes itself when it has not heard from its primary for this long'),
+    persistence: z
+      .enum(['none', 'everysec', 'always'], 'expected none, everysec or always')
+      .optional()
+      .describe('When the append-only file is synced. Default: none, so a restarted server is empty'),
+  })
+  .refine(
+    ({ promoteAfterMs, replicaOf }) => promoteAfterMs === undefined || replicaOf !== undefined,
+    'promoteAfterMs applies only to a replica; add replicaOf with the name of the primary',
+  )
+  .describe('The options of a simulated Redis server');
 
 /**
  * Returns a program that behaves like a Redis 7.0 server, for use in `definePrograms`, as in
  * `programs: { db: redis(), backup: redis({ replicaOf: 'db' }) }`. It exposes its `role` and a summary of its `keys`.
  *
  * @throws UsageError if an option is invalid
+ * @function
  */
-export function redis(options: RedisOptions = {}): BuiltInProgram {
-  checkOptions(options);
-  const { port = DEFAULT_PORT, password, replicaOf, promoteAfterMs, persistence } = options;
-  const settings: Settings = {
-    port,
-    password,
-    promoteAfterMs,
-    replicaOf: replicaOf === undefined ? undefined : addressOf(replicaOf),
-    appendFsync: persistence === 'none' ? undefined : persistence,
-  };
-  const program: StartableProgram = { name: 'redis', start: (process) => start(process, settings) };
-  return program;
-}
+export const redis = defineService<RedisOptions>({
+  name: 'redis',
+  options,
+  wireFormat: RESP,
+  start: (process, { port = DEFAULT_PORT, password, replicaOf, promoteAfterMs, persistence }) =>
+    start(process, {
+      port,
+      password,
+      promoteAfterMs,
+      replicaOf: replicaOf === undefined ? undefined : addressOf(replicaOf),
+      appendFsync: persistence === 'none' ? undefined : persistence,
+    }),
+});
 
 function addressOf(text: string): { host: string; port: number } {
   const [, host, port = DEFAULT_PORT] = HOST_AND_PORT.exec(text)!;
   return { host: host!, port: Number(port) };
-}
-
-function checkOptions(options: RedisOptions): void {
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
-    throw invalid(`expected an object, got ${formatValue(options)}`);
-  for (const [name, value] of Object.entries(options)) {
-    if (!Object.hasOwn(RULES, name))
-      throw invalid(`unknown option ${name}`, `known options: ${Object.keys(RULES).join(', ')}`);
-    const [expected, test] = RULES[name as keyof RedisOptions];
-    if (value !== undefined && !test(value)) throw invalid(`${name}: expected ${expected}, got ${formatValue(value)}`);
-  }
-  if (options.promoteAfterMs !== undefined && options.replicaOf === undefined)
-    throw invalid('promoteAfterMs applies only to a replica', 'add replicaOf with the name of the primary');
-}
-
-function invalid(message: string, hint?: string): UsageError {
-  return new UsageError('programs', `redis: ${message}`, hint);
 }
 
 function checkPrimary(process: SimulatedProcess, name: string): void {
@@ -100,7 +98,11 @@ function checkPrimary(process: SimulatedProcess, name: string): void {
   if (primary !== undefined && primary !== host) return;
   const problem = primary === host ? 'itself' : `${name}, which is not a node`;
   throw process.abort(
-    invalid(`${host.name} is a replica of ${problem}`, `the nodes: ${host.cluster.nodes.join(', ')}`),
+    new UsageError(
+      'programs',
+      `redis: ${host.name} is a replica of ${problem}`,
+      `the nodes: ${host.cluster.nodes.join(', ')}`,
+    ),
   );
 }
 

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { CrashScope, DiskDamage } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../host.js';
-import type { BaseImage } from '../../javascript/fs/project-image.js';
 import { FileTree } from './file-tree.js';
+import type { BaseImage } from './inodes.js';
 import { loseUnsynced } from './power-failure.js';
 import { SECTOR_BYTES } from './regular-file.js';
 

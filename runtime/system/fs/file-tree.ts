@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
-import type { BaseEntry, BaseImage } from '../../javascript/fs/project-image.js';
-import { CharacterDevice, Directory, Symlink, type Inode } from './inodes.js';
+import { CharacterDevice, Directory, Symlink, type BaseEntry, type BaseImage, type Inode } from './inodes.js';
 import { RegularFile } from './regular-file.js';
 import { Errno } from './system-error.js';
 import { UnsyncedLog } from './unsynced-log.js';

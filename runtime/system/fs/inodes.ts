@@ -1,5 +1,7 @@
 import { constants } from 'node:fs';
-import { COMPUTER } from '../../javascript/globals/process-globals.js';
+
+/** The user who runs every process and owns every file. */
+export const USER_IDS = { uid: 1000, gid: 1000 } as const;
 
 /** The fields that files of every type have. Permissions are stored but not enforced. */
 export abstract class Inode {
@@ -8,8 +10,8 @@ export abstract class Inode {
   abstract readonly size: number;
   /** The number of directory entries that refer to the inode. */
   links = 0;
-  uid: number = COMPUTER.user.uid;
-  gid: number = COMPUTER.user.gid;
+  uid: number = USER_IDS.uid;
+  gid: number = USER_IDS.gid;
   atimeMs: number;
   mtimeMs: number;
   ctimeMs: number;
@@ -63,4 +65,17 @@ export class CharacterDevice extends Inode {
   constructor(readonly name: DeviceName) {
     super(1, 0o666, 0);
   }
+}
+
+export type BaseEntry =
+  | { readonly kind: 'system directory' | 'directory' }
+  /** The project has this entry, but the working directory does not offer it. */
+  | { readonly kind: 'withheld' }
+  | { readonly kind: 'device'; readonly name: DeviceName }
+  | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer };
+
+/** The files of a new machine. The file tree copies an entry when it is first looked up. */
+export interface BaseImage {
+  find(path: string): BaseEntry | undefined;
+  list(path: string): string[];
 }

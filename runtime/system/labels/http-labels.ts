@@ -1,4 +1,11 @@
-import { INCOMPLETE, INVALID, lineEnd, type StreamScanner, type TokenReader } from './stream-scanner.js';
+import {
+  INCOMPLETE,
+  INVALID,
+  lineEnd,
+  type StreamScanner,
+  type TokenReader,
+  type WireFormat,
+} from './stream-scanner.js';
 import { readWebSocketFrame } from './websocket-labels.js';
 
 const SEGMENTS_MAX = 5;
@@ -20,8 +27,10 @@ export function routeOf(target: string): string {
   return route || '/';
 }
 
-/** Returns the readers for the two directions of an HTTP/1 connection (RFC 9112). */
-export function httpReaders(requests: StreamScanner): [TokenReader, TokenReader] {
+/** HTTP/1 (RFC 9112), and WebSocket after an upgrade. */
+export const HTTP: WireFormat = { start: /^[A-Z-]{3,12} (\/|\* |https?:\/\/|\S+:\d+ )/, readers: httpReaders };
+
+function httpReaders(requests: StreamScanner): [TokenReader, TokenReader] {
   const unanswered: string[] = [];
 
   const readRequest: TokenReader = (bytes, offset, scanner) => {

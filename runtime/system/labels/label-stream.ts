@@ -1,12 +1,9 @@
-import { httpReaders } from './http-labels.js';
+import { HTTP } from './http-labels.js';
 import { DATA, labelDatagram } from './label-datagram.js';
-import { redisReaders } from '../../services/redis/labels.js';
-import { StreamScanner } from './stream-scanner.js';
+import { StreamScanner, type WireFormat } from './stream-scanner.js';
 
 /** The number of distinct labels on one connection. Messages that would add another are labelled `data`. */
 export const LABELS_MAX = 100;
-const HTTP_START = /^[A-Z-]{3,12} (\/|\* |https?:\/\/|\S+:\d+ )/;
-const REDIS_START = /^\*\d+\r\n/;
 const SNIFFED_BYTES = 80;
 
 /** Names the messages on one TCP connection. Faults target these labels, and stories print them. */
@@ -19,10 +16,10 @@ export interface ConnectionLabeller {
 }
 
 /**
- * Creates the labeller of a new connection. The first request decides whether the protocol is HTTP or Redis. In any
- * other protocol, each write is labelled like a datagram.
+ * Creates the labeller of a new connection. The first of `formats` that matches the first request applies, or else
+ * HTTP. In any other protocol, each write is labelled like a datagram.
  */
-export function connectionLabeller(): ConnectionLabeller {
+export function connectionLabeller(formats: readonly WireFormat[]): ConnectionLabeller {
   const scanners = { request: new StreamScanner(), response: new StreamScanner() };
   const used = new Set<string>();
   let isFirstRequest = true;
@@ -33,8 +30,8 @@ export function connectionLabeller(): ConnectionLabeller {
         isFirstRequest = false;
         const { request, response } = scanners;
         const start = chunk.toString('latin1', 0, SNIFFED_BYTES);
-        if (HTTP_START.test(start)) [request.reader, response.reader] = httpReaders(request);
-        else if (REDIS_START.test(start)) [request.reader, response.reader] = redisReaders();
+        const format = [...formats, HTTP].find((one) => one.start.test(start));
+        if (format !== undefined) [request.reader, response.reader] = format.readers(request);
       }
       const scanner = scanners[direction];
       const label = scanner.reader === null ? labelDatagram(chunk) : scanner.scan(chunk);

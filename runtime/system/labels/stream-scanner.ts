@@ -15,6 +15,14 @@ export const INVALID = -2;
  */
 export type TokenReader = (bytes: Buffer, offset: number, scanner: StreamScanner) => number;
 
+/** A protocol on top of TCP, as far as it is needed to label its messages. */
+export interface WireFormat {
+  /** Matches the start of a connection's first request, decoded as Latin-1. */
+  readonly start: RegExp;
+  /** Returns the readers for the requests and the responses of a new connection. */
+  readers(requests: StreamScanner): [TokenReader, TokenReader];
+}
+
 /** Follows the messages in one direction of a connection, however they are divided into writes. */
 export class StreamScanner {
   /** The reader of the next token, or null if the protocol is unknown. A reader replaces itself after an upgrade. */

@@ -1,5 +1,4 @@
 import type { Micros } from '../../../engine/time.js';
-import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 
 const LATENCY: Micros = 50;
 
@@ -7,20 +6,12 @@ const LATENCY: Micros = 50;
 export class Loopback {
   private readonly deliveries: (() => void)[] = [];
 
-  constructor(private readonly process: SimulatedProcess) {}
+  /** @param later calls a function in a later step of the host's process, unless that process has died */
+  constructor(private readonly later: (delay: Micros, action: () => void) => void) {}
 
   /** Calls `deliver` in a later step, after the deliveries that were queued before it. */
   send(deliver: () => void): void {
     if (this.deliveries.push(deliver) > 1) return;
-    this.process.after(
-      LATENCY,
-      () => this.deliveries.splice(0).forEach((delivery) => delivery()),
-      'a loopback transfer',
-    );
+    this.later(LATENCY, () => this.deliveries.splice(0).forEach((delivery) => delivery()));
   }
-}
-
-/** Use it as `process.local(loopbackOf)`. */
-export function loopbackOf(process: SimulatedProcess): Loopback {
-  return new Loopback(process);
 }

@@ -104,7 +104,7 @@ export class TcpConnection implements Sender {
   accept(client: TcpConnection): void {
     this.peer = client;
     client.peer = this;
-    this.labeller = client.labeller = connectionLabeller();
+    this.labeller = client.labeller = connectionLabeller(this.stack.host.wireFormats);
     this.direction = 'response';
     this.state = 'open';
     this.lastHeardAt = this.stack.host.cluster.now();

@@ -1,6 +1,5 @@
 import type { CrashScope, Packet } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../host.js';
-import { running } from '../../javascript/process/simulated-process.js';
 import {
   conflict,
   covers,
@@ -12,7 +11,6 @@ import {
   type Binding,
   type SocketAddress,
 } from './addresses.js';
-import { loopbackOf } from './loopback.js';
 import type { Segment } from './retransmitter.js';
 import { TcpConnection, type ConnectionStack } from './tcp-connection.js';
 
@@ -76,7 +74,7 @@ export class TcpStack implements Device, ConnectionStack {
 
   route(from: TcpConnection, segment: Segment): void {
     if (from.remoteHost !== this.host) return this.host.machine.send(from.remoteHost.machine, segment);
-    running.process?.local(loopbackOf).send(() => {
+    this.host.loopback?.send(() => {
       if (isSyn(segment)) this.answerSyn(from, this.host);
       else if (from.peer?.state === 'closed') from.receive(resetOf(from.id));
       else from.peer!.receive(segment);

@@ -2,7 +2,6 @@ import type { Buffer } from 'node:buffer';
 import type { Packet } from '../../../engine/programs/operating-system.js';
 import type { Device, Host } from '../host.js';
 import { labelDatagram } from '../labels/label-datagram.js';
-import { running } from '../../javascript/process/simulated-process.js';
 import {
   conflict,
   covers,
@@ -15,7 +14,6 @@ import {
   type Binding,
   type SocketAddress,
 } from './addresses.js';
-import { loopbackOf } from './loopback.js';
 import { fromPayload, toPayload, type Payload } from './payload.js';
 
 /** A UDP packet. One without `data` is the ICMP message that says that nothing is bound to `sourcePort`. */
@@ -103,7 +101,7 @@ export class UdpStack implements Device {
 
   private route(datagram: Datagram, to: Host, destination: string): void {
     if (to !== this.host) this.host.machine.send(to.machine, datagram);
-    else running.process!.local(loopbackOf).send(() => this.handle(datagram, to, destination));
+    else to.loopback!.send(() => this.handle(datagram, to, destination));
   }
 
   private handle({ sourcePort, port, data }: Datagram, from: Host, destination: string): void {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { WIRE_FORMATS } from '../../../runtime/services/all-services.js';
 import { routeOf } from '../../../runtime/system/labels/http-labels.js';
 import { labelDatagram } from '../../../runtime/system/labels/label-datagram.js';
 import { connectionLabeller, LABELS_MAX } from '../../../runtime/system/labels/label-stream.js';
@@ -50,7 +51,7 @@ const CONVERSATIONS: Record<string, readonly Message[]> = {
 describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
   test('labels each message once, however it is divided into writes', () => {
     const property = fc.property(fc.infiniteStream(fc.integer({ min: 1, max: 80 })), (sizes) => {
-      const labeller = connectionLabeller();
+      const labeller = connectionLabeller(WIRE_FORMATS);
       for (const [index, [direction, text, expected]] of messages.entries()) {
         const labels = [];
         for (let offset = 0; offset < text.length;) {
@@ -69,7 +70,7 @@ describe.each(Object.entries(CONVERSATIONS))('%s', (_, messages) => {
     const property = fc.property(fc.array(edit), (edits) => {
       const texts = messages.map(([, text]) => text);
       for (const [i, at, cut, added] of edits) texts[i] = texts[i]!.slice(0, at) + added + texts[i]!.slice(at + cut);
-      const labeller = connectionLabeller();
+      const labeller = connectionLabeller(WIRE_FORMATS);
       return messages.every(([direction], i) =>
         /^[ -~]{1,90}$/.test(labeller.label(direction, bytes(texts[i]!)) ?? 'x'),
       );
@@ -97,11 +98,11 @@ test.each([
   ['hello', 'data'],
 ])('the label of %j is %s', (text, label) => {
   expect(labelDatagram(bytes(text))).toBe(label);
-  expect(connectionLabeller().label('response', bytes(text))).toBe(label);
+  expect(connectionLabeller(WIRE_FORMATS).label('response', bytes(text))).toBe(label);
 });
 
 test('a connection has a bounded number of labels', () => {
-  const labeller = connectionLabeller();
+  const labeller = connectionLabeller(WIRE_FORMATS);
   const labels = Array.from({ length: 500 }, (_, i) => {
     const name = String(i).replace(/\d/g, (digit) => 'ghijklmnop'[Number(digit)]!);
     return labeller.label('request', bytes(`GET /${name} HTTP/1.1\r\n\r\n`));

@@ -1,32 +1,19 @@
 import { z } from 'zod';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
+import { SERVICES } from '../../runtime/services/all-services.js';
 
 const file = z.string().min(1);
 const names = z.array(z.string().min(1));
 
-const redis = z
-  .strictObject({
-    port: z.int().min(1).max(65_535).optional().describe('The port to listen on. Default: 6379'),
-    password: z.string().optional().describe('The password that clients must give'),
-    replicaOf: z.string().optional().describe('The primary to replicate, as host or host:port'),
-    promoteAfterMs: z
-      .number()
-      .positive()
-      .optional()
-      .describe('A replica promotes itself when it has not heard from its primary for this long'),
-    persistence: z
-      .enum(['none', 'everysec', 'always'])
-      .optional()
-      .describe('When the append-only file is synced. Default: none, so a restarted server is empty'),
-  })
-  .describe('The options of a simulated Redis server');
+/** A service with its options, such as `{ redis: { port: 7000 } }`. */
+export const serviceSchema = z.union(SERVICES.map(({ name, options }) => z.strictObject({ [name]: options })));
 
-const program = z.union([file, z.strictObject({ redis })]);
+const program = z.union([file, ...serviceSchema.options]);
 
 /** The fields with which a YAML scenario names programs in place of a protocol. They are those of `definePrograms`. */
 export const programsSchema = z.strictObject({
   programs: z
-    .union([file, z.strictObject({ redis }), z.record(z.string(), program)])
+    .union([...program.options, z.record(z.string(), program)])
     .describe(
       'The JavaScript or TypeScript file that every node runs, or a program for each node name. A name that ends in * matches by prefix. Paths are relative to this file',
     ),

@@ -1,7 +1,7 @@
 // Measures the speed and the memory use of simulated programs: `npm run bench:programs -- [steps] [express] [heap]`.
 import { setImmediate as nextMacrotask } from 'node:timers/promises';
 import { getHeapCodeStatistics } from 'node:v8';
-import { ms, Simulation, type RunResult, type SimulationConfig } from '../engine/index.js';
+import { ms, Simulation, type RunResult, type SimulationInput } from '../engine/index.js';
 import { raft } from '../protocols/raft/protocol.js';
 import { definePrograms, inMacrotask } from '../runtime/index.js';
 import { cpuClock } from './cpu-clock.js';
@@ -10,7 +10,7 @@ import { HUNDRED_PER_SECOND } from './suites/raft-suite.js';
 import { table, verdict, whole } from './report.js';
 import { timeTask } from './time-task.js';
 
-type UnseededConfig = Omit<SimulationConfig, 'seed'>;
+type UnseededConfig = Omit<SimulationInput, 'seed'>;
 type Row = [subject: string, measured: string, goal: string];
 
 /** This file runs from `dist/bench`. */

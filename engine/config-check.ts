@@ -1,4 +1,4 @@
-import type { ClientsConfig, SimulationConfig } from './config.js';
+import type { ClientsConfig, SimulationInput } from './config.js';
 import { checkDistribution } from './random/distribution-check.js';
 import type { Intervention } from './control/intervention.js';
 import { UsageError } from './errors.js';
@@ -16,7 +16,7 @@ const RESERVED = new Set(['all', 'clients', 'subject', 'peer']);
  * they are used.
  * @throws UsageError with the invalid value and what was expected
  */
-export function checkConfig(config: SimulationConfig): void {
+export function checkConfig(config: SimulationInput): void {
   const count = typeof config.nodes === 'number' ? config.nodes : config.nodes.length;
   if (!Number.isInteger(count) || count < 1) {
     throw new UsageError(
@@ -52,7 +52,7 @@ export function checkConfig(config: SimulationConfig): void {
   checkBug(config.protocol, config.bug);
 }
 
-function checkGroups({ groupSize, survivable }: SimulationConfig): void {
+function checkGroups({ groupSize, survivable }: SimulationInput): void {
   if (groupSize === undefined) return;
   if (!(Number.isInteger(groupSize) && groupSize >= 1))
     throw new UsageError('groups', `groupSize: expected an integer ≥ 1, got ${groupSize}`);
@@ -65,7 +65,7 @@ function checkGroups({ groupSize, survivable }: SimulationConfig): void {
 
 const WINDOWS_MAX = 10_000;
 
-function checkWindow({ latencyWindow, until }: SimulationConfig): void {
+function checkWindow({ latencyWindow, until }: SimulationInput): void {
   if (latencyWindow === undefined) return;
   checkTime(latencyWindow, 'latency-window', 'latencyWindow');
   if (latencyWindow * WINDOWS_MAX >= until) return;
@@ -89,7 +89,7 @@ function checkName(name: string): void {
   }
 }
 
-function checkNamed({ nodes }: SimulationConfig, names: readonly string[], where: string): void {
+function checkNamed({ nodes }: SimulationInput, names: readonly string[], where: string): void {
   for (const name of names) {
     const number = /^n([1-9]\d*)$/.exec(name)?.[1];
     const known = typeof nodes === 'number' ? number !== undefined && Number(number) <= nodes : nodes.includes(name);

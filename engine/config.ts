@@ -2,7 +2,7 @@ import type { ChoicesOptions } from './random/choices.js';
 import type { ClockConfig } from './nodes/clock.js';
 import type { DiskConfig } from './nodes/disk.js';
 import type { Distribution } from './random/distribution.js';
-import type { FaultInput } from './faults/fault.js';
+import type { Fault, FaultInput } from './faults/fault.js';
 import type { NodeSelector } from './faults/node-selector.js';
 import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
@@ -297,7 +297,7 @@ export interface SimulationConfig {
   /** Client operations at fixed times. */
   readonly script?: readonly ScriptedOperation[];
   /** The fault plan. */
-  readonly faults?: readonly FaultInput[];
+  readonly faults?: readonly Fault[];
   /**
    * Skips any fault that would leave the system without a working majority, temporarily or permanently. Default false.
    */
@@ -339,7 +339,7 @@ export interface SimulationConfig {
    */
   readonly live?: boolean;
   /** Interventions from an earlier run of this configuration, to be applied again in order. */
-  readonly interventions?: readonly WithTarget<Intervention>[];
+  readonly interventions?: readonly Intervention[];
   /** Continues the run after a violation. Default false. */
   readonly continueAfterViolation?: boolean;
   /**
@@ -353,4 +353,10 @@ export interface SimulationConfig {
   /** Receives events during the run. Not allowed in a live run. */
   readonly observer?: Observer;
   readonly host?: HostServices;
+}
+
+/** A configuration as it is written: faults and interventions select their nodes with `target`, or the older `whom`. */
+export interface SimulationInput extends Omit<SimulationConfig, 'faults' | 'interventions'> {
+  readonly faults?: readonly FaultInput[];
+  readonly interventions?: readonly WithTarget<Intervention>[];
 }

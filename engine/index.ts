@@ -77,6 +77,7 @@ export type {
   RequestSpec,
   ScriptedOperation,
   SimulationConfig,
+  SimulationInput,
   TargetPolicy,
 } from './config.js';
 export type { Distribution } from './random/distribution.js';

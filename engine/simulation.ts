@@ -2,7 +2,7 @@ import { nodeKindOf } from './protocol/node-kind.js';
 import type { ChoiceLog } from './random/choices.js';
 import type { Latencies } from './clients/latencies.js';
 import { checkAction } from './config-check.js';
-import type { ScriptedOperation, SimulationConfig } from './config.js';
+import type { ScriptedOperation, SimulationInput } from './config.js';
 import { Driver, type UnusedIntervention } from './control/driver.js';
 import type { HandAction, Intervention } from './control/intervention.js';
 import {
@@ -135,7 +135,7 @@ export class Simulation {
   private result: RunResult | null = null;
 
   /** @throws UsageError if the configuration is invalid */
-  constructor(config: SimulationConfig) {
+  constructor(config: SimulationInput) {
     this.system = new System(config);
     this.driver = new Driver(this.system);
     this.planned = plannedBy(config);
@@ -391,7 +391,7 @@ export class Simulation {
 }
 
 /** Returns a configuration's interventions, with `fork` converted to a `reseed` intervention. */
-function plannedBy({ fork, interventions: given = [] }: SimulationConfig): readonly Intervention[] {
+function plannedBy({ fork, interventions: given = [] }: SimulationInput): readonly Intervention[] {
   const interventions = given.map(checked<Intervention>);
   if (fork === undefined) return interventions;
   // No random values are drawn before the first event, so the earliest point at which to fork is after event 1.

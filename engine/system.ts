@@ -2,10 +2,10 @@ import type { Endpoint, EventId, PendingIndex } from './kernel/numbers.js';
 import { workloadClients } from './clients/client-phase.js';
 import { Clients } from './clients/clients.js';
 import { checkConfig } from './config-check.js';
-import type { ClientsConfig, SimulationConfig } from './config.js';
+import type { ClientsConfig, SimulationConfig, SimulationInput } from './config.js';
 import { UsageError } from './errors.js';
 import { FaultDriver } from './faults/fault-driver.js';
-import { kindOf, type Fault } from './faults/fault.js';
+import { kindOf } from './faults/fault.js';
 import { resolveTarget } from './faults/resolve-target.js';
 import { withWhomKey } from './faults/target-key.js';
 import { Dispatcher } from './kernel/dispatcher.js';
@@ -60,8 +60,9 @@ export class System {
   readonly runtimes: readonly Runtime[];
 
   /** @throws UsageError if the configuration is invalid */
-  constructor(given: SimulationConfig) {
-    const config = (this.config = withPartsAsZones(withDiskIfNeeded(given)));
+  constructor(given: SimulationInput) {
+    // The types differ only in the key `target`, which is renamed where faults and interventions are read.
+    const config = (this.config = withPartsAsZones(withDiskIfNeeded(given as SimulationConfig)));
     checkConfig(config);
     const types = new Interner();
     const timerNames = new Interner();
@@ -103,7 +104,7 @@ export class System {
     this.setClocks();
     this.clients = new Clients(kernel, sender, config.clients ?? NO_CLIENTS, config.script ?? [], config.until, zones);
     this.faults = new FaultDriver(kernel, this.lifecycle, sender, timers, this.world, {
-      faults: (config.faults ?? []).map(withWhomKey) as Fault[],
+      faults: (config.faults ?? []).map(withWhomKey),
       zones,
       versions,
       survivable: config.survivable ?? false,

@@ -3,7 +3,7 @@ import type { Bounds } from '../search/explore/model/bounds.js';
 import type { ModelCoverage } from '../search/explore/model/coverage.js';
 import type { GrowingField } from '../search/explore/model/growing-fields.js';
 import type { ModelViolation } from '../search/explore/model/violation.js';
-import type { Step } from '../search/explore/model/step.js';
+import type { PathStep } from '../search/explore/model/step.js';
 import type { Counterexample, SearchResult } from '../search/explore/search/search-types.js';
 import { stepsInWords } from '../search/explore/steps-in-words.js';
 import type { ExploreReport, SearchReport } from './json/explore-report.js';
@@ -72,7 +72,7 @@ export function boundsReport(bounds: Bounds): SearchReport['bounds'] {
  * @param endViolation for a deadlock, the problem with the last state
  */
 export function counterexampleReport(
-  found: Counterexample<Step, ModelViolation>,
+  found: Counterexample<PathStep, ModelViolation>,
   endViolation: ModelViolation | null,
 ): FoundCounterexample {
   const common = { kind: found.kind, steps: stepsInWords(found.steps), cycle: [] };

@@ -1,4 +1,4 @@
-import { type RunResult, Simulation, type SimulationConfig } from '../../engine/index.js';
+import { type RunResult, Simulation, type SimulationInput } from '../../engine/index.js';
 import { Digest } from '../../engine/kernel/digest.js';
 import { meanInterval, studentT95 } from '../statistics.js';
 import type { ChartValue } from './chart.js';
@@ -41,7 +41,7 @@ export class Bench {
     });
   }
 
-  run(config: SimulationConfig): { readonly result: RunResult; readonly simulation: Simulation } {
+  run(config: SimulationInput): { readonly result: RunResult; readonly simulation: Simulation } {
     const simulation = new Simulation(config);
     const result = simulation.run();
     this.count(result);

@@ -8,7 +8,7 @@ import type { ModelCoverage } from '../../search/explore/model/coverage.js';
 import type { GrowingField } from '../../search/explore/model/growing-fields.js';
 import { setUp, type ScenarioSize } from '../../search/explore/model/setup.js';
 import { clockOrigin } from '../../search/explore/model/paused-run.js';
-import { Workload } from '../../search/explore/model/workload.js';
+import { ModelRequests } from '../../search/explore/model/workload.js';
 import type { Repro } from '../../search/repro/repro.js';
 import { optionsOf, scenarioOf } from '../../search/repro/run-repro.js';
 import { loadScenario } from '../loading/load.js';
@@ -68,7 +68,7 @@ export async function loadOutline({ target, settings, bug, bounds, from }: Model
   const scenario = await loadOnce(target, settings, loadScenario);
   const run = from && pausedRun(scenario, from.repro, from.at).system;
   const setup = setUp(scenario, bounds, bug, run ? { config: run.config, origin: clockOrigin(run) } : null);
-  const { limits } = new Workload(setup);
+  const { limits } = new ModelRequests(setup);
   return { bounds: limits, transport: setup.usesConnections ? 'connection' : 'datagram', size: setup.size };
 }
 

@@ -10,7 +10,7 @@ import { bytesAt, reservedBytes, VisitedSet } from '../../search/explore/search/
 import { knownViolation } from '../../search/explore/known-violations.js';
 import type { ModelViolation } from '../../search/explore/model/build-model.js';
 import { mergedCoverage, type ModelCoverage } from '../../search/explore/model/coverage.js';
-import type { Step } from '../../search/explore/model/step.js';
+import type { PathStep } from '../../search/explore/model/step.js';
 import { checkOutputs, shown } from '../files/files.js';
 import { buildId } from '../loading/build-id.js';
 import { codeVersion } from '../loading/code-version.js';
@@ -53,12 +53,12 @@ interface SingleSearchOptions extends Pick<
 
 /** A search that has stopped, and whose workers still hold its states. */
 interface Stopped {
-  readonly result: SearchResult<Step, ModelViolation>;
+  readonly result: SearchResult<PathStep, ModelViolation>;
   readonly diagnostics: ModelDiagnostics;
   readonly key: CheckpointKey;
 }
 
-export interface WorkerSearchResult extends SearchResult<Step, ModelViolation> {
+export interface WorkerSearchResult extends SearchResult<PathStep, ModelViolation> {
   /** The checkpoint, if one was written. */
   readonly checkpointFile?: string;
   readonly elapsedMs: number;

@@ -1,4 +1,4 @@
-import type { SimulationConfig } from '../../engine/index.js';
+import type { SimulationInput } from '../../engine/index.js';
 import { ask, type MessageCount } from '../shared/message-count.js';
 
 export const messageCount: MessageCount = {
@@ -9,7 +9,7 @@ export const messageCount: MessageCount = {
   config: (n) => ({
     nodes: n,
     options: { variant: 'textbook', electsAtStart: false, checkMs: 5000, repairedAfterMs: 10 },
-    faults: [{ do: 'crash', target: `n${n}`, at: 0 }] as NonNullable<SimulationConfig['faults']>,
+    faults: [{ do: 'crash', target: `n${n}`, at: 0 }] as NonNullable<SimulationInput['faults']>,
     ...ask('elect', {}, 'n1'),
   }),
 };

@@ -1,5 +1,5 @@
 import { kv, linearizable, operationsOf } from '../../checkers/index.js';
-import type { Micros, RunResult, SimulationConfig } from '../../engine/index.js';
+import type { Micros, RunResult, SimulationInput } from '../../engine/index.js';
 import { mean, median } from '../../harness/statistics.js';
 import { probeConfig, READS_AND_WRITES, runToEnd } from './probe.js';
 import type { CapStore } from './store.js';
@@ -56,7 +56,7 @@ export function elseClassOf(readSlope: number, writeSlope: number, refuted: bool
   return !waits ? 'L' : refuted ? 'neither' : 'C';
 }
 
-function faultFreeConfig(store: CapStore, seed: string): SimulationConfig {
+function faultFreeConfig(store: CapStore, seed: string): SimulationInput {
   const config = probeConfig(store, NODES, seed, READS_AND_WRITES);
   return { ...config, script: [], until: UNTIL, clients: { ...config.clients!, stop: UNTIL - 4_000 * MS } };
 }
@@ -82,7 +82,7 @@ function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
  * Builds a run without faults but with highly variable delays: most messages are fast, and some are slow enough to be
  * overtaken by many others.
  */
-function withVariableDelays(store: CapStore, seed: string): SimulationConfig {
+function withVariableDelays(store: CapStore, seed: string): SimulationInput {
   const config = faultFreeConfig(store, seed);
   const latency = {
     mixture: [

@@ -1,4 +1,4 @@
-import { type HistoryEvent, type RunResult, Simulation, type SimulationConfig } from '../../engine/index.js';
+import { type HistoryEvent, type RunResult, Simulation, type SimulationInput } from '../../engine/index.js';
 import type { Cut } from './cuts.js';
 import type { Adding, CapStore } from './store.js';
 
@@ -30,7 +30,7 @@ export const CALM = { from: START + 500 * MS, to: CUT_AT - BOUND } as const;
 const KEYS = 3;
 const KEY_NAMES = ['x', 'y', 'z'];
 
-export type Operations = NonNullable<SimulationConfig['clients']>['operations'];
+export type Operations = NonNullable<SimulationInput['clients']>['operations'];
 
 /** The client operations, their rate per second, and the request used to read every node at the end. */
 export interface ProbeWorkload {
@@ -65,7 +65,7 @@ export function readsAndAdds({ add, read, rate }: Adding): ProbeWorkload {
  * partition. These clients follow redirects to reachable nodes, and send requests at random times without waiting for
  * replies. A third client per node performs the final reads.
  */
-export function probeConfig(store: CapStore, nodes: number, seed: string, workload: ProbeWorkload): SimulationConfig {
+export function probeConfig(store: CapStore, nodes: number, seed: string, workload: ProbeWorkload): SimulationInput {
   const { operations, rate, read } = workload;
   return {
     protocol: store.protocol,
@@ -94,8 +94,8 @@ export function probeConfig(store: CapStore, nodes: number, seed: string, worklo
   };
 }
 
-function finalReads(nodes: number, request: string): NonNullable<SimulationConfig['script']> {
-  const reads: NonNullable<SimulationConfig['script']>[number][] = [];
+function finalReads(nodes: number, request: string): NonNullable<SimulationInput['script']> {
+  const reads: NonNullable<SimulationInput['script']>[number][] = [];
   let turn = 0;
   for (let at = HEAL_AT; at < END - BOUND; at += READS_EVERY / KEYS) {
     const key = KEY_NAMES[turn++ % KEYS]!;
@@ -127,14 +127,14 @@ function endpointsOf(side: readonly number[], nodes: number): string[] {
   return side.flatMap((node) => [`n${node + 1}`, `c${node + 1}`, `c${nodes + node + 1}`, readerOf(node, nodes)]);
 }
 
-export function runCut(config: SimulationConfig, { sides, oneWay, nodes }: Cut): RunResult {
+export function runCut(config: SimulationInput, { sides, oneWay, nodes }: Cut): RunResult {
   const [first, second] = sides.map((side) => endpointsOf(side, nodes));
   const shape = oneWay ? { from: first!, to: second! } : { groups: [first!, second!] };
   return runToEnd({ ...config, faults: [{ do: 'partition', shape, at: CUT_AT, for: HEAL_AT - CUT_AT }] });
 }
 
 /** Finds the leader at the start of the partition by running the same seed up to that point. */
-export function leaderBefore({ leader }: CapStore, config: SimulationConfig): number {
+export function leaderBefore({ leader }: CapStore, config: SimulationInput): number {
   if (leader === undefined) return -1;
   const simulation = new Simulation({ ...config, until: CUT_AT });
   simulation.run();
@@ -142,6 +142,6 @@ export function leaderBefore({ leader }: CapStore, config: SimulationConfig): nu
   return roles.lastIndexOf(leader);
 }
 
-export function runToEnd(config: SimulationConfig): RunResult {
+export function runToEnd(config: SimulationInput): RunResult {
   return new Simulation({ ...config, continueAfterViolation: true }).run();
 }

@@ -1,6 +1,6 @@
 import type { ProtocolModel } from './model/build-model.js';
 import type { NodeMove } from './model/context.js';
-import type { Step } from './model/step.js';
+import type { PathStep } from './model/step.js';
 import { separated, violationKey, type ModelViolation } from './model/violation.js';
 import type { Counterexample } from './search/search-types.js';
 import { CUT, VIOLATED } from './transition-system.js';
@@ -13,7 +13,7 @@ export type KnownViolation = string;
 
 /** @param endViolation for a deadlock, the problem with the last state */
 export function knownViolation(
-  found: Counterexample<Step, ModelViolation>,
+  found: Counterexample<PathStep, ModelViolation>,
   endViolation: ModelViolation | null,
 ): KnownViolation {
   if (found.kind === 'liveness') return violationKey({ property: found.goal });

@@ -1,17 +1,17 @@
 import { formatPlain, shorten } from '../../engine/content/format-plain.js';
 import { formatDuration } from '../../engine/index.js';
-import type { Step, StepMessage } from './model/step.js';
+import type { PathStep, StepMessage } from './model/step.js';
 
 const VALUES_MAX = 70;
 
 /** Describes each step of a path in one line, with the marks that it recorded. The nodes' first starts are left out. */
-export function stepsInWords(steps: readonly Step[]): string[] {
+export function stepsInWords(steps: readonly PathStep[]): string[] {
   return steps
     .filter(({ kind }) => kind !== 'start')
     .map((step) => actionInWords(step) + (step.marks.length === 0 ? '' : ` → ${step.marks.join(', ')}`));
 }
 
-function actionInWords(step: Step): string {
+function actionInWords(step: PathStep): string {
   switch (step.kind) {
     case 'start':
       return `${step.node} starts`;
@@ -50,7 +50,7 @@ function actionInWords(step: Step): string {
   }
 }
 
-function lostWrites({ choices: [survivors] }: Step): string {
+function lostWrites({ choices: [survivors] }: PathStep): string {
   const lost = survivors === undefined ? 0 : survivors.range[1] - survivors.value;
   return lost === 0 ? '' : ` and loses ${lost} unsynced write${lost === 1 ? '' : 's'}`;
 }

@@ -8,13 +8,13 @@
  * An interned, immutable piece of a global state. Parts are numbered densely from 0, in one sequence for all slots and
  * messages. A part includes its location: node a and node b never share a part, even if their states are equal.
  */
-export type Part = number;
+export type StatePart = number;
 
 /** An interned function from a part to a part, such as "append m to the link". Numbered densely from 0. */
 export type Operation = number;
 
 /** Returns the part in a slot. The search notes which slots are read, and reuses a result wherever these are equal. */
-export type Read = (slot: number) => Part;
+export type Read = (slot: number) => StatePart;
 
 /** No part, slot, operation, bound or fairness class. As the new value of a message, it removes the message. */
 export const NONE = -1;
@@ -48,15 +48,15 @@ export interface Move<Step> {
   /** A description that survives `structuredClone` and contains no interned numbers. */
   readonly step: Step;
   /** The new value of the part that the move belongs to. */
-  readonly source: Part;
+  readonly source: StatePart;
   /** The new value of the receiving slot. Required for deliveries, and ignored for other moves. */
-  readonly receiver?: Part;
+  readonly receiver?: StatePart;
   /** Leave out updates that cannot change anything: partial-order reduction needs deliveries without any effect. */
   readonly updates?: readonly Update[];
   /** An operation on every unordered message in flight, apart from those that this move sends. */
   readonly eachMessage?: Operation;
   /** The unordered messages that the move sends. */
-  readonly sends?: readonly Part[];
+  readonly sends?: readonly StatePart[];
   /** Set to `VIOLATED` or `CUT - n` if the handler failed or exceeded a bound. The updates may still block the move. */
   readonly outcome?: number;
   /** True for a step that never has to happen, such as a fault. A state with only such moves is an end state. */
@@ -117,13 +117,13 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
    */
   verify?(isLast: boolean): Refutation | undefined;
   /** The part in each slot before the first step. Starting a node is a move, so it may choose, send and fail. */
-  initial(): readonly Part[];
+  initial(): readonly StatePart[];
   /** The moves that a part can start by itself. */
-  moves(part: Part): readonly Move<Step>[];
+  moves(part: StatePart): readonly Move<Step>[];
   /** The slot to which a message or a non-empty link delivers. `NONE` for every other part. */
-  receiverOf(part: Part): number;
+  receiverOf(part: StatePart): number;
   /** The moves in which `receiver` takes a message, or the first message of a link. Empty if it has to wait. */
-  deliveries(part: Part, receiver: Part): readonly Move<Step>[];
+  deliveries(part: StatePart, receiver: StatePart): readonly Move<Step>[];
   /** Called when a move first leads to a state. The search also asks for moves that it never takes. */
   taken?(move: Move<Step>): void;
 
@@ -131,23 +131,23 @@ export interface TransitionSystem<Step = unknown, Violation = unknown> {
    * Returns the new part, `BLOCKED`, `VIOLATED`, `CUT - n` or, for a message, `NONE`. `read` shows the other slots, after
    * the move's earlier effects.
    */
-  apply(operation: Operation, part: Part, read: Read): number;
+  apply(operation: Operation, part: StatePart, read: Read): number;
   /** Describes why a move is a violation. `cause` has the arguments of `apply`, unless `move.outcome` is the reason. */
-  violation(move: Move<Step>, cause?: { operation: Operation; part: Part; read: Read }): Violation;
+  violation(move: Move<Step>, cause?: { operation: Operation; part: StatePart; read: Read }): Violation;
 
   /** Decides whether a state in which only optional moves are enabled is a proper end. If not, it is a deadlock. */
-  isValidEnd(row: readonly Part[]): boolean;
+  isValidEnd(row: readonly StatePart[]): boolean;
   /** Returns a mask with bit n set if goal n does not hold in these slots. A goal must not stay unmet forever. */
-  unmetGoals(slots: readonly Part[]): number;
+  unmetGoals(slots: readonly StatePart[]): number;
   goalsChecked?(coverage: GoalCoverage): void;
 
   /** A well-mixed 64-bit hash of a part's location and contents, as two 32-bit integers. Equal in every thread. */
-  hash(part: Part): readonly [number, number];
+  hash(part: StatePart): readonly [number, number];
   /** The part with its nodes renamed by a permutation. The search checks that the handlers respect the symmetry. */
-  rename(part: Part, permutation: number): Part;
+  rename(part: StatePart, permutation: number): StatePart;
   /** A part that stands for the effects that a move has through its updates, or `NONE`. It is compared under renamings. */
-  updatesOf?(move: Move<Step>): Part;
+  updatesOf?(move: Move<Step>): StatePart;
   /** The contents of a part in a form that survives `structuredClone`, for other threads and for checkpoints. */
-  exportPart(part: Part): unknown;
-  importPart(contents: unknown): Part;
+  exportPart(part: StatePart): unknown;
+  importPart(contents: unknown): StatePart;
 }

@@ -1,4 +1,4 @@
-import { ms, type NodeView, seconds, type SimulationConfig } from '../../../engine/index.js';
+import { ms, type NodeView, seconds, type SimulationInput } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
 import { percent } from '../../../harness/experiment/binomial.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
@@ -32,7 +32,7 @@ interface Figures {
  * Builds a run with more load than the store could handle without a cache. Halfway through the run, the cache restarts
  * empty.
  */
-function configOf(seed: string, options: Options, virtualSeconds: number): SimulationConfig {
+function configOf(seed: string, options: Options, virtualSeconds: number): SimulationInput {
   return {
     protocol: { ...caching, invariants: [] },
     nodes: ['cache', 'store', 'a', 'b', 'c'],

@@ -1,4 +1,4 @@
-import { ms, seconds, type SimulationConfig } from '../../../engine/index.js';
+import { ms, seconds, type SimulationInput } from '../../../engine/index.js';
 import { caching, type Caching } from '../../../protocols/caching/protocol.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
 import { compare } from '../../../harness/experiment/experiment.js';
@@ -27,7 +27,7 @@ const CASES: readonly Case[] = [
 /** The warm-up period, during which entries are fetched for the first time. */
 const WARM = ms(1_500);
 
-function configOf(seed: string, { keys, options }: Case, meter: StoreMeter): SimulationConfig {
+function configOf(seed: string, { keys, options }: Case, meter: StoreMeter): SimulationInput {
   return {
     protocol: { ...caching, invariants: [meter.invariant] },
     nodes: ['cache', 'store', 'a', 'b', 'c'],

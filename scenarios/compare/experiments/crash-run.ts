@@ -1,5 +1,5 @@
 import { Choices, toInteger } from '../../../engine/random/choices.js';
-import { type Micros, ms, seconds, type SimulationConfig } from '../../../engine/index.js';
+import { type Micros, ms, seconds, type SimulationInput } from '../../../engine/index.js';
 import type { ComparedStore } from './stores.js';
 
 /*
@@ -36,7 +36,7 @@ const KEYS = ['x', 'y', 'z', 'k4', 'k5'];
 export const CLIENT_TIMEOUT = ms(100);
 
 export interface CrashRun {
-  readonly config: SimulationConfig;
+  readonly config: SimulationInput;
   readonly crashAt: Micros;
 }
 

@@ -1,4 +1,4 @@
-import { ms, seconds, type SimulationConfig, type TraceEvent } from '../../../engine/index.js';
+import { ms, seconds, type SimulationInput, type TraceEvent } from '../../../engine/index.js';
 import type { Bench } from '../../../harness/experiment/measure.js';
 import type { ComparedStore } from './stores.js';
 
@@ -25,7 +25,7 @@ export function operationCost(
   seed: string,
   bench: Bench,
 ): MeasuredCost {
-  const ask = (at: number, what: string, args: object): NonNullable<SimulationConfig['script']>[number] => ({
+  const ask = (at: number, what: string, args: object): NonNullable<SimulationInput['script']>[number] => ({
     at,
     client: 'c1',
     request: what,

@@ -6,7 +6,7 @@ import {
   kv,
   transactions as isolation,
 } from '../../../checkers/index.js';
-import { ms, seconds, Simulation, type SimulationConfig } from '../../../engine/index.js';
+import { ms, seconds, Simulation, type SimulationInput } from '../../../engine/index.js';
 import { Digest } from '../../../engine/kernel/digest.js';
 import { transactions } from '../../../protocols/transactions/protocol.js';
 import { mixed, skewed } from '../../transactions/workload.js';
@@ -43,7 +43,7 @@ const NODES = ['n1', 'n2', 'n3'];
 /** Clients use all nodes, one node is isolated for a while, and at the end every key is read from every node. */
 function singleStore([name, protocol, configuration]: (typeof SINGLE)[number]): Column {
   const store = capStores.find((one) => one.protocol.name === protocol && one.configuration === configuration)!;
-  const config = (seed: string): SimulationConfig => ({
+  const config = (seed: string): SimulationInput => ({
     protocol: store.protocol,
     nodes: NODES.length,
     options: store.options(NODES.length),
@@ -83,7 +83,7 @@ function singleStore([name, protocol, configuration]: (typeof SINGLE)[number]): 
 }
 
 function isolatedStore([name, options]: (typeof ISOLATED)[number]): Column {
-  const config = (seed: string): SimulationConfig => ({
+  const config = (seed: string): SimulationInput => ({
     protocol: transactions,
     nodes: 1,
     options,

@@ -1,5 +1,5 @@
 import { keyName } from '../../../engine/clients/workload.js';
-import { exp, ms, seconds, Simulation, type NodeId, type SimulationConfig } from '../../../engine/index.js';
+import { exp, ms, seconds, Simulation, type NodeId, type SimulationInput } from '../../../engine/index.js';
 import { migration, type Migration } from '../../../protocols/migration/protocol.js';
 import { STORES } from '../../../protocols/migration/shape.js';
 import { raft, type Raft } from '../../../protocols/raft/protocol.js';
@@ -43,7 +43,7 @@ function expectedDrift(time: number): number {
   return KEYS.length * (1 - exp(-WRITE_RATE * exposed)) * exp(-WRITE_RATE * healing);
 }
 
-function configOf(strategy: Strategy, seed: string): SimulationConfig {
+function configOf(strategy: Strategy, seed: string): SimulationInput {
   const options = { strategy, fenced: STORES, timeoutMs: 100 };
   const scenario = defineScenario({
     name: 'migration/drift',

@@ -1,4 +1,4 @@
-import { ms, seconds, Simulation, type HistoryEvent, type SimulationConfig } from '../../../engine/index.js';
+import { ms, seconds, Simulation, type HistoryEvent, type SimulationInput } from '../../../engine/index.js';
 import {
   partitionedLog,
   type Acks,
@@ -40,7 +40,7 @@ const course = {
     { do: 'crash', target: 'n2', at: ms(3_650), for: ms(1_500) },
   ],
   continueAfterViolation: true,
-} as const satisfies Omit<SimulationConfig, 'seed'>;
+} as const satisfies Omit<SimulationInput, 'seed'>;
 
 interface Configuration {
   readonly acks: Acks;

@@ -1,5 +1,5 @@
 import { Choices } from '../../../engine/random/choices.js';
-import { exp, ms, type NodeView, seconds, type SimulationConfig } from '../../../engine/index.js';
+import { exp, ms, type NodeView, seconds, type SimulationInput } from '../../../engine/index.js';
 import {
   primaryBackup,
   type PrimaryBackup,
@@ -31,7 +31,7 @@ interface Losses {
 }
 
 /** Clients write only to n1. Returns the number of writes that n1 acknowledged and n2 does not have at the end. */
-function lostIn(bench: Bench, config: Pick<SimulationConfig, 'options' | 'faults' | 'nodes'>, seed: string): number {
+function lostIn(bench: Bench, config: Pick<SimulationInput, 'options' | 'faults' | 'nodes'>, seed: string): number {
   const { result, simulation } = bench.run({
     ...config,
     protocol: primaryBackup,

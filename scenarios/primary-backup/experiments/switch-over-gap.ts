@@ -5,7 +5,7 @@ import {
   ms,
   type RunResult,
   seconds,
-  type SimulationConfig,
+  type SimulationInput,
 } from '../../../engine/index.js';
 import { primaryBackup, type PrimaryBackupOptions } from '../../../protocols/primary-backup/protocol.js';
 import { Z_9999 } from '../../../harness/experiment/binomial.js';
@@ -41,7 +41,7 @@ interface Gaps {
   readonly clients: Mean;
 }
 
-function configOf(one: Case): Omit<SimulationConfig, 'seed'> {
+function configOf(one: Case): Omit<SimulationInput, 'seed'> {
   const timeout = one.heartbeatMs + one.boundMs;
   const options: Partial<PrimaryBackupOptions> = {
     heartbeatMs: one.heartbeatMs,

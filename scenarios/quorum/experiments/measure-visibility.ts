@@ -1,4 +1,4 @@
-import { type AnyProtocol, type HistoryEvent, type Micros, ms, type SimulationConfig } from '../../../engine/index.js';
+import { type AnyProtocol, type HistoryEvent, type Micros, ms, type SimulationInput } from '../../../engine/index.js';
 import { quorum } from '../../../protocols/quorum/protocol.js';
 import type { Bench } from '../../../harness/experiment/measure.js';
 import type { LatencyLegs, Quorums } from './latency-legs.js';
@@ -38,7 +38,7 @@ export interface Counts<Setting extends PbsConfiguration = PbsConfiguration> {
   readonly writeLatencies: Micros[];
 }
 
-type Script = NonNullable<SimulationConfig['script']>[number];
+type Script = NonNullable<SimulationInput['script']>[number];
 
 /**
  * As in the paper's model, n1 acts as the coordinator but stores no data, so all messages to and from replicas have the
@@ -48,7 +48,7 @@ function configOf(
   { legs, n, r, w, capacity }: PbsConfiguration,
   seed: string,
   script: readonly Script[],
-): SimulationConfig {
+): SimulationInput {
   // No timeout fires during the run, so no replica is suspected and no request is abandoned.
   const never = 10 * capacity.until;
   return {

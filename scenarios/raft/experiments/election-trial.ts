@@ -6,7 +6,7 @@ import {
   type Micros,
   ms,
   Simulation,
-  type SimulationConfig,
+  type SimulationInput,
   TRUE_CLOCKS,
   UsageError,
 } from '../../../engine/index.js';
@@ -171,7 +171,7 @@ function electionTimerOf({ lastHeartbeatAt, crashedAt }: Timeline, seen: Seen): 
   };
 }
 
-function configOf(trial: ElectionTrial, timeline: Timeline, seen: Seen): SimulationConfig {
+function configOf(trial: ElectionTrial, timeline: Timeline, seen: Seen): SimulationInput {
   const { heartbeatMs } = trial;
   const { firstMs, crashedAt } = timeline;
   return {

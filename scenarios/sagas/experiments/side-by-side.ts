@@ -1,4 +1,4 @@
-import { type AnyProtocol, ms, type RunResult, seconds, type SimulationConfig } from '../../../engine/index.js';
+import { type AnyProtocol, ms, type RunResult, seconds, type SimulationInput } from '../../../engine/index.js';
 import { sagas } from '../../../protocols/sagas/protocol.js';
 import { twoPhaseCommit } from '../../../protocols/two-phase-commit/protocol.js';
 import { barChart, type Chart } from '../../../harness/experiment/chart.js';
@@ -19,7 +19,7 @@ interface Design {
   readonly refused: (result: RunResult) => number;
   readonly request: { readonly request: string; readonly args: Readonly<Record<string, string>> };
   readonly options: Readonly<Record<string, string | number>>;
-  readonly nodeOptions?: SimulationConfig['nodeOptions'];
+  readonly nodeOptions?: SimulationInput['nodeOptions'];
   /** The number of message delays for one uncontended order, including the messages to and from the customer. */
   readonly delays: number;
   /** The number of disk syncs for one uncontended order. */
@@ -55,7 +55,7 @@ const DESIGNS: readonly Design[] = [
   },
 ];
 
-function configOf(seed: string, design: Design, meter: HalfDone, virtualSeconds: number): SimulationConfig {
+function configOf(seed: string, design: Design, meter: HalfDone, virtualSeconds: number): SimulationInput {
   const { protocol, request, options, nodeOptions } = design;
   return {
     protocol: { ...protocol, invariants: [meter.invariant] } as AnyProtocol,

@@ -1,4 +1,4 @@
-import { ms, type SimulationConfig } from '../../../engine/index.js';
+import { ms, type SimulationInput } from '../../../engine/index.js';
 import { layOut } from '../../../engine/parts/lay-out.js';
 import { systemProtocol } from '../../../engine/parts/system-protocol.js';
 import { raft } from '../../../protocols/raft/protocol.js';
@@ -97,7 +97,7 @@ function placer(design: Design, count: number): (key: number) => string {
   return (key) => initialShard(options, shards, ring, nameOf(design, key));
 }
 
-function configOf(seed: string, design: Design, load: Load, requests: number): SimulationConfig {
+function configOf(seed: string, design: Design, load: Load, requests: number): SimulationInput {
   const parts = layOut({
     route: { protocol: shardRouter, uses: { shards: 'db' }, options: design.options },
     db: { protocol: raft, copies: SHARDS },

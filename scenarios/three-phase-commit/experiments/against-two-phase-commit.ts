@@ -5,7 +5,7 @@ import {
   type RunResult,
   seconds,
   Simulation,
-  type SimulationConfig,
+  type SimulationInput,
   type TraceEvent,
 } from '../../../engine/index.js';
 import { threePhaseCommit } from '../../../protocols/three-phase-commit/protocol.js';
@@ -56,7 +56,7 @@ export const againstTwoPhaseCommit = defineExperiment({
   run: report,
 });
 
-type Run = (config: Omit<SimulationConfig, 'seed' | 'until'>) => {
+type Run = (config: Omit<SimulationInput, 'seed' | 'until'>) => {
   readonly result: RunResult;
   readonly events: readonly TraceEvent[];
 };
@@ -166,7 +166,7 @@ function oneTransaction(
   options: Readonly<Record<string, number | boolean>>,
   n: number,
   faults: readonly FaultInput[],
-): Omit<SimulationConfig, 'seed' | 'until'> {
+): Omit<SimulationInput, 'seed' | 'until'> {
   const script = [{ at: BEGUN, client: 'c1', request: 'begin', args: { no: [] }, target: 'n1' }];
   return { protocol, options, nodes: n + 1, script, faults, network: { latency: { constant: DELAY } } };
 }

@@ -10,7 +10,7 @@ import type { ModelViolation } from '../model/violation.js';
 import { freshState, initialRow } from '../model/initial-state.js';
 import { Model } from '../model/model.js';
 import { setUp, type Setup } from '../model/setup.js';
-import type { Step, StepChoice } from '../model/step.js';
+import type { PathStep, StepChoice } from '../model/step.js';
 import type { Counterexample } from '../search/search-types.js';
 import { choiceOverrides, followSteps, NEVER, nodeOf, type Pacing } from './follow-steps.js';
 import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRange } from './real-times.js';
@@ -18,7 +18,7 @@ import { fires, firstEarlyStep, realTimes, timerRanges, TimerSpans, type TimerRa
 /** A path that exploration found, with the run that its model stands for. */
 export interface FoundPath {
   /** A deadlock may have a `violation` too: the problem with its last state. Without it, any such problem counts. */
-  readonly counterexample: Counterexample<Step, ModelViolation> & { readonly violation?: ModelViolation };
+  readonly counterexample: Counterexample<PathStep, ModelViolation> & { readonly violation?: ModelViolation };
   readonly bounds: Bounds;
   /** The scenario's name, file, settings and planted bug. With `at`, the whole run that the path continues. */
   readonly repro: Repro;
@@ -54,7 +54,7 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
   const setup = setUp(scenario, found.bounds, repro.bug, null);
   const steps = own[0]?.kind === 'start' ? own : [...silentStarts(scenario, setup), ...own];
   const plan = emptyPlan(setup, found.bounds);
-  const attempt: Attempt = (path, changes, pacing) => {
+  const attempt: TakePath = (path, changes, pacing) => {
     const overrides = choiceOverrides(path, new Map());
     return take(scenario, { ...repro, plan: { ...plan, ...changes }, overrides, others: 'dull' }, path, pacing, found);
   };
@@ -74,15 +74,15 @@ export function confirm(scenario: Scenario, found: FoundPath): Confirmation {
 }
 
 /** Takes a path on the engine with changes to the plan. Returns the repro, or the reason why the run differs. */
-type Attempt = (path: readonly Step[], changes: Partial<RunPlan>, pacing: Pacing) => Repro | string;
+type TakePath = (path: readonly PathStep[], changes: Partial<RunPlan>, pacing: Pacing) => Repro | string;
 
 /** Looks for times at which a confirmed path happens with running clocks and the timers' real durations. */
 function onRunningClocks(
   { options }: Scenario,
   { declared, bounds }: Setup,
-  steps: readonly Step[],
+  steps: readonly PathStep[],
   evenTimes: readonly Micros[],
-  attempt: Attempt,
+  attempt: TakePath,
 ): { readonly repro?: Repro; readonly earlyTimer?: string } {
   // The options for exploration may shorten timers, as Raft's do. The real durations are those of the scenario.
   const hasOtherOptions = declared.options !== undefined;
@@ -108,7 +108,7 @@ function onRunningClocks(
 }
 
 /** Confirms a path that continues a run. No time passes between its steps, so nothing else can happen. */
-function continued(scenario: Scenario, found: FoundPath, steps: readonly Step[], at: number): Confirmation {
+function continued(scenario: Scenario, found: FoundPath, steps: readonly PathStep[], at: number): Confirmation {
   const drawn = new Map<string, number>();
   const options = optionsOf(found.repro);
   const revise = (value: number, stream: string): number => (drawn.set(stream, (drawn.get(stream) ?? 0) + 1), value);
@@ -124,7 +124,7 @@ function continued(scenario: Scenario, found: FoundPath, steps: readonly Step[],
   return { repro, ...earlyTimerOf(early) };
 }
 
-function earlyTimerOf(step: Step | undefined): { readonly earlyTimer?: string } {
+function earlyTimerOf(step: PathStep | undefined): { readonly earlyTimer?: string } {
   return step?.kind === 'timer' ? { earlyTimer: `the timer ${step.name} of ${step.node}` } : {};
 }
 
@@ -132,7 +132,7 @@ function earlyTimerOf(step: Step | undefined): { readonly earlyTimer?: string } 
 function take(
   scenario: Scenario,
   start: Repro,
-  steps: readonly Step[],
+  steps: readonly PathStep[],
   pacing: Pacing,
   { counterexample, at }: FoundPath,
 ): Repro | string {
@@ -187,7 +187,7 @@ export function startingRepro(scenario: Scenario, settings: Settings, bug: strin
 }
 
 /** Returns the first steps of the nodes. A path omits them if they send nothing, but they may draw timer durations. */
-function silentStarts(scenario: Scenario, setup: Setup): Step[] {
+function silentStarts(scenario: Scenario, setup: Setup): PathStep[] {
   const model = new Model(scenario, setup, new Set(setup.config.standby));
   const nodes = initialRow(model, freshState(model)).slice(0, setup.nodes.count);
   return nodes.flatMap((part) => model.parts.moves(part)[0]?.step ?? []).filter(({ kind }) => kind === 'start');
@@ -212,7 +212,7 @@ function emptyPlan({ config, losesWrites }: Setup, bounds: Bounds): RunPlan {
 }
 
 /** Returns the true time of each step in a run with manual clocks. A timer step waits for `timeoutUs` in addition. */
-function spacedTimes(steps: readonly Step[], gapUs: Micros, timeoutUs: Micros): Micros[] {
+function spacedTimes(steps: readonly PathStep[], gapUs: Micros, timeoutUs: Micros): Micros[] {
   let now = 0;
   return steps.map((step) => {
     if (step.kind === 'tick') now += step.byUs;
@@ -223,10 +223,10 @@ function spacedTimes(steps: readonly Step[], gapUs: Micros, timeoutUs: Micros): 
 
 /** Returns the steps with new draws for the selected random choices. */
 function withDraws(
-  steps: readonly Step[],
+  steps: readonly PathStep[],
   selects: (choice: StepChoice) => boolean,
   drawAt: (index: number, own: number) => number,
-): Step[] {
+): PathStep[] {
   return steps.map((step, index) => ({
     ...step,
     choices: step.choices.map((choice) => (selects(choice) ? { ...choice, draw: drawAt(index, choice.draw) } : choice)),
@@ -235,7 +235,7 @@ function withDraws(
 
 /** Returns the draw that gives the random timer set in a step its duration, or null if the step sets none. */
 function drawFor(
-  steps: readonly Step[],
+  steps: readonly PathStep[],
   timers: readonly TimerRange[],
   times: readonly Micros[],
   index: number,

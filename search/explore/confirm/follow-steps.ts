@@ -13,12 +13,12 @@ import { CALL, CALL_DESCRIPTIONS } from '../../../engine/kernel/events.js';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
 import { awaitedEvents } from '../../../harness/check/run-state.js';
 import { refOf } from '../model/clients.js';
-import { SURVIVORS, type Step, type StepMessage, type StepRequest } from '../model/step.js';
+import { SURVIVORS, type PathStep, type StepMessage, type StepRequest } from '../model/step.js';
 
 /** Longer than any counterexample, so that no message arrives and no client times out by itself. */
 export const NEVER: Micros = seconds(3_600);
 
-export type TimerStep = Extract<Step, { readonly kind: 'timer' }>;
+export type TimerStep = Extract<PathStep, { readonly kind: 'timer' }>;
 
 /** Decides when the steps of a path happen on the engine. */
 export interface Pacing {
@@ -38,7 +38,7 @@ export interface Pacing {
  *
  * @returns null if every step was possible or a violation ended the run; otherwise, the first step that was not
  */
-export function followSteps(simulation: Simulation, steps: readonly Step[], pacing: Pacing): string | null {
+export function followSteps(simulation: Simulation, steps: readonly PathStep[], pacing: Pacing): string | null {
   const follower = new Follower(simulation, pacing);
   if (needsHolding(simulation, steps)) follower.hold();
   for (const [index, step] of steps.entries()) {
@@ -58,7 +58,10 @@ export function followSteps(simulation: Simulation, steps: readonly Step[], paci
  *
  * @param drawn the number of choices that each stream has made before the path begins, by the stream's name
  */
-export function choiceOverrides(steps: readonly Step[], drawn: ReadonlyMap<string, number>): Record<string, number> {
+export function choiceOverrides(
+  steps: readonly PathStep[],
+  drawn: ReadonlyMap<string, number>,
+): Record<string, number> {
   const counts = new Map(drawn);
   const overrides: Record<string, number> = {};
   for (const step of steps) {
@@ -78,12 +81,12 @@ export function pendingName({ name, key }: TimerStep): string {
 }
 
 /** Returns the node whose handler a step runs, if any. */
-export function nodeOf(step: Step): string | undefined {
+export function nodeOf(step: PathStep): string | undefined {
   return 'node' in step ? step.node : 'message' in step ? step.message.to : 'target' in step ? step.target : undefined;
 }
 
 /** True if the path has local events, which the engine would otherwise run at once. */
-function needsHolding({ system }: Simulation, steps: readonly Step[]): boolean {
+function needsHolding({ system }: Simulation, steps: readonly PathStep[]): boolean {
   const { onDisk, onConnection } = system.config.protocol;
   const sendsToItself = steps.some(({ sent }) => sent.some(({ from, to }) => from === to));
   return sendsToItself || onDisk !== undefined || onConnection !== undefined;
@@ -106,7 +109,7 @@ class Follower {
     simulation.intervene({ do: 'hold', until: this.isTimed ? NEVER : simulation.now });
   }
 
-  take(step: Step, index: number, later: readonly Step[]): void {
+  take(step: PathStep, index: number, later: readonly PathStep[]): void {
     const { simulation, pacing } = this;
     const time =
       step.kind === 'timer' && pacing.timers === 'wait'
@@ -124,7 +127,7 @@ class Follower {
     return this.pacing.timeOf(0) !== null;
   }
 
-  private perform(step: Step, later: readonly Step[]): void {
+  private perform(step: PathStep, later: readonly PathStep[]): void {
     switch (step.kind) {
       case 'deliver':
       case 'lose':
@@ -176,7 +179,7 @@ class Follower {
   }
 
   /** Sends a request to the node at which it arrives later in the path, or to any node if it never does. */
-  private issue(request: StepRequest, later: readonly Step[]): void {
+  private issue(request: StepRequest, later: readonly PathStep[]): void {
     const ref = refOf(request);
     const arrival = later.find((step) => step.kind === 'late-request' && refOf(step) === ref);
     this.delayed.set(
@@ -199,7 +202,7 @@ class Follower {
     return this.inFlight(client, target, REQUEST_PREFIX + name).at(-1)!.what;
   }
 
-  private deliverReply(reply: StepMessage, later: readonly Step[]): void {
+  private deliverReply(reply: StepMessage, later: readonly PathStep[]): void {
     const client = reply.to;
     this.act({ do: 'deliver', message: this.nameOf(reply) });
     // The engine's client would try again by itself, whereas the model's does so only in a later step.

@@ -1,5 +1,5 @@
 import { US_PER_MS, type Micros, type Simulation } from '../../../engine/index.js';
-import type { Step } from '../model/step.js';
+import type { PathStep } from '../model/step.js';
 import { pendingName } from './follow-steps.js';
 
 /** One setting of a timer on a path. */
@@ -64,7 +64,7 @@ type Constraint = readonly [earlier: number, later: number, atLeast: Micros];
  * no other timer becomes due. The last one lets other timers fire, which is often harmless, because their messages are
  * never delivered.
  */
-export function realTimes(steps: readonly Step[], timers: readonly TimerRange[]): Micros[][] {
+export function realTimes(steps: readonly PathStep[], timers: readonly TimerRange[]): Micros[][] {
   const strict = GAPS.map((gap) => earliestTimes(steps, timers, gap));
   const fired = timers.filter((timer) => fires(steps, timer));
   const loose = GAPS.map((gap) => earliestTimes(steps, fired, gap));
@@ -72,7 +72,7 @@ export function realTimes(steps: readonly Step[], timers: readonly TimerRange[])
 }
 
 /** Returns the index of the first timer step that cannot be on time, or -1 if all can. */
-export function firstEarlyStep(steps: readonly Step[], timers: readonly TimerRange[]): number {
+export function firstEarlyStep(steps: readonly PathStep[], timers: readonly TimerRange[]): number {
   return steps.findIndex((step, index) => {
     if (step.kind !== 'timer') return false;
     const prefix = steps.slice(0, index + 1);
@@ -82,13 +82,13 @@ export function firstEarlyStep(steps: readonly Step[], timers: readonly TimerRan
 }
 
 /** True if the span ends because its timer fires. */
-export function fires(steps: readonly Step[], { node, what, from, to }: TimerSpan): boolean {
+export function fires(steps: readonly PathStep[], { node, what, from, to }: TimerSpan): boolean {
   const step = steps[to]!;
   return to > from && step.kind === 'timer' && step.node === node && pendingName(step) === what;
 }
 
 /** Solves the system of difference constraints with the Bellman–Ford algorithm. Returns null if it has no solution. */
-function earliestTimes(steps: readonly Step[], timers: readonly TimerRange[], gap: Micros): Micros[] | null {
+function earliestTimes(steps: readonly PathStep[], timers: readonly TimerRange[], gap: Micros): Micros[] | null {
   const constraints: Constraint[] = [];
   for (let i = 1; i < steps.length; i++) {
     // The engine starts all nodes at the same time.

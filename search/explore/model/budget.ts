@@ -1,4 +1,4 @@
-import { BLOCKED, type Part, type Update } from '../transition-system.js';
+import { BLOCKED, type StatePart, type Update } from '../transition-system.js';
 import type { Bounds } from './bounds.js';
 import { encode } from './encoding.js';
 import { cutBy, type Operations } from './operations.js';
@@ -40,7 +40,7 @@ export class Budget {
     this.timeout = bounds.timeouts === Infinity ? [] : [timeout];
   }
 
-  unspent(allowsFaults: boolean): Part {
+  unspent(allowsFaults: boolean): StatePart {
     return this.table.intern({ faults: 0, timeouts: 0, allowsFaults });
   }
 

@@ -6,7 +6,7 @@ import { ReadTree } from '../search/read-tree.js';
 import {
   VIOLATED,
   type Move,
-  type Part,
+  type StatePart,
   type Read,
   type Reductions,
   type TransitionSystem,
@@ -22,7 +22,7 @@ import { CUTTING_BOUNDS } from './operations.js';
 import { clockOrigin, pausedState, unbornNodes } from './paused-run.js';
 import { Reached } from './reached.js';
 import { setUp, type ScenarioSize, type Setup } from './setup.js';
-import { silentStep, type Step } from './step.js';
+import { silentStep, type PathStep } from './step.js';
 import { together, type ModelViolation } from './violation.js';
 
 export type { ModelViolation };
@@ -38,7 +38,7 @@ export interface ModelOptions {
 }
 
 /** A scenario's protocol as a transition system. */
-export interface ProtocolModel extends TransitionSystem<Step, ModelViolation> {
+export interface ProtocolModel extends TransitionSystem<PathStep, ModelViolation> {
   /** The bounds in force. */
   readonly limits: Bounds;
   readonly transport: 'datagram' | 'connection';
@@ -121,8 +121,8 @@ export function buildModel(scenario: Scenario, { bounds = {}, bug, from }: Model
 interface Assembly {
   readonly model: Model;
   readonly parts: Model['parts'];
-  readonly initial: readonly Part[];
-  readonly goals: readonly ((slots: readonly Part[]) => boolean)[];
+  readonly initial: readonly StatePart[];
+  readonly goals: readonly ((slots: readonly StatePart[]) => boolean)[];
   readonly reached: Reached;
 }
 
@@ -136,7 +136,12 @@ function assemble(scenario: Scenario, setup: Setup, from: Simulation | undefined
   return { model, parts: model.parts, initial, goals, reached: new Reached(model, initial) };
 }
 
-function identityOf({ name }: Scenario, { setup, parts }: Model, initial: readonly Part[], from?: Simulation): string {
+function identityOf(
+  { name }: Scenario,
+  { setup, parts }: Model,
+  initial: readonly StatePart[],
+  from?: Simulation,
+): string {
   const { nodes, options, nodeOptions, bug } = setup.config;
   const hashes = initial.map((part) => parts.hash(part));
   return encode([name, setup.bounds, nodes, options, nodeOptions, bug, from?.digest, hashes]);
@@ -148,15 +153,15 @@ function identityOf({ name }: Scenario, { setup, parts }: Model, initial: readon
  */
 function slotsOf(
   { parts, operations, nodes, budget, invariants, setup }: Model,
-  row: readonly Part[],
-): readonly Part[] {
+  row: readonly StatePart[],
+): readonly StatePart[] {
   const slots = row.slice(0, operations.slotCount);
   const sends = row.slice(operations.slotCount);
   if (sends.length === 0) return slots;
   const others = slots.flatMap((part, slot) =>
     slot === budget.slot ? [] : operations.update(slot, `resume ${slot}`, () => part),
   );
-  const resume: Move<Step> = {
+  const resume: Move<PathStep> = {
     step: silentStep({ kind: 'start', node: setup.nodes.ids[0]! }),
     source: slots[budget.slot]!,
     updates: [...others, ...invariants.recheck],
@@ -176,7 +181,7 @@ function slotsOf(
   );
 }
 
-function deadlockIn(model: Model, row: readonly Part[]): ModelViolation | null {
+function deadlockIn(model: Model, row: readonly StatePart[]): ModelViolation | null {
   // After a fault, a client that gets no reply times out, which is no error.
   const { budget, clients } = model;
   if (whyNoDeadlockCheck(model) !== null || budget.table.get(row[budget.slot]!).faults > 0) return null;
@@ -184,7 +189,7 @@ function deadlockIn(model: Model, row: readonly Part[]): ModelViolation | null {
   return message === undefined ? null : { property: DEADLOCK, message };
 }
 
-function goalChecker({ world, parts }: Model, goal: LivenessGoal<object>): (slots: readonly Part[]) => boolean {
+function goalChecker({ world, parts }: Model, goal: LivenessGoal<object>): (slots: readonly StatePart[]) => boolean {
   const results = new ReadTree();
   const holds = (read: Read): number => (goal.holds(world.show(read, 0)) ? 1 : 0);
   const observed = (read: Read): number => parts.merges.observe(() => `the goal "${goal.name}"`, read, holds, String);

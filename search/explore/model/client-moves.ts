@@ -1,7 +1,7 @@
 import { freeze } from 'immer';
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, VIOLATED, type Part, type Read, type Refutation, type Update } from '../transition-system.js';
-import { Clients, refOf, type Attempt, type ClientsState } from './clients.js';
+import { NONE, VIOLATED, type StatePart, type Read, type Refutation, type Update } from '../transition-system.js';
+import { Clients, refOf, type RequestAttempt, type ClientsState } from './clients.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
@@ -11,11 +11,11 @@ import { NEW_REQUESTS } from './mailboxes.js';
 import type { Network } from './network.js';
 import type { PartTable } from './parts.js';
 import { silentStep, stepMessage, type StepAction, type StepMessage, type StepRequest } from './step.js';
-import type { Workload } from './workload.js';
+import type { ModelRequests } from './workload.js';
 
 interface Context extends ModelContext {
   readonly network: Network;
-  readonly workload: Workload;
+  readonly workload: ModelRequests;
   readonly history: HistoryMonitor;
 }
 
@@ -25,9 +25,9 @@ interface Context extends ModelContext {
  */
 interface Offer {
   readonly node: string;
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly RequestAttempt[];
   /** The requests that have been sent and can arrive at this node. */
-  readonly delayed: readonly Attempt[];
+  readonly delayed: readonly RequestAttempt[];
 }
 
 /**
@@ -67,7 +67,7 @@ export class ClientMoves {
     });
     if (setup.origin === null && (workload.templates.length === 0 || setup.bounds.requests === 0)) return;
     this.slot = operations.newSlot();
-    const offer = (part: Part, read: Read): Part => this.offerOf(read(this.slot), this.offers.get(part).node);
+    const offer = (part: StatePart, read: Read): StatePart => this.offerOf(read(this.slot), this.offers.get(part).node);
     this.refresh = setup.nodes.ids.map(() => operations.update(operations.newSlot(), 'offer', offer));
   }
 
@@ -77,7 +77,7 @@ export class ClientMoves {
   }
 
   /** Fills in the clients' slots. */
-  initialize(row: Part[], state: ClientsState): void {
+  initialize(row: StatePart[], state: ClientsState): void {
     if (this.slot === NONE) return;
     const part = (row[this.slot] = this.states.intern(state));
     this.refresh.forEach(({ slot }, i) => (row[slot] = this.offerOf(part, this.model.setup.nodes.ids[i]!)));
@@ -110,16 +110,17 @@ export class ClientMoves {
   }
 
   /** Describes a request that is waiting for its reply, if there is one. */
-  waiting(row: readonly Part[]): string | undefined {
+  waiting(row: readonly StatePart[]): string | undefined {
     if (this.slot === NONE) return undefined;
     const open = this.states.get(row[this.slot]!).clients.find((client) => client.open?.isWaiting)?.open;
     return open ? `${open.client} waits forever for the reply to ${open.name}` : undefined;
   }
 
-  private offerOf(part: Part, node: string): Part {
+  private offerOf(part: StatePart, node: string): StatePart {
     const { behaviour } = this;
     const state = this.states.get(part);
-    const reaching = (all: readonly Attempt[]): Attempt[] => all.filter((one) => behaviour.mayReach(one, node));
+    const reaching = (all: readonly RequestAttempt[]): RequestAttempt[] =>
+      all.filter((one) => behaviour.mayReach(one, node));
     return this.offers.intern({
       node,
       attempts: reaching(behaviour.attempts(state)),
@@ -134,13 +135,13 @@ export class ClientMoves {
     });
   }
 
-  private arrive(attempt: Attempt, target: string, receiver: Part, cause: Cause): NodeMove[] {
+  private arrive(attempt: RequestAttempt, target: string, receiver: StatePart, cause: Cause): NodeMove[] {
     const body = freeze(this.behaviour.bodyOf(attempt), true);
     const message = { from: attempt.client, to: target, type: REQUEST_PREFIX + attempt.name, body, deadline: Infinity };
     return this.model.nodes.receive(message, receiver, cause);
   }
 
-  private request(attempt: Attempt, target: string, source: Part): Cause {
+  private request(attempt: RequestAttempt, target: string, source: StatePart): Cause {
     const send = this.update(`send ${encode(attempt)}`, (state) => this.behaviour.send(state, attempt));
     return {
       action: { kind: 'request', target, ...requestOf(attempt) },
@@ -150,7 +151,7 @@ export class ClientMoves {
     };
   }
 
-  private lateRequest(attempt: Attempt, target: string, source: Part): Cause {
+  private lateRequest(attempt: RequestAttempt, target: string, source: StatePart): Cause {
     const ref = refOf(attempt);
     const take = this.update(`take ${ref}`, (state) => ({
       ...state,
@@ -202,6 +203,6 @@ export class ClientMoves {
   }
 }
 
-function requestOf({ client, sequence, attempt, name, args }: Attempt): StepRequest {
+function requestOf({ client, sequence, attempt, name, args }: RequestAttempt): StepRequest {
   return { client, sequence, attempt, name, args };
 }

@@ -6,10 +6,10 @@ import type { ModelViolation } from './violation.js';
 import type { ClientEvent, Histories, HistoryMonitor } from './history-monitor.js';
 import type { Setup } from './setup.js';
 import type { StepMessage, StepRequest } from './step.js';
-import type { Workload } from './workload.js';
+import type { ModelRequests } from './workload.js';
 
 /** An attempt of a request that a client can make next. */
-export interface Attempt extends StepRequest {
+export interface RequestAttempt extends StepRequest {
   /** The index of the request's template, or -1 for a request that a paused run had issued. */
   readonly template: number;
   /** The node to which the client was redirected. */
@@ -17,7 +17,7 @@ export interface Attempt extends StepRequest {
 }
 
 /** A request that has not completed. */
-export interface OpenRequest extends Attempt {
+export interface OpenRequest extends RequestAttempt {
   readonly isWaiting: boolean;
   /** True if an earlier attempt may have taken effect. */
   readonly isUncertain: boolean;
@@ -42,7 +42,7 @@ export interface ClientsState {
   readonly nextUnique: number;
   readonly histories: Histories;
   /** The requests that are on their way, sorted by ref. They can still arrive after their clients have moved on. */
-  readonly delayed: readonly Attempt[];
+  readonly delayed: readonly RequestAttempt[];
   /** The replies that are on their way. */
   readonly replies: ReadonlySet<StepMessage>;
 }
@@ -60,7 +60,7 @@ export class Clients {
 
   constructor(
     private readonly setup: Setup,
-    private readonly workload: Workload,
+    private readonly workload: ModelRequests,
     private readonly monitor: HistoryMonitor,
   ) {
     this.retries = setup.config.clients?.retry === true;
@@ -72,8 +72,8 @@ export class Clients {
   }
 
   /** Returns the attempts that clients can send next. */
-  attempts(state: ClientsState): Attempt[] {
-    const repeated = state.clients.flatMap(({ open }): Attempt[] => {
+  attempts(state: ClientsState): RequestAttempt[] {
+    const repeated = state.clients.flatMap(({ open }): RequestAttempt[] => {
       if (open === null || !this.mayRepeat(open) || (open.isWaiting && !this.retries)) return [];
       const { client, sequence, attempt, name, args, template, hint } = open;
       return [{ client, sequence, attempt: attempt + 1, name, args, template, hint }];
@@ -82,12 +82,12 @@ export class Clients {
   }
 
   /** Whether a client follows a redirect depends on its target policy, so the usual targets stay possible. */
-  mayReach({ template, hint }: Attempt, node: string): boolean {
+  mayReach({ template, hint }: RequestAttempt, node: string): boolean {
     return hint === node || (this.workload.templates[template]?.targets.includes(node) ?? true);
   }
 
   /** Returns the body of the message that carries an attempt. */
-  bodyOf(attempt: Attempt): Plain {
+  bodyOf(attempt: RequestAttempt): Plain {
     const { client, sequence, name, args } = attempt;
     return {
       ref: refOf(attempt),
@@ -97,7 +97,7 @@ export class Clients {
     };
   }
 
-  send(state: ClientsState, attempt: Attempt): Next {
+  send(state: ClientsState, attempt: RequestAttempt): Next {
     const before = state.clients.find(({ name }) => name === attempt.client)!;
     const isUncertain = before.open !== null && (before.open.isUncertain || before.open.isWaiting);
     const client = {
@@ -111,13 +111,13 @@ export class Clients {
   }
 
   /** Sends an attempt that does not arrive yet. */
-  sendDelayed(state: ClientsState, attempt: Attempt): Next {
+  sendDelayed(state: ClientsState, attempt: RequestAttempt): Next {
     const delayed = [...state.delayed, attempt].sort((a, b) => compareText(refOf(a), refOf(b)));
     return this.send({ ...state, delayed }, attempt);
   }
 
   /** True if delaying an attempt can change the order of arrivals, because clients may send something after it. */
-  mayBeOvertaken({ issued }: ClientsState, attempt: Attempt): boolean {
+  mayBeOvertaken({ issued }: ClientsState, attempt: RequestAttempt): boolean {
     const requestsLeft = this.setup.bounds.requests - issued - (attempt.attempt === 1 ? 1 : 0);
     return requestsLeft > 0 || (this.retries && this.mayRepeat(attempt));
   }
@@ -166,7 +166,7 @@ export class Clients {
     );
   }
 
-  private mayRepeat({ attempt }: Attempt): boolean {
+  private mayRepeat({ attempt }: RequestAttempt): boolean {
     return attempt < this.setup.bounds.attempts;
   }
 
@@ -184,7 +184,10 @@ export class Clients {
     return this.retries || next >= 0 || Object.keys(variables).length > 0;
   }
 
-  private firstAttempts({ nextUnique }: ClientsState, { name: client, sequence, next, variables }: Client): Attempt[] {
+  private firstAttempts(
+    { nextUnique }: ClientsState,
+    { name: client, sequence, next, variables }: Client,
+  ): RequestAttempt[] {
     return this.workload.templates.flatMap((one, template) => {
       if (next >= 0 ? template !== next : !one.isFirst) return [];
       const first = { client, sequence: sequence + 1, attempt: 1, name: one.name, template, hint: null };

@@ -1,12 +1,12 @@
 import type { NodeId } from '../../../engine/index.js';
-import { BLOCKED, NONE, type Move, type Part, type Read, type Update } from '../transition-system.js';
+import { BLOCKED, NONE, type Move, type StatePart, type Read, type Update } from '../transition-system.js';
 import type { ModelContext } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
 import { encodeEnvelope, type Envelope } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
-import { silentStep, type Notice, type Step } from './step.js';
+import { silentStep, type Notice, type PathStep } from './step.js';
 
 /** A connection. As in the engine, it exists from the first message that either end sends. */
 export interface Connection {
@@ -63,7 +63,7 @@ export class Connections {
     );
   }
 
-  initialize(row: Part[], status: ConnectionStatus, inFlight: readonly Envelope[]): void {
+  initialize(row: StatePart[], status: ConnectionStatus, inFlight: readonly Envelope[]): void {
     row[this.slot] = this.statuses.intern(status);
     for (const { from, to, slot } of this.linkSlots)
       row[slot] = this.links.intern({ from, to, queue: inFlight.filter((one) => one.from === from && one.to === to) });
@@ -122,7 +122,7 @@ export class Connections {
     );
   }
 
-  private toggles(status: ConnectionStatus, connection: Connection): Move<Step>[] {
+  private toggles(status: ConnectionStatus, connection: Connection): Move<PathStep>[] {
     const { setup, budget } = this.model;
     const nodes = setup.nodes.ids.filter((id) => connection.ends.has(id)) as [NodeId, NodeId];
     const [a, b] = nodes;

@@ -1,5 +1,5 @@
 import type { FairStep } from '../../../engine/index.js';
-import type { Move, Part, Reductions, Update } from '../transition-system.js';
+import type { Move, StatePart, Reductions, Update } from '../transition-system.js';
 import type { Budget } from './budget.js';
 import type { Renaming } from './deep-copy.js';
 import type { ModelViolation } from './violation.js';
@@ -8,12 +8,12 @@ import type { Operations } from './operations.js';
 import type { Parts } from './parts.js';
 import type { Setup } from './setup.js';
 import type { SharedObjects } from './shared-objects.js';
-import type { Notice, Step, StepAction } from './step.js';
+import type { Notice, PathStep, StepAction } from './step.js';
 
-export type Scheduling = Pick<Move<Step>, 'fairness' | 'optional'>;
+export type Scheduling = Pick<Move<PathStep>, 'fairness' | 'optional'>;
 
 /** A move that remembers how its handler failed. */
-export interface NodeMove extends Move<Step> {
+export interface NodeMove extends Move<PathStep> {
   readonly violation?: ModelViolation;
 }
 
@@ -23,7 +23,7 @@ export interface Cause {
   /** The updates that decide whether the step is possible. They come before the handler's effects. */
   readonly guards: readonly Update[];
   /** For a delivery, the new value of the part that delivers. */
-  readonly source?: Part;
+  readonly source?: StatePart;
   readonly scheduling?: Scheduling;
 }
 
@@ -38,9 +38,9 @@ export interface ModelContext {
   readonly budget: Budget;
   readonly nodes: {
     readonly runner: { readonly sharing: SharedObjects };
-    deliver(message: Envelope, receiver: Part, source: Part): NodeMove[];
-    receive(message: Envelope, receiver: Part, cause: Cause): NodeMove[];
-    notify(notice: Notice, peer: string, receiver: Part, source: Part): NodeMove[];
+    deliver(message: Envelope, receiver: StatePart, source: StatePart): NodeMove[];
+    receive(message: Envelope, receiver: StatePart, cause: Cause): NodeMove[];
+    notify(notice: Notice, peer: string, receiver: StatePart, source: StatePart): NodeMove[];
   };
   fairness(kind: FairStep | null, key: string): Scheduling;
   repair(kind: 'restart' | 'reopen', key: string): Scheduling;

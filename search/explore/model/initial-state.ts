@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../engine/index.js';
-import { NONE, type Part } from '../transition-system.js';
+import { NONE, type StatePart } from '../transition-system.js';
 import type { ClientsState } from './clients.js';
 import type { ConnectionStatus } from './connections.js';
 import type { Model } from './model.js';
@@ -34,7 +34,10 @@ export function freshState({ setup, workload, nodes: moves, clients: { behaviour
 }
 
 /** Returns the part in each slot, followed by the datagrams in flight. */
-export function initialRow(model: Model, { nodes, connections, inFlight, clients, memories }: InitialState): Part[] {
+export function initialRow(
+  model: Model,
+  { nodes, connections, inFlight, clients, memories }: InitialState,
+): StatePart[] {
   const { budget, network, invariants, clock } = model;
   const row = nodes.map((state) => model.nodes.states.intern(state));
   row[budget.slot] = budget.unspent(nodes.every(({ status }) => status !== 'new'));
@@ -46,7 +49,7 @@ export function initialRow(model: Model, { nodes, connections, inFlight, clients
 }
 
 /** Starts all nodes within the initial state, if that involves no choice, datagram or violation. */
-export function withSilentStarts({ parts, operations }: Model, unstarted: readonly Part[]): readonly Part[] {
+export function withSilentStarts({ parts, operations }: Model, unstarted: readonly StatePart[]): readonly StatePart[] {
   const row = [...unstarted];
   for (const node of operations.nodeSlots) {
     const starts = parts.moves(row[node]!);

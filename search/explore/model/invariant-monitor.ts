@@ -1,7 +1,7 @@
 import type { Invariant, NotChecked } from '../../../engine/index.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
-import { NONE, type Part, type Read, type Refutation, type Update } from '../transition-system.js';
+import { NONE, type StatePart, type Read, type Refutation, type Update } from '../transition-system.js';
 import type { ModelContext } from './context.js';
 import { deepCopy, type Renaming } from './deep-copy.js';
 import { encode } from './encoding.js';
@@ -13,7 +13,7 @@ import { together, violationKey, violationOf, type ModelViolation } from './viol
 
 type AnyInvariant = Invariant<object>;
 /** The number of the memory after a step, or the violation. */
-type Verdict = Part | ModelViolation;
+type Verdict = StatePart | ModelViolation;
 
 /** The invariants that share one memory. */
 interface Group {
@@ -41,12 +41,12 @@ export class InvariantMonitor {
   private readonly skipped: NotChecked[] = [];
   /** For each invariant that has had nothing to check so far, the reason. */
   private readonly vacuous = new Map<AnyInvariant, string>();
-  private readonly combined: PartTable<readonly Part[]>;
+  private readonly combined: PartTable<readonly StatePart[]>;
   /** The next memory of a group, by its memory and the state of the node that stepped. */
   private readonly results = new ReadTree();
   /** Has an entry if the final checks of a group pass, by its memory. */
   private readonly endResults = new ReadTree();
-  private readonly latest: Part[] = [];
+  private readonly latest: StatePart[] = [];
   private hasCheckedEnd = false;
 
   constructor(
@@ -61,7 +61,7 @@ export class InvariantMonitor {
     this.slot = this.groups.length === 0 ? NONE : operations.newSlot();
     if (this.slot !== NONE && model.reductions.partialOrder && !setup.usesConnections)
       this.recheck = [operations.update(this.slot, 'recheck', (memory, read) => this.checkAgain(memory, read))];
-    this.combined = parts.define<readonly Part[]>({
+    this.combined = parts.define<readonly StatePart[]>({
       name: 'memories',
       encode: (ids) => encode(ids.map((id) => parts.hash(id))),
       rename: (ids, renaming) => ids.map((id) => parts.rename(id, renaming)),
@@ -71,21 +71,21 @@ export class InvariantMonitor {
   }
 
   /** @param given the memories of a paused run, by invariant name */
-  initial(given?: ReadonlyMap<string, unknown>): Part {
+  initial(given?: ReadonlyMap<string, unknown>): StatePart {
     return this.combined.intern(
       this.groups.map(({ owner, fresh, memories }) => memories.intern(given ? deepCopy(given.get(owner.name)) : fresh)),
     );
   }
 
   /** Returns the updates that check the invariants after a node has stepped to `state`. */
-  checksAfter(node: number, state: Part): Update[] {
+  checksAfter(node: number, state: StatePart): Update[] {
     if (this.slot === NONE) return [];
-    const check = (memory: Part, read: Read): Verdict => this.afterStep(memory, node, state, read);
+    const check = (memory: StatePart, read: Read): Verdict => this.afterStep(memory, node, state, read);
     return [this.model.operations.update(this.slot, `check ${state}`, check)];
   }
 
   /** Runs the invariants' final checks in a state in which nothing more can happen. */
-  atEnd(row: readonly Part[]): ModelViolation | null {
+  atEnd(row: readonly StatePart[]): ModelViolation | null {
     this.hasCheckedEnd = true;
     if (this.slot === NONE) return null;
     const read: Read = (slot) => row[slot]!;
@@ -150,7 +150,7 @@ export class InvariantMonitor {
     } else this.skipped.push({ check: name, reason });
   }
 
-  private afterStep(memory: Part, node: number, state: Part, read: Read): Verdict {
+  private afterStep(memory: StatePart, node: number, state: StatePart, read: Read): Verdict {
     const before = this.combined.get(memory);
     let after = before;
     let failed: Map<number, ModelViolation> | undefined;
@@ -164,7 +164,7 @@ export class InvariantMonitor {
     return after === before ? memory : this.combined.intern(after);
   }
 
-  private checkAgain(memory: Part, read: Read): Part {
+  private checkAgain(memory: StatePart, read: Read): StatePart {
     const memories = this.combined.get(memory);
     for (const node of this.model.operations.nodeSlots) {
       const state = read(node);
@@ -181,11 +181,11 @@ export class InvariantMonitor {
   }
 
   private checkRenamed(
-    before: readonly Part[],
-    after: readonly Part[],
+    before: readonly StatePart[],
+    after: readonly StatePart[],
     failed: ReadonlyMap<number, ModelViolation> | undefined,
     node: number,
-    state: Part,
+    state: StatePart,
     read: Read,
     renaming: Renaming,
   ): void {
@@ -214,7 +214,7 @@ export class InvariantMonitor {
     this.refutation ??= { reductions: ['symmetry'], reason: `${subjectOf(group)} changes when the nodes are renamed` };
   }
 
-  private verdictOf(group: Group, memory: Part, node: number, state: Part, read: Read): Verdict {
+  private verdictOf(group: Group, memory: StatePart, node: number, state: StatePart, read: Read): Verdict {
     const known = this.results.find(memory, state, read);
     if (known !== MISSING) return known;
     const call = (other: Read): Verdict => {
@@ -231,7 +231,7 @@ export class InvariantMonitor {
   }
 
   /** Returns the memory if the final checks pass. */
-  private finalVerdictOf(group: Group, memory: Part, read: Read): Verdict {
+  private finalVerdictOf(group: Group, memory: StatePart, read: Read): Verdict {
     const known = this.endResults.find(memory, 0, read);
     if (known !== MISSING) return known;
     const call = (other: Read): Verdict => {
@@ -261,7 +261,7 @@ export class InvariantMonitor {
   }
 
   /** For `vacuous`, the other nodes appear as they were at their latest checked steps. */
-  private noteStep({ checked }: Group, memory: unknown, node: number, state: Part): void {
+  private noteStep({ checked }: Group, memory: unknown, node: number, state: StatePart): void {
     this.latest[node] = state;
     this.world.show((slot) => this.latest[slot] ?? state, node);
     for (const invariant of checked) this.noteCoverage(invariant, memory);

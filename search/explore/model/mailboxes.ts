@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../engine/index.js';
-import { BLOCKED, NONE, type Part, type Update } from '../transition-system.js';
+import { BLOCKED, NONE, type StatePart, type Update } from '../transition-system.js';
 import type { ModelContext } from './context.js';
 import { encode } from './encoding.js';
 import { FieldRules } from './field-rules.js';
@@ -51,7 +51,7 @@ export class Mailboxes {
     );
   }
 
-  initialize(row: Part[], inFlight: readonly Envelope[]): void {
+  initialize(row: StatePart[], inFlight: readonly Envelope[]): void {
     this.model.setup.nodes.ids.forEach((node, i) => {
       const own = inFlight.filter(({ from, to }) => from === node && to === node);
       row[this.slots[i]!] = this.table.intern({ node, queue: own.map((message) => ({ message, behind: [] })) });

@@ -1,4 +1,4 @@
-import { NONE, type Part, type Read, type Refutation } from '../transition-system.js';
+import { NONE, type StatePart, type Read, type Refutation } from '../transition-system.js';
 import { encodeExactly } from './encoding.js';
 import { FieldRules, type Declaration } from './field-rules.js';
 
@@ -25,7 +25,7 @@ interface Call {
 
 /** A part, with the calls that have read it and the other values that it stands for. */
 interface Merged {
-  readonly part: Part;
+  readonly part: StatePart;
   readonly value: unknown;
   readonly calls: Call[];
   readonly variants: Variant[];
@@ -52,14 +52,14 @@ interface Variant {
  */
 export class MergeCheck {
   /** The part for which `PartTable.get` returns `substitute`, while a call is repeated. */
-  substituted: Part = NONE;
+  substituted: StatePart = NONE;
   substitute: unknown;
   /** The parts that the running call has read, or null if there is no such call. */
-  touched: Part[] | null = null;
+  touched: StatePart[] | null = null;
   refutation: Refutation | undefined;
   /** The code that gave different results for the same input. */
   unrepeatable: string | undefined;
-  private readonly merged = new Map<Part, Merged>();
+  private readonly merged = new Map<StatePart, Merged>();
   /** The variants with calls to repeat: first those that the search has produced, then those that repeated calls have. */
   private readonly waiting = [new Set<Variant>(), new Set<Variant>()] as const;
   private readonly controls: Call[] = [];
@@ -71,7 +71,7 @@ export class MergeCheck {
 
   constructor(
     private readonly declarations: readonly Declaration[],
-    private readonly valueOf: (part: Part) => unknown,
+    private readonly valueOf: (part: StatePart) => unknown,
   ) {}
 
   /** True if some variant has not been tried in some call, so that the result relies on the declarations. */
@@ -85,7 +85,7 @@ export class MergeCheck {
   }
 
   /** Notes that a value has the encoding of an existing part. */
-  noteMerge(part: Part, value: unknown, encode: Encoder): void {
+  noteMerge(part: StatePart, value: unknown, encode: Encoder): void {
     if (this.hasVariants && this.calls >= CALLS_MAX) return;
     const merged = this.of(part);
     if (merged.known.size === 0) merged.known.add(encodeExactly(merged.value));
@@ -106,7 +106,7 @@ export class MergeCheck {
    */
   observe<R>(subject: () => string, read: Read, call: (read: Read) => R, signature: (result: R) => string): R {
     if (++this.calls >= CALLS_MAX) return ((this.hasGaps = true), call(read));
-    const slots: Part[] = [];
+    const slots: StatePart[] = [];
     const touched = (this.touched = []);
     const result = call((slot) => (slots[slot] ??= read(slot)));
     this.touched = null;
@@ -167,7 +167,7 @@ export class MergeCheck {
     return kept.map(({ name }) => name);
   }
 
-  private of(part: Part): Merged {
+  private of(part: StatePart): Merged {
     let merged = this.merged.get(part);
     if (merged === undefined)
       this.merged.set(part, (merged = { part, value: this.valueOf(part), calls: [], variants: [], known: new Set() }));

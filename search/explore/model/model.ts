@@ -14,16 +14,16 @@ import { NodeMoves } from './node-moves.js';
 import { cutBy, Operations } from './operations.js';
 import { Parts, type PartTable } from './parts.js';
 import type { Setup } from './setup.js';
-import { silentStep, type Step } from './step.js';
+import { silentStep, type PathStep } from './step.js';
 import { renamingsOf } from './symmetry.js';
-import { Workload } from './workload.js';
+import { ModelRequests } from './workload.js';
 import { ModelWorld } from './model-world.js';
 
 /** The components of a model. Each owns some slots of the state, and contributes moves or updates. */
 export class Model implements ModelContext {
   readonly parts: Parts;
   readonly operations: Operations;
-  readonly workload: Workload;
+  readonly workload: ModelRequests;
   readonly renamings: readonly Renaming[];
   readonly history: HistoryMonitor;
   readonly budget: Budget;
@@ -46,7 +46,7 @@ export class Model implements ModelContext {
     const declarations = declarationsOf(setup.protocol).filter(({ name }) => !reductions.refuted.includes(name));
     const parts = (this.parts = new Parts(declarations));
     const operations = (this.operations = new Operations(setup.nodes.count));
-    this.workload = new Workload(setup);
+    this.workload = new ModelRequests(setup);
     this.renamings = renamingsOf(setup, this.workload);
     this.history = new HistoryMonitor(scenario);
     this.budget = new Budget(setup.bounds, parts, operations);
@@ -78,7 +78,7 @@ export class Model implements ModelContext {
     return this.setup.declared.fair?.includes(kind) ?? true;
   }
 
-  private tick(ticks: number): Move<Step> {
+  private tick(ticks: number): Move<PathStep> {
     const { setup, network } = this;
     const byUs = setup.tickUs!;
     const deadlines = network.deadlines(ticks * byUs);

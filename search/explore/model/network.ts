@@ -1,11 +1,11 @@
 import type { NodeId } from '../../../engine/index.js';
-import { BLOCKED, NONE, type Move, type Part, type Update } from '../transition-system.js';
+import { BLOCKED, NONE, type Move, type StatePart, type Update } from '../transition-system.js';
 import { Connections, type ConnectionStatus } from './connections.js';
 import type { ModelContext } from './context.js';
 import { Mailboxes } from './mailboxes.js';
 import { encodeEnvelope, type Envelope } from './node-state.js';
 import type { PartTable } from './parts.js';
-import { silentStep, stepMessage, type Step } from './step.js';
+import { silentStep, stepMessage, type PathStep } from './step.js';
 
 /** The effects of a step on the network. */
 export interface NetworkEffects {
@@ -36,17 +36,17 @@ export class Network {
   }
 
   /** Fills in this network's slots, and returns the datagrams in flight. */
-  initialize(row: Part[], status: ConnectionStatus, inFlight: readonly Envelope[]): Part[] {
+  initialize(row: StatePart[], status: ConnectionStatus, inFlight: readonly Envelope[]): StatePart[] {
     this.mailboxes.initialize(row, inFlight);
     this.connections?.initialize(row, status, inFlight);
     const datagrams = this.connections === null ? inFlight.filter(({ from, to }) => from !== to) : [];
     return datagrams.map((message) => this.messages.intern(message));
   }
 
-  effectsOf({ node, messages, status }: NetworkEffects): { updates: Update[]; sends: Part[] } {
+  effectsOf({ node, messages, status }: NetworkEffects): { updates: Update[]; sends: StatePart[] } {
     const { connections, mailboxes } = this;
     const updates = status === 'restarts' && connections !== null ? [connections.restart(node)] : [];
-    const sends: Part[] = [];
+    const sends: StatePart[] = [];
     for (const message of messages) {
       const part = this.messages.intern(message);
       if (message.to === node) continue;
@@ -63,7 +63,7 @@ export class Network {
   }
 
   /** Returns the effects that block a tick while a message is due. */
-  deadlines(now: number): Pick<Move<Step>, 'eachMessage'> & { updates: Update[] } {
+  deadlines(now: number): Pick<Move<PathStep>, 'eachMessage'> & { updates: Update[] } {
     const { operations, setup } = this.model;
     if (setup.delayUsMax === null) return { updates: [] };
     return {
@@ -74,11 +74,11 @@ export class Network {
     };
   }
 
-  private datagramFaults(envelope: Envelope, part: Part): Move<Step>[] {
+  private datagramFaults(envelope: Envelope, part: StatePart): Move<PathStep>[] {
     const { budget } = this.model;
     const message = stepMessage(envelope);
     const fault = { updates: [budget.fault], optional: true };
-    const moves: Move<Step>[] = [];
+    const moves: Move<PathStep>[] = [];
     if (budget.allows('lose')) moves.push({ step: silentStep({ kind: 'lose', message }), source: NONE, ...fault });
     if (budget.allows('duplicate'))
       moves.push({ step: silentStep({ kind: 'duplicate', message }), source: part, sends: [part], ...fault });

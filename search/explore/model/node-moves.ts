@@ -1,6 +1,6 @@
 import type { Node, StartReason } from '../../../engine/index.js';
 import { REQUEST_PREFIX, type AnyHandler } from '../../../engine/protocol/runtime.js';
-import { BLOCKED, CUT, NONE, VIOLATED, type Part, type Read, type Update } from '../transition-system.js';
+import { BLOCKED, CUT, NONE, VIOLATED, type StatePart, type Read, type Update } from '../transition-system.js';
 import type { ClientMoves } from './client-moves.js';
 import type { Cause, ModelContext, NodeMove } from './context.js';
 import { encode } from './encoding.js';
@@ -20,7 +20,7 @@ import {
 } from './node-state.js';
 import { cutBy } from './operations.js';
 import type { PartTable } from './parts.js';
-import { effectsKey, silentStep, stepMessage, type Notice, type Step, type StepMessage } from './step.js';
+import { effectsKey, silentStep, stepMessage, type Notice, type PathStep, type StepMessage } from './step.js';
 
 interface Context extends ModelContext {
   readonly network: Network;
@@ -63,7 +63,7 @@ export class NodeMoves {
     });
   }
 
-  deliver(given: Envelope, receiver: Part, source: Part): NodeMove[] {
+  deliver(given: Envelope, receiver: StatePart, source: StatePart): NodeMove[] {
     const { model } = this;
     const { messages, mailboxes } = model.network;
     // A message in a queue passes through the table too, so that its merging is verified.
@@ -81,7 +81,7 @@ export class NodeMoves {
   }
 
   /** Returns the moves in which a node handles a message or a request. */
-  receive({ type, body, from }: Envelope, receiver: Part, cause: Cause): NodeMove[] {
+  receive({ type, body, from }: Envelope, receiver: StatePart, cause: Cause): NodeMove[] {
     const { protocol } = this.model.setup;
     const state = this.states.get(receiver);
     if (isStarting(state)) return [];
@@ -96,7 +96,7 @@ export class NodeMoves {
     return this.movesOf(cause, { name, handler, state, args: [body, isRequest ? undefined : from] });
   }
 
-  notify(event: Notice, peer: string, receiver: Part, source: Part): NodeMove[] {
+  notify(event: Notice, peer: string, receiver: StatePart, source: StatePart): NodeMove[] {
     const { model } = this;
     const state = this.states.get(receiver);
     if (isStarting(state)) return [];
@@ -109,7 +109,7 @@ export class NodeMoves {
   }
 
   /** Returns a part for those inputs and outputs of a step that are neither in its node's state nor datagrams. */
-  updatesOf(step: Step): Part {
+  updatesOf(step: PathStep): StatePart {
     const { nodes } = this.model.setup;
     const own = step.sent.filter(({ from, to }) => from === to);
     const replies = step.sent.filter(({ to }) => nodes.index(to) < 0);
@@ -190,7 +190,7 @@ export class NodeMoves {
     const { operations, budget } = this.model;
     const { nodeSlots } = operations;
     const isReady = (read: Read): boolean => nodeSlots.every((slot) => this.states.get(read(slot)).status !== 'new');
-    const release = (part: Part, read: Read): Part => {
+    const release = (part: StatePart, read: Read): StatePart => {
       const isReleased = this.states.get(part).status === 'started' && isReady(read);
       return isReleased ? this.states.derive(part, (state) => ({ ...state, status: 'up' })) : part;
     };

@@ -1,4 +1,4 @@
-import { CUT, type Operation, type Part, type Read, type Update } from '../transition-system.js';
+import { CUT, type Operation, type StatePart, type Read, type Update } from '../transition-system.js';
 import type { ModelViolation } from './violation.js';
 
 /** The bounds that can cut off a step. Running out of faults or requests cuts nothing off: neither has to happen. */
@@ -9,7 +9,7 @@ export function cutBy(bound: (typeof CUTTING_BOUNDS)[number]): number {
 }
 
 /** Returns the new part, `BLOCKED`, the result of `cutBy` or a violation. */
-export type Effect = (part: Part, read: Read) => number | ModelViolation;
+export type Effect = (part: StatePart, read: Read) => number | ModelViolation;
 
 /** Numbers the slots of a state, and the operations on them. */
 export class Operations {

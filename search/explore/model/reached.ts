@@ -1,7 +1,7 @@
 import { REQUEST_PREFIX } from '../../../engine/protocol/runtime.js';
-import { NONE, type GoalCoverage, type Move, type Part } from '../transition-system.js';
+import { NONE, type GoalCoverage, type Move, type StatePart } from '../transition-system.js';
 import type { Model } from './model.js';
-import type { Step } from './step.js';
+import type { PathStep } from './step.js';
 
 /** The parts of a protocol that no step within the bounds has used. */
 export interface Unreached {
@@ -24,14 +24,14 @@ export class Reached {
   /** The types of messages that a handler has ignored. Partial-order reduction removes these without a step. */
   private readonly ignored = new Set<string>();
   /** The deliveries to nodes that are not running, in which no handler runs. */
-  private readonly discards = new WeakSet<Move<Step>>();
+  private readonly discards = new WeakSet<Move<PathStep>>();
   private neverMetGoals = -1;
   /** The result of the liveness check, if it has found no violation. */
   goals: GoalCoverage = { cutOff: 0, neverRegained: 0 };
 
   constructor(
     private readonly model: Model,
-    initial: readonly Part[],
+    initial: readonly StatePart[],
   ) {
     const hasStarted = initial.some((part) => model.nodes.states.has(part) && this.isUp(part));
     if (hasStarted || model.setup.origin !== null) this.handlers.add(FIRST_START);
@@ -43,7 +43,7 @@ export class Reached {
   }
 
   /** Notes the possible deliveries to a receiver, whether or not the search takes them, and returns them. */
-  offered(moves: readonly Move<Step>[], receiver: Part): readonly Move<Step>[] {
+  offered(moves: readonly Move<PathStep>[], receiver: StatePart): readonly Move<PathStep>[] {
     if (!this.model.nodes.states.has(receiver)) return moves;
     for (const move of moves) {
       if (!this.isUp(receiver)) this.discards.add(move);
@@ -53,7 +53,7 @@ export class Reached {
     return moves;
   }
 
-  taken(move: Move<Step>): void {
+  taken(move: Move<PathStep>): void {
     const handler = handlerOf(move.step);
     if (handler !== null && !this.discards.has(move)) this.handlers.add(handler);
     for (const { type } of move.step.sent) this.sent.add(type);
@@ -84,12 +84,12 @@ export class Reached {
     };
   }
 
-  private isUp(node: Part): boolean {
+  private isUp(node: StatePart): boolean {
     return this.model.nodes.states.get(node).status === 'up';
   }
 }
 
-function handlerOf(step: Step): string | null {
+function handlerOf(step: PathStep): string | null {
   if (step.kind === 'start') return FIRST_START;
   if (step.kind === 'restart') return RESTART;
   if (step.kind === 'timer') return `onTimer.${step.name}`;

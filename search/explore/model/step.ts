@@ -75,7 +75,7 @@ export type StepAction =
   | { readonly kind: 'tick'; readonly byUs: Micros };
 
 /** One step of a path through a model, with everything that is needed to repeat it on the engine. */
-export type Step = StepAction & {
+export type PathStep = StepAction & {
   /** The random choices of the step's handler, in order. */
   readonly choices: readonly StepChoice[];
   /** The messages and replies that the handler sent, in order. */
@@ -87,12 +87,12 @@ export type Step = StepAction & {
 };
 
 /** Creates a step in which no handler runs. */
-export function silentStep(action: StepAction): Step {
+export function silentStep(action: StepAction): PathStep {
   return Object.assign({ choices: [], sent: [], marks: [] }, action);
 }
 
 /** Returns a string that is equal for moves with the same effects. */
-export function effectsKey(move: Move<Step> & { readonly violation?: ModelViolation }): string {
+export function effectsKey(move: Move<PathStep> & { readonly violation?: ModelViolation }): string {
   const { source, receiver, sends = [], updates = [], outcome, violation } = move;
   const sorted = (numbers: readonly number[]): number[] => numbers.toSorted((a, b) => a - b);
   const operations = sorted(updates.map(({ operation }) => operation));

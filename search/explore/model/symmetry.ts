@@ -1,7 +1,7 @@
 import { renamingOf, type Renaming } from './deep-copy.js';
 import { encode } from './encoding.js';
 import type { Setup } from './setup.js';
-import type { Workload } from './workload.js';
+import type { ModelRequests } from './workload.js';
 
 /** Each state is hashed once for every order of the symmetric nodes, and five nodes have 120 orders. */
 const SYMMETRIC_NODES_MAX = 4;
@@ -12,7 +12,7 @@ const SYMMETRIC_NODES_MAX = 4;
  */
 export function renamingsOf(
   { declared, nodes, config, origin, usesConnections }: Setup,
-  workload: Workload,
+  workload: ModelRequests,
 ): Renaming[] {
   // In a paused run, each node has its own clock readings. The ends of a connection are notified in the order of names.
   const { symmetric: selected } = origin === null && !usesConnections ? declared : {};

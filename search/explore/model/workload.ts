@@ -25,7 +25,7 @@ export interface RequestTemplate {
 }
 
 /** The requests of a model: the scenario's operations on one key, or else the start of its script. */
-export class Workload {
+export class ModelRequests {
   readonly templates: readonly RequestTemplate[];
   readonly isScript: boolean;
   /** The names of the clients that issue requests. */

@@ -3,7 +3,7 @@ import type { Refutation } from '../transition-system.js';
 import type { PortableRows } from './portable-rows.js';
 import type { Failure } from './rebuild-path.js';
 import type { Counterexample, Interruption, SearchOptions, SearchProgress, SearchResult } from './search-types.js';
-import { SHARE_MIN, type Attempt, type Load, type Round, type Searcher } from './searcher.js';
+import { SHARE_MIN, type SearchAttempt, type Load, type Round, type Searcher } from './searcher.js';
 import { bytesAt, INITIAL_CAPACITY, nextCapacity, statesMaxAt } from './visited-set.js';
 
 export const MEMORY_BYTES_DEFAULT = 1024 * 1024 * 1024;
@@ -30,7 +30,7 @@ export type Coordination<Result> = Generator<Call[] | SearchProgress, Result, un
 
 /** The coordinator's own state. */
 interface Totals {
-  attempt: Attempt;
+  attempt: SearchAttempt;
   reasons: { symmetry?: string; partialOrder?: string };
   capacity: number;
   states: number;
@@ -117,7 +117,7 @@ export class Coordinator {
     return { totals: this.totals, waiting, evidence };
   }
 
-  private firstAttempt(): [Attempt, Totals['reasons']] {
+  private firstAttempt(): [SearchAttempt, Totals['reasons']] {
     const { order, symmetry = true, partialOrder = true } = this.options;
     const { permutationCount, obstacle } = this.model;
     const attempt = {
@@ -134,7 +134,7 @@ export class Coordinator {
     return [attempt, reasons];
   }
 
-  private *start(attempt: Attempt, reasons: Totals['reasons']): Coordination<undefined> {
+  private *start(attempt: SearchAttempt, reasons: Totals['reasons']): Coordination<undefined> {
     const cuts = this.model.bounds.map(() => 0);
     const capacity = INITIAL_CAPACITY;
     this.totals = { attempt, reasons, capacity, states: 1, transitions: 0, depth: 0, cuts, checkedStates: 0 };

@@ -1,4 +1,4 @@
-import { BLOCKED, CUT, NONE, VIOLATED, type Move, type Operation, type Part } from '../transition-system.js';
+import { BLOCKED, CUT, NONE, VIOLATED, type Move, type Operation, type StatePart } from '../transition-system.js';
 import type { IgnoredMessages } from './ignored-messages.js';
 import {
   CACHED_PART,
@@ -39,7 +39,7 @@ export class Expander<Step, Violation> {
   next: Int32Array = new Int32Array(64);
   nextLength = 0;
   /** If set, receives the messages that partial-order reduction removes. */
-  removed: Part[] | undefined;
+  removed: StatePart[] | undefined;
 
   private row: Int32Array = new Int32Array(64);
   private length = 0;
@@ -54,7 +54,7 @@ export class Expander<Step, Violation> {
   private readonly slotCount: number;
   private readonly lengthMax: number;
   private failedOperation: Operation = NONE;
-  private failedPart: Part = NONE;
+  private failedPart: StatePart = NONE;
 
   constructor(
     readonly tables: MoveTables<Step, Violation>,
@@ -240,7 +240,7 @@ export class Expander<Step, Violation> {
     return updated === BLOCKED ? BLOCKED : code[at + OUTCOME]! || updated;
   }
 
-  private setSlot(slot: number, part: Part): void {
+  private setSlot(slot: number, part: StatePart): void {
     this.next[slot] = part;
     this.changed[this.changedCount++] = slot;
   }
@@ -281,7 +281,7 @@ export class Expander<Step, Violation> {
   }
 
   /** Accounts for the result of an operation, and returns it. */
-  private replace(operation: Operation, part: Part, result: number): number {
+  private replace(operation: Operation, part: StatePart, result: number): number {
     if (result < NONE) {
       this.failedOperation = operation;
       this.failedPart = part;
@@ -307,14 +307,14 @@ export class Expander<Step, Violation> {
     this.nextLength = length;
   }
 
-  private insert(message: Part): void {
+  private insert(message: StatePart): void {
     const { next, slotCount } = this;
     let index = this.nextLength++;
     for (; index > slotCount && next[index - 1]! > message; index--) next[index] = next[index - 1]!;
     next[index] = message;
   }
 
-  private addHashes(part: Part, sign: number): void {
+  private addHashes(part: StatePart, sign: number): void {
     const { sums } = this;
     const { hashes, width } = this.tables;
     for (let column = 0; column < width; column++)

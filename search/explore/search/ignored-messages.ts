@@ -1,4 +1,4 @@
-import { NONE, type Part } from '../transition-system.js';
+import { NONE, type StatePart } from '../transition-system.js';
 import type { MoveTables } from './move-tables.js';
 import { MISSING, PairTable } from './pair-table.js';
 
@@ -8,9 +8,9 @@ const LOOKAHEAD_STEPS = 2;
 /** The facts from which `refuted` decides, as flat lists of pairs of parts. */
 export interface Evidence {
   /** Pairs of a message and a receiver for which the message was removed. */
-  readonly removals: Part[];
+  readonly removals: StatePart[];
   /** For each slot, pairs of a part and a part that replaced it. */
-  readonly changes: Part[][];
+  readonly changes: StatePart[][];
 }
 
 /**
@@ -28,7 +28,7 @@ export interface Evidence {
 export class IgnoredMessages<Step, Violation> {
   readonly evidence: Evidence;
   private decisions = new PairTable();
-  private kept: ReadonlySet<Part> = new Set();
+  private kept: ReadonlySet<StatePart> = new Set();
   private readonly knownChanges = new PairTable();
 
   constructor(private readonly tables: MoveTables<Step, Violation>) {
@@ -40,14 +40,14 @@ export class IgnoredMessages<Step, Violation> {
    * Forgets the removals of the previous attempt. Its changes remain, because the tables report each only once.
    * @param kept the messages for which the assumption has failed
    */
-  begin(kept: ReadonlySet<Part>): void {
+  begin(kept: ReadonlySet<StatePart>): void {
     this.kept = kept;
     this.decisions = new PairTable();
     this.evidence.removals.length = 0;
   }
 
   /** True if the message is to be removed from a state in which its receiver is `receiver`. */
-  has(message: Part, receiver: Part): boolean {
+  has(message: StatePart, receiver: StatePart): boolean {
     const known = this.decisions.get(message, receiver);
     if (known !== MISSING) return known === 1;
     const isIgnored = !this.kept.has(message) && this.staysIgnored(message, receiver, LOOKAHEAD_STEPS);
@@ -56,23 +56,23 @@ export class IgnoredMessages<Step, Violation> {
     return isIgnored;
   }
 
-  addChange(slot: number, from: Part, to: Part): void {
+  addChange(slot: number, from: StatePart, to: StatePart): void {
     if (from === to || this.knownChanges.get(from, to) !== MISSING) return;
     this.knownChanges.set(from, to, 1);
     this.evidence.changes[slot]!.push(from, to);
   }
 
   /** Returns the removed messages that a later state of their receiver does not ignore, with all their renamings. */
-  refuted(): Part[] {
+  refuted(): StatePart[] {
     const { tables } = this;
-    const successors = new Map<Part, Part[]>();
+    const successors = new Map<StatePart, StatePart[]>();
     for (const pairs of this.evidence.changes)
       for (let at = 0; at < pairs.length; at += 2) {
         const known = successors.get(pairs[at]!) ?? [];
         known.push(pairs[at + 1]!);
         successors.set(pairs[at]!, known);
       }
-    const refuted = new Set<Part>();
+    const refuted = new Set<StatePart>();
     const seen = new PairTable();
     const pending = [...this.evidence.removals];
     while (pending.length > 0) {
@@ -90,7 +90,7 @@ export class IgnoredMessages<Step, Violation> {
     return [...refuted];
   }
 
-  private staysIgnored(message: Part, receiver: Part, steps: number): boolean {
+  private staysIgnored(message: StatePart, receiver: StatePart, steps: number): boolean {
     if (!this.isIgnored(message, receiver)) return false;
     if (steps === 0) return true;
     const { tables } = this;
@@ -100,7 +100,7 @@ export class IgnoredMessages<Step, Violation> {
     });
   }
 
-  private isIgnored(message: Part, receiver: Part): boolean {
+  private isIgnored(message: StatePart, receiver: StatePart): boolean {
     const { tables } = this;
     const offsets = tables.movesIn(tables.lookUp(message, receiver));
     if (offsets.length !== 1) return false;

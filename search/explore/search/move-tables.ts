@@ -1,4 +1,11 @@
-import { NONE, type Move, type Operation, type Part, type Read, type TransitionSystem } from '../transition-system.js';
+import {
+  NONE,
+  type Move,
+  type Operation,
+  type StatePart,
+  type Read,
+  type TransitionSystem,
+} from '../transition-system.js';
 import { MISSING, PairTable, withRoom } from './pair-table.js';
 import { ReadTree } from './read-tree.js';
 
@@ -44,7 +51,7 @@ export class MoveTables<Step, Violation> {
   /** True if the result of the latest `apply` depends on another slot. */
   hasRead = false;
   /** Called at least once for each change of a slot's part that the search can make. */
-  onChange: ((slot: number, from: Part, to: Part) => void) | undefined;
+  onChange: ((slot: number, from: StatePart, to: StatePart) => void) | undefined;
 
   /** Offset 0 is left unused, so that 0 can mean "not compiled yet". */
   private codeLength = 1;
@@ -53,7 +60,7 @@ export class MoveTables<Step, Violation> {
   private readonly deliveryLists = new PairTable();
   /** Lists by part and receiver, including those that only the symmetry check has asked for. */
   private readonly compiled = new PairTable();
-  private readonly updateParts: Part[] = [];
+  private readonly updateParts: StatePart[] = [];
   private results = new ReadTree();
   private row: Int32Array = new Int32Array(0);
   private readonly read: Read = (slot) => {
@@ -74,7 +81,7 @@ export class MoveTables<Step, Violation> {
   }
 
   /** Fills in a part's hashes and receiver. Every part in a row must have passed through here. */
-  learn(part: Part): Part {
+  learn(part: StatePart): StatePart {
     if (part < 0 || (part < this.learned.length && this.learned[part] === 1)) return part;
     const { system, width } = this;
     this.learned = withRoom(this.learned, part + 1);
@@ -88,12 +95,12 @@ export class MoveTables<Step, Violation> {
     return part;
   }
 
-  renamed(part: Part, permutation: number): Part {
+  renamed(part: StatePart, permutation: number): StatePart {
     return permutation === 0 || part === NONE ? part : this.system.rename(part, permutation);
   }
 
   /** Returns the offset of the list of a part's own moves. `slot` is `NONE` for a message. */
-  ownMoves(part: Part, slot: number): number {
+  ownMoves(part: StatePart, slot: number): number {
     const known = this.ownLists[part]!;
     if (known !== 0) return known;
     const list = this.firstUse(part, slot, NONE);
@@ -101,13 +108,13 @@ export class MoveTables<Step, Violation> {
   }
 
   /** Returns the offset of the list of moves that deliver a message, or a link's first message, to `receiver`. */
-  deliveries(part: Part, slot: number, receiver: Part): number {
+  deliveries(part: StatePart, slot: number, receiver: StatePart): number {
     const known = this.deliveryLists.get(part, receiver);
     return known !== MISSING ? known : this.deliveryLists.set(part, receiver, this.firstUse(part, slot, receiver));
   }
 
   /** Applies an operation to `part`, which is in `slot` or is a message. `row` provides the slots that it reads. */
-  apply(operation: Operation, part: Part, slot: number, row: Int32Array): number {
+  apply(operation: Operation, part: StatePart, slot: number, row: Int32Array): number {
     this.row = row;
     this.hasRead = false;
     const known = this.results.find(operation, part, this.read);
@@ -126,12 +133,12 @@ export class MoveTables<Step, Violation> {
   }
 
   /** Like `ownMoves` (if `receiver` is `NONE`) and `deliveries`, for moves that the search may never take. */
-  lookUp(part: Part, receiver: Part): number {
+  lookUp(part: StatePart, receiver: StatePart): number {
     const known = this.compiled.get(part, receiver);
     return known !== MISSING ? known : this.compiled.set(part, receiver, this.compile(part, receiver));
   }
 
-  private firstApplication(operation: Operation, part: Part, slot: number): number {
+  private firstApplication(operation: Operation, part: StatePart, slot: number): number {
     this.misses++;
     if (this.results.size > RESULTS_MAX) this.results = new ReadTree();
     const result = this.results.compute(operation, part, this.read, (read) => this.system.apply(operation, part, read));
@@ -140,7 +147,7 @@ export class MoveTables<Step, Violation> {
     return result;
   }
 
-  private firstUse(part: Part, slot: number, receiver: Part): number {
+  private firstUse(part: StatePart, slot: number, receiver: StatePart): number {
     const list = this.lookUp(part, receiver);
     for (const at of this.movesIn(list)) {
       if (this.code[at + EACH_MESSAGE] !== NONE) this.hasMessageOperations = true;
@@ -166,11 +173,11 @@ export class MoveTables<Step, Violation> {
     return found === undefined ? undefined : this.moveAt(found).step;
   }
 
-  private updatesOf(at: number): Part {
+  private updatesOf(at: number): StatePart {
     return (this.updateParts[this.code[at + INDEX]!] ??= this.system.updatesOf?.(this.moveAt(at)) ?? NONE);
   }
 
-  private compile(part: Part, receiver: Part): number {
+  private compile(part: StatePart, receiver: StatePart): number {
     this.misses++;
     const moves = receiver === NONE ? this.system.moves(part) : this.system.deliveries(part, receiver);
     const list = this.codeLength;
@@ -189,13 +196,13 @@ export class MoveTables<Step, Violation> {
     return list;
   }
 
-  private delta(removed: readonly Part[], added: readonly Part[]): number[] {
+  private delta(removed: readonly StatePart[], added: readonly StatePart[]): number[] {
     const delta: number[] = [];
     for (let column = 0; column < this.width; column++) delta.push(this.sum(added, column) - this.sum(removed, column));
     return delta;
   }
 
-  private sum(parts: readonly Part[], column: number): number {
+  private sum(parts: readonly StatePart[], column: number): number {
     let sum = 0;
     for (const part of parts) if (this.learn(part) !== NONE) sum += this.hashes[part * this.width + column]!;
     return sum;

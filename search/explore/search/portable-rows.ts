@@ -1,4 +1,4 @@
-import type { Part } from '../transition-system.js';
+import type { StatePart } from '../transition-system.js';
 import type { MoveTables } from './move-tables.js';
 import { withRoom } from './pair-table.js';
 
@@ -19,7 +19,7 @@ export class RowWriter<Step, Violation> {
 
   constructor(private readonly tables: MoveTables<Step, Violation>) {}
 
-  add(label: number, parts: ArrayLike<Part>, start = 0, length = parts.length - start): this {
+  add(label: number, parts: ArrayLike<StatePart>, start = 0, length = parts.length - start): this {
     const data = (this.data = withRoom(this.data, this.length + length + 2));
     data[this.length++] = label;
     data[this.length++] = length;

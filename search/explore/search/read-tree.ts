@@ -1,4 +1,4 @@
-import type { Part, Read } from '../transition-system.js';
+import type { StatePart, Read } from '../transition-system.js';
 import { MISSING, PairTable } from './pair-table.js';
 
 /** Results are above this number. Branch n is `FIRST_BRANCH - n`. */
@@ -34,7 +34,7 @@ export class ReadTree {
   /** Calls a function and returns its result, which is remembered if it is a number. */
   compute<Result>(first: number, second: number, read: Read, call: (read: Read) => Result): Result {
     const slots: number[] = [];
-    const parts: Part[] = [];
+    const parts: StatePart[] = [];
     const result = call((slot) => {
       const known = slots.indexOf(slot);
       if (known >= 0) return parts[known]!;

@@ -1,4 +1,4 @@
-import { VIOLATED, type Part } from '../transition-system.js';
+import { VIOLATED, type StatePart } from '../transition-system.js';
 import { TAKEN, type Expander } from './expander.js';
 import type { Counterexample } from './search-types.js';
 import { TAG_PERIOD, tagOf, type VisitedSet } from './visited-set.js';
@@ -63,7 +63,7 @@ function describe<Step, Violation>(
   frames: readonly Frame[],
   kind: Failure['kind'],
 ): Counterexample<Step, Violation> | null {
-  const removed: Part[] = [];
+  const removed: StatePart[] = [];
   expander.removed = removed;
   const steps = frames.slice(0, -1).map(({ row, tried }) => {
     expander.load(row, 0, row.length);

@@ -2,7 +2,7 @@ import {
   CUT,
   NONE,
   VIOLATED,
-  type Part,
+  type StatePart,
   type Reductions,
   type Refutation,
   type TransitionSystem,
@@ -20,7 +20,7 @@ import { StateGraph } from './state-graph.js';
 import { tagOf, type VisitedSet } from './visited-set.js';
 
 /** The settings of one pass over the state space. The search starts a new attempt if a reduction proves unsound. */
-export interface Attempt extends Reductions {
+export interface SearchAttempt extends Reductions {
   readonly depthFirst: boolean;
   /** The messages that partial-order reduction must keep in flight. */
   readonly kept: readonly PortableRows[];
@@ -91,7 +91,7 @@ export class Searcher<Step, Violation> {
   }
 
   /** Forgets the previous attempt, apart from the model's answers. One thread must `clear` the visited set first. */
-  begin({ depthFirst, symmetry, partialOrder, refuted, kept }: Attempt, capacity: number): void {
+  begin({ depthFirst, symmetry, partialOrder, refuted, kept }: SearchAttempt, capacity: number): void {
     const reductions = JSON.stringify([symmetry, partialOrder, refuted]);
     if (this.reductions !== reductions) {
       this.reductions = reductions;
@@ -99,7 +99,7 @@ export class Searcher<Step, Violation> {
       this.tables = new MoveTables(this.system, symmetry ? this.system.permutationCount : 1);
       this.ignored = partialOrder ? new IgnoredMessages(this.tables) : undefined;
     }
-    const keptParts = new Set<Part>();
+    const keptParts = new Set<StatePart>();
     for (const rows of kept) readRows(rows, this.tables, (_, row) => keptParts.add(row[0]!));
     this.ignored?.begin(keptParts);
     this.expander = new Expander(this.tables, this.ignored);

@@ -7,7 +7,7 @@ import {
   NONE,
   VIOLATED,
   type Move,
-  type Part,
+  type StatePart,
   type TransitionSystem,
   type Update,
 } from '../../../search/explore/transition-system.js';
@@ -46,14 +46,14 @@ export class RandomSystem implements TransitionSystem<string, string> {
   readonly goals: string[];
   readonly permutationCount = PERMUTATIONS.length;
   private readonly parts: Contents[] = [];
-  private readonly numbers = new Map<string, Part>();
+  private readonly numbers = new Map<string, StatePart>();
 
   constructor(private readonly design: Design) {
     this.inFlight = { max: design.inFlightMax, bound: 0 };
     this.goals = design.property === 'liveness' ? ['some node is in state 2'] : [];
   }
 
-  initial(): Part[] {
+  initial(): StatePart[] {
     return [
       ...NODES.map((node) => this.importPart({ kind: 'node', node, state: 0 })),
       this.importPart({ kind: 'memory', value: 0 }),
@@ -61,7 +61,7 @@ export class RandomSystem implements TransitionSystem<string, string> {
     ];
   }
 
-  moves(part: Part): Move<string>[] {
+  moves(part: StatePart): Move<string>[] {
     const contents = this.parts[part]!;
     const fault = { optional: true, updates: [{ slot: BUDGET, operation: SPEND }] };
     const name = JSON.stringify(contents);
@@ -78,12 +78,12 @@ export class RandomSystem implements TransitionSystem<string, string> {
     return [crash, { step: `timer ${name}`, source: next, fairness: contents.node, ...effects }];
   }
 
-  receiverOf(part: Part): number {
+  receiverOf(part: StatePart): number {
     const contents = this.parts[part]!;
     return contents.kind === 'message' ? contents.to : NONE;
   }
 
-  deliveries(part: Part, receiver: Part): Move<string>[] {
+  deliveries(part: StatePart, receiver: StatePart): Move<string>[] {
     const [message, node] = [this.parts[part]!, this.parts[receiver]!];
     if (message.kind !== 'message' || node.kind !== 'node') throw new Error('not a message and a node');
     const delivery = { step: `deliver ${JSON.stringify(message)}`, source: NONE, fairness: NODES.length + part };
@@ -93,7 +93,7 @@ export class RandomSystem implements TransitionSystem<string, string> {
     return [{ ...delivery, receiver: next, ...effects }];
   }
 
-  apply(operation: number, part: Part, read: (slot: number) => Part): number {
+  apply(operation: number, part: StatePart, read: (slot: number) => StatePart): number {
     const contents = this.parts[part]!;
     if (contents.kind === 'message') return contents.age > 0 ? BLOCKED : this.importPart({ ...contents, age: 1 });
     if (contents.kind === 'node') throw new Error('no operation applies to a node');
@@ -107,20 +107,20 @@ export class RandomSystem implements TransitionSystem<string, string> {
     return `violated by ${move.step}`;
   }
 
-  isValidEnd(row: readonly Part[]): boolean {
+  isValidEnd(row: readonly StatePart[]): boolean {
     return this.design.property !== 'deadlock' || this.states(row).includes(STATES - 1);
   }
 
-  unmetGoals(slots: readonly Part[]): number {
+  unmetGoals(slots: readonly StatePart[]): number {
     return this.states(slots).includes(2) ? 0 : 1;
   }
 
-  hash(part: Part): [number, number] {
+  hash(part: StatePart): [number, number] {
     const digest = createHash('md5').update(JSON.stringify(this.parts[part])).digest();
     return [digest.readInt32LE(0), digest.readInt32LE(4)];
   }
 
-  rename(part: Part, permutation: number): Part {
+  rename(part: StatePart, permutation: number): StatePart {
     const [contents, to] = [this.parts[part]!, PERMUTATIONS[permutation]!];
     if (contents.kind === 'node') return this.importPart({ ...contents, node: to[contents.node]! });
     if (contents.kind === 'message')
@@ -128,17 +128,17 @@ export class RandomSystem implements TransitionSystem<string, string> {
     return part;
   }
 
-  exportPart(part: Part): Contents {
+  exportPart(part: StatePart): Contents {
     return this.parts[part]!;
   }
 
-  importPart(contents: unknown): Part {
+  importPart(contents: unknown): StatePart {
     const key = JSON.stringify(contents);
     if (!this.numbers.has(key)) this.numbers.set(key, this.parts.push(contents as Contents) - 1);
     return this.numbers.get(key)!;
   }
 
-  private states(row: readonly Part[]): number[] {
+  private states(row: readonly StatePart[]): number[] {
     return NODES.map((node) => (this.parts[row[node]!] as { state: number }).state);
   }
 

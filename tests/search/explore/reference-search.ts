@@ -6,11 +6,11 @@ import {
   NONE,
   VIOLATED,
   type Move,
-  type Part,
+  type StatePart,
   type TransitionSystem,
 } from '../../../search/explore/transition-system.js';
 
-type Row = readonly Part[];
+type Row = readonly StatePart[];
 
 export interface Edge<Step> {
   readonly move: Move<Step>;
@@ -26,7 +26,7 @@ export function edgesOf<Step>(
   const take = (move: Move<Step>, index: number, receiver: number): Row | number => {
     const next = row.with(index, move.source);
     if (receiver !== NONE) next[receiver] = move.receiver!;
-    const apply = (operation: number, part: Part): number => system.apply(operation, part, (slot) => next[slot]!);
+    const apply = (operation: number, part: StatePart): number => system.apply(operation, part, (slot) => next[slot]!);
     for (const { slot, operation } of move.updates ?? []) {
       const result = apply(operation, next[slot]!);
       if (result < 0) return result === BLOCKED ? result : (move.outcome ?? result);

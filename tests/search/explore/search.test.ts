@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Counterexample, SearchOptions } from '../../../search/explore/search/search-types.js';
 import { search, searchToEnd } from '../../../search/explore/search/search.js';
-import { NONE, VIOLATED, type Part, type TransitionSystem } from '../../../search/explore/transition-system.js';
+import { NONE, VIOLATED, type StatePart, type TransitionSystem } from '../../../search/explore/transition-system.js';
 import { RandomSystem, type Design } from './random-system.js';
 import { edgesOf, isEnd, referenceSearch } from './reference-search.js';
 
@@ -25,10 +25,10 @@ const designs: fc.Arbitrary<Design> = fc.record({
 
 /** Replays a counterexample on whole states, and checks that it shows what it claims. */
 function expectValid(system: RandomSystem, counterexample: Counterexample<string, string>): void {
-  let row: readonly Part[] | number = system.initial();
+  let row: readonly StatePart[] | number = system.initial();
   const follow = (steps: readonly string[]) =>
     steps.map((step) => {
-      const from = row as readonly Part[];
+      const from = row as readonly StatePart[];
       const edge = edgesOf(system, from, Infinity).find(({ move }) => move.step === step);
       expect(edge, step).toBeDefined();
       row = edge!.to;
@@ -49,7 +49,7 @@ function expectValid(system: RandomSystem, counterexample: Counterexample<string
   const cycle = follow(counterexample.cycle);
   expect(row).toEqual(entry);
   expect(cycle.map(({ from }) => system.unmetGoals(from))).not.toContain(0);
-  const enabled = (state: readonly Part[]): number[] =>
+  const enabled = (state: readonly StatePart[]): number[] =>
     edgesOf(system, state).flatMap(({ move }) => move.fairness ?? []);
   for (const fairness of enabled(entry))
     expect(cycle.some(({ from, move }) => move.fairness === fairness || !enabled(from).includes(fairness))).toBe(true);
@@ -120,7 +120,7 @@ function counters(count: number, max: number, trap?: number): TransitionSystem<s
     hash: (part) => [mix(mix(mix(2 * part + 1))), mix(mix(mix(2 * part + 2)))],
     rename: (part) => part,
     exportPart: (part) => part,
-    importPart: (part) => part as Part,
+    importPart: (part) => part as StatePart,
   };
 }
 

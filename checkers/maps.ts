@@ -24,3 +24,20 @@ export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) =>
   for (const item of items) append(groups, keyOf(item), item);
   return groups;
 }
+
+/** Counts how often each item occurs. The items are in the order of their first occurrences. */
+export function countEach<Item>(items: Iterable<Item>): Map<Item, number> {
+  const counts = new Map<Item, number>();
+  for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1);
+  return counts;
+}
+
+/** Copies the fields that are not undefined, in the order of `keys`. By default, every field is considered. */
+export function definedFields<T extends object, Key extends keyof T = keyof T>(
+  source: T,
+  keys: readonly Key[] = Object.keys(source) as Key[],
+): { [K in Key]?: Exclude<T[K], undefined> } {
+  const fields: Partial<T> = {};
+  for (const key of keys) if (source[key] !== undefined) fields[key] = source[key];
+  return fields as never;
+}

@@ -18,3 +18,9 @@ export function nearest(name: string, known: readonly string[]): string {
   if (!folders.includes('…')) return `available: ${folders.join(', ')} (\`splitbrain list\` shows all ${known.length})`;
   return `available: ${known.slice(0, LISTED_MAX).join(', ')}, and ${known.length - LISTED_MAX} more`;
 }
+
+/** Returns the end of an error message, `; did you mean NAME?`, or an empty string if no known name is similar. */
+export function didYouMean(given: unknown, known: Iterable<string>): string {
+  const like = typeof given === 'string' ? nearestName(given, known) : undefined;
+  return like === undefined ? '' : `; did you mean ${like}?`;
+}

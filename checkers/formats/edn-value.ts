@@ -52,7 +52,8 @@ function plainMap(entries: readonly EdnEntry[]): Value {
 /** Serializes a value as EDN, restoring the sets, tags and maps that `plain` encoded. */
 export function writeEdn(value: Value): string {
   if (value === null) return 'nil';
-  if (typeof value === 'string') return ednText(value);
+  // EDN supports every escape that JSON uses, including \uXXXX for control characters.
+  if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number') return ednNumber(value);
   if (typeof value !== 'object') return String(value);
   if (isList(value)) return `[${value.map(writeEdn).join(' ')}]`;
@@ -67,7 +68,7 @@ export function writeEdn(value: Value): string {
   if (size === 2 && typeof tag === 'string' && value['value'] !== undefined)
     return `#${tag} ${writeEdn(value['value'])}`;
   return `{${Object.entries(value)
-    .map(([key, item]) => `${ednText(key)} ${writeEdn(item)}`)
+    .map(([key, item]) => `${writeEdn(key)} ${writeEdn(item)}`)
     .join(', ')}}`;
 }
 
@@ -78,9 +79,4 @@ function ednNumber(value: number): string {
   // Use exponent notation for a float above 2^53. Otherwise it would be read back as an exact integer.
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return value.toExponential();
   return String(value);
-}
-
-export function ednText(text: string): string {
-  // EDN supports every escape that JSON uses, including \uXXXX for control characters.
-  return JSON.stringify(text);
 }

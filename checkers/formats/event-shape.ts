@@ -1,9 +1,9 @@
 import type { HistoryEvent, ProcessId, Value } from '../../engine/history.js';
-import { isList } from '../values.js';
+import { isList, nearestName } from '../values.js';
 
 /** The event types and field names shared by all event-based formats. */
 export const TYPES: readonly string[] = ['invoke', 'ok', 'fail', 'info'];
-export const FIELDS: readonly string[] = ['index', 'time', 'type', 'process', 'f', 'key', 'value', 'error', 'node'];
+const FIELDS: readonly string[] = ['index', 'time', 'type', 'process', 'f', 'key', 'value', 'error', 'node'];
 
 /** A placeholder for a missing process, replaced by `withProcesses` once all events have been read. */
 export const NO_PROCESS = -1;
@@ -20,6 +20,12 @@ export function typeNamed(name: string): HistoryEvent['type'] | undefined {
   if (TYPES.includes(name)) return name as HistoryEvent['type'];
   const plain = name.replace(/^:/, '').toLowerCase();
   return TYPES.includes(plain) ? (plain as HistoryEvent['type']) : undefined;
+}
+
+/** Returns an unknown field whose name looks like a misspelling of `name`. */
+export function misspelling(name: string, fields: readonly string[]): string | undefined {
+  const unknown = fields.filter((field) => !FIELDS.includes(field));
+  return nearestName(name, unknown);
 }
 
 export function isNemesis(name: unknown): name is Extract<ProcessId, string> {

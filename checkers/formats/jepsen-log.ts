@@ -119,15 +119,7 @@ class LogClock {
   timeOf(line: string): number | undefined {
     const match = DATE.exec(line.slice(0, 80));
     if (match === null) return undefined;
-    const [year, month, day, hour, minute, second, ms] = match.slice(1).map(Number) as [
-      number,
-      number,
-      number,
-      number,
-      number,
-      number,
-      number,
-    ];
+    const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, ms = 0] = match.slice(1).map(Number);
     const now = daysBefore(year, month, day) * MS_PER_DAY + ((hour * 60 + minute) * 60 + second) * 1_000 + ms;
     this.began ??= now;
     return (now - this.began) * 1_000;

@@ -1,8 +1,7 @@
 import type { HistoryEvent, Value } from '../../engine/history.js';
-import { nearestName } from '../values.js';
 import { nameOf, plain, writeEdn } from './edn-value.js';
 import { EdnReader, type Edn, type EdnEntry, type EdnLimits } from './edn.js';
-import { FIELDS, isNemesis, isTransaction, NO_PROCESS, typeNamed, type LocatedEvent } from './event-shape.js';
+import { isNemesis, isTransaction, misspelling, NO_PROCESS, typeNamed, type LocatedEvent } from './event-shape.js';
 import type { Text } from './text-window.js';
 
 export const NS_PER_US = 1_000;
@@ -82,17 +81,9 @@ class EventMap {
   private fault(name: string, expected: string): Error {
     const entry = this.fields.get(name);
     if (entry !== undefined) return this.reader.fault('bad-event', entry.at, expected, HINT);
-    const like = this.like(name);
+    const like = misspelling(name, [...this.fields.keys()]);
     const hint = like === undefined ? HINT : `Did you mean :${name} instead of :${like}?`;
     return this.reader.fault('bad-event', this.start, `a map with :${name} (${expected})`, hint);
-  }
-
-  /** Returns an unknown field whose name looks like a misspelling of `name`. */
-  private like(name: string): string | undefined {
-    return nearestName(
-      name,
-      [...this.fields.keys()].filter((field) => !FIELDS.includes(field)),
-    );
   }
 
   private type(): HistoryEvent['type'] {
@@ -114,7 +105,7 @@ class EventMap {
     const value = this.fields.get('process')?.value ?? null;
     if (isNemesis(nameOf(value))) return 'nemesis';
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
-    if (value === null && this.like('process') === undefined) return NO_PROCESS;
+    if (value === null && misspelling('process', [...this.fields.keys()]) === undefined) return NO_PROCESS;
     throw this.fault('process', 'a non-negative integer or :nemesis');
   }
 

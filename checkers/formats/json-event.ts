@@ -1,7 +1,7 @@
 import type { HistoryEvent, Value } from '../../engine/history.js';
-import { isRecord, nearestName, showValue } from '../values.js';
+import { isRecord, showValue } from '../values.js';
 import { writeEdn } from './edn-value.js';
-import { FIELDS, isNemesis, isTransaction, NO_PROCESS, TYPES, typeNamed } from './event-shape.js';
+import { isNemesis, isTransaction, misspelling, NO_PROCESS, typeNamed, TYPES } from './event-shape.js';
 import { FormatError, type FormatErrorCode } from './format-error.js';
 import { jsonFault } from './json-fault.js';
 import { parseExactly, ValueFault, valueFromJson } from './json-value.js';
@@ -113,10 +113,7 @@ class EventFields {
   }
 
   private like(name: string): string | undefined {
-    return nearestName(
-      name,
-      Object.keys(this.json).filter((field) => !FIELDS.includes(field)),
-    );
+    return misspelling(name, Object.keys(this.json));
   }
 
   private wrong(name: string, expected: string): never {

@@ -130,11 +130,10 @@ class JsonRecords {
   }
 
   private tooLong(): FormatError {
-    const line = { number: this.startLine, column: this.startColumn };
     return new FormatError({
       code: 'line-too-long',
-      line: line.number,
-      column: line.column,
+      line: this.startLine,
+      column: this.startColumn,
       value: this.held.slice(0, 80),
       expected: `an event of at most ${LINE_CHARS_MAX} characters`,
       hint: 'Check that this file is a history.',

@@ -33,18 +33,9 @@ export class JsonlReader {
 
 /** Serializes one event as a JSON line, without the newline. */
 export function jsonlLine(event: HistoryEvent): string {
-  const { index, time, type, process, f, key, value, error, node } = event;
-  return JSON.stringify({
-    index,
-    time,
-    type,
-    process,
-    f,
-    ...(key !== undefined && { key: valueToJson(key) }),
-    value: valueToJson(value),
-    ...(error !== undefined && { error }),
-    ...(node !== undefined && { node }),
-  });
+  const { index, time, type, process, f, error, node } = event;
+  const key = event.key === undefined ? undefined : valueToJson(event.key);
+  return JSON.stringify({ index, time, type, process, f, key, value: valueToJson(event.value), error, node });
 }
 
 /** Serializes a history in splitbrain's own format, with one JSON event per line. */

@@ -67,12 +67,15 @@ function eventsOf(operations: readonly Recorded[]): LocatedEvent[] {
   // Timestamps are normally in nanoseconds. If the operations would then average less than a microsecond each, assume
   // that the timestamps come from a logical clock, and do not convert them to microseconds.
   const unit = lasted < BigInt(operations.length * NS_PER_US) ? 1n : BigInt(NS_PER_US);
-  const clients = new Clients();
+  // Porcupine allows a client to run several operations at once, but a process in a history can only run one at a time.
+  // Concurrent operations of one client therefore get separate processes.
+  const idle = new Map<unknown, ProcessId[]>();
+  let nextProcess = 0;
   const processes = new Array<ProcessId>(operations.length);
   return moments.map(({ operation, i, isCall, at }, index) => {
     const { asked, answer, line, client } = operation;
-    const process = isCall ? (processes[i] = clients.begin(client)) : (processes[i] as ProcessId);
-    if (!isCall && answer.type !== 'info') clients.end(client, process);
+    const process = isCall ? (processes[i] = idle.get(client)?.pop() ?? nextProcess++) : (processes[i] as ProcessId);
+    if (!isCall && answer.type !== 'info') append(idle, client, process);
     const event = { index, time: Number((at - began) / unit), process, ...asked };
     return { event: isCall ? { ...event, type: 'invoke' } : { ...event, ...answer }, line };
   });
@@ -80,23 +83,6 @@ function eventsOf(operations: readonly Recorded[]): LocatedEvent[] {
 
 function compare(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/**
- * Assigns process numbers. Porcupine allows a client to run several operations at once, but a process in a history can
- * only run one at a time. Concurrent operations of one client therefore get separate processes.
- */
-class Clients {
-  private readonly free = new Map<unknown, ProcessId[]>();
-  private processes = 0;
-
-  begin(client: unknown): ProcessId {
-    return this.free.get(client)?.pop() ?? this.processes++;
-  }
-
-  end(client: unknown, process: ProcessId): void {
-    append(this.free, client, process);
-  }
 }
 
 class OperationFields {
@@ -119,14 +105,8 @@ class OperationFields {
     if (returned !== undefined && returned < call)
       throw this.fault('return', `a Return time no earlier than the Call time (${call})`);
     const asked = this.asked();
-    return {
-      line: this.line.number,
-      client: first(this.fields, CLIENT),
-      call,
-      returned,
-      asked,
-      answer: this.answer(asked),
-    };
+    const client = first(this.fields, CLIENT);
+    return { line: this.line.number, client, call, returned, asked, answer: this.answer(asked) };
   }
 
   private asked(): Recorded['asked'] {

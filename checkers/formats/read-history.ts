@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../engine/history.js';
-import { describeCause, causesOf, type HistoryProblem, type ProblemCause } from '../history/well-formed.js';
+import { describeCause, causesOf, type HistoryProblem } from '../history/well-formed.js';
 import { nearestName, showValue } from '../values.js';
 import { detectFormat, empty, DETECTION_CHARS } from './detect-format.js';
 import { NO_PROCESS, type LocatedEvent } from './event-shape.js';
@@ -71,12 +71,7 @@ export function readHistory(text: Text, options: ReadOptions = {}): ReadHistory 
   }
 }
 
-interface Collected {
-  readonly history: HistoryEvent[];
-  readonly lines: number[];
-}
-
-function collected(events: Iterable<LocatedEvent>): Collected {
+function collected(events: Iterable<LocatedEvent>): { history: HistoryEvent[]; lines: number[] } {
   const history: HistoryEvent[] = [];
   const lines: number[] = [];
   let isWhole = false;
@@ -169,7 +164,7 @@ function known(format: string): HistoryFormat {
 
 /** Formats a problem as one line with its location, such as `h.jsonl:3: …`. */
 export function locateProblem(problem: HistoryProblem, read: ReadHistory, file = '<history>'): string {
-  return located({ first: problem, places: 1 }, read, file);
+  return locateProblems([problem], read, file)[0]!;
 }
 
 /**
@@ -177,9 +172,5 @@ export function locateProblem(problem: HistoryProblem, read: ReadHistory, file =
  * occurrence.
  */
 export function locateProblems(problems: readonly HistoryProblem[], read: ReadHistory, file = '<history>'): string[] {
-  return causesOf(problems).map((cause) => located(cause, read, file));
-}
-
-function located(cause: ProblemCause, read: ReadHistory, file: string): string {
-  return `${file}:${read.lineOf(cause.first.at)}: ${describeCause(cause)}`;
+  return causesOf(problems).map((cause) => `${file}:${read.lineOf(cause.first.at)}: ${describeCause(cause)}`);
 }

@@ -1,12 +1,12 @@
 import type { History, HistoryEvent, ProcessId, Value } from '../../engine/history.js';
 import { isList } from '../values.js';
-import { ednText, writeEdn } from './edn-value.js';
+import { writeEdn } from './edn-value.js';
 import { writesKeysAsPairs } from './independent-keys.js';
 import { NS_PER_US } from './jepsen.js';
 
 /** Formats a name as a keyword, or as a string if it is not a valid keyword. */
 function keyword(name: string): string {
-  return /^[A-Za-z*!_?$%&=<>+-][\w.*+!?$%&=<>/#'-]*$/.test(name) ? `:${name}` : ednText(name);
+  return /^[A-Za-z*!_?$%&=<>+-][\w.*+!?$%&=<>/#'-]*$/.test(name) ? `:${name}` : writeEdn(name);
 }
 
 /** Maps the long names of micro-operations to the short names, which are the only ones that Elle accepts. */
@@ -37,8 +37,8 @@ export function jepsenLine(event: HistoryEvent, independent = false): string {
     `:index ${event.index}`,
     `:time ${BigInt(event.time) * BigInt(NS_PER_US)}`,
     ...commonFields(event, independent),
-    ...(event.error === undefined ? [] : [`:error ${ednText(event.error)}`]),
-    ...(event.node === undefined ? [] : [`:node ${ednText(event.node)}`]),
+    ...(event.error === undefined ? [] : [`:error ${writeEdn(event.error)}`]),
+    ...(event.node === undefined ? [] : [`:node ${writeEdn(event.node)}`]),
   ];
   return `{${fields.join(', ')}}`;
 }

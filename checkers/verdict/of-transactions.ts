@@ -3,7 +3,7 @@ import { ranOut } from '../report/exhaustion.js';
 import { formatTransactions } from '../report/format-transactions.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
 import { counted } from '../values.js';
-import type { Breach, Judged } from './judgement.js';
+import type { Breach, Judged, JudgementReport } from './judgement.js';
 
 /** Wraps a transaction result as a `Judgement`. */
 export function ofTransactions(result: TransactionsResult): Judged<'transactions', TransactionsResult> {
@@ -37,7 +37,7 @@ function violationOf({ consistency, anomalies }: TransactionsResult): Breach {
   };
 }
 
-function reportOf(result: TransactionsResult): ReturnType<Judged<'transactions', TransactionsResult>['report']> {
+function reportOf(result: TransactionsResult): JudgementReport {
   const { verdict, kind, consistency, transactions, anomalies, levels, steps, memoryBytes, exhausted } = result;
   const { graph, counts, phenomena, strongest, not, notAlso, assumptions, certificate } = result;
   return {

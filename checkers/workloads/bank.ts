@@ -1,5 +1,6 @@
 import type { Value } from '../../engine/history.js';
 import { operationsOf, type Operation } from '../history/operation.js';
+import { countEach } from '../maps.js';
 import { isRecord, sameValue, showValue } from '../values.js';
 import { eachKey } from './each-key.js';
 import { badOperation, entriesOf, operationsNamed, WorkloadFindings } from './workload.js';
@@ -95,8 +96,7 @@ function accountsOf(
   given: readonly Value[] | undefined,
 ): ReadonlySet<string> {
   if (given !== undefined) return new Set(given.map(showValue));
-  const seen = new Map<string, number>();
-  for (const { balances } of statements) for (const name of balances.keys()) seen.set(name, (seen.get(name) ?? 0) + 1);
+  const seen = countEach(statements.flatMap(({ balances }) => [...balances.keys()]));
   const known = new Set([...seen].filter(([, times]) => 2 * times > statements.length).map(([name]) => name));
   for (const { f, input } of operations) {
     if (f !== 'transfer' || !isRecord(input)) continue;
@@ -133,8 +133,7 @@ function checkStatement(
 
 /** Returns the most frequent total, preferring the first in a tie. */
 function mostFrequent(totals: readonly bigint[]): bigint {
-  const times = new Map<bigint, number>();
-  for (const total of totals) times.set(total, (times.get(total) ?? 0) + 1);
+  const times = countEach(totals);
   let best = 0n;
   for (const [total, count] of times) if (count > (times.get(best) ?? 0)) best = total;
   return best;

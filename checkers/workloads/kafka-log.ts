@@ -1,6 +1,7 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import { operationsFrom, pairingOf, type Operation } from '../history/operation.js';
 import { UNENDED } from '../history/pairing.js';
+import { getOrInsert } from '../maps.js';
 import { sameValue, showValue } from '../values.js';
 import { ValueMap } from '../value-map.js';
 import { badOperation, entriesOf, operationsNamed } from './workload.js';
@@ -137,18 +138,14 @@ export class KafkaHistory {
   private log(key: Value): Log {
     // JSON object keys are strings, so normalize a key that was sent as a number.
     const name = showValue(key);
-    const known = this.logs.get(name);
-    if (known !== undefined) return known;
-    const log: Log = {
+    return getOrInsert(this.logs, name, () => ({
       name,
       senders: new ValueMap(),
       pollers: new ValueMap(),
       offsets: new Map(),
       entries: [],
       places: new ValueMap(),
-    };
-    this.logs.set(name, log);
-    return log;
+    }));
   }
 }
 

@@ -2,12 +2,9 @@ import type { Micros } from '../time.js';
 
 /** The number of buckets between consecutive powers of two. */
 const PER_OCTAVE = 128;
-/** Latencies below this value each have their own bucket. */
+/** Latencies below this value each have their own bucket. Its inverse is the maximum relative error of larger ones. */
 const EXACT_BELOW = 2 * PER_OCTAVE;
 const GROWTH = 2 * PER_OCTAVE;
-
-/** The maximum relative error of a reported latency. */
-export const LATENCY_PRECISION = 1 / EXACT_BELOW;
 
 /**
  * A histogram whose bucket width grows with the latency, like Tene's HdrHistogram. Its size depends on the largest

@@ -1,8 +1,9 @@
 import { modelNamed, type Judgement } from '../../checkers/index.js';
-import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
-import type { History, ProcessId, RunResult } from '../../engine/index.js';
+import { checkSingleOperations, checkTransactions, checkWorkload } from '../../checkers/verdict/check.js';
+import { workloadNamed } from '../../checkers/workloads/registry.js';
+import { isEndless } from '../../engine/faults/fault.js';
+import type { History, Micros, ProcessId, RunResult } from '../../engine/index.js';
 import { stalenessOf, type Scenario } from '../schema/scenario.js';
-import { checkRunWorkload } from './workload-check.js';
 
 /** A scenario's or a part's `check`. */
 export type HistoryCheck = NonNullable<Scenario['check']>;
@@ -35,7 +36,10 @@ export function checkRunHistory(
   const { leaveOut = [] } = check;
   const history = leaveOut.length === 0 ? whole : whole.filter(({ f }) => !leaveOut.includes(f));
   if ('isolation' in check) return checkTransactions(history, { consistency: check.isolation });
-  if ('workload' in check) return checkRunWorkload(check, history, result);
+  if ('workload' in check) {
+    const options = check.settle === undefined ? {} : { settledAtUs: quietSince(history, result) + check.settle };
+    return checkWorkload(history, workloadNamed(check.workload)!, options);
+  }
   if (history.length === 0) return null;
   return checkSingleOperations(history, modelNamed(check.model), check.consistency, {
     evidence,
@@ -57,4 +61,11 @@ export function timeOfViolation({ at, evidence }: Judgement['breaches'][number],
     else if (wanted.has(asked.get(process)!)) last = time;
   }
   return last ?? history.find(({ index }) => index === at)?.time;
+}
+
+/** Returns the time after which no update begins and no fault is active; Infinity if a fault has no duration. */
+function quietSince(history: History, { struckFaults }: RunResult): Micros {
+  if (struckFaults.some(isEndless)) return Infinity;
+  const lastUpdate = history.findLast(({ type, f }) => type === 'invoke' && f !== 'read')?.time ?? 0;
+  return struckFaults.reduce((last, { at = 0, for: lasts = 0 }) => Math.max(last, at + lasts), lastUpdate);
 }

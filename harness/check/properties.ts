@@ -14,6 +14,7 @@ import {
   type ObservedTrace,
   type PropertyVerdict,
 } from '../../checkers/index.js';
+import { definedFields } from '../../checkers/maps.js';
 import { atomicCommitment } from '../../checkers/properties/atomic-commitment.js';
 import type { Micros, ObservedEvent } from '../../engine/index.js';
 import { missingInput } from './property-input.js';
@@ -68,13 +69,8 @@ export function checkProperties(properties: readonly Property[], observation: Ob
     const reason = whyNotChecked(property, found.verdict, observation);
     if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
     const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
-    return {
-      property: name,
-      verdict: found.verdict,
-      ...(found.says === undefined ? {} : { says: found.says }),
-      ...(shown === undefined ? {} : { time: shown }),
-      ...(found.exhausted === undefined ? {} : { exhausted: found.exhausted }),
-    };
+    const { verdict, says, exhausted } = found;
+    return { property: name, verdict, ...definedFields({ says, time: shown, exhausted }) };
   });
 }
 
@@ -128,7 +124,7 @@ function checkProperty(property: Property, observation: Observation): Found {
     case 'exactly once': {
       const complete = isComplete(property, observation);
       return traced(observation, (event) => deliveryOf(property, event))((trace) =>
-        named(deliveryCounts(trace, { complete }), property.property),
+        deliveryCounts(trace, { complete }).find((one) => one.property === property.property)!,
       );
     }
     case 'no lost update':
@@ -214,8 +210,4 @@ function traced<Entry>(
     times.push(event.time);
   }
   return (check) => ({ found: check(trace), at: (position) => times[position]! });
-}
-
-function named(verdicts: readonly PropertyVerdict[], property: string): PropertyVerdict {
-  return verdicts.find((verdict) => verdict.property === property)!;
 }

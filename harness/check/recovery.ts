@@ -1,5 +1,24 @@
 import { isServed } from '../../engine/clients/is-served.js';
-import type { HistoryEvent, Micros } from '../../engine/index.js';
+import type { HistoryEvent, Micros, NetworkConfig } from '../../engine/index.js';
+import type { Added } from '../run/added.js';
+
+/**
+ * Returns the start of the recovery period. The time limits of `progress` and of temporal properties are counted from
+ * this point. The limits are assumed to allow for the scenario's own network settings and script. Besides extra faults,
+ * the fuzzer can add two things that delay the recovery period:
+ *
+ * - A higher message loss rate than the scenario specifies. The loss lasts for the whole run, so there is no recovery
+ *   period. At 15% loss, three clients can go two seconds without a successful operation even if the protocol is
+ *   correct.
+ * - An administrative request, such as a leadership transfer or a membership change.
+ *
+ * @param quietSince the time at which the last fault began or ended
+ * @returns Infinity if there is no recovery period
+ */
+export function recoveryStart(quietSince: Micros, own: NetworkConfig | undefined, added: Added): Micros {
+  if ((added.network?.loss ?? 0) > (own?.loss ?? 0)) return Infinity;
+  return (added.script ?? []).reduce((last, { at }) => Math.max(last, at), quietSince);
+}
 
 /**
  * The number of operations that must be served. One would show progress, but damage from the faults, such as a lost

@@ -1,3 +1,4 @@
+import { countEach } from '../../checkers/maps.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
@@ -50,7 +51,6 @@ export function isRequestCoverage({ check }: Pick<RequestCoverage, 'check'>): bo
 }
 
 function commonestError(ended: readonly HistoryEvent[]): string {
-  const counts = new Map<string, number>();
-  for (const { error = 'no answer' } of ended) counts.set(error, (counts.get(error) ?? 0) + 1);
+  const counts = countEach(ended.map(({ error = 'no answer' }) => error));
   return [...counts].reduce((best, next) => (next[1] > best[1] ? next : best))[0];
 }

@@ -1,3 +1,4 @@
+import { definedFields } from '../../checkers/maps.js';
 import type {
   ClientsConfig,
   ClockConfig,
@@ -42,32 +43,16 @@ export interface Added {
 }
 
 /** Returns a copy without the fields that are empty. The result is `{}` if nothing is added. */
-export function addedBy({
-  nodes,
-  parts,
-  options,
-  faults,
-  script,
-  interventions,
-  network,
-  disk,
-  clients,
-  clocks,
-  survivable,
-  explored,
-}: Added): Added {
+export function addedBy(added: Added): Added {
+  const { nodes, parts, options, faults, script, interventions, network, disk, clients, clocks } = added;
+  const collections = Object.entries({ parts, options, faults, script, interventions, network, disk, clients, clocks });
   return {
-    ...(nodes === undefined ? {} : { nodes }),
-    ...(parts === undefined || Object.keys(parts).length === 0 ? {} : { parts }),
-    ...(options === undefined || Object.keys(options).length === 0 ? {} : { options }),
-    ...(faults === undefined || faults.length === 0 ? {} : { faults }),
-    ...(script === undefined || script.length === 0 ? {} : { script }),
-    ...(interventions === undefined || interventions.length === 0 ? {} : { interventions }),
-    ...(network === undefined || Object.keys(network).length === 0 ? {} : { network }),
-    ...(disk === undefined || Object.keys(disk).length === 0 ? {} : { disk }),
-    ...(clients === undefined || Object.keys(clients).length === 0 ? {} : { clients }),
-    ...(clocks === undefined || Object.keys(clocks).length === 0 ? {} : { clocks }),
-    ...(survivable === undefined ? {} : { survivable }),
-    ...(explored === undefined ? {} : { explored }),
+    ...definedFields({ nodes }),
+    ...Object.fromEntries(collections.filter(([, value]) => value !== undefined && !isEmpty(value))),
+    ...definedFields(added, ['survivable', 'explored']),
   };
+}
+
+function isEmpty(collection: object): boolean {
+  return (Array.isArray(collection) ? collection : Object.keys(collection)).length === 0;
 }

@@ -1,8 +1,8 @@
 import { ANY_MARK } from '../../engine/faults/triggers.js';
 import type { Fault, IdleFault, RunResult } from '../../engine/index.js';
 import { formatDuration } from '../../engine/time.js';
-import { nearestName } from '../../checkers/values.js';
 import { labelsHint } from './program-notes.js';
+import { didYouMean } from '../nearest.js';
 
 /**
  * Returns the notes to print with a run's verdict: parts of the plan that had no effect, and unhandled messages.
@@ -16,7 +16,9 @@ export function notesOf(result: RunResult, faultCount = Infinity): string[] {
     const place = afterEvent === undefined ? `at ${formatDuration(afterTime)}` : `after event ${afterEvent}`;
     notes.push(`the intervention ${place} (${what}) had no effect: ${why}`);
   }
-  for (const idle of result.idleFaults) if (idle.number < faultCount) notes.push(idleNote(idle, result));
+  for (const idle of result.idleFaults)
+    if (idle.number < faultCount)
+      notes.push(`fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`);
   const unhandled = [...result.notUnderstood].map(([type, count]) => `${type} ×${count}`);
   if (unhandled.length > 0) notes.push(`dropped because the receiver has no handler: ${unhandled.join(', ')}`);
   return notes;
@@ -31,10 +33,6 @@ export function whyNeverInjected(number: number, fault: Fault, result: RunResult
     : 'it was skipped to keep a majority available';
 }
 
-function idleNote(idle: IdleFault, result: RunResult): string {
-  return `fault ${idle.number + 1} (${idle.fault.do}) was never injected: ${whyIdle(idle, result)}`;
-}
-
 function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunResult): string {
   const { when } = fault;
   if ('whom' in fault && (fault.whom === 'clients' || /^c\d+$/.test(String(fault.whom))))
@@ -47,9 +45,7 @@ function whyIdle({ fault, came, stage, missing, roles }: IdleFault, result: RunR
     }
     if (when.mark === ANY_MARK) return 'no mark occurred';
     const names = [...result.marks.keys()];
-    const like = nearestName(when.mark, names);
-    const meant = like === undefined ? '' : `; did you mean ${like}?`;
-    return `the mark "${when.mark}" never occurred (marks in this run: ${names.join(', ') || 'none'})${meant}`;
+    return `the mark "${when.mark}" never occurred (marks in this run: ${names.join(', ') || 'none'})${didYouMean(when.mark, names)}`;
   }
   if (missing.length > 0) {
     const nobody = `no node had the role ${missing.map((role) => `"${role}"`).join(' or ')} at that time`;

@@ -1,7 +1,7 @@
-import { nearestName } from '../../checkers/values.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { Fault, History, RunResult } from '../../engine/index.js';
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
+import { didYouMean } from '../nearest.js';
 
 const LABELS_SHOWN_MAX = 12;
 const VALUE_MAX = 40;
@@ -14,8 +14,7 @@ export function labelsHint(label: string, { labels }: RunResult): string {
   if (labels === undefined || labels.has(label) || label === ANY_MESSAGE) return '';
   const all = [...labels];
   const shown = all.length > LABELS_SHOWN_MAX ? [...all.slice(0, LABELS_SHOWN_MAX), '…'] : all;
-  const like = nearestName(label, all);
-  return ` (labels in this run: ${shown.join(', ') || 'none'})${like === undefined ? '' : `; did you mean ${like}?`}`;
+  return ` (labels in this run: ${shown.join(', ') || 'none'})${didYouMean(label, all)}`;
 }
 
 /** Explains why a link fault of programs had no effect, if no packet of the run had one of its labels. */

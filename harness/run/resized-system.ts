@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../checkers/maps.js';
 import type { AnyProtocol } from '../../engine/index.js';
 import { unknownName } from '../schema/known-names.js';
 import { composeParts } from '../schema/parts.js';
@@ -13,11 +14,8 @@ const known = new WeakMap<AnyProtocol, Map<string, Resized>>();
 
 /** Returns the fields of a scenario that change with the sizes of its parts, or the reasons why the sizes do not fit. */
 export function resizedSystem(scenario: Scenario, sizes: PartSizes): Resized {
-  const { protocol } = scenario;
-  if (!known.has(protocol)) known.set(protocol, new Map());
-  const [bySizes, key] = [known.get(protocol)!, JSON.stringify([scenario.parts, sizes])];
-  if (!bySizes.has(key)) bySizes.set(key, compose(scenario, sizes));
-  return bySizes.get(key)!;
+  const bySizes = getOrInsert(known, scenario.protocol, () => new Map());
+  return getOrInsert(bySizes, JSON.stringify([scenario.parts, sizes]), () => compose(scenario, sizes));
 }
 
 function compose({ name, parts: own = {}, protocol: { system } }: Scenario, sizes: PartSizes): Resized {

@@ -6,6 +6,7 @@ import {
   type LinearizabilityResult,
   type TransactionsResult,
 } from '../../checkers/index.js';
+import { definedFields } from '../../checkers/maps.js';
 import { isEndless } from '../../engine/faults/fault.js';
 import {
   Simulation,
@@ -30,7 +31,7 @@ import { withOrigin } from '../check/origin.js';
 import { coverageOf, type CheckCoverage } from '../check/coverage.js';
 import { nearest } from '../nearest.js';
 import { withEnvironment } from '../swarm/swarm-environment.js';
-import { recoveryStart } from '../check/quiescence.js';
+import { recoveryStart } from '../check/recovery.js';
 import { checkProgress, whyNoMajority, type Progress } from '../check/progress.js';
 import { checkProperties, type JudgedProperty } from '../check/properties.js';
 import { findStalls, type Stall } from '../check/stalls.js';
@@ -132,23 +133,8 @@ export interface ScenarioRun {
 export function simulationConfig(scenario: Scenario, options: RunOptions): SimulationConfig {
   const bug = bugOf(scenario, options);
   if (bug !== undefined) checkBugName(scenario, bug);
-  const { seed, bugUntil, speed, trace, compare, choices, fork, interventions, live, host } = options;
-  const {
-    protocol,
-    nodes,
-    options: own,
-    groupSize,
-    standby,
-    zones,
-    nodeOptions,
-    clocks,
-    clients,
-    survivable,
-    until,
-    budget,
-    history,
-    latencyWindow,
-  } = withEnvironment(scenario, options);
+  const environment = withEnvironment(scenario, options);
+  const { protocol, nodes, until } = environment;
   const network = options.network === undefined ? scenario.network : { ...scenario.network, ...options.network };
   const disk = options.disk === undefined ? scenario.disk : { ...scenario.disk, ...options.disk };
   const script = options.script === undefined ? scenario.script : [...(scenario.script ?? []), ...options.script];
@@ -156,26 +142,24 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     protocol: options.explored === undefined ? protocol : withoutUnchecked(protocol),
     versions: scenario.versions,
     nodes,
-    seed,
+    seed: options.seed,
     until,
     faults: [...(scenario.faults ?? []), ...(options.faults ?? [])],
-    ...given({
-      groupSize,
-      standby,
-      zones,
-      options: own,
-      nodeOptions,
-      network,
-      clocks,
-      disk,
-      clients,
-      script,
-      survivable,
-      budget,
-      history,
-      latencyWindow,
-    }),
-    ...given({ bug, bugUntil, speed, trace, compare, choices, fork, interventions, live, host }),
+    // The engine distinguishes a missing option from an undefined one.
+    ...definedFields(environment, ['groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'clocks', 'clients']),
+    ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow']),
+    ...definedFields({ network, disk, script, bug }),
+    ...definedFields(options, [
+      'bugUntil',
+      'speed',
+      'trace',
+      'compare',
+      'choices',
+      'fork',
+      'interventions',
+      'live',
+      'host',
+    ]),
   };
 }
 
@@ -192,11 +176,6 @@ function checkBugName({ protocol, versions }: Scenario, bug: string): void {
     `${protocol.name} has no planted bug ${JSON.stringify(bug)}`,
     nearest(bug, known),
   );
-}
-
-/** Omits undefined fields, because the engine distinguishes a missing option from an undefined one. */
-function given<T extends object>(options: T): { [K in keyof T]?: Exclude<T[K], undefined> } {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;
 }
 
 /**
@@ -242,7 +221,7 @@ function watched(
     options.endOnRecoveryFrom,
   );
   const observer = bothObservers(options.observer, watch.observer);
-  return { watch, config: { ...simulationConfig(scenario, options), ...given({ observer }) } };
+  return { watch, config: { ...simulationConfig(scenario, options), ...definedFields({ observer }) } };
 }
 
 function bothObservers(first: Observer | undefined, second: Observer | undefined): Observer | undefined {

@@ -35,16 +35,8 @@ export interface Phase {
 }
 
 /** A run's client operations: their outcomes, latency, and availability in each phase. */
-export interface WorkloadSummary {
+export interface WorkloadSummary extends Pick<Phase, 'ok' | 'failed' | 'unknown' | 'served'> {
   readonly operations: number;
-  readonly ok: number;
-  readonly failed: number;
-  readonly unknown: number;
-  /**
-   * The number of `ok` operations, plus the compare-and-set operations that were correctly rejected. Those rejected
-   * operations are also counted in `failed`.
-   */
-  readonly served: number;
   /**
    * The number of `unknown` operations that were probably just cut off by the end of the run. These operations were
    * still pending, and had been waiting for less time than it took to serve the slowest operation.

@@ -5,11 +5,9 @@ import { isComposed, partNamed, zonesOfParts } from '../../engine/parts/parts-of
 import { ANY_MESSAGE } from '../../engine/programs/operating-system.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { qualified, splitQualified } from '../../engine/protocol/system-layout.js';
-import { nearestName } from '../../checkers/values.js';
-import type { Problem } from './problems.js';
+import type { Path, Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
-
-type Path = readonly (string | number)[];
+import { didYouMean } from '../nearest.js';
 
 /**
  * A set of valid names. For error messages, `what` is the kind of name (such as `role`), and `owner` says where the
@@ -24,9 +22,12 @@ export interface Names {
 /** Returns a problem if the name is unknown, and an empty list otherwise. */
 export function unknownName(name: string, path: Path, { what, owner, known }: Names): Problem[] {
   if (known.includes(name)) return [];
-  const like = nearestName(name, known);
-  const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path, message: `unknown ${what} "${name}" (${owner} has: ${known.join(', ') || 'none'})${meant}` }];
+  return [
+    {
+      path,
+      message: `unknown ${what} "${name}" (${owner} has: ${known.join(', ') || 'none'})${didYouMean(name, known)}`,
+    },
+  ];
 }
 
 const NO_WAY_IN =

@@ -1,4 +1,4 @@
-import type { Problem } from './problems.js';
+import type { Path, Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 
 /**
@@ -30,8 +30,6 @@ export function missingNodes(data: ScenarioData): Problem[] {
 export function namesNodeAbove(value: unknown, size: number): boolean {
   return namesIn(value, []).some(({ name }) => Number(name.slice(1)) > size);
 }
-
-type Path = readonly (string | number)[];
 
 /** Finds the strings and keys that are node names, such as n5. */
 function namesIn(value: unknown, path: Path): { readonly name: string; readonly at: Path }[] {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { nearestName } from '../../checkers/values.js';
 import { isRegion, linksBetween, regionNames } from './regions.js';
 import { duration, linkRule, name, types, selector } from './schema-parts.js';
+import { didYouMean } from '../nearest.js';
 
 const networkFields = z.strictObject({
   ...linkRule,
@@ -28,9 +28,7 @@ export const network = networkFields.transform(({ regions, ...rest }, context) =
   if (regions === undefined) return rest;
   for (const [place, region] of Object.entries(regions)) {
     if (isRegion(region)) continue;
-    const like = nearestName(region, regionNames);
-    const meant = like === undefined ? '' : `; did you mean ${like}?`;
-    const message = `expected a region or city (${regionNames.slice(0, 4).join(', ')}, …), got ${JSON.stringify(region)}${meant}`;
+    const message = `expected a region or city (${regionNames.slice(0, 4).join(', ')}, …), got ${JSON.stringify(region)}${didYouMean(region, regionNames)}`;
     context.addIssue({ code: 'custom', path: ['regions', place], message, input: region });
     return z.NEVER;
   }

@@ -1,14 +1,13 @@
-import { nearestName } from '../../checkers/values.js';
 import type { AnyProtocol, NodeSelector } from '../../engine/index.js';
 import { partNamed, protocolOfNode, protocolsOf } from '../../engine/parts/parts-of.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { describeRule, isValueList, optionRuleOf, satisfiesRule } from '../../engine/protocol/valid-options.js';
 import { unknownName } from './known-names.js';
-import { excerpt, type Problem } from './problems.js';
+import { excerpt, type Path, type Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
+import { didYouMean } from '../nearest.js';
 
 type Options = Readonly<Record<string, unknown>>;
-type Path = Problem['path'];
 
 /**
  * Validates protocol options wherever they appear in a scenario: in the shared options, the per-node options, the
@@ -78,7 +77,10 @@ function valueProblems(name: string, value: unknown, path: Path, protocol: AnyPr
   const rule = optionRuleOf(protocol, name);
   if (rule === undefined || satisfiesRule(value, rule)) return [];
   const words = isValueList(rule) ? rule.filter((one) => typeof one === 'string') : [];
-  const like = typeof value === 'string' ? nearestName(value, words) : undefined;
-  const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path: [...path, name], message: `expected ${describeRule(rule)}, got ${excerpt(value)}${meant}` }];
+  return [
+    {
+      path: [...path, name],
+      message: `expected ${describeRule(rule)}, got ${excerpt(value)}${didYouMean(value, words)}`,
+    },
+  ];
 }

@@ -158,45 +158,37 @@ function nameClashes(parts: readonly LaidOut[]): Problem[] {
 /** Finds backends that a port cannot work with. */
 function backendProblems({ name, protocol, ports, copies }: LaidOut, configs: Configs): Problem[] {
   const problems = Object.entries(ports).flatMap(([port, backends]): Problem[] => {
-    const path = ['parts', name, 'uses', port];
+    const invalid = (message: string): Problem[] => [{ path: ['parts', name, 'uses', port], message }];
     if (![port, ANY_PORT].some((one) => Object.hasOwn(protocol.onResult ?? {}, one)))
-      return [
-        {
-          path,
-          message: `${protocol.name} has the port ${port}, but no handler onResult.${port} for the results of its calls`,
-        },
-      ];
+      return invalid(
+        `${protocol.name} has the port ${port}, but no handler onResult.${port} for the results of its calls`,
+      );
     const { many, needs = [] } = protocol.ports![port]!;
     const subject = `the port ${port} of ${protocol.name}`;
     if (many !== true && backends.length > 1) {
       const names = backends.map((one) => one.name).join(', ');
-      const message = `${subject} takes one backend, got ${backends.length} (${names}); put a shard-router or a load-balancer in between`;
-      return [{ path, message }];
+      return invalid(
+        `${subject} takes one backend, got ${backends.length} (${names}); put a shard-router or a load-balancer in between`,
+      );
     }
     const mute = backends.find(
       ({ part, requests }) => requests.length === 0 && nodeKindOf(configs[part]!.protocol).usesHostNames,
     );
     if (mute !== undefined && !nodeKindOf(protocol).usesHostNames)
-      return [
-        {
-          path,
-          message: `${subject} cannot call ${mute.part}, whose programs declare no requests; list them under "requests", and pass their functions to splitbrain.serve`,
-        },
-      ];
+      return invalid(
+        `${subject} cannot call ${mute.part}, whose programs declare no requests; list them under "requests", and pass their functions to splitbrain.serve`,
+      );
     for (const request of needs) {
       const refuser = backends.map(({ part }) => refuserOf(request, part, configs)).find((one) => one !== undefined);
       if (refuser !== undefined)
-        return [
-          {
-            path,
-            message: `${subject} needs the request ${request}, but ${refuser} (${configs[refuser]!.protocol.name}) always refuses it`,
-          },
-        ];
+        return invalid(
+          `${subject} needs the request ${request}, but ${refuser} (${configs[refuser]!.protocol.name}) always refuses it`,
+        );
     }
     const unfit = backends.find(({ requests }) => needs.some((request) => !requests.includes(request)));
     if (unfit === undefined) return [];
     const handled = `${unfit.part} (${configs[unfit.part]!.protocol.name}) handles ${unfit.requests.join(', ') || 'none'}`;
-    return [{ path, message: `${subject} needs the requests ${needs.join(', ')}, but ${handled}` }];
+    return invalid(`${subject} needs the requests ${needs.join(', ')}, but ${handled}`);
   });
   if (problems.length > 0) return problems;
   const conflict = protocol.wiringConflict?.(protocol.options, (port) => ports[port] ?? [], copies[0]!.nodes.length);

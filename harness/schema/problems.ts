@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { getOrInsert } from '../../checkers/maps.js';
 import { legible } from '../../checkers/report/legible.js';
 import { nearestName } from '../../checkers/values.js';
 import { shorten } from '../../engine/content/format-plain.js';
+import { didYouMean } from '../nearest.js';
 
 /** A validation error in user input. */
 export interface Problem {
@@ -9,6 +11,8 @@ export interface Problem {
   /** Describes the error. Where possible it includes the expected value, the actual value and a suggested name. */
   readonly message: string;
 }
+
+export type Path = Problem['path'];
 
 const SHOWN_MAX = 60;
 const CANDIDATES_MAX = 4;
@@ -38,7 +42,7 @@ export function parseWith<T>(
 }
 
 /** Finds `__proto__` keys, which parsing would silently drop. */
-function prototypeKeys(value: unknown, path: readonly (string | number)[], seen = new Set<object>()): Problem[] {
+function prototypeKeys(value: unknown, path: Path, seen = new Set<object>()): Problem[] {
   // Shared and circular references are visited once.
   if (typeof value !== 'object' || value === null || seen.has(value)) return [];
   seen.add(value);
@@ -67,7 +71,7 @@ interface Issue {
 }
 
 interface Found {
-  readonly path: readonly (string | number)[];
+  readonly path: Path;
   /**
    * The kind of problem. `rule` means that a custom check failed, in which case `expected` contains the complete error
    * message.
@@ -78,7 +82,7 @@ interface Found {
   readonly names?: readonly string[];
 }
 
-function flattenIssue(issue: Issue, before: readonly (string | number)[]): Found[] {
+function flattenIssue(issue: Issue, before: Path): Found[] {
   const path = [...before, ...issue.path.map((part) => (typeof part === 'symbol' ? String(part) : part))];
   if (issue.code === 'unrecognized_keys') {
     return (issue.keys ?? []).map((key) => ({ path: [...path, key], kind: 'unknown-key', expected: '' }));
@@ -103,7 +107,7 @@ function flattenIssue(issue: Issue, before: readonly (string | number)[]): Found
  * Reports the errors of the union branch that the author most likely meant. It prefers a branch that recognizes all
  * keys, and then the branch whose error is most deeply nested.
  */
-function ofUnion(branches: readonly (readonly Issue[])[], path: readonly (string | number)[]): Found[] {
+function ofUnion(branches: readonly (readonly Issue[])[], path: Path): Found[] {
   const found = branches.map((branch) => branch.flatMap((issue) => flattenIssue(issue, path)));
   const score = (branch: readonly Found[]): number => {
     if (branch.some(({ kind }) => kind === 'unknown-key')) return 1;
@@ -157,30 +161,23 @@ export function typeWord(expected = 'something else'): string {
 function toProblem(found: Found, schema: z.ZodType, input: unknown): Problem {
   const { path, kind, expected, names } = found;
   if (kind === 'unknown-key') {
-    const key = String(path.at(-1));
     const like = suggestKey(schema, input, path);
-    return {
-      path,
-      message: `unknown key ${JSON.stringify(key)}${like === undefined ? '' : `; did you mean ${like}?`}`,
-    };
+    const meant = like === undefined ? '' : `; did you mean ${like}?`;
+    return { path, message: `unknown key ${JSON.stringify(String(path.at(-1)))}${meant}` };
   }
   if (kind === 'rule') return { path, message: expected };
   const value = at(input, path);
   if (kind === 'missing' || value === undefined)
     return { path, message: `required field is missing (expected ${expected})` };
-  const like = names === undefined || typeof value !== 'string' ? undefined : nearestName(value, names);
-  return {
-    path,
-    message: `expected ${expected}, got ${excerpt(value)}${like === undefined ? '' : `; did you mean ${like}?`}`,
-  };
+  return { path, message: `expected ${expected}, got ${excerpt(value)}${didYouMean(value, names ?? [])}` };
 }
 
 /** Suggests a correction for a misspelt key: a similar key that the schema accepts at the same path. */
-function suggestKey(schema: z.ZodType, input: unknown, path: readonly (string | number)[]): string | undefined {
+function suggestKey(schema: z.ZodType, input: unknown, path: Path): string | undefined {
   const wrong = String(path.at(-1));
   const place = path.slice(0, -1);
   const holder = at(input, place) as Readonly<Record<string, unknown>> | undefined;
-  let candidates = knownKeys(schema);
+  let candidates = getOrInsert(keysOf, schema, () => knownKeys(schema));
   for (let tries = 0; tries < CANDIDATES_MAX; tries++) {
     const candidate = nearestName(wrong, candidates);
     if (candidate === undefined) return undefined;
@@ -200,8 +197,6 @@ const keysOf = new WeakMap<z.ZodType, readonly string[]>();
 
 /** Returns every key that appears anywhere in a schema. */
 function knownKeys(schema: z.ZodType): readonly string[] {
-  const known = keysOf.get(schema);
-  if (known !== undefined) return known;
   const keys = new Set<string>();
   const visit = (node: unknown): void => {
     if (typeof node !== 'object' || node === null) return;
@@ -211,12 +206,10 @@ function knownKeys(schema: z.ZodType): readonly string[] {
     }
   };
   visit(z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }));
-  const list = [...keys];
-  keysOf.set(schema, list);
-  return list;
+  return [...keys];
 }
 
-function at(value: unknown, path: readonly (string | number)[]): unknown {
+function at(value: unknown, path: Path): unknown {
   let part = value;
   for (const key of path) {
     if (typeof part !== 'object' || part === null || !Object.hasOwn(part, key)) return undefined;
@@ -225,7 +218,7 @@ function at(value: unknown, path: readonly (string | number)[]): unknown {
   return part;
 }
 
-function replaced(value: unknown, path: readonly (string | number)[], to: unknown): unknown {
+function replaced(value: unknown, path: Path, to: unknown): unknown {
   const [key, ...rest] = path;
   if (key === undefined) return to;
   if (Array.isArray(value)) return value.map((item: unknown, i) => (i === key ? replaced(item, rest, to) : item));

@@ -2,11 +2,9 @@ import type { AnyProtocol, Plain } from '../../engine/index.js';
 import { usualArguments, ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { kindsOf, type ArgumentKind, type ArgumentKinds } from '../../engine/protocol/request-kinds.js';
-import { nearestName } from '../../checkers/values.js';
 import { unknownName } from './known-names.js';
-import { excerpt, typeWord, type Problem } from './problems.js';
-
-type Path = readonly (string | number)[];
+import { excerpt, typeWord, type Path, type Problem } from './problems.js';
+import { didYouMean } from '../nearest.js';
 
 /** A request as written in a scenario. */
 export interface Asked {
@@ -69,9 +67,7 @@ function wrongKind(value: Plain, path: Path, kind: ArgumentKind): Problem[] {
   }
   if (kind === 'any' || isOfKind(value, kind)) return [];
   if (!isOneOf(kind)) return [{ path, message: `expected ${typeWord(kind)}, got ${excerpt(value)}` }];
-  const like = typeof value === 'string' ? nearestName(value, kind) : undefined;
-  const meant = like === undefined ? '' : `; did you mean ${like}?`;
-  return [{ path, message: `expected one of ${kind.join(', ')}, got ${excerpt(value)}${meant}` }];
+  return [{ path, message: `expected one of ${kind.join(', ')}, got ${excerpt(value)}${didYouMean(value, kind)}` }];
 }
 
 function isOfKind(value: Plain, kind: Exclude<ArgumentKind, readonly [readonly string[]]>): boolean {

@@ -2,11 +2,9 @@ import type { AnyProtocol } from '../../engine/index.js';
 import { ARGUMENT_VARIABLES } from '../../engine/clients/workload.js';
 import { unknownRequest } from './known-names.js';
 import { entryProtocol } from './parts.js';
-import type { Problem } from './problems.js';
+import type { Path, Problem } from './problems.js';
 import { argumentProblems, type Asked } from './request-arguments.js';
 import type { ScenarioData } from './schema.js';
-
-type Path = readonly (string | number)[];
 
 /** A request whose result can be saved under a name for use in later requests. */
 interface RequestWithKeep extends Asked {

@@ -198,14 +198,9 @@ function asWritten(problem: Problem, input: ScenarioInput): Problem {
 }
 
 /** With `history: measured`, no history is kept, so the checks that need one are removed. */
-function withoutHistoryChecks({
-  check: _,
-  properties: __,
-  progress: ___,
-  availability: ____,
-  ...data
-}: ScenarioData): ScenarioData {
-  return data;
+function withoutHistoryChecks(data: ScenarioData): ScenarioData {
+  const { check: _, properties: __, progress: ___, availability: ____, ...rest } = data;
+  return rest;
 }
 
 function nameOf(input: object): string {
@@ -223,13 +218,10 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   const versions = Object.values(named);
   const problems = [...entryProblems(data, protocol), ...unconnectedPorts(protocol, {}, ['protocol'])];
   if (problems.length > 0) return problems;
-  const need = (known: readonly string[], name: string, path: readonly (string | number)[], what: string): void => {
-    problems.push(...unknownName(name, path, { what, owner: protocol.name, known }));
-  };
   problems.push(...requestProblems(data, protocol));
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG && !Object.hasOwn(protocol.bugs, data.bug))
-    need(bugs, data.bug, ['bug'], 'planted bug');
+    problems.push(...unknownName(data.bug, ['bug'], { what: 'planted bug', owner: protocol.name, known: bugs }));
   data.check?.leaveOut?.forEach((name, i) =>
     problems.push(...unknownRequest(name, ['check', 'leaveOut', i], protocol)),
   );

@@ -46,54 +46,51 @@ const spread = z.union([
   duration.transform((us): readonly [Micros, Micros] => [us, us]),
 ]);
 
+/** One kind of distribution. Every kind accepts an upper limit. */
+function capped(fields: z.ZodRawShape): z.ZodType {
+  return z.strictObject({ ...fields, max: duration.optional() });
+}
+
 /** A plain duration is shorthand for a constant distribution. */
 export const distribution: z.ZodType<Distribution> = z
   .lazy(() =>
     z.union([
       duration.transform((constant): Distribution => ({ constant })),
-      z.strictObject({ constant: duration, max: duration.optional() }),
-      z.strictObject({
-        uniform: spread.describe('A uniform distribution between two durations'),
-        max: duration.optional(),
-      }),
-      z.strictObject({
+      capped({ constant: duration }),
+      capped({ uniform: spread.describe('A uniform distribution between two durations') }),
+      capped({
         exponential: z
           .strictObject({ mean: duration, min: duration.optional() })
           .describe('An exponential distribution'),
-        max: duration.optional(),
       }),
-      z.strictObject({
+      capped({
         normal: z
           .strictObject({ mean: duration, deviation: duration, min: duration.optional() })
           .describe('A normal distribution'),
-        max: duration.optional(),
       }),
-      z.strictObject({
+      capped({
         logNormal: z
           .strictObject({
             median: duration,
             sigma: z.number().describe('The standard deviation of the logarithm; 0.5 is a moderate spread'),
           })
           .describe('A log-normal distribution, which has a long tail'),
-        max: duration.optional(),
       }),
-      z.strictObject({
+      capped({
         pareto: z
           .strictObject({
             min: duration,
             alpha: z.number().describe('The shape parameter; smaller values give a heavier tail'),
           })
           .describe('A Pareto distribution: mostly close to the minimum, with a heavy tail'),
-        max: duration.optional(),
       }),
-      z.strictObject({
+      capped({
         empirical: z
           .array(z.tuple([probability, duration]).readonly())
           .readonly()
           .describe('Measured quantiles, as pairs of cumulative probability and duration'),
-        max: duration.optional(),
       }),
-      z.strictObject({
+      capped({
         mixture: z
           .array(
             z.strictObject({
@@ -103,7 +100,6 @@ export const distribution: z.ZodType<Distribution> = z
           )
           .readonly()
           .describe('A weighted mixture of distributions'),
-        max: duration.optional(),
       }),
     ]),
   )

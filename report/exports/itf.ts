@@ -4,7 +4,6 @@ import type { Plain, TraceEvent } from '../../engine/index.js';
 import type { MessageLeg } from '../model/messages.js';
 import type { NodeImage } from '../model/node-states.js';
 import type { RunModel } from '../model/run-model.js';
-import { isPartOfStep } from './step.js';
 import type { Stretch } from './stretch.js';
 
 const FORMAT = { format: 'ITF', 'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html' };
@@ -56,6 +55,11 @@ const STEPS: ReadonlySet<TraceEvent['kind']> = new Set([
   'pause',
   'resume',
 ] as const);
+
+/** True if the event is an effect of the preceding step, such as a send or a mark. */
+function isPartOfStep({ kind, place }: TraceEvent): boolean {
+  return kind === 'send' || kind === 'duplicate' || kind === 'corrupt' || kind === 'mark' || place === 'sending';
+}
 
 function stepOf({ kind, node, name, peer, why }: TraceEvent): Readonly<Record<string, string>> {
   return { kind, node: node!, name: name ?? why ?? '', from: peer ?? '' };

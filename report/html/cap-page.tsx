@@ -1,12 +1,14 @@
 import type { ComponentChildren, JSX } from 'preact';
-import { percentAnswered, type Answered, type Availability } from '../../scenarios/cap/availability.js';
+import { percentAnswered, type Answered } from '../../scenarios/cap/availability.js';
 import type { CapReport, CutReport } from '../../scenarios/cap/cap.js';
 import type { Pacelc } from '../../scenarios/cap/pacelc.js';
 import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../scenarios/cap/probe.js';
+import { answeredText } from '../text/cap-screen.js';
 import { durationText } from '../text/layout.js';
 import style from './cap-page.css?raw';
 import { pageText } from './page.js';
 import { Plot, PlotLegend } from './plot.js';
+import { Table, TableHeader, tableRow } from './table.js';
 
 const TITLE = 'Consistency and availability under network partitions';
 
@@ -38,7 +40,7 @@ export function capPage(reports: readonly CapReport[]): string {
       <h1>{TITLE}</h1>
       <Introduction seeds={reports[0]?.seeds.length ?? 0} />
       <table class="stores">
-        <TableHeader titles={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
+        <TableHeader columns={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
         {reports.map((report) => (
           <Store report={report} />
         ))}
@@ -150,31 +152,8 @@ function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapRepo
         {seeds[0] ?? ''}; the others show the worst result over all seeds. Contended operations were sent during the
         partition, for keys that the other side also wrote.
       </p>
-      <div class="wide">
-        <table>
-          <TableHeader
-            titles={[
-              'partition',
-              'sides',
-              'by node',
-              ...BOUNDS.map(durationText),
-              'unanswered',
-              'converged',
-              'operations',
-              'contended',
-            ]}
-          />
-          <tbody>
-            {cuts.map((cut) => (
-              <tr>
-                <th scope="row">{cut.cut}</th>
-                {figuresOf(cut).map((figure) => (
-                  <td>{figure}</td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
+      <div class="scrolling">
+        <Table columns={FIGURE_COLUMNS}>{cuts.map((cut) => tableRow(figuresOf(cut), cut.cut))}</Table>
       </div>
       <Latencies pacelc={pacelc} />
       {found.map(({ cut, evidence }) => (
@@ -189,12 +168,23 @@ function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapRepo
   );
 }
 
+const FIGURE_COLUMNS = [
+  'partition',
+  'sides',
+  'by node',
+  ...BOUNDS.map(durationText),
+  'unanswered',
+  'converged',
+  'operations',
+  'contended',
+];
+
 function figuresOf({ sides, byNode, all, converged, operations, contended }: CutReport): ComponentChildren[] {
   const { reads, writes } = all.at(-1)!;
   return [
     sides,
-    byNode.map((node, i) => `n${i + 1} ${both(node)}`).join(', '),
-    ...all.map(both),
+    byNode.map((node, i) => `n${i + 1} ${answeredText(node)}`).join(', '),
+    ...all.map(answeredText),
     `reads ${unanswered(reads)}, writes ${unanswered(writes)}`,
     converged === null ? 'never' : `after ${durationText(converged)}`,
     operations,
@@ -226,22 +216,6 @@ function Latencies({ pacelc: { medians = [] } }: Pick<CapReport, 'pacelc'>): JSX
       />
     </figure>
   );
-}
-
-function TableHeader({ titles }: { readonly titles: readonly string[] }): JSX.Element {
-  return (
-    <thead>
-      <tr>
-        {titles.map((title) => (
-          <th scope="col">{title}</th>
-        ))}
-      </tr>
-    </thead>
-  );
-}
-
-function both({ reads, writes }: Availability): string {
-  return `${percentAnswered(reads)}/${percentAnswered(writes)}`;
 }
 
 /**

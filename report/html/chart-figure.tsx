@@ -1,13 +1,11 @@
 import type { JSX } from 'preact';
 import type { BarChart, Chart, ChartAxis, ChartValue, LineChart } from '../../harness/index.js';
 import { BarPlot } from './bar-plot.js';
-import { Plot, type PlotAxis, PlotLegend, type PlotSeries } from './plot.js';
+import { Plot, PlotLegend, SERIES_MAX, type PlotAxis, type PlotSeries } from './plot.js';
 import { roundNumbersAround, roundStep } from './scale.js';
 
 const WIDTH = 600;
 const HEIGHT = 300;
-/** The number of series that a plot can tell apart. */
-const SERIES_MAX = 4;
 
 /** Draws an experiment's chart, with a legend and a caption that explains the symbols. */
 export function ChartFigure({ chart }: { readonly chart: Chart }): JSX.Element {
@@ -38,13 +36,7 @@ function Lines({ title, x, y, series }: LineChart): JSX.Element {
     <>
       <Plot
         says={`${title}: ${y.label} against ${x.label}`}
-        x={{
-          ...xAxisOf(
-            x,
-            points.map((point) => point.x),
-          ),
-          grid: true,
-        }}
+        x={{ ...xAxisOf(x, points), grid: true }}
         y={axisOf(y, points.flatMap(numbersOf))}
         series={drawn}
         width={WIDTH}
@@ -106,7 +98,8 @@ function numbersOf({ measured, interval, expected }: ChartValue): number[] {
 const OWN_TICKS_MAX = 8;
 
 /** A logarithmic axis with only a few positions, such as 2, 4, 8 and 16 nodes, has its ticks at those positions. */
-function xAxisOf(axis: ChartAxis, xs: readonly number[]): PlotAxis {
+function xAxisOf(axis: ChartAxis, points: readonly { readonly x: number }[]): PlotAxis {
+  const xs = points.map(({ x }) => x);
   const positions = [...new Set(xs)].sort((a, b) => a - b);
   const rounded = axisOf(axis, xs);
   if (rounded.log !== true || positions.length > OWN_TICKS_MAX || !positions.every((x) => x > 0 && Number.isInteger(x)))

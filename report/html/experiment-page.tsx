@@ -6,6 +6,7 @@ import { grouped, roundText } from '../text/layout.js';
 import { ChartFigure } from './chart-figure.js';
 import style from './experiment-page.css?raw';
 import { pageText } from './page.js';
+import { Table, tableRow } from './table.js';
 
 /** Renders the report of one run of an experiment: its parameters, charts, tables and comparisons. */
 export function experimentPage(report: ExperimentRunReport, experiment: Experiment): string {
@@ -76,10 +77,8 @@ function Parameters({ report, experiment }: { report: ExperimentRunReport; exper
   );
 }
 
-type Table = ExperimentRunReport['tables'][number];
-
 /** Draws a table without the columns that hold bars for the terminal. */
-function Results({ title, columns, rows }: Table): JSX.Element {
+function Results({ title, columns, rows }: ExperimentRunReport['tables'][number]): JSX.Element {
   const isShown = columns.map((column, i) => column !== '' || !rows.every((row) => /^█*$/.test(String(row[i]))));
   const shown = <T,>(cells: readonly T[]): T[] => cells.filter((_, i) => isShown[i]);
   return (
@@ -110,24 +109,9 @@ function Grid(props: {
 }): JSX.Element {
   return (
     <div class="scrolling">
-      <table>
-        <thead>
-          <tr>
-            {props.columns.map((column) => (
-              <th scope="col">{column}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {props.rows.map((row) => (
-            <tr>
-              {row.map((cell) => (
-                <td>{typeof cell === 'number' ? roundText(cell) : cell}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table columns={props.columns}>
+        {props.rows.map((row) => tableRow(row.map((cell) => (typeof cell === 'number' ? roundText(cell) : cell))))}
+      </Table>
     </div>
   );
 }

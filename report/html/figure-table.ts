@@ -1,16 +1,10 @@
+import type { Comparison } from '../../harness/index.js';
 import type { Estimate } from './estimate.js';
 
 /** A published or predicted value, and the measurement that it is compared with. */
-export interface FigureRow {
-  readonly name: string;
-  readonly unit: string;
-  readonly expected: number;
+export interface FigureRow extends Omit<Comparison, 'measured'> {
   /** Null if some run did not produce this metric. */
   readonly estimate: Estimate | null;
-  /** The lower end of the accepted range. */
-  readonly from: number;
-  readonly to: number;
-  readonly holds: boolean;
 }
 
 export interface FigureTable {

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import type { Estimate } from './estimate.js';
 import type { FigureRow, FigureTable } from './figure-table.js';
 import { scaleOf } from './scale.js';
+import { Table } from './table.js';
 
 /** Summarizes how many measurements of each experiment are within tolerance, and lists those that are not. */
 export function FigureSummary({ tables }: { readonly tables: readonly FigureTable[] }): JSX.Element {
@@ -39,31 +40,18 @@ function holdingIn(rows: readonly FigureRow[]): number {
   return rows.filter(({ holds }) => holds).length;
 }
 
+const COLUMNS = ['metric', 'published or predicted', 'measured', '95 % confidence interval', 'tolerance'];
+
 export function FigureSection({ table: { name, source, notes, rows } }: { readonly table: FigureTable }): JSX.Element {
   return (
     <section id={encodeURIComponent(name)}>
       <h2>{name}</h2>
       <p class="quiet">{source}</p>
-      <table>
-        <thead>
-          <tr>
-            <th>metric</th>
-            <th>published or predicted</th>
-            <th>measured</th>
-            <th>95 % confidence interval</th>
-            <th>tolerance</th>
-            <th>
-              <RatioAxis />
-            </th>
-            <th>verdict</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <Figure key={row.name} row={row} />
-          ))}
-        </tbody>
-      </table>
+      <Table columns={[...COLUMNS, <RatioAxis />, 'verdict']}>
+        {rows.map((row) => (
+          <Figure key={row.name} row={row} />
+        ))}
+      </Table>
       {notes.map((note) => (
         <p class="quiet">{note}</p>
       ))}
@@ -86,7 +74,7 @@ function Figure({ row }: { readonly row: FigureRow }): JSX.Element {
   );
 }
 
-export function figureText(value: number, unit: string): string {
+function figureText(value: number, unit: string): string {
   return `${Number(value.toPrecision(4))} ${unit}`.trimEnd();
 }
 

@@ -7,6 +7,7 @@ import { PARTS_STYLE, PartsSection } from './parts-section.js';
 import { faultMarks, type FaultPeriod } from './part-plots.js';
 import { latencyAxis, latencyHeight, timeUnitOf } from './plot-axes.js';
 import { Plot, PlotLegend, type PlotAxis, type PlotMark, type PlotPoint } from './plot.js';
+import { Table, tableRow } from './table.js';
 
 export interface LatencyPageProps {
   /** The scenario and seed. */
@@ -49,28 +50,9 @@ export function latencyPage(props: LatencyPageProps): string {
         const own = windows.filter((one) => one.request === request);
         return <RequestPlots key={request} {...{ request, windows: own, x, marks, unit: unit.us }} />;
       })}
-      <table>
-        <thead>
-          <tr>
-            {['', 'ok', 'failed', 'unknown', ...PERCENTILES.map(({ name }) => name), 'longest'].map((name) => (
-              <th key={name}>{name}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {[...requests, { request: 'all', ...all }].map((row) => (
-            <tr key={row.request}>
-              <td>{row.request}</td>
-              {[row.ok, row.failed, row.unknown].map((count, i) => (
-                <td key={i}>{count}</td>
-              ))}
-              {[...PERCENTILES.map(({ of }) => row[of]), row.max].map((time, i) => (
-                <td key={i}>{time === null ? '–' : formatLongDuration(Number(time.toPrecision(3)))}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table columns={['', 'ok', 'failed', 'unknown', ...PERCENTILES.map(({ name }) => name), 'longest']}>
+        {[...requests, { request: 'all', ...all }].map(totalsRow)}
+      </Table>
       <p class="quiet">
         <code>{reproduce}</code>
       </p>
@@ -81,6 +63,12 @@ export function latencyPage(props: LatencyPageProps): string {
     style: `th, td { padding: 0.1rem 0.8rem 0.1rem 0; text-align: right }\n${PARTS_STYLE}`,
     body,
   });
+}
+
+function totalsRow(row: Latencies['requests'][number]): JSX.Element {
+  const times = [...PERCENTILES.map(({ of }) => row[of]), row.max];
+  const texts = times.map((time) => (time === null ? '–' : formatLongDuration(Number(time.toPrecision(3)))));
+  return tableRow([row.request, row.ok, row.failed, row.unknown, ...texts]);
 }
 
 function faultsText(faults: number, shown: number): string {

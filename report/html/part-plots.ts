@@ -48,6 +48,7 @@ export function partPlots(part: MeasuredPart, period: Stretch, faults: readonly 
     filled,
   });
   const rates = windows.flatMap(({ offered, throughput, goodput }) => [offered, throughput, goodput]);
+  const lengths = windows.map(({ queueMax }) => queueMax);
   return {
     load: {
       says: `Offered load, throughput and goodput of ${part.name} over time`,
@@ -60,14 +61,7 @@ export function partPlots(part: MeasuredPart, period: Stretch, faults: readonly 
     },
     queue: {
       says: `Queue length of ${part.name} over time`,
-      ...{
-        x,
-        marks,
-        y: axisUpTo(
-          windows.map(({ queueMax }) => queueMax),
-          'queue length',
-        ),
-      },
+      ...{ x, marks, y: axisUpTo(lengths, 'queue length') },
       series: [curve('mean', (one) => one.queueMean, true), curve('max', (one) => one.queueMax)],
     },
     latency: {

@@ -3,6 +3,7 @@ import type { Stretch } from '../exports/stretch.js';
 import { partSummary, TOTALS_HEADINGS, totalsRow, type MeasuredPart } from '../model/parts.js';
 import { partPlots, type FaultPeriod } from './part-plots.js';
 import { Plot, PlotLegend, type PlotProps } from './plot.js';
+import { Table, tableRow } from './table.js';
 
 /** The CSS that a page with a `PartsSection` needs. */
 export const PARTS_STYLE =
@@ -24,24 +25,7 @@ export function PartsSection({ parts, period, faults }: PartsSectionProps): JSX.
         Offered load counts every call to a part, including retries. Throughput counts its successful replies, and
         goodput counts only those that reached a caller that was still waiting.
       </p>
-      <table>
-        <thead>
-          <tr>
-            {TOTALS_HEADINGS.map((heading) => (
-              <th>{heading}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {parts.map((part) => (
-            <tr>
-              {totalsRow(part).map((cell) => (
-                <td>{cell}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <Table columns={TOTALS_HEADINGS}>{parts.map((part) => tableRow(totalsRow(part)))}</Table>
       {parts.map((part) => {
         const { load, queue, latency } = partPlots(part, period, faults);
         return (

@@ -64,6 +64,8 @@ export interface PlotMark {
   readonly says?: string;
 }
 
+/** The number of series that a plot can tell apart. */
+export const SERIES_MAX = 4;
 /** The width of a digit, in pixels. */
 export const DIGIT = 7.2;
 /** The height of a line of text, in pixels. */
@@ -150,15 +152,8 @@ interface Scales {
   readonly up: Scale;
 }
 
-function Curve({
-  points,
-  line,
-  markers,
-  filled = false,
-  index,
-  across,
-  up,
-}: Scales & PlotCurve & { readonly index: number }): JSX.Element {
+function Curve(props: Scales & PlotCurve & { readonly index: number }): JSX.Element {
+  const { points, line, markers, filled = false, index, across, up } = props;
   const place = (x: number, y: number): string => `${across(x)},${up(y)}`;
   const ranged = points.flatMap(({ x, range }) => (range === undefined ? [] : [{ x, low: range[0], high: range[1] }]));
   const edge = [

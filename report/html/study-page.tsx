@@ -6,8 +6,9 @@ import { failureGroups, outcomeLines } from './failure-groups.js';
 import type { FigureTable } from './figure-table.js';
 import { FigureSection, FigureSummary } from './figures.js';
 import { pageText } from './page.js';
-import { Plot, PlotLegend, type PlotPoint, type PlotSeries } from './plot.js';
+import { Plot, PlotLegend, SERIES_MAX, type PlotPoint, type PlotSeries } from './plot.js';
 import style from './study-page.css?raw';
+import { Table } from './table.js';
 
 /** A study's results for one configuration. */
 export interface StudyRow extends Estimates {
@@ -34,23 +35,12 @@ export interface StudyResults {
   readonly warnings: readonly { readonly message: string }[];
 }
 
-/** The maximum number of series that can be told apart in one plot. */
-const SERIES_MAX = 4;
-
 /**
  * Renders the results of a study as a page with a plot for each metric, a table of all metrics, and the results of each
  * experiment.
  */
-export function studyPage({
-  name,
-  seeds,
-  metrics,
-  rows,
-  figures,
-  warnings,
-  failures = [],
-  ...made
-}: StudyResults): string {
+export function studyPage(study: StudyResults): string {
+  const { name, seeds, metrics, rows, figures, warnings, failures = [] } = study;
   const over = xAxisSetting(rows);
   const body = (
     <main>
@@ -60,7 +50,7 @@ export function studyPage({
         Student’s t, which stay within the possible range).
       </p>
       <p class="quiet">
-        splitbrain {made.version}, build {made.build}. Digest of all runs: <code>{made.digest.slice(0, 16)}</code>
+        splitbrain {study.version}, build {study.build}. Digest of all runs: <code>{study.digest.slice(0, 16)}</code>
       </p>
       {failureGroups(failures).map(({ title, first }) => (
         <p key={first.reproduce} class="study-warning">
@@ -96,32 +86,21 @@ function Warning({ message }: { readonly message: string }): JSX.Element {
 function MetricTable({ metrics, rows }: Pick<StudyResults, 'metrics' | 'rows'>): JSX.Element {
   return (
     <>
-      <table>
-        <thead>
-          <tr>
-            <th>configuration</th>
-            <th>violations</th>
+      <Table columns={['configuration', 'violations', ...metrics.map(({ name }) => name)]}>
+        {rows.map((row) => (
+          <tr key={configurationText(row)}>
+            <th scope="row">{configurationText(row)}</th>
+            <td class={row.failed === 0 ? undefined : 'bad-text'}>{outcomeLines(row).join(', ')}</td>
             {metrics.map(({ name: metric }) => (
-              <th key={metric}>{metric}</th>
+              <td key={metric}>
+                {estimateLines(row, metric).map((line, i) => (
+                  <div class={i === 0 ? undefined : 'quiet'}>{line}</div>
+                ))}
+              </td>
             ))}
           </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <tr key={configurationText(row)}>
-              <th scope="row">{configurationText(row)}</th>
-              <td class={row.failed === 0 ? undefined : 'bad-text'}>{outcomeLines(row).join(', ')}</td>
-              {metrics.map(({ name: metric }) => (
-                <td key={metric}>
-                  {estimateLines(row, metric).map((line, i) => (
-                    <div class={i === 0 ? undefined : 'quiet'}>{line}</div>
-                  ))}
-                </td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+        ))}
+      </Table>
       <p class="quiet">{metrics.map(({ name, says }) => `${name}: ${says}`).join('; ')}.</p>
     </>
   );

@@ -77,10 +77,10 @@ function findingOf(data: EvidenceData, finding: EvidenceFinding, top: number): D
   const tall = finding.arrows.length > 0 ? ROW_WITH_ARROWS : ROW;
   const barsBottom = barsTop + rows.count * tall;
   const extents = new Map(
-    bars.map((bar) => [
-      bar.id,
-      { a: x(bar.from), b: x(bar.to ?? until), top: barsTop + rows.of.get(bar.id)! * tall + 3 },
-    ]),
+    bars.map((bar): [number, BarPlace] => {
+      const y = barsTop + rows.of.get(bar.id)! * tall + 3;
+      return [bar.id, { left: x(bar.from), right: x(bar.to ?? until), top: y, bottom: y + BAR }];
+    }),
   );
   const tail = lines(longestOrder(data, finding), barsBottom + LINE, INK.quiet);
   const drawn = (
@@ -144,15 +144,9 @@ function bandOf(band: EvidenceBand, x: Scale, until: number, top: number, bottom
   );
 }
 
-interface BarExtent {
-  readonly a: number;
-  readonly b: number;
-  readonly top: number;
-}
-
 const FILL = { usual: '#e3eef6', marked: '#fbe4d5' } as const;
 
-function boxOf({ to }: EvidenceBar, { a, b, top }: BarExtent, isMarked: boolean): JSX.Element {
+function boxOf({ to }: EvidenceBar, { left: a, right: b, top }: BarPlace, isMarked: boolean): JSX.Element {
   return (
     <rect
       x={a}
@@ -172,7 +166,7 @@ function boxOf({ to }: EvidenceBar, { a, b, top }: BarExtent, isMarked: boolean)
  * Draws a bar's label, centred if it fits inside the bar. A longer label starts at the bar's left edge, or is placed to
  * the left of the bar if it would otherwise run off the image.
  */
-function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: BarExtent, isMarked: boolean): JSX.Element {
+function labelOf({ text, outcome }: EvidenceBar, { left: a, right: b, top }: BarPlace, isMarked: boolean): JSX.Element {
   const content = `${text}${outcome === 'unknown' ? ' ?' : outcome === 'failed' ? ' (failed)' : ''}`;
   const width = content.length * LETTER;
   const [x, anchor] =
@@ -193,11 +187,10 @@ function labelOf({ text, outcome }: EvidenceBar, { a, b, top }: BarExtent, isMar
   );
 }
 
-function arrowOf(arrow: EvidenceArrow, extents: ReadonlyMap<number, BarExtent>): JSX.Element | null {
+function arrowOf(arrow: EvidenceArrow, extents: ReadonlyMap<number, BarPlace>): JSX.Element | null {
   const [from, to] = [extents.get(arrow.from), extents.get(arrow.to)];
   if (from === undefined || to === undefined) return null;
-  const placeOf = ({ a, b, top }: BarExtent): BarPlace => ({ left: a, right: b, top, bottom: top + BAR });
-  const { start, bend, end, name } = arrowBetween(placeOf(from), placeOf(to));
+  const { start, bend, end, name } = arrowBetween(from, to);
   const [a, m, b] = [start, bend, end].map((point) => point.map(tenths).join(','));
   return (
     <>

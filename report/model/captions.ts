@@ -2,6 +2,7 @@
  * Captions narrate a run for an audience, one plain sentence at a time. Unlike the story, which lists events so that
  * they can be looked up, captions say what an event means, and skip the events that mean nothing new.
  */
+import { counted } from '../../checkers/values.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { Violation } from '../../engine/index.js';
 import { listed } from '../../protocols/parts/narration.js';
@@ -88,9 +89,7 @@ function eventCaption(model: RunModel, at: number): Draft | null {
 function opening({ nodes, clients, parts }: RunModel): string {
   if (parts.length > 0) return `Requests pass through ${listed(parts.map(({ name }) => name))}`;
   const start = nodes.length === 1 ? `The node ${nodes[0]} starts` : `${nodes.length} nodes start`;
-  return clients.length === 0
-    ? start
-    : `${start}, with ${clients.length} ${clients.length === 1 ? 'client' : 'clients'}`;
+  return clients.length === 0 ? start : `${start}, with ${counted(clients.length, 'client')}`;
 }
 
 /** Returns the captions for the violations of a run or, if it has none, for its conclusion. */

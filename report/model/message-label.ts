@@ -1,3 +1,4 @@
+import { getOrInsert } from '../../checkers/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { Plain } from '../../engine/index.js';
 import { isEmpty, isRecord, NOISE_FIELD, swapInWords, wholeValue } from '../../search/explain/words.js';
@@ -25,13 +26,10 @@ const IDENTIFYING_FIELD = /^(term|ballot|epoch|view|token|version|index|command|
 const labelsOf = perRun(() => new Map<number, MessageLabel>());
 
 export function messageLabel(model: RunModel, leg: MessageLeg): MessageLabel {
-  const labels = labelsOf(model);
-  let label = labels.get(leg.msg);
-  if (label === undefined) {
-    const { name, values, isRefusal } = wholeLabel(model, leg);
-    labels.set(leg.msg, (label = { name, values: shorten(values, VALUES_MAX - 1), isRefusal }));
-  }
-  return label;
+  return getOrInsert(labelsOf(model), leg.msg, () => {
+    const label = wholeLabel(model, leg);
+    return { ...label, values: shorten(label.values, VALUES_MAX - 1) };
+  });
 }
 
 function wholeLabel(model: RunModel, leg: MessageLeg): MessageLabel {

@@ -81,7 +81,7 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
       sends.set(msg, at);
       begunBy.set(at, begin(msg, node, peer, type, at, false));
     } else if (event.kind === 'duplicate') {
-      const original = legs[legIndexOf(legs, sends.get(msg))];
+      const original = begunBy.get(sends.get(msg) ?? -1);
       if (original !== undefined) begunBy.set(at, begin(msg, original.from, original.to, original.type, at, true));
     } else if (event.kind === 'deliver' || event.kind === 'drop') {
       // A message dropped at send time is recorded at the sender; all other outcomes are recorded at the receiver.
@@ -109,12 +109,7 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
     endedBy,
     begunBy,
     types: typesByWeight(counts),
-    overlapping(from, to, visit) {
-      index.overlapping(from, to, (position) => {
-        const leg = legs[position];
-        if (leg !== undefined) visit(leg, position);
-      });
-    },
+    overlapping: (from, to, visit) => index.overlapping(from, to, (position) => visit(legs[position]!, position)),
   };
 }
 
@@ -130,22 +125,4 @@ export function isRequestOrReply(type: string): boolean {
 function typesByWeight(counts: ReadonlyMap<string, number>): readonly string[] {
   const isClients = (type: string): number => Number(isRequestOrReply(type));
   return [...counts].sort(([a, m], [b, n]) => isClients(a) - isClients(b) || n - m).map(([type]) => type);
-}
-
-/**
- * Finds the message copy whose send event is at the given position. This can use binary search because `legs` is sorted
- * by `sentAt`.
- */
-function legIndexOf(legs: readonly MessageLeg[], sentAt: number | undefined): number {
-  if (sentAt === undefined) return -1;
-  let low = 0;
-  let high = legs.length - 1;
-  while (low <= high) {
-    const middle = (low + high) >>> 1;
-    const here = legs[middle]?.sentAt ?? 0;
-    if (here === sentAt) return middle;
-    if (here < sentAt) low = middle + 1;
-    else high = middle - 1;
-  }
-  return -1;
 }

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../engine/time.js';
 import type { AddedReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
-import { wrapped } from './layout.js';
+import { tallies, wrapped } from './layout.js';
 
 /**
  * Lists the faults, requests and settings that swarm testing or a repro added to the scenario, since the failure may
@@ -17,20 +17,16 @@ export function addedLines(added: AddedReport | undefined, terminal: Terminal): 
       Object.entries(size).map(([field, count]) => `${name}.${field} ${count}`),
     ),
     ...Object.entries(options).map(([name, value]) => `${name} ${JSON.stringify(value)}`),
-    ...times(faults),
+    ...tallies(faults),
     ...(permanentOutage === true ? ['a permanent outage'] : []),
     ...(clocksReset === true ? ['restarts reset monotonic clocks'] : []),
     ...(openingUntilUs === undefined ? [] : [`other client settings until ${formatDuration(openingUntilUs)}`]),
     ...(lateMessages === true ? ['late messages'] : []),
     ...(network === undefined ? [] : [`network (${networkText(network)})`]),
     ...(disk === undefined ? [] : [`disks (${diskText(disk)})`]),
-    ...times(requests).map((text) => `request ${text}`),
+    ...tallies(requests).map((text) => `request ${text}`),
   ];
   return wrapped('added', parts, terminal);
-}
-
-function times(counts: Readonly<Record<string, number>> = {}): string[] {
-  return Object.entries(counts).map(([name, count]) => `${name} ×${count}`);
 }
 
 function percent(value: number): string {

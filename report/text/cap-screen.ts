@@ -21,9 +21,9 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
         row.configuration,
         row.class,
         row.pacelc,
-        both(row.noFault),
-        both(row.majority),
-        both(row.minority),
+        answeredText(row.noFault),
+        answeredText(row.majority),
+        answeredText(row.minority),
         row.losses === null ? '–' : `${row.losses.lost} of ${row.losses.acknowledged}`,
       ]),
       terminal,
@@ -50,8 +50,8 @@ function details(row: CapRow, terminal: Terminal): string[] {
     cut.verdict === 'refuted' ? '✗' : cut.verdict === 'undecided' ? '?' : '✓',
     cut.cut,
     cut.sides,
-    ...cut.bySide.map(both),
-    cut.all.map(both).join('   '),
+    ...cut.bySide.map(answeredText),
+    cut.all.map(answeredText).join('   '),
     cut.converged === null ? 'never' : durationText(cut.converged),
     cut.operations,
     cut.contended,
@@ -95,6 +95,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
   return lines;
 }
 
-function both({ reads, writes }: CapRow['noFault']): string {
+/** Formats the percentages of reads and writes that were answered: `100/0`. */
+export function answeredText({ reads, writes }: CapRow['noFault']): string {
   return `${percentAnswered(reads)}/${percentAnswered(writes)}`;
 }

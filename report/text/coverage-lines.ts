@@ -1,6 +1,7 @@
+import { groupBy } from '../../checkers/maps.js';
 import type { NotChecked } from '../../engine/index.js';
 import type { Terminal } from './terminal.js';
-import { label, wrapped } from './layout.js';
+import { label, prose, wrapped } from './layout.js';
 
 /**
  * Formats the "checked" and "not checked" lines for a run or a fuzzing campaign. Checks that were skipped for the same
@@ -11,12 +12,11 @@ export function coverageLines(
   notChecked: readonly NotChecked[],
   terminal: Terminal,
 ): string[] {
-  const byReason = new Map<string, string[]>();
-  for (const { check, reason } of notChecked) byReason.set(reason, [...(byReason.get(reason) ?? []), check]);
+  const byReason = groupBy(notChecked, ({ reason }) => reason);
   return [
     ...(checked.length === 0 ? [label('checked', 'nothing', terminal)] : wrapped('checked', checked, terminal)),
     ...[...byReason].flatMap(([reason, checks], i) =>
-      wrapped(i === 0 ? 'not checked' : '', `${checks.join(', ')}: ${reason}`.split(' '), terminal, ' '),
+      prose(i === 0 ? 'not checked' : '', `${checks.map(({ check }) => check).join(', ')}: ${reason}`, terminal),
     ),
   ];
 }

@@ -1,6 +1,6 @@
 import type { ExperimentRunReport } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
-import { copyLines, label, paragraph, roundText, table } from './layout.js';
+import { copyLines, dimParagraph, label, paragraph, roundText, table } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
 /** The maximum number of comparisons to list in full. If there are more, only the failing comparisons are listed. */
@@ -12,7 +12,7 @@ export function experimentScreen(experiment: ExperimentRunReport, terminal: Term
   const report = legibleReport(experiment);
   const mark = report.expected ? paint('green', '✓') : paint('red', '✗');
   const lines = [`${mark} ${paint('bold', report.scenario)}   seed ${report.seed}   ${report.runs} runs`];
-  lines.push(...paragraph(report.summary, 2, terminal).map((line) => paint('dim', line)));
+  lines.push(...dimParagraph(report.summary, 2, terminal));
   if (report.parameters !== undefined)
     lines.push('', ...table(['parameter', 'value'], Object.entries(report.parameters), terminal));
   for (const { title, columns, rows } of report.tables) {

@@ -3,7 +3,7 @@ import { partsText } from '../../search/explain/explanation.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import type { Terminal } from './terminal.js';
 import { coverageLines } from './coverage-lines.js';
-import { counted, grouped, label, many, paragraph, spanText, wrapped } from './layout.js';
+import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
 const CAUSES_SHOWN_MAX = 10;
@@ -15,12 +15,8 @@ export function shrunkLine(
   found: string,
   terminal: Terminal,
 ): string {
-  return wrapped(
-    'shrunk',
-    `to ${partsText(faults, operations)} in ${counted(runs, 'run')}; original repro: ${found}`.split(' '),
-    terminal,
-    ' ',
-  ).join('\n');
+  const text = `to ${partsText(faults, operations)} in ${counted(runs, 'run')}; original repro: ${found}`;
+  return prose('shrunk', text, terminal).join('\n');
 }
 
 /**
@@ -60,10 +56,11 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
     lines.push(
       ...prose('undecided', `${many(some, 'run')} (first seed: ${first}): ${shorten(reason, MESSAGE_MAX)}`, terminal),
     );
-  lines.push(...stalledLines(stalled, terminal));
+  for (const { reason, runs: some, first } of stalled.slice(0, CAUSES_SHOWN_MAX))
+    lines.push(...prose('stalled', `${many(some, 'run')} (first seed: ${first}): ${reason}`, terminal));
   if (runs === 0) return lines.join('\n');
   if (failures.length === 0) lines.push(...checkLines(report, terminal));
-  const marks = Object.entries(report.marks).map(([name, count]) => `${name} ×${count}`);
+  const marks = tallies(report.marks);
   if (marks.length > 0) lines.push(...wrapped('reached', marks, terminal));
   else lines.push(label('reached', 'no marks: the protocol has none, or no run reached one', terminal));
   lines.push(...faultLines(report, terminal));
@@ -71,14 +68,6 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (failures.length === 0)
     lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : failureBoundLines(report, terminal)));
   return lines.join('\n');
-}
-
-function stalledLines(stalled: NonNullable<FuzzReport['stalled']>, terminal: Terminal): string[] {
-  return stalled
-    .slice(0, CAUSES_SHOWN_MAX)
-    .flatMap(({ reason, runs, first }) =>
-      prose('stalled', `${many(runs, 'run')} (first seed: ${first}): ${reason}`, terminal),
-    );
 }
 
 function checkLines({ runs, checked, notChecked }: Omit<FuzzReport, 'campaign'>, terminal: Terminal): string[] {
@@ -111,7 +100,7 @@ function missedLines({ missed }: Pick<FuzzReport, 'missed'>, terminal: Terminal)
 
 /** Lists the number of injected faults by family, followed by the faults that were never injected. */
 function faultLines({ faults: { struck, neverStruck } }: Pick<FuzzReport, 'faults'>, terminal: Terminal): string[] {
-  const counts = Object.entries(struck).map(([family, times]) => `${family} ×${times}`);
+  const counts = tallies(struck);
   const lines =
     counts.length > 0 ? wrapped('faults', counts, terminal) : [label('faults', 'none injected in any run', terminal)];
   return [...lines, ...neverStruck.flatMap((what, i) => prose(i === 0 ? 'not injected' : '', what, terminal))];
@@ -125,8 +114,7 @@ function failureBoundLines(
     failingAtMost === null
       ? 'too few to estimate a failure rate'
       : `the failure rate is below ${(100 * failingAtMost).toPrecision(2)} % with 95 % confidence`;
-  const text = `no failures in ${many(runs - undecided, 'run')}: ${bound}`;
-  return paragraph(text, 2, terminal).map((line) => terminal.paint('dim', line));
+  return dimParagraph(`no failures in ${many(runs - undecided, 'run')}: ${bound}`, 2, terminal);
 }
 
 /**
@@ -159,8 +147,4 @@ export function foundLine(failure: {
 }): string {
   const { seed, property, file, unwritten } = failure;
   return `seed ${seed} violates ${property}${unwritten === undefined ? `: ${file}` : ''}`;
-}
-
-function prose(name: string, text: string, terminal: Terminal): string[] {
-  return wrapped(name, text.split(' '), terminal, ' ');
 }

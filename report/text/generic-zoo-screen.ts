@@ -3,7 +3,7 @@ import { genericName } from '../../scenarios/shared/front-parts.js';
 import type { BugMeasurement, GenericZooControl, GenericZooReport, GenericZooRow } from '../json/generic-zoo-report.js';
 import { timeRatio } from '../json/generic-zoo-summary.js';
 import { commandLine } from '../reproduce.js';
-import { counted, durationText, grouped, many, paragraph, table } from './layout.js';
+import { counted, dimParagraph, durationText, grouped, many, paragraph, table } from './layout.js';
 import type { Terminal } from './terminal.js';
 import { markdownTable } from './zoo-screen.js';
 
@@ -11,8 +11,6 @@ import { markdownTable } from './zoo-screen.js';
 export function genericZooScreen(report: GenericZooReport, terminal: Terminal): string {
   const { rows, controls, unreachable } = report;
   const { paint } = terminal;
-  const dim = (text: string, indent: number): string[] =>
-    paragraph(text, indent, terminal).map((line) => paint('dim', line));
   const lines: string[] = [];
   for (const name of new Set([...rows, ...controls, ...unreachable].map(({ protocol }) => protocol))) {
     const isHere = ({ protocol }: { readonly protocol: string }): boolean => protocol === name;
@@ -26,12 +24,14 @@ export function genericZooScreen(report: GenericZooReport, terminal: Terminal): 
         `      ${commandLine('fuzz', genericName(name, report.behind), seed, {})}`,
       ]),
       ...(cells.length === 0 ? [] : table(['bug', ...titlesOf(report)], cells, terminal)),
-      ...unreachable.filter(isHere).flatMap(({ bug, needs }) => dim(`${bug} is unreachable: it needs ${needs}`, 4)),
+      ...unreachable
+        .filter(isHere)
+        .flatMap(({ bug, needs }) => dimParagraph(`${bug} is unreachable: it needs ${needs}`, 4, terminal)),
       '',
     );
   }
   lines.push(...summaryLines(report).flatMap((line) => paragraph(line, 2, terminal)));
-  if (rows.length > 0) lines.push(...dim(legend(report), 2));
+  if (rows.length > 0) lines.push(...dimParagraph(legend(report), 2, terminal));
   return lines.join('\n');
 }
 

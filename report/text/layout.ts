@@ -37,17 +37,20 @@ export function label(name: string, text: string, terminal: Terminal): string {
 
 /** Formats a label followed by a list of items, wrapping between items. */
 export function wrapped(name: string, items: readonly string[], terminal: Terminal, between = ', '): string[] {
-  const width = proseWidth(terminal) - LABEL_WIDTH - 3;
-  const lines: string[] = [];
-  for (const item of items) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + item.length + 2 <= width)
-      lines[lines.length - 1] = `${last}${between}${item}`;
-    else lines.push(item);
-  }
+  const lines = filled(items, between, proseWidth(terminal) - LABEL_WIDTH - 4);
   return lines.map((line, i) =>
     label(i === 0 ? name : '', `${line}${i < lines.length - 1 ? between.trimEnd() : ''}`, terminal),
   );
+}
+
+/** Formats a label followed by prose, wrapping between words. */
+export function prose(name: string, text: string, terminal: Terminal): string[] {
+  return wrapped(name, text.split(' '), terminal, ' ');
+}
+
+/** Formats each name with its count: `crash ×3`. */
+export function tallies(counts: Readonly<Record<string, number>> = {}): string[] {
+  return Object.entries(counts).map(([name, count]) => `${name} ×${count}`);
 }
 
 /**
@@ -75,12 +78,20 @@ export function paragraph(text: string, indent: number, terminal: Terminal): str
   return linesOf(text, proseWidth(terminal) - indent).map((line) => ' '.repeat(indent) + line);
 }
 
+export function dimParagraph(text: string, indent: number, terminal: Terminal): string[] {
+  return paragraph(text, indent, terminal).map((line) => terminal.paint('dim', line));
+}
+
 /** Wraps prose to at most `width` columns. */
 export function linesOf(text: string, width: number): string[] {
+  return filled(text.split(' '), ' ', width);
+}
+
+function filled(words: readonly string[], between: string, width: number): string[] {
   const lines: string[] = [];
-  for (const word of text.split(' ')) {
+  for (const word of words) {
     const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length + 1 <= width) lines[lines.length - 1] = `${last} ${word}`;
+    if (last !== undefined && last.length + word.length + 1 <= width) lines[lines.length - 1] = last + between + word;
     else lines.push(word);
   }
   return lines;
@@ -123,17 +134,19 @@ export function table(
   terminal: Terminal,
 ): string[] {
   const cells = rows.map((row) => row.map((cell) => (typeof cell === 'number' ? roundText(cell) : cell)));
-  const widths = columns.map((column, i) => Math.max(column.length, ...cells.map((row) => (row[i] ?? '').length)));
-  const numeric = columns.map((_, i) => rows.length > 0 && rows.every((row) => typeof row[i] === 'number'));
-  const line = (row: readonly string[]): string =>
-    `    ${row.map((cell, i) => (numeric[i] === true ? cell.padStart(widths[i]!) : cell.padEnd(widths[i]!))).join('   ')}`.trimEnd();
-  return [terminal.paint('dim', line(columns)), ...cells.map(line)];
+  const isText = columns.map((_, i) => rows.length === 0 || rows.some((row) => typeof row[i] !== 'number'));
+  return indentedTable(aligned([columns, ...cells], isText), terminal);
 }
 
-/** Aligns rows in columns. The first column is left-aligned and the others are right-aligned. */
-export function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+/** Indents aligned rows, and dims the first, which holds the headings. */
+export function indentedTable(lines: readonly string[], { paint }: Terminal): string[] {
+  return lines.map((line) => `    ${line}`.trimEnd()).map((line, i) => (i === 0 ? paint('dim', line) : line));
+}
+
+/** Aligns rows in columns. A column is right-aligned unless its entry in `isLeft` is true. */
+export function aligned(rows: readonly (readonly string[])[], isLeft = [true], gap = '   '): string[] {
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
   return rows.map((row) =>
-    row.map((cell, column) => (column === 0 ? cell.padEnd(widths[0]!) : cell.padStart(widths[column]!))).join('   '),
+    row.map((cell, i) => (isLeft[i] ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join(gap),
   );
 }

@@ -69,12 +69,11 @@ function indented(text: string, wide: number): string[] {
 }
 
 function details(listing: Listing, text: string, judges: Listing['models'], terminal: Terminal): string[] {
-  const { paint } = terminal;
-  const rows = (items: readonly (readonly [string, string])[]): string[] => table(items, terminal);
   const lines: string[] = [];
   const scenarios = byProtocol(listing.scenarios.filter(({ name }) => !isBugScenario(name)));
   for (const [protocol, here] of scenarios) {
-    lines.push(...headline(protocol, listing, terminal), ...rows(here.map((one) => [one.name, described(one)])), '');
+    const rows = here.map((one) => [one.name, described(one)] as const);
+    lines.push(...headline(protocol, listing, terminal), ...table(rows, terminal), '');
   }
   const others = listing.protocols.filter(
     ({ name, bugs }) => bugs.length === 0 && !scenarios.some(([protocol]) => protocol === name),
@@ -83,26 +82,30 @@ function details(listing: Listing, text: string, judges: Listing['models'], term
   // The output of `list bug` already names the scenario for each bug, so these scenarios are listed separately only for
   // other search terms.
   const bugScenarios = text === 'bug' ? [] : listing.scenarios.filter(({ name }) => isBugScenario(name));
-  if (bugScenarios.length > 0) {
-    lines.push(
-      `${paint('bold', 'Scenarios that demonstrate a planted bug')}${paint('dim', '   splitbrain run NAME [--bug none]')}`,
-      ...rows(bugScenarios.map(({ name, summary }) => [name, summary])),
-      '',
-    );
-  }
-  lines.push(
+  const demonstrations = bugScenarios.map(({ name, summary }) => [name, summary] as const);
+  const checks = judges.map(({ name, summary }) => [name, summary] as const);
+  return [
+    ...lines,
+    ...section(
+      'Scenarios that demonstrate a planted bug',
+      'splitbrain run NAME [--bug none]',
+      demonstrations,
+      terminal,
+    ),
     ...settingLines(listing, terminal),
     ...optionLines(listing, text, terminal),
     ...portLines(listing, text, terminal),
     ...plantedBugs(listing, terminal),
-  );
-  if (judges.length > 0) {
-    lines.push(
-      `${paint('bold', 'Models and levels')}${paint('dim', '   splitbrain check FILE --model NAME --consistency NAME')}`,
-      ...rows(judges.map(({ name, summary }) => [name, summary])),
-    );
-  }
-  return lines;
+    ...section('Models and levels', 'splitbrain check FILE --model NAME --consistency NAME', checks, terminal),
+  ];
+}
+
+type Rows = readonly (readonly [name: string, about: string])[];
+
+/** Formats a title, a hint on usage and a table. Without rows, the section is omitted. */
+function section(title: string, usage: string, rows: Rows, terminal: Terminal): string[] {
+  const { paint } = terminal;
+  return rows.length === 0 ? [] : [paint('bold', title) + paint('dim', `   ${usage}`), ...table(rows, terminal), ''];
 }
 
 function described({ summary, parts }: Scenarios[number]): string {
@@ -113,25 +116,22 @@ function described({ summary, parts }: Scenarios[number]): string {
 /** Lists the settings of an experiment if it is the only entry that matches the search term. */
 function settingLines({ scenarios }: Listing, terminal: Terminal): string[] {
   const { name, settings = [] } = scenarios[0] ?? {};
-  if (scenarios.length > 1 || settings.length === 0) return [];
+  if (scenarios.length > 1) return [];
   const rows = settings.map((one) => [one.name, `${one.summary}: ${one.valid}; default: ${one.default}`] as const);
-  const usage = terminal.paint('dim', '   --set NAME=VALUE');
-  return [`${terminal.paint('bold', `Settings of ${name}`)}${usage}`, ...table(rows, terminal), ''];
+  return section(`Settings of ${name}`, '--set NAME=VALUE', rows, terminal);
 }
 
 /** Lists a protocol's options if the search term is exactly the protocol's name. */
 function optionLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
   const { name, options = [], ports } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
-  if (options.length === 0) return [];
   const rows = options.map((one) => [one.name, `${one.valid}; default: ${JSON.stringify(one.default)}`] as const);
-  const usage = terminal.paint('dim', `   --set ${ports === undefined ? '' : 'parts.PART.'}options.NAME=VALUE`);
-  return [`${terminal.paint('bold', `Options of ${name}`)}${usage}`, ...table(rows, terminal), ''];
+  const usage = `--set ${ports === undefined ? '' : 'parts.PART.'}options.NAME=VALUE`;
+  return section(`Options of ${name}`, usage, rows, terminal);
 }
 
 /** Lists a protocol's ports if the search term is exactly the protocol's name. */
 function portLines({ protocols }: Listing, text: string, terminal: Terminal): string[] {
-  const { name, ports } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
-  if (ports === undefined) return [];
+  const { name, ports = [] } = protocols.find((protocol) => protocol.name === text.toLowerCase()) ?? {};
   const rows = ports.map(({ name: port, summary, optional, many, forwards, needs }) => {
     const facts = [
       optional ? 'optional' : 'required',
@@ -141,8 +141,7 @@ function portLines({ protocols }: Listing, text: string, terminal: Terminal): st
     ];
     return [port, `${summary}: ${facts.join('; ')}`] as const;
   });
-  const usage = terminal.paint('dim', '   uses: { PORT: PART }');
-  return [`${terminal.paint('bold', `Ports of ${name}`)}${usage}`, ...table(rows, terminal), ''];
+  return section(`Ports of ${name}`, 'uses: { PORT: PART }', rows, terminal);
 }
 
 /** Lists each planted bug with its summary, the property it violates and the command that demonstrates it. */
@@ -171,7 +170,7 @@ function headline(protocol: string, { protocols }: Listing, { paint, columns }: 
 }
 
 /** Formats names and their descriptions in two columns. */
-function table(items: readonly (readonly [string, string])[], terminal: Terminal): string[] {
+function table(items: Rows, terminal: Terminal): string[] {
   const width = Math.min(NAME_WIDTH_MAX, Math.max(0, ...items.map(([name]) => name.length)));
   const room = Math.max(20, widthOf(terminal) - width - 4);
   return items.flatMap(([name, about]) =>

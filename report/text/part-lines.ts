@@ -2,7 +2,7 @@ import type { PartFigures } from '../../engine/index.js';
 import { formatLongDuration } from '../../engine/time.js';
 import type { PartReport } from '../json/reports.js';
 import { plottedWindows, TOTALS_HEADINGS, totalsRow } from '../model/parts.js';
-import { label, proseWidth } from './layout.js';
+import { aligned, indentedTable, label, proseWidth } from './layout.js';
 import { inColumns, logSparkline, sparkline } from './sparkline.js';
 import type { Terminal } from './terminal.js';
 
@@ -15,7 +15,7 @@ export function partLines(parts: readonly PartReport[] | undefined, terminal: Te
   if (parts === undefined) return [];
   return [
     label('parts', terminal.paint('dim', 'goodput counts the replies that arrived in time'), terminal),
-    ...columned([TOTALS_HEADINGS, ...parts.map(totalsRow)], 2, terminal),
+    ...indentedTable(aligned([TOTALS_HEADINGS, ...parts.map(totalsRow)], [true, true], GAP), terminal),
     ...overTime(parts, terminal),
   ];
 }
@@ -28,7 +28,9 @@ function overTime(parts: readonly PartReport[], terminal: Terminal): string[] {
   const width = Math.floor((proseWidth(terminal) - INDENT.length - nameWidth) / SPARKLINES.length) - GAP.length;
   const columns = called.map(({ windows }) => inColumns(plottedWindows(windows), Math.max(2, width)));
   const rows = called.map(({ name }, i) => [name, ...sparklinesOf(columns[i]!)]);
-  return columned([[step(columns[0]!), ...SPARKLINES], ...rows], Infinity, terminal);
+  const headings = [step(columns[0]!), ...SPARKLINES];
+  const isLeft = headings.map(() => true);
+  return indentedTable(aligned([headings, ...rows], isLeft, GAP), terminal);
 }
 
 /** Offered load and goodput have the same scale, so that the gap between them shows the wasted calls. */
@@ -40,14 +42,4 @@ function sparklinesOf(columns: readonly PartFigures[][]): string[] {
   const [offered, goodput] = [mean('offered'), mean('goodput')];
   const most = Math.max(...offered, ...goodput);
   return [sparkline(offered, most), sparkline(goodput, most), sparkline(max('queueMax')), logSparkline(max('p99'))];
-}
-
-/** Aligns a heading and its rows. The first `leftAligned` columns are left-aligned, and the others right-aligned. */
-function columned(rows: readonly (readonly string[])[], leftAligned: number, terminal: Terminal): string[] {
-  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
-  return rows.map((row, index) => {
-    const cells = row.map((cell, i) => (i < leftAligned ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!)));
-    const line = `${INDENT}${cells.join(GAP)}`.trimEnd();
-    return index === 0 ? terminal.paint('dim', line) : line;
-  });
 }

@@ -8,19 +8,21 @@ import { eventLines } from './explain-screen.js';
 import {
   copyLines,
   counted,
+  dimParagraph,
   durationText,
   flowed,
   label,
   paragraph,
+  prose,
   proseWidth,
   roundText,
+  tallies,
   wrapped,
 } from './layout.js';
-import { latencyPicture } from './latency-picture.js';
+import { latencyPicture, timeSpentLines } from './latency-lines.js';
 import { legibleReport } from './legible-report.js';
 import { partLines } from './part-lines.js';
 import { storyLines } from './story-lines.js';
-import { timeSpentLines } from './time-spent-lines.js';
 
 const PHASES_MAX = 12;
 /** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
@@ -76,7 +78,7 @@ function violationName({ property, message, part }: RunReport['violations'][numb
 function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
   const { paint } = terminal;
   const lines = [headline(report, terminal)];
-  if (report.published !== undefined) lines.push(...summaryLines(report, terminal), '');
+  if (report.published !== undefined) lines.push(...dimParagraph(report.summary, 2, terminal), '');
   for (const violation of report.violations) {
     const at = violation.time === undefined ? '' : paint('dim', `   at ${formatLongDuration(violation.time)}`);
     // The drawing replaces the message, unless the message also says at which boundary the violation first appears.
@@ -142,26 +144,26 @@ function stallLines({ stalls = [] }: RunReport, terminal: Terminal): string[] {
   return stalls.flatMap(({ message }) => paragraph(message, 4, terminal));
 }
 
-function summaryLines({ summary }: RunReport, terminal: Terminal): string[] {
-  return paragraph(summary, 2, terminal).map((line) => terminal.paint('dim', line));
-}
-
 /** Formats the root cause of a published outage and its source. */
 function publishedLines({ published, teaches }: RunReport, terminal: Terminal): string[] {
   if (published === undefined) return [];
   const { source, url, assumed } = published;
-  const text = (name: string, words: string): string[] => wrapped(name, words.split(' '), terminal, ' ');
   return [
     '',
-    ...(teaches === undefined ? [] : text('explanation', teaches)),
-    ...text('│ source', source),
+    ...(teaches === undefined ? [] : prose('explanation', teaches, terminal)),
+    ...prose('│ source', source, terminal),
     label('', url, terminal),
-    ...(assumed === undefined ? [] : text('assumptions', assumed)),
+    ...(assumed === undefined ? [] : prose('assumptions', assumed, terminal)),
   ];
 }
 
 function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
-  const lines = [headline(report, terminal), ...stallLines(report, terminal), ...summaryLines(report, terminal), ''];
+  const lines = [
+    headline(report, terminal),
+    ...stallLines(report, terminal),
+    ...dimParagraph(report.summary, 2, terminal),
+    '',
+  ];
   const story = storyLines(report.story, report.published, terminal, logs);
   if (story.length > 0) lines.push(...story, ...publishedLines(report, terminal), '');
   lines.push(...coverageLines(report.checked, report.notChecked, terminal));
@@ -169,8 +171,7 @@ function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): st
   if (report.operations.total > 0) lines.push(...clientLines(report, terminal));
   lines.push(...partLines(report.parts, terminal));
   lines.push(...flowed('network', network(report), terminal));
-  const marks = Object.entries(report.marks).map(([name, count]) => `${name} ×${count}`);
-  if (marks.length > 0) lines.push(...wrapped('marks', marks, terminal));
+  lines.push(...wrapped('marks', tallies(report.marks), terminal));
   lines.push(...flowed('run', figures(report, terminal), terminal));
   return lines;
 }
@@ -196,21 +197,11 @@ function clientLines(report: RunReport, terminal: Terminal): string[] {
   const { total, ok, failed, unknown } = report.operations;
   const { throughput } = report;
   const rate = `${throughput >= 0.1 ? throughput.toFixed(1) : roundText(throughput)} ok/s`;
-  const lines = [
-    ...flowed(
-      'clients',
-      `${counted(total, 'operation')}: ${ok} ok, ${failed} failed, ${unknown} unknown   ${rate}`,
-      terminal,
-    ),
-  ];
+  const outcomes = `${counted(total, 'operation')}: ${ok} ok, ${failed} failed, ${unknown} unknown`;
+  const lines = flowed('clients', `${outcomes}   ${rate}`, terminal);
   if (report.latency !== null) {
     const { p50, p90, p99, max } = report.latency;
-    const parts = [
-      `p50 ${durationText(p50)}`,
-      `p90 ${durationText(p90)}`,
-      `p99 ${durationText(p99)}`,
-      `max ${durationText(max)}`,
-    ];
+    const parts = Object.entries({ p50, p90, p99, max }).map(([name, us]) => `${name} ${durationText(us)}`);
     lines.push(...flowed('latency', parts.join('   '), terminal));
     if (!narrow(terminal)) lines.push(...latencyPicture(report.latencies, terminal));
     lines.push(...timeSpentLines(report.timeSpent, terminal));
@@ -274,6 +265,6 @@ function figures(report: RunReport, terminal: Terminal): string {
 function closing(report: RunReport, terminal: Terminal): string[] {
   const lines = addedLines(report.added, terminal);
   for (const file of report.files) lines.push(label('wrote', file, terminal));
-  for (const note of report.notes) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
+  for (const note of report.notes) lines.push(...prose('note', note, terminal));
   return [...lines, ...copyLines(report.reproduce, report.look, terminal)];
 }

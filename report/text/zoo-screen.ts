@@ -1,7 +1,7 @@
 import { legible } from '../../checkers/report/legible.js';
 import type { Terminal } from './terminal.js';
 import type { ZooReport, ZooRow } from '../json/zoo-report.js';
-import { counted, paragraph, table } from './layout.js';
+import { counted, dimParagraph, table } from './layout.js';
 
 /**
  * Formats the output of `zoo`: one table per protocol, with the number of seeds needed to find each bug and the
@@ -24,12 +24,12 @@ export function zooScreen(report: ZooReport, asked: number, terminal: Terminal):
   const what = `${found} of ${counted(planted.length, 'planted bug')} found in storms`;
   lines.push(
     `  ${paint('bold', what)}, by ${counted(campaigns, 'campaign')} of up to ${counted(budget, 'seed')}${cut}`,
-    ...paragraph(
+    ...dimParagraph(
       'Each seed runs in every storm of the protocol until one fails. Seeds and times are medians over the campaigns. The other columns describe the first failure; ' +
         'size is its number of faults and operations before → after shrinking. To reproduce it: splitbrain fuzz STORM --bug BUG --seed SEED',
       2,
       terminal,
-    ).map((line) => paint('dim', line)),
+    ),
   );
   return lines.join('\n');
 }
@@ -63,7 +63,7 @@ function bugLines(rows: readonly ZooRow[], budget: number, terminal: Terminal): 
     titles!,
     ...rows.flatMap((row, i) => [
       cells[i]!,
-      ...paragraph(legible(row.says ?? 'not found'), 6, terminal).map((line) => paint('dim', line)),
+      ...dimParagraph(legible(row.says ?? 'not found'), 6, terminal),
       ...(row.withoutBug ? [`      ${paint('red', '✗')} this run also fails without the bug`] : []),
     ]),
   ];

@@ -63,7 +63,7 @@ export const mutants: readonly Mutant[] = [
   ),
   mutant('jepsen-minus-zero', 'edn-value', "if (Object.is(value, -0)) return '-0.0';", ''),
   interchange('jepsen-large-doubles', 'edn-value', 'Number.isInteger(value) && !Number.isSafeInteger(value)', 'false'),
-  mutant('jepsen-odd-names-quoted', 'write-jepsen', '? `:${name}` : ednText(name)', '? `:${name}` : `:${name}`'),
+  mutant('jepsen-odd-names-quoted', 'write-jepsen', '? `:${name}` : writeEdn(name)', '? `:${name}` : `:${name}`'),
   interchange('jepsen-steps-are-keywords', 'write-jepsen', "f !== 'txn' || !isList(value)", 'true'),
   interchange('jepsen-vector', 'write-jepsen', "layout === 'lines' ?", 'true ?'),
   interchange('independent-known-by-reads', 'independent-keys', 'return read;', 'return true;'),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LATENCY_PRECISION, LatencyHistogram } from '../../../engine/clients/latency-histogram.js';
+import { LatencyHistogram } from '../../../engine/clients/latency-histogram.js';
 import { defaultWindow } from '../../../engine/clients/latencies.js';
 import { ms, seconds, Simulation, type SimulationConfig } from '../../../engine/index.js';
 import { register, usual } from '../register-probe.js';
@@ -29,7 +29,7 @@ describe('a latency histogram', () => {
         .quantiles(SHARES)
         .forEach((told, i) => {
           const exact = sorted[Math.max(1, Math.ceil(SHARES[i]! * sorted.length)) - 1]!;
-          expect(Math.abs(told! - exact)).toBeLessThanOrEqual(exact * LATENCY_PRECISION);
+          expect(Math.abs(told! - exact)).toBeLessThanOrEqual(exact / 256);
         });
     });
     fc.assert(property, { seed: 1 });

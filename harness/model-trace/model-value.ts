@@ -1,9 +1,8 @@
+import type { Json } from '../../checkers/formats/json-value.js';
 import { isBytes } from '../../engine/content/bytes.js';
 import type { Plain } from '../../engine/index.js';
 import { valueText } from '../script/value-text.js';
 import { functionEntries, type ModelNames } from './model-names.js';
-
-type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /**
  * Decodes a value in the Informal Trace Format (ITF). Sets and maps become `Set` and `Map`. `None` and the unit value

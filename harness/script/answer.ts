@@ -25,8 +25,6 @@ export class Answers {
   /** The value in each client's latest request; null for a read. */
   private readonly asked = new Map<string, Plain>();
 
-  /** True if the nodes and clients are programs, whose packets are neither requests nor replies. */
-
   /** @param leftOut the names of fields to omit */
   constructor(
     private readonly protocol: AnyProtocol,
@@ -65,13 +63,10 @@ export class Answers {
         return this.arrival(event);
       case 'duplicate':
         return [{ text: `${this.messageName(event)} will arrive twice` }];
-      case 'drop':
-        return [
-          {
-            text: `${this.messageName(event)} is lost${why === 'lost by hand' ? '' : `: ${why}`}`,
-            isEffect: event.place === 'sending',
-          },
-        ];
+      case 'drop': {
+        const reason = why === 'lost by hand' ? '' : `: ${why}`;
+        return [{ text: `${this.messageName(event)} is lost${reason}`, isEffect: event.place === 'sending' }];
+      }
       case 'timer':
         return [{ text: `timer ${name}${body === undefined ? '' : ` ${valueText(body)}`} of ${node} fires` }];
       case 'disk':
@@ -123,12 +118,8 @@ export class Answers {
     if (name === 'reply:unknown') return answer(`tells ${peer} that the outcome is unknown: ${String(reason)}`);
     if (name === 'reply:redirect') return answer(`sends ${peer} ${to === null ? 'away' : `to ${String(to)}`}`);
     const { type: _, ...fields } = body as Readonly<Record<string, Plain>>;
-    return [
-      {
-        text: `${link}#${count}${this.detail(nodeKindOf(this.protocol).declaresMessages ? fields : { data: fields['data'] })}`,
-        isEffect: true,
-      },
-    ];
+    const shown = nodeKindOf(this.protocol).declaresMessages ? fields : { data: fields['data'] };
+    return [{ text: `${link}#${count}${this.detail(shown)}`, isEffect: true }];
   }
 
   private arrival(event: TraceEvent): Line[] {

@@ -1,3 +1,4 @@
+import { definedFields } from '../../checkers/maps.js';
 import {
   UsageError,
   type AnyProtocol,
@@ -15,7 +16,6 @@ import { openRun, type LiveRun } from '../run/live-run.js';
 import { withPlan } from '../run/plan.js';
 import type { RunOptions, ScenarioRun } from '../run/run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
-import type { RunPlan } from '../schema/schema.js';
 
 /** A latency much longer than the run, so that no message arrives unless the script delivers it. */
 const NEVER: Micros = 562_949_953_421_312;
@@ -170,11 +170,8 @@ export class StillRun {
 
   /** Returns a scenario and a list of interventions that replay this run up to the current point. */
   recorded(): { readonly scenario: Scenario; readonly interventions: readonly Intervention[] } {
-    const { nodes, standby, zones, options, nodeOptions, network, clocks, disk } = this.scenario;
-    const parts = { nodes, standby, zones, options, nodeOptions, network, clocks, disk, until: this.reached + INSTANT };
-    const plan = Object.fromEntries(
-      Object.entries(parts).filter(([, part]) => part !== undefined),
-    ) as unknown as RunPlan;
+    const kept = ['nodes', 'standby', 'zones', 'options', 'nodeOptions', 'network', 'clocks', 'disk'] as const;
+    const plan = { ...definedFields(this.scenario, kept), until: this.reached + INSTANT };
     return { scenario: withPlan(this.scenario, plan), interventions: this.simulation.interventions };
   }
 

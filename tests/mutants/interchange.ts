@@ -195,7 +195,7 @@ export const mutants: readonly Mutant[] = [
   foreign(
     'operations-at-once-of-one-client',
     'porcupine-operations',
-    'this.free.get(client)?.pop() ??',
+    'idle.get(client)?.pop() ??',
     'Number(client) ??',
   ),
   foreign('sessions-aborted', 'session-lines', 'id === ABORTED', 'false'),

@@ -13,6 +13,12 @@ export interface CommandContext {
   readonly signal: AbortSignal;
 }
 
+/** The flags of a command that passes most of them on, under the same names, as the options of a task. */
+export type TaskFlags<Options> = Omit<Options, keyof TaskOptions> & {
+  readonly workers: number;
+  readonly json?: boolean;
+};
+
 /**
  * Returns the options that connect a `splitbrain/node` function to the command's worker pool, terminal and abort
  * signal.

@@ -1,10 +1,9 @@
 import { seedsFrom } from '../node/campaign/seeds.js';
 import { checkOutputs } from '../node/files/files.js';
-import type { MaelstromTest } from '../node/maelstrom/maelstrom-test.js';
 import { nodeProgram } from '../node/maelstrom/node-program.js';
 import { settingsOf, type MaelstromOptions } from '../node/maelstrom/options.js';
 import type { LogFlags } from '../node/maelstrom/trace-log.js';
-import type { JobResults } from '../node/pool/jobs.js';
+import type { JobResults, MaelstromTest } from '../node/pool/jobs.js';
 import type { RunawayReport } from '../report/json/reports.js';
 import { shellWord } from '../report/reproduce.js';
 import { widthOf } from '../report/text/layout.js';
@@ -42,13 +41,8 @@ export async function runMaelstromTests(
   const name = `maelstrom/${settingsOf(options, flagOf).workload}`;
   const isSimulated = nodeProgram(options).isScript && !realTime;
   checkOutputs([trace, history, html], [options.bin]);
-  const outputs = {
-    colour: terminal.colour && !json,
-    columns: widthOf(terminal, 4),
-    ...(trace !== undefined && { traceFile: trace }),
-    ...(history !== undefined && { historyFile: history }),
-    ...(html !== undefined && { htmlFile: html }),
-  };
+  const style = { colour: terminal.colour && !json, columns: widthOf(terminal, 4) };
+  const outputs = { ...style, traceFile: trace, historyFile: history, htmlFile: html };
   const seeds = seedsFrom(first, testCount);
   for (let passed = 0; ; passed++) {
     const seed = seeds[passed]!;

@@ -3,8 +3,8 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { ExplorationBounds } from '../../engine/index.js';
 import { CAMPAIGN_FOLDER, EXPLORE_MS } from '../../node/defaults.js';
-import type { Settings } from '../../harness/index.js';
-import { taskOptions, type CommandContext } from '../context.js';
+import type { ExploreOptions } from '../../node/explore/explore.js';
+import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
 import {
@@ -19,23 +19,11 @@ import {
 } from '../options.js';
 import { briefExplanation } from '../print-failure.js';
 
-interface ExploreFlags {
+interface ExploreFlags extends TaskFlags<Omit<ExploreOptions, 'bounds' | 'timeMs' | 'memoryBytes'>> {
   readonly bound?: Partial<ExplorationBounds>;
   readonly time?: number;
   readonly memory?: number;
-  readonly states?: number;
-  readonly workers: number;
-  readonly depthFirst?: boolean;
-  readonly symmetry: boolean;
-  readonly partialOrder: boolean;
   readonly from?: string;
-  readonly at?: number;
-  readonly set?: Settings;
-  readonly bug?: string;
-  readonly out: string;
-  readonly resume?: boolean;
-  readonly keepGoing?: boolean;
-  readonly json?: boolean;
 }
 
 const BOUNDS: readonly (keyof ExplorationBounds)[] = [

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
+import type { FuzzOptions } from '../../node/campaign/fuzz.js';
 import { CAMPAIGN_FOLDER, FUZZ_RUNS } from '../../node/defaults.js';
 import { checkOutputs, writeAtomically } from '../../node/files/files.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
@@ -9,8 +10,7 @@ import { addedLines } from '../../report/text/added-lines.js';
 import { fuzzScreen, shrunkLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
-import type { Settings } from '../../harness/index.js';
-import { taskOptions, withPool, type CommandContext } from '../context.js';
+import { type CommandContext, type TaskFlags, taskOptions, withPool } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { rememberFailure } from '../latest-failure.js';
 import {
@@ -28,23 +28,11 @@ import {
 import { briefExplanation, printRepro } from '../print-failure.js';
 import { printInputError } from '../print-input-error.js';
 
-interface FuzzFlags {
-  readonly runs?: number;
+interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs'>> {
   readonly time?: number;
-  readonly workers: number;
   readonly pool?: string;
-  readonly seed: string;
-  readonly set?: Settings;
-  readonly bug?: string;
-  readonly shard?: { readonly index: number; readonly count: number };
-  readonly out: string;
-  readonly resume?: boolean;
-  readonly keepGoing?: boolean;
-  readonly shrink: boolean;
-  readonly yaml?: boolean;
   readonly junit?: string;
   readonly watch?: boolean;
-  readonly json?: boolean;
 }
 
 export function addFuzz(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {

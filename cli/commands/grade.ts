@@ -1,20 +1,11 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { GRADE_FOLDER } from '../../node/defaults.js';
+import type { GradeOptions } from '../../node/grade/grade.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
-import { taskOptions, type CommandContext } from '../context.js';
+import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { COMMON_OPTIONS, MORE_OPTIONS, seedOption, seedsOption, workersOption } from '../options.js';
-
-interface GradeFlags {
-  readonly exercise?: string;
-  readonly seeds: number;
-  readonly seed: string;
-  readonly workers: number;
-  readonly out: string;
-  readonly csv?: string;
-  readonly json?: boolean;
-}
 
 export function addGrade(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program
@@ -41,12 +32,12 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
       'after',
       '\nExamples:\n  splitbrain grade class\n  splitbrain grade class --exercise election --csv grades.csv',
     )
-    .action(async (folder: string, flags: GradeFlags) => {
+    .action(async (folder: string, flags: TaskFlags<GradeOptions>) => {
       done(await runGrade(folder, flags, context));
     });
 }
 
-async function runGrade(folder: string, flags: GradeFlags, context: CommandContext): Promise<ExitCode> {
+async function runGrade(folder: string, flags: TaskFlags<GradeOptions>, context: CommandContext): Promise<ExitCode> {
   const { terminal } = context;
   const { json, workers, ...options } = flags;
   const { grade } = await import('../../node/grade/grade.js');

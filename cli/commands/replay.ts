@@ -74,16 +74,15 @@ async function replay(file: string, flags: ReplayFlags, context: CommandContext)
     colour: terminal.colour && flags.json !== true,
     columns: widthOf(terminal, 4),
     ...(flags.breakAt === undefined ? {} : { breakAt: flags.breakAt }),
-    ...(flags.html === undefined ? {} : { htmlFile: flags.html }),
-    ...(flags.trace === undefined ? {} : { traceFile: flags.trace }),
-    ...(flags.history === undefined ? {} : { historyFile: flags.history }),
+    htmlFile: flags.html,
+    traceFile: flags.trace,
+    historyFile: flags.history,
   } as const;
-  const watched = pool.submit(job, {
-    onProgress: (_, steps) => terminal.progress(`replaying ${file}   ${grouped(steps)} steps`),
-  });
   let report;
   try {
-    report = await watched;
+    report = await pool.submit(job, {
+      onProgress: (_, steps) => terminal.progress(`replaying ${file}   ${grouped(steps)} steps`),
+    });
   } catch (error) {
     if (!(error instanceof RunawayHandler)) throw error;
     return await replayRunaway(file, flags, error, context);

@@ -122,10 +122,10 @@ async function runOne(
     colour: terminal.colour && json !== true,
     columns: widthOf(terminal, 4),
     traceLevel: traceLevel as 'events' | 'states',
-    ...(trace === undefined ? {} : { traceFile: trace }),
-    ...(history === undefined ? {} : { historyFile: history }),
-    ...(evidence === undefined ? {} : { evidenceFile: evidence }),
-    ...(html === undefined ? {} : { htmlFile: html }),
+    traceFile: trace,
+    historyFile: history,
+    evidenceFile: evidence,
+    htmlFile: html,
   };
   const progress = new RunProgress(target, terminal, json === true);
   const ended = await pool
@@ -197,15 +197,8 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   return failures.length > 0 ? EXIT.violation : undecided > 0 ? EXIT.undecided : EXIT.ok;
 }
 
-function publicOutcome({
-  seed,
-  verdict,
-  property,
-  message,
-  digest,
-  events,
-  stall,
-}: SeedOutcome): SeedsReport['outcomes'][number] {
+function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
+  const { seed, verdict, property, message, digest, events, stall } = outcome;
   return { seed, verdict, property, message, digest, events, ...(stall !== undefined && { stall }) };
 }
 
@@ -232,16 +225,8 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
   if (first !== undefined) {
-    const line = (verb: 'run' | 'open'): string =>
-      commandLine(
-        verb,
-        report.scenario,
-        report.failures[0]!.seed,
-        flags.set ?? {},
-        report.bug,
-        verb === 'run' && flags.online,
-      );
-    lines.push(...copyLines(line('run'), line('open'), terminal));
+    const run = [report.scenario, report.failures[0]!.seed, flags.set ?? {}, report.bug] as const;
+    lines.push(...copyLines(commandLine('run', ...run, flags.online), commandLine('open', ...run, false), terminal));
   }
   return lines.join('\n');
 }

@@ -44,10 +44,14 @@ async function runScripts(
 ): Promise<ExitCode> {
   if (files.length > 1 && (trace ?? html) !== undefined)
     throw new UsageError('option', `--trace and --html apply to a single script, but ${files.length} were given`);
-  const outputs = { ...(trace && { traceFile: trace }), ...(html && { htmlFile: html }) };
   const scripts: ScriptReport[] = [];
   for (const file of files) {
-    const report = await pool.submit({ kind: 'script', file, ...outputs });
+    const report = await pool.submit({
+      kind: 'script',
+      file,
+      traceFile: trace || undefined,
+      htmlFile: html || undefined,
+    });
     const isNew = update && report.text !== readText(file);
     if (isNew) writeAtomically(file, [report.text]);
     if (!json) terminal.out(update ? updateLine(file, isNew, terminal) : screen(report, terminal));

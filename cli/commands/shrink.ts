@@ -1,22 +1,16 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
+import type { ShrinkOptions } from '../../node/campaign/shrink.js';
 import { SHRINK_RUNS } from '../../node/defaults.js';
 import { shrunkLine } from '../../report/text/fuzz-screen.js';
 import { label } from '../../report/text/layout.js';
-import { taskOptions, type CommandContext } from '../context.js';
+import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { latestFailure, rememberFailure } from '../latest-failure.js';
 import { countOption, workersOption } from '../options.js';
 import { briefExplanation, printRepro } from '../print-failure.js';
 
-interface ShrinkFlags {
-  readonly out?: string;
-  readonly test?: string;
-  readonly runs: number;
-  readonly workers: number;
-  readonly yaml?: boolean;
-  readonly json?: boolean;
-}
+type ShrinkFlags = TaskFlags<ShrinkOptions>;
 
 export function addShrink(program: Command, context: CommandContext, done: (code: ExitCode) => void): void {
   program

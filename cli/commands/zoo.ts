@@ -1,9 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
+import type { GenericZooPlan } from '../../node/catalogue/generic-zoo.js';
+import type { ZooPlan } from '../../node/catalogue/zoo.js';
 import { isWrong } from '../../report/json/zoo-verdict.js';
 import { zooMarkdown, zooScreen } from '../../report/text/zoo-screen.js';
-import { FRONT_PARTS, type FrontPart } from '../../scenarios/shared/front-parts.js';
+import { FRONT_PARTS } from '../../scenarios/shared/front-parts.js';
 import { taskOptions, withPool, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import {
@@ -16,19 +18,12 @@ import {
   workersOption,
 } from '../options.js';
 
-interface ZooFlags {
-  readonly budget: number;
-  readonly campaigns: number;
-  readonly seed: string;
+interface ZooFlags extends ZooPlan, Omit<GenericZooPlan, 'baseline'> {
   readonly workers: number;
   readonly pool?: string;
-  readonly shrink: boolean;
   readonly generic?: boolean;
   readonly baseline?: boolean;
   readonly against?: '1' | '2';
-  readonly behind?: FrontPart;
-  readonly seconds: number;
-  readonly controls: number;
   readonly markdown?: boolean;
   readonly json?: boolean;
 }

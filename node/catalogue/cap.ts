@@ -42,18 +42,8 @@ function chosenStores(names: readonly string[], stores: readonly CapStore[]): nu
   return stores.flatMap(({ protocol }, i) => (wanted(protocol.name) ? [i] : []));
 }
 
-function rowOf({
-  store,
-  configuration,
-  class: name,
-  pacelc,
-  noFault,
-  cuts,
-  losses,
-  lossesBy,
-  seeds,
-  runs,
-}: CapReport): CapRow {
+function rowOf(report: CapReport): CapRow {
+  const { store, configuration, class: name, pacelc, noFault, cuts, losses, lossesBy, seeds, runs } = report;
   const [majority, minority] = cuts[0]!.bySide;
   return {
     store,

@@ -1,16 +1,15 @@
 import type { GenericZooControl, GenericZooReport, GenericZooRow } from '../../report/json/generic-zoo-report.js';
 import { genericZooSummary } from '../../report/json/generic-zoo-summary.js';
-import { counted } from '../../report/text/layout.js';
 import type { FrontPart } from '../../scenarios/shared/front-parts.js';
 import { whyNotBehind } from '../../scenarios/shared/generic-scenarios.js';
 import { PLANNER_VERSION, type PlannerVersion } from '../../harness/swarm/planner-version.js';
 import { UNREACHABLE_BUGS } from '../../search/benchmark/unreachable-bugs.js';
 import type { SubmitOptions } from '../pool/executor.js';
 import { hasThreadClock } from '../pool/thread-time.js';
-import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
-import { nameOf, type Specimen } from './zoo.js';
+import { onCluster, runTask, type Task, type TaskOptions } from '../task.js';
+import { mapSpecimens, type Specimen } from './zoo.js';
 
-interface GenericZooPlan {
+export interface GenericZooPlan {
   readonly seed: string;
   /** The CPU seconds after which a bug counts as missed. */
   readonly seconds: number;
@@ -37,7 +36,7 @@ export function runGenericZoo(
   });
   const jobs = specimens.filter((one) => needsOf(one, plan) === undefined && (one.bug !== null || plan.controls > 0));
   return runTask(options, {}, async (task) => {
-    const results = await measureAll(jobs, plan, onCluster(task));
+    const results = await mapSpecimens(jobs, onCluster(task), (one, options) => measure(one, plan, task, options));
     const rows = results.filter((result) => 'bug' in result);
     const controls = results.filter((result) => 'falseAlarms' in result);
     return {
@@ -63,24 +62,6 @@ export function runGenericZoo(
 
 function needsOf({ protocol, bug }: Specimen, { behind }: GenericZooPlan): string | undefined {
   return (bug === null ? undefined : UNREACHABLE_BUGS[protocol]?.[bug]) ?? (behind && whyNotBehind(protocol, behind));
-}
-
-function measureAll(
-  specimens: readonly Specimen[],
-  plan: GenericZooPlan,
-  task: Task,
-): Promise<(GenericZooRow | GenericZooControl)[]> {
-  const total = specimens.length;
-  let done = 0;
-  return mapInParallel(specimens, task, async (specimen) => {
-    const onProgress = (seedsRun: number | null): void => {
-      const text = `zoo   ${done} of ${total}   ${nameOf(specimen)}, ${counted(seedsRun ?? 0, 'seed')}`;
-      task.progress({ stage: 'zoo', done, total, text });
-    };
-    const result = await measure(specimen, plan, task, { signal: task.signal, onProgress });
-    done++;
-    return result;
-  });
 }
 
 /** @returns undefined if the job was cancelled before it had a result */

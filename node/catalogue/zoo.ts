@@ -5,12 +5,13 @@ import { nearest } from '../../harness/nearest.js';
 import type { ZooFinding } from '../../search/fuzz/zoo.js';
 import { seedsFrom } from '../campaign/seeds.js';
 import { SHRINK_RUNS } from '../defaults.js';
-import { mapInParallel, onCluster, runTask, type TaskOptions } from '../task.js';
+import type { SubmitOptions } from '../pool/executor.js';
+import { mapInParallel, onCluster, runTask, type Task, type TaskOptions } from '../task.js';
 
 /** A test subject: a protocol with one planted bug enabled, or with no bug as a control. */
 export type Specimen = Pick<ZooRow, 'protocol' | 'bug'>;
 
-interface ZooPlan {
+export interface ZooPlan {
   /** The number of seeds in each campaign. */
   readonly budget: number;
   readonly campaigns: number;
@@ -50,26 +51,14 @@ export function runZoo(
   const series = Array.from({ length: campaigns }, (_, i) => seeds.slice(i * budget, (i + 1) * budget));
   return runTask(options, {}, async (local) => {
     const task = onCluster(local);
-    const { executor, signal } = task;
-    const total = specimens.length;
-    let done = 0;
-    const rows = await mapInParallel(specimens, task, async (specimen) => {
-      const onProgress = (seedsRun: number | null): void => {
-        const text = `zoo   ${done} of ${total}   ${nameOf(specimen)}, ${counted(seedsRun ?? 0, 'seed')}`;
-        task.progress({ stage: 'zoo', done, total, text });
-      };
+    const rows = await mapSpecimens(specimens, task, async (specimen, submitOptions) => {
       const job = { kind: 'zoo', ...specimen, campaigns: series, shrinkRuns: shrink ? SHRINK_RUNS : 0 } as const;
-      const finding = await executor.submit(job, { signal, onProgress });
-      done++;
+      const finding = await task.executor.submit(job, submitOptions);
       // There is no result if the job was cancelled before its first campaign finished.
       return finding.campaigns.length === 0 ? undefined : rowOf(specimen, finding);
     });
-    return { rows, budget, campaigns, seconds: (performance.now() - begun) / 1_000, interrupted: signal.aborted };
+    return { rows, budget, campaigns, seconds: (performance.now() - begun) / 1_000, interrupted: task.signal.aborted };
   });
-}
-
-export function nameOf({ protocol, bug }: Specimen): string {
-  return bug === null ? `${protocol} without bugs` : `${protocol} ${bug}`;
 }
 
 function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding): ZooRow {
@@ -93,4 +82,24 @@ function rowOf(specimen: Specimen, { campaigns, undecided, failure }: ZooFinding
     sizeAfter: sizeAfter ?? null,
     withoutBug: withoutBug ?? false,
   };
+}
+
+/** Measures the specimens in parallel, and reports their progress. */
+export function mapSpecimens<Row>(
+  specimens: readonly Specimen[],
+  task: Task,
+  measure: (specimen: Specimen, options: SubmitOptions) => Promise<Row | undefined>,
+): Promise<Row[]> {
+  const total = specimens.length;
+  let done = 0;
+  return mapInParallel(specimens, task, async (specimen) => {
+    const onProgress = (seedsRun: number | null): void => {
+      const name = `${specimen.protocol} ${specimen.bug ?? 'without bugs'}`;
+      const text = `zoo   ${done} of ${total}   ${name}, ${counted(seedsRun ?? 0, 'seed')}`;
+      task.progress({ stage: 'zoo', done, total, text });
+    };
+    const row = await measure(specimen, { signal: task.signal, onProgress });
+    done++;
+    return row;
+  });
 }

@@ -10,7 +10,7 @@ import {
   formatDuration,
 } from '../../engine/index.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
-import { readRepro } from '../../search/index.js';
+import { readRepro, type Repro } from '../../search/index.js';
 import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {
   runScenario,
@@ -41,10 +41,10 @@ type ReplayJob = Extract<Job, { kind: 'replay' }>;
  * the choices in a repro are looked up by key.
  */
 export async function executeReplay(job: ReplayJob, load: LoadScenario, host: HostServices): Promise<ReplayReport> {
+  const name = nameOf(job.file);
   const text = job.source ?? new TextPieces(job.file);
   const [beginning = ''] = text;
-  if (beginning.trim() === '')
-    throw new UsageError('replay', `${nameOf(job.file)} is empty (expected a trace or a repro)`);
+  if (beginning.trim() === '') throw new UsageError('replay', `${name} is empty (expected a trace or a repro)`);
   const [firstLine = ''] = linesOf([beginning]);
   return firstLine.includes('splitbrain-trace') || !looksLikeRepro(beginning)
     ? replayTrace(job, text, load, host)
@@ -76,35 +76,35 @@ async function replayTrace(
   host: HostServices,
 ): Promise<ReplayReport> {
   const messages: string[] = [];
+  const name = nameOf(job.file);
   const collectMessage = ({ kind, why = '' }: TraceEvent): void => {
     if (kind === 'violation') messages.push(why);
   };
-  const trace = inFile(nameOf(job.file), () => readTraceEvents(linesOf(text), collectMessage));
+  const trace = inFile(name, () => readTraceEvents(linesOf(text), collectMessage));
   const { header, footer } = trace;
   if (header.realTime === true) {
-    const message = `cannot replay ${nameOf(job.file)}: its nodes ran as child processes in real time, not from a seed`;
+    const message = `cannot replay ${name}: its nodes ran as child processes in real time, not from a seed`;
     throw new UsageError('real-time', message, `to view the recording, use: ${fileLines(job.file).look}`);
   }
-  const known = await inFileLater(nameOf(job.file), () =>
-    scenarioNamed(header.file ?? header.scenario, header.settings, load),
-  );
+  const known = await scenarioNamedIn(name, header, load);
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
-    ...commonOptions(header.seed, header.bug, header.added as Added | undefined, host),
+    seed: header.seed,
+    host,
+    ...(header.bug === undefined ? {} : { bug: header.bug }),
+    ...addedBy((header.added ?? {}) as Added),
     ...(footer.ending === 'stopped' ? { online: true } : {}),
   };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = await inMacrotask(() =>
-    withFileErrors(nameOf(job.file), null, () => drawableOutputs(outputsOf(job), scenario, common)),
-  );
-  const options = { ...common, ...outputLevel(outputs, job) };
+  const outputs = await inMacrotask(() => withFileErrors(name, null, () => drawableOutputs(job, scenario, common)));
+  const options = { ...common, ...outputLevel(outputs) };
   const record = job.traceFile !== undefined;
   const replay = trace.choices === null ? {} : { choices: { replay: trace.choices, record } };
   let run: ScenarioRun;
   let mismatch: string | null = null;
   try {
     run = await executed(job, host, (services) =>
-      withFileErrors(nameOf(job.file), null, () => runScenario(scenario, { ...options, ...replay, host: services })),
+      withFileErrors(name, null, () => runScenario(scenario, { ...options, ...replay, host: services })),
     );
   } catch (error) {
     if (!(error instanceof ReplayMismatch)) throw error;
@@ -154,20 +154,17 @@ async function replayRepro(
   load: LoadScenario,
   host: HostServices,
 ): Promise<ReplayReport> {
-  const repro = readRepro(text, nameOf(job.file));
-  const known = await inFileLater(nameOf(job.file), () =>
-    scenarioNamed(repro.file ?? repro.scenario, repro.settings ?? {}, load),
-  );
-  const scenario = withFileErrors(nameOf(job.file), text, () => scenarioOf(known, repro));
+  const name = nameOf(job.file);
+  const repro = readRepro(text, name);
+  const known = await scenarioNamedIn(name, repro, load);
+  const scenario = withFileErrors(name, text, () => scenarioOf(known, repro));
   const common = { ...optionsOf(repro), host };
   const page = await forPage(scenario, job.htmlFile);
-  const outputs = await inMacrotask(() =>
-    withFileErrors(nameOf(job.file), text, () => drawableOutputs(outputsOf(job), scenario, common)),
-  );
+  const outputs = await inMacrotask(() => withFileErrors(name, text, () => drawableOutputs(job, scenario, common)));
   // If a trace is being written, record every random choice, so that the trace can be replayed exactly.
-  const options = { host, ...outputLevel(outputs, job), choices: { record: job.traceFile !== undefined } };
+  const options = { host, ...outputLevel(outputs), choices: { record: job.traceFile !== undefined } };
   const run = await executed(job, host, (services) =>
-    withFileErrors(nameOf(job.file), text, () => runRepro(known, repro, { ...options, host: services })),
+    withFileErrors(name, text, () => runRepro(known, repro, { ...options, host: services })),
   );
   const notes =
     options.speed === 'direct' ? [] : executionModeNote(run, () => runRepro(known, repro, { host, evidence: false }));
@@ -210,46 +207,23 @@ function describeOutcome({ verdict, violations }: ScenarioRun): string {
   return broken.length === 0 ? 'has no violation' : `violates ${broken.join(', ')}`;
 }
 
-function commonOptions(
-  seed: string,
-  bug: string | undefined,
-  added: Added | undefined,
-  host: HostServices,
-): RunOptions {
-  return {
-    seed,
-    host,
-    ...(bug === undefined ? {} : { bug }),
-    ...addedBy(added ?? {}),
-  };
-}
-
-function outputLevel(
-  { htmlFile }: Outputs,
-  { traceLevel }: ReplayJob,
-): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
+function outputLevel({ htmlFile, traceLevel }: Outputs): { trace: 'events' | 'states'; speed: 'direct' | 'recorded' } {
   const hasStates = htmlFile !== undefined || traceLevel === 'states';
   return hasStates ? { trace: 'states', speed: 'recorded' } : { trace: 'events', speed: 'direct' };
 }
 
-function outputsOf({ htmlFile, traceFile, historyFile, colour, columns }: ReplayJob): Outputs {
-  return {
-    colour,
-    columns,
-    ...(htmlFile === undefined ? {} : { htmlFile }),
-    ...(traceFile === undefined ? {} : { traceFile }),
-    ...(historyFile === undefined ? {} : { historyFile }),
-  };
-}
-
-async function scenarioNamed(
-  target: string,
-  settings: Readonly<Record<string, string>>,
+async function scenarioNamedIn(
+  name: string,
+  { scenario, file: target = scenario, settings = {} }: Pick<Repro, 'scenario' | 'file' | 'settings'>,
   load: LoadScenario,
 ): Promise<Scenario> {
-  const loaded = isScript(target) ? await scenarioOfScript(target, load) : await load(target);
-  if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
-  return withSettings(loaded, settings);
+  try {
+    const loaded = isScript(target) ? await scenarioOfScript(target, load) : await load(target);
+    if (loaded.kind === 'experiment') throw new UsageError('replay', `${target} is an experiment, which has no traces`);
+    return withSettings(loaded, settings);
+  } catch (error) {
+    throw locatedInFile(error, name, null);
+  }
 }
 
 /** Attributes errors that surface only during the run, such as an unknown node or bug, to the input file. */
@@ -258,14 +232,6 @@ function withFileErrors<T>(file: string, text: string | null, run: () => T): T {
     return run();
   } catch (error) {
     throw error instanceof ReplayMismatch ? error : locatedInFile(error, file, text);
-  }
-}
-
-async function inFileLater<T>(file: string, body: () => Promise<T>): Promise<T> {
-  try {
-    return await body();
-  } catch (error) {
-    throw locatedInFile(error, file, null);
   }
 }
 

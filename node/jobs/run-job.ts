@@ -12,6 +12,7 @@ import type { RunReport } from '../../report/json/reports.js';
 import { measuredParts } from '../../report/model/parts.js';
 import { storyOf, storyOfFaults, STORY_KINDS } from '../../report/model/story.js';
 import { runLines } from '../../report/reproduce.js';
+import { grouped } from '../../report/text/layout.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import {
   runScenario,
@@ -26,7 +27,7 @@ import {
 } from '../../harness/index.js';
 import { notesOf } from '../../harness/run/notes.js';
 import { planNotes } from '../../harness/run/plan-notes.js';
-import { clientsOf } from '../../harness/run/run.js';
+import { clientsOf, countEvents } from '../../harness/run/run.js';
 import { timeSpent } from '../../harness/run/time-spent.js';
 import { traceLayout } from '../../harness/run/trace-layout.js';
 import { modelOf } from '../../harness/schema/scenario.js';
@@ -37,13 +38,18 @@ import { checkOutputs, withLineEnds, writeAtomically } from '../files/files.js';
 import { writeHistoryFile } from '../files/history-file.js';
 import { pageHtml, verdictProgram } from '../files/page-html.js';
 import type { LoadScenario } from '../loading/load.js';
-import type { Job, JobResults } from '../pool/jobs.js';
-import { whyNoPage } from './drawable.js';
+import type { Job, JobResults, RunOutputs } from '../pool/jobs.js';
 import { evidenceDrawing } from './evidence-drawing.js';
 import { executionModeNote } from './execution-mode-note.js';
 import { nemesisOf, withNemesis } from './nemesis.js';
 
 type RunJob = Extract<Job, { kind: 'run' }>;
+
+/**
+ * The maximum number of events in the visualizer. Each event adds about 35 bytes to the page, and at this limit a
+ * browser needs 20 seconds and 2 GB to open it.
+ */
+const DRAWN_EVENTS_MAX = 2_500_000;
 
 /** Runs a scenario or an experiment, writes the requested files, and returns the report. */
 export async function executeRun(
@@ -76,13 +82,13 @@ export async function executeRun(
     ...page,
     ...(verdictPage && { verdictPage }),
   };
-  const level = levelFor(outputs, job.traceLevel, scenario);
+  const level = levelFor(outputs, scenario);
   const run = await inFile(() =>
     runScenario(scenario, {
       ...given,
       host: { ...host, reached: throttled(host, (time) => progress(time / scenario.until, time)) },
       trace: level,
-      speed: level === 'states' ? 'recorded' : (job.speed ?? 'direct'),
+      speed: level === 'states' ? 'recorded' : 'direct',
       // A trace records every choice, so that it can be replayed exactly.
       choices: { record: job.traceFile !== undefined },
     }),
@@ -141,12 +147,13 @@ export function drawableOutputs(
   outputs: Outputs,
   scenario: Scenario,
   options: RunOptions,
-  eventsMax?: number,
+  eventsMax = DRAWN_EVENTS_MAX,
 ): Outputs {
   const { htmlFile, ...others } = outputs;
-  const why = htmlFile === undefined ? null : whyNoPage(scenario, options, eventsMax);
-  if (why === null) return outputs;
-  return { ...others, notWritten: [warn(`cannot write ${htmlFile!}: ${why}`)] };
+  // Count the events in a fast run that records nothing and stops at the limit.
+  if (htmlFile === undefined || countEvents(scenario, options, eventsMax) < eventsMax) return outputs;
+  const why = `the run has more than ${grouped(eventsMax)} events, too many for the visualizer: shorten it (--set until=…), or plot its latencies (--set history=measured)`;
+  return { ...others, notWritten: [warn(`cannot write ${htmlFile}: ${why}`)] };
 }
 
 /** Warns immediately that an output file will not be written, since the report may be printed much later. */
@@ -156,22 +163,18 @@ function warn(message: string): string {
 }
 
 function levelFor(
-  { traceFile, historyFile, htmlFile, evidenceFile, latencyPage, slowest, logs }: Outputs,
-  asked: RunJob['traceLevel'],
+  { traceFile, historyFile, htmlFile, evidenceFile, latencyPage, slowest, logs, traceLevel }: Outputs,
   { history }: Scenario,
 ): TraceLevel {
   // Avoid recording a trace, whose size grows with the run.
   if (history === 'measured' && (traceFile ?? historyFile) === undefined && slowest !== true && logs !== true)
     return 'off';
   const isDrawn = htmlFile !== undefined && latencyPage === undefined;
-  return isDrawn || evidenceFile !== undefined || asked === 'states' ? 'states' : 'events';
+  return isDrawn || evidenceFile !== undefined || traceLevel === 'states' ? 'states' : 'events';
 }
 
-export interface Outputs {
-  readonly traceFile?: string;
-  readonly historyFile?: string;
-  readonly evidenceFile?: string;
-  readonly htmlFile?: string;
+export interface Outputs extends RunOutputs {
+  readonly evidenceFile?: string | undefined;
   /** Returns the data that the visualizer needs in addition to the events. Used with `htmlFile`. */
   readonly partsOf?: (
     run: ScenarioRun,
@@ -192,8 +195,6 @@ export interface Outputs {
   readonly notWritten?: readonly string[];
   /** Notes to add to the report. */
   readonly notes?: readonly string[];
-  readonly colour: boolean;
-  readonly columns: number;
 }
 
 /** Writes a run's output files and builds its report. */

@@ -12,15 +12,6 @@ export function executeZoo(
   shared: Int32Array,
   progress: (seeds: number) => void,
 ): Promise<ZooFinding> {
-  return examine(
-    { protocol: protocolNamed(protocol), bug },
-    {
-      campaigns,
-      shrinkRuns,
-      progress,
-      host,
-      now: () => host.now!(),
-      stopped: () => Atomics.load(shared, SHARED.stop) === 1,
-    },
-  );
+  const clock = { now: () => host.now!(), stopped: () => Atomics.load(shared, SHARED.stop) === 1 };
+  return examine({ protocol: protocolNamed(protocol), bug }, { campaigns, shrinkRuns, progress, host, ...clock });
 }

@@ -5,7 +5,7 @@ import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import { runScenario } from '../../harness/index.js';
 import { makeRepro, type Repro } from '../../search/repro/repro.js';
 import { drawableOutputs, forPage, reportOf } from '../jobs/run-job.js';
-import type { MaelstromTest } from './maelstrom-test.js';
+import type { MaelstromTest } from '../pool/jobs.js';
 import { settingsOf } from './options.js';
 import { maelstromReport } from './report.js';
 import { writeScenarioFile } from './scenario-file.js';

@@ -5,7 +5,7 @@ import { fileLines } from '../../report/reproduce.js';
 import { traceFooter, traceHeader } from '../../harness/index.js';
 import { checkOutputs, writeAtomically } from '../files/files.js';
 import { reportOf } from '../jobs/run-job.js';
-import type { MaelstromTest } from './maelstrom-test.js';
+import type { MaelstromTest } from '../pool/jobs.js';
 import { nodeProgram } from './node-program.js';
 import { settingsOf } from './options.js';
 import { NOT_REPLAYABLE, realTimePage } from './real-time-page.js';
@@ -39,7 +39,7 @@ export async function testInRealTime(test: MaelstromTest, host: RealTimeHost): P
     },
   );
   const look = traceFile === undefined ? `${reproduce} --html run.html` : fileLines(traceFile).look;
-  const written = { ...outputs, ...(traceFile !== undefined && { traceFile }), notes: [NOT_REPLAYABLE] };
+  const written = { ...outputs, traceFile, notes: [NOT_REPLAYABLE] };
   const report = maelstromReport(reportOf(run, {}, 'events', written, { reproduce, look }), run, settings);
   if (htmlFile === undefined) return report;
   const record = {

@@ -13,10 +13,10 @@ import { alter } from '../../search/mutate/alter.js';
 import type { Mutant } from '../../search/mutate/mutant.js';
 import { switched, Switches, SWITCHES } from '../../search/mutate/switches.js';
 import type { SyntaxNode } from '../../search/mutate/syntax.js';
-import { extensionOf, isYaml, shown } from '../files/files.js';
+import { isYaml, shown } from '../files/files.js';
 import { codeProblem } from '../loading/code-problem.js';
 import { loadCode } from '../loading/load-code.js';
-import { loadScenario } from '../loading/load.js';
+import { isCode, loadScenario } from '../loading/load.js';
 import { packageModules } from '../loading/package-modules.js';
 
 /** An instrumented protocol with its mutants, and the scenarios to test them with. */
@@ -26,7 +26,6 @@ export interface Mutable {
   readonly switches: Switches;
 }
 
-const CODE = new Set(['.ts', '.mts', '.js', '.mjs']);
 const dist = new URL('../', import.meta.url);
 
 /**
@@ -42,7 +41,7 @@ export async function loadMutants(targets: readonly string[]): Promise<Mutable> 
   const scenarios: Scenario[] = [];
   for (const target of targets) {
     if (isYaml(target)) requireUserHandlers(target, await loadScenario(target));
-    if (!CODE.has(extensionOf(target))) scenarios.push(...shippedScenarios(target, load));
+    if (!isCode(target)) scenarios.push(...shippedScenarios(target, load));
     else {
       const found = await loadCode(target, load);
       if (found.kind === 'experiment')
@@ -109,7 +108,7 @@ function sourceOf(protocol: string): string {
 
 /** Creates a loader that instruments the protocol's own files with mutation switches. */
 async function instrumentingLoader(targets: readonly string[], mutants: Mutant[]): Promise<(path: string) => unknown> {
-  const shipped = targets.filter((target) => !CODE.has(extensionOf(target))).map((target) => dirname(sourceOf(target)));
+  const shipped = targets.filter((target) => !isCode(target)).map((target) => dirname(sourceOf(target)));
   const belongs = (file: string): boolean =>
     shipped.length > 0 ? shipped.includes(dirname(file)) : !/[\\/]node_modules[\\/]/.test(file);
   const options: JitiOptions = {

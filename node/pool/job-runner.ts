@@ -66,6 +66,7 @@ export async function runJob(job: RunningJob, context: JobContext): Promise<unkn
  * after an `await`. `tests/node/program-jobs.test.ts` does not compile until it covers every kind of job.
  */
 async function execute(job: RunningJob, { host, load, underWatch, progress, post }: JobContext): Promise<unknown> {
+  const onProgress = (done: number): void => post({ type: 'progress', done });
   switch (job.kind) {
     case 'run':
       return executeRun(job, load, host, (done, time) => post({ type: 'progress', done, ...(time && { time }) }));
@@ -82,30 +83,24 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'program-files':
       return nodeKindOf((await load(job.target)).protocol).files ?? [];
     case 'repros':
-      return (await import('../jobs/repros-job.js')).runRepros(job.repros, load, host);
     case 'write-out':
-      return (await import('../jobs/repros-job.js')).writeOutRepro(job.repro, load, host);
     case 'chain':
-      return (await import('../jobs/repros-job.js')).chainOfRepro(job.repro, load, host);
     case 'event':
-      return (await import('../jobs/repros-job.js')).eventOfRepro(job.repro, job.event, load, host);
     case 'confirm':
-      return (await import('../jobs/repros-job.js')).confirmRepro(job.repro, load, host);
+      return (await import('../jobs/repros-job.js')).executeReproJob(job, load, host);
     case 'counterexample':
       return (await import('../jobs/counterexample-job.js')).executeCounterexample(job, load);
     case 'cap': {
       const { capStores, measureCap } = await import('../../scenarios/index.js');
       // No host services are passed here. `cap` runs only built-in protocols, so it does not need hang detection.
-      return measureCap(capStores[job.store]!, job.seeds, (done) => post({ type: 'progress', done }));
+      return measureCap(capStores[job.store]!, job.seeds, onProgress);
     }
     case 'zoo':
-      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, (done) =>
-        post({ type: 'progress', done }),
-      );
+      return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, onProgress);
     case 'generic-bug':
     case 'generic-control': {
       const { executeGenericBug, executeGenericControl } = await import('../jobs/generic-zoo-job.js');
-      const services = { host, shared: progress, onSeeds: (done: number) => post({ type: 'progress', done }) };
+      const services = { host, shared: progress, onSeeds: onProgress };
       return job.kind === 'generic-bug' ? executeGenericBug(job, services) : executeGenericControl(job, services);
     }
     case 'script':
@@ -115,9 +110,7 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
     case 'follow':
       return (await import('../jobs/follow-job.js')).executeFollow(job, load, host);
     case 'measure':
-      return (await import('../jobs/measure-job.js')).executeMeasure(job, load, host, (done) =>
-        post({ type: 'progress', done }),
-      );
+      return (await import('../jobs/measure-job.js')).executeMeasure(job, load, host, onProgress);
     case 'submission': {
       const { examineSubmission } = await import('../grade/submission-job.js');
       return underWatch(() => examineSubmission(job.file));

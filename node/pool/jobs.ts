@@ -22,7 +22,8 @@ import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { ModelSource } from '../explore/load-model.js';
 import type { Assignment, Findings } from '../grade/assignment.js';
 import type { FileReads } from '../loading/file-reads.js';
-import type { MaelstromTest } from '../maelstrom/maelstrom-test.js';
+import type { MaelstromOptions } from '../maelstrom/options.js';
+import type { LogFlags } from '../maelstrom/trace-log.js';
 import type { TimerRule } from '../study/mark-timer.js';
 import type { Measurements } from '../study/measured.js';
 
@@ -31,12 +32,23 @@ export interface GivenValue {
   readonly value: Value;
 }
 
+/** The files to which a run is written, and the style of the diagrams in its report. */
+export interface RunOutputs {
+  readonly traceFile?: string | undefined;
+  /** Default: `events`. */
+  readonly traceLevel?: 'events' | 'states';
+  readonly historyFile?: string | undefined;
+  readonly htmlFile?: string | undefined;
+  readonly colour: boolean;
+  readonly columns: number;
+}
+
 /**
  * A unit of work for an {@link Executor}. Jobs and their results can be copied with `structuredClone`. Executors should
  * pass them on without inspecting them, because the kinds and their fields may change between releases.
  */
 export type Job =
-  | {
+  | (RunOutputs & {
       readonly kind: 'run';
       readonly target: string;
       /** The scenario's YAML, if `target` is `-`. */
@@ -44,7 +56,6 @@ export type Job =
       readonly settings: Settings;
       readonly seed: string;
       readonly bug?: string;
-      readonly speed?: 'direct' | 'recorded';
       /** Stop the run at the first violation. */
       readonly online?: boolean;
       /** Report where the slowest requests spent their time. */
@@ -53,29 +64,16 @@ export type Job =
       readonly logs?: boolean;
       /** Add a repro to the result if the run has a violation that the scenario does not expect. */
       readonly withRepro?: boolean;
-      readonly traceFile?: string;
-      readonly traceLevel?: 'events' | 'states';
-      readonly historyFile?: string;
-      readonly evidenceFile?: string;
-      readonly htmlFile?: string;
-      readonly colour: boolean;
-      readonly columns: number;
-    }
-  | {
+      readonly evidenceFile?: string | undefined;
+    })
+  | (RunOutputs & {
       readonly kind: 'replay';
       readonly file: string;
       /** The input in chunks, if `file` is `-`. */
       readonly source?: readonly string[];
-      readonly htmlFile?: string;
-      readonly traceFile?: string;
-      /** Default: `events`. */
-      readonly traceLevel?: 'events' | 'states';
-      readonly historyFile?: string;
       /** Pause in the debugger before the step that contains this event. */
       readonly breakAt?: number | 'violation';
-      readonly colour: boolean;
-      readonly columns: number;
-    }
+    })
   | {
       readonly kind: 'seeds';
       readonly target: string;
@@ -152,7 +150,7 @@ export type Job =
     }
   /** Fuzzes the generic scenario with no bug enabled. */
   | { readonly kind: 'generic-control'; readonly protocol: string; readonly seed: string; readonly seeds: number }
-  | { readonly kind: 'script'; readonly file: string; readonly traceFile?: string; readonly htmlFile?: string }
+  | ({ readonly kind: 'script'; readonly file: string } & Pick<RunOutputs, 'traceFile' | 'htmlFile'>)
   /** Simulates a test of a Maelstrom node. */
   | ({ readonly kind: 'maelstrom' } & MaelstromTest)
   /** Drives a protocol through the steps of a model. */
@@ -205,6 +203,16 @@ const BUDGETS: Partial<Record<Job['kind'], JobBudget>> = {
 
 export function budgetOf({ kind }: Job): JobBudget {
   return BUDGETS[kind] ?? USUAL_BUDGET;
+}
+
+/** One run of the `maelstrom` command. */
+export interface MaelstromTest {
+  readonly options: MaelstromOptions;
+  readonly seed: string;
+  /** The command line that repeats the run. */
+  readonly reproduce: string;
+  readonly log: LogFlags;
+  readonly outputs: RunOutputs;
 }
 
 /** The options of `check`. */

@@ -6,7 +6,27 @@ import { isPresenting } from './presentation-mode.js';
 import type { ViewContext } from './view-context.js';
 
 /** The number of events by which each key moves the cursor. */
-const JUMPS: Readonly<Record<string, number>> = { PageDown: 50, PageUp: -50, Home: -Infinity, End: Infinity };
+const SHORTCUTS: Readonly<Record<string, (view: ViewContext, event: KeyboardEvent) => unknown>> = {
+  ArrowRight: (view, { shiftKey }) => (shiftKey ? view.axis.pan(0.15) : step(view, 1)),
+  ArrowLeft: (view, { shiftKey }) => (shiftKey ? view.axis.pan(-0.15) : step(view, -1)),
+  PageDown: (view) => step(view, 50),
+  PageUp: (view) => step(view, -50),
+  Home: (view) => step(view, -Infinity),
+  End: (view) => step(view, Infinity),
+  ' ': togglePlay,
+  '+': (view) => zoom(view, 1 / 1.5),
+  '=': (view) => zoom(view, 1 / 1.5),
+  '-': (view) => zoom(view, 1.5),
+  '0': ({ axis }) => axis.fit(),
+  s: ({ axis }) => axis.setMode(axis.mode.value === 'time' ? 'steps' : 'time'),
+  o: ({ showsCones }) => (showsCones.value = !showsCones.value),
+  i: (view) => switchView(view, view.viewMode.value === 'stage' ? 'inspect' : 'stage'),
+  t: () => (isPresenting.value = !isPresenting.value),
+  n: (view) => jump(view, view.model.story.find(({ at }) => at > view.player.cursor.value)?.at),
+  p: (view) => jump(view, view.model.story.findLast(({ at }) => at < view.player.cursor.value)?.at),
+  v: (view) => jump(view, view.model.story.find(({ kind }) => kind === 'violation')?.at),
+  Escape: clearSelection,
+};
 
 /** Starts handling the keyboard shortcuts. Returns a function that stops. */
 export function listenToKeys(view: ViewContext, lesson: LessonPlayer | undefined): () => void {
@@ -37,69 +57,23 @@ function handleLessonKey({ key }: KeyboardEvent, lesson: LessonPlayer): boolean 
 /** Handles a keyboard shortcut. Returns true if the key was handled. */
 function handleKey(event: KeyboardEvent, view: ViewContext): boolean {
   if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event)) return false;
-  const { player, axis, model, helpOpen, viewMode } = view;
+  const { helpOpen } = view;
   if (event.key === '?') {
     helpOpen.value = !helpOpen.value;
     return true;
   }
   if (helpOpen.value) return false;
-  const jumpBy = JUMPS[event.key];
-  if (jumpBy !== undefined) {
-    step(view, jumpBy);
-    return true;
-  }
-  const middle = axis.of(player.cursor.value);
-  const around = middle >= axis.from.value && middle <= axis.to.value ? middle : (axis.from.value + axis.to.value) / 2;
-  switch (event.key) {
-    case 'ArrowRight':
-    case 'ArrowLeft': {
-      const by = event.key === 'ArrowRight' ? 1 : -1;
-      if (event.shiftKey) axis.pan(0.15 * by);
-      else step(view, by);
-      return true;
-    }
-    case ' ':
-      // If a button has focus, let the space bar activate the button.
-      if (event.target instanceof HTMLButtonElement) return false;
-      togglePlay(view);
-      return true;
-    case '+':
-    case '=':
-      axis.zoom(1 / 1.5, around);
-      return true;
-    case '-':
-      axis.zoom(1.5, around);
-      return true;
-    case '0':
-      axis.fit();
-      return true;
-    case 's':
-      axis.setMode(axis.mode.value === 'time' ? 'steps' : 'time');
-      return true;
-    case 'o':
-      view.showsCones.value = !view.showsCones.value;
-      return true;
-    case 'i':
-      switchView(view, viewMode.value === 'stage' ? 'inspect' : 'stage');
-      return true;
-    case 't':
-      isPresenting.value = !isPresenting.value;
-      return true;
-    case 'n':
-      jump(view, model.story.find((item) => item.at > player.cursor.value)?.at);
-      return true;
-    case 'p':
-      jump(view, model.story.findLast((item) => item.at < player.cursor.value)?.at);
-      return true;
-    case 'v':
-      jump(view, model.story.find((item) => item.kind === 'violation')?.at);
-      return true;
-    case 'Escape':
-      clearSelection(view);
-      return true;
-    default:
-      return handleInterventionKey(event.key, view);
-  }
+  // If a button has focus, let the space bar activate the button.
+  if (event.key === ' ' && event.target instanceof HTMLButtonElement) return false;
+  const shortcut = SHORTCUTS[event.key];
+  shortcut?.(view, event);
+  return shortcut !== undefined || handleInterventionKey(event.key, view);
+}
+
+/** Zooms around the cursor if it is in view, and otherwise around the middle. */
+function zoom({ axis, player }: ViewContext, factor: number): void {
+  const [cursor, from, to] = [axis.of(player.cursor.value), axis.from.value, axis.to.value];
+  axis.zoom(factor, cursor >= from && cursor <= to ? cursor : (from + to) / 2);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { RoleStyle } from '../../report/model/role-style.js';
+import { useRun } from '../app/view-context.js';
 
 /** Returns the vertices of a role's shape, centred on the origin. Returns an empty list for a circle. */
 export function shapePoints(shape: RoleStyle['shape'], radius: number): readonly (readonly [number, number])[] {
@@ -58,27 +59,22 @@ export function Shape(props: ShapeProps): JSX.Element {
 }
 
 /** A role's shape as an inline icon. */
-export function RoleGlyph(props: {
-  readonly style: RoleStyle | undefined;
-  readonly down: boolean;
-  readonly hollow: boolean;
-}): JSX.Element {
-  const shape = props.style?.shape ?? 'circle';
-  const colour = props.style?.colour ?? '--follower';
+export function RoleGlyph({ node }: { readonly node: string }): JSX.Element {
+  const { model, player } = useRun();
+  const { status, role } = player.image.value.get(node) ?? {};
+  const { shape = 'circle', colour = '--follower' } = model.roles.get(role?.name ?? '') ?? {};
   return (
     <svg class="glyph" viewBox="-10 -10 20 20" width="14" height="14" aria-hidden="true">
-      {props.down ? (
+      {status === 'down' ? (
         <path d="M-6,-6 L6,6 M6,-6 L-6,6" stroke="var(--ink-2)" stroke-width="2.4" fill="none" stroke-linecap="round" />
-      ) : (
+      ) : status === 'unstarted' ? (
         <Shape
-          shape={props.hollow ? 'circle' : shape}
+          shape="circle"
           radius={7}
-          style={
-            props.hollow
-              ? 'fill: none; stroke: var(--ink-3); stroke-width: 2; stroke-dasharray: 3 3'
-              : `fill: var(${colour})`
-          }
+          style="fill: none; stroke: var(--ink-3); stroke-width: 2; stroke-dasharray: 3 3"
         />
+      ) : (
+        <Shape shape={shape} radius={7} style={`fill: var(${colour})`} />
       )}
     </svg>
   );

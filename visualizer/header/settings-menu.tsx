@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useSignal } from '@preact/signals';
+import { Alert } from '../app/controls.js';
 import { openRun } from '../app/view-address.js';
 import { useRun } from '../app/view-context.js';
 import { changedRepro } from '../interactive/changed-repro.js';
@@ -28,7 +29,7 @@ export function SettingsMenu(): JSX.Element | null {
 function SettingsForm({ setup, close }: { readonly setup: RunSetup; readonly close: () => void }): JSX.Element {
   const { model, live, viewMode } = useRun();
   const { header, repro } = model.record;
-  const problem = useSignal('');
+  const problem = useSignal<string | null>(null);
   const bug = useSignal(header.bug ?? 'none');
   const seed = { path: 'seed', label: 'Seed', value: header.seed, expected: 'any text' };
   const apply = async (form: HTMLFormElement): Promise<void> => {
@@ -73,11 +74,7 @@ function SettingsForm({ setup, close }: { readonly setup: RunSetup; readonly clo
         )}
         {viewMode.value === 'stage' ? <RunIdentity /> : null}
       </div>
-      {problem.value === '' ? null : (
-        <p role="alert" class="bad-text">
-          {problem.value}
-        </p>
-      )}
+      <Alert text={problem.value} />
       <button type="submit" class="primary">
         Restart with these settings
       </button>

@@ -4,7 +4,7 @@ import { abbreviateOperation, describeOperation, knownAt, type Operation } from 
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import { drawOperationBars, type OperationBar } from './operation-bar.js';
-import { GUTTER } from '../space-time/space-time-geometry.js';
+import { GUTTER, rightOfGutter } from '../space-time/space-time-geometry.js';
 import type { Theme } from '../app/theme.js';
 
 export const HISTORY_ROW = 32;
@@ -69,12 +69,7 @@ export function drawHistory(
     }
     context.fillStyle = theme['--line'];
     context.fillRect(GUTTER, y + HISTORY_ROW / 2 - 1, frame.width - GUTTER, 1);
-    context.save();
-    context.beginPath();
-    context.rect(GUTTER, 0, frame.width - GUTTER, frame.height);
-    context.clip();
-    drawRow(context, model, axis, row, frame, y, theme, until);
-    context.restore();
+    rightOfGutter(context, frame, () => drawRow(context, model, axis, row, frame, y, theme, until));
   }
 }
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { Alert } from '../app/controls.js';
 import type { HistoryChoices } from '../live/dropped-history.js';
 import { Brand } from '../header/run-header.js';
 import { saveFile } from '../app/save-file.js';
@@ -56,9 +57,7 @@ export function HistoryVerdict({ file, models, levels, check }: HistoryVerdictPr
       ) : 'page' in found ? (
         <iframe title="Check result" sandbox="allow-scripts" srcdoc={found.page} />
       ) : (
-        <p role="alert" class="bad-text">
-          {found.problem}
-        </p>
+        <Alert text={found.problem} />
       )}
     </main>
   );

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
+import { Alert } from '../app/controls.js';
 import { RequestForm } from './request-form.js';
 import { actionsNow, intervene, pinnedLeg, toggleTool, type ManualAction } from './manual-actions.js';
 import type { LiveRun } from './live-run.js';
@@ -77,11 +78,7 @@ export function EngineStatus({ live }: { readonly live: LiveRun }): JSX.Element 
           </button>
         </p>
       ) : null}
-      {live.problem.value === null ? null : (
-        <p role="alert" class="bad-text">
-          {live.problem.value}
-        </p>
-      )}
+      <Alert text={live.problem.value} />
     </>
   );
 }

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import type { PendingLook } from '../../engine/index.js';
-import { intervene, DELAY, placeNow } from './manual-actions.js';
+import { DELAY, intervene, type ManualAction, placeNow } from './manual-actions.js';
 import { clockText } from '../canvas/clock-text.js';
 import { useRun } from '../app/view-context.js';
 
@@ -44,30 +44,25 @@ export function PendingEvents(): JSX.Element {
             {one.kind === 'message' ? one.what : `${one.at ?? ''} ${one.what}`}
             {one.obstacle === null ? '' : ` — ${one.obstacle}`}
           </span>
-          {one.kind === 'message' ? (
-            <>
-              <button type="button" onClick={() => intervene(view, { do: 'deliver', sentBy: one.cause })}>
-                deliver
-              </button>
-              <button type="button" onClick={() => intervene(view, { do: 'lose', sentBy: one.cause })}>
-                drop
-              </button>
-              <button type="button" onClick={() => intervene(view, { do: 'double', sentBy: one.cause })}>
-                duplicate
-              </button>
-              {one.time === null ? null : (
-                <button
-                  type="button"
-                  onClick={() => intervene(view, { do: 'delay', sentBy: one.cause, until: one.time! + DELAY })}
-                >
-                  delay
-                </button>
-              )}
-            </>
-          ) : null}
+          {Object.entries(actionsFor(one)).map(([says, does]) => (
+            <button type="button" key={says} onClick={() => intervene(view, does)}>
+              {says}
+            </button>
+          ))}
         </li>
       ))}
       {all.length > SHOWN_MAX ? <li class="quiet">and {all.length - SHOWN_MAX} more</li> : null}
     </ol>
   );
+}
+
+/** Returns the actions for a pending message, by the text of their buttons. */
+function actionsFor({ kind, cause: sentBy, time }: PendingLook): Readonly<Record<string, ManualAction['does']>> {
+  if (kind !== 'message') return {};
+  return {
+    deliver: { do: 'deliver', sentBy },
+    drop: { do: 'lose', sentBy },
+    duplicate: { do: 'double', sentBy },
+    ...(time !== null && { delay: { do: 'delay', sentBy, until: time + DELAY } }),
+  };
 }

@@ -4,6 +4,7 @@ import { missingIn } from '../../teaching/reader/missing.js';
 import { actionOf, isDone, outcomeOf, placeOf, type StudentAttempt } from '../../teaching/reader/evaluate-step.js';
 import type { Question, LessonStep, Task } from '../../teaching/reader/lesson.js';
 import { buildRunModel } from '../../report/model/run-model.js';
+import { Alert } from '../app/controls.js';
 import { placeOfEvent } from '../interactive/manual-actions.js';
 import type { LessonPlayer } from './lesson-player.js';
 import type { Branch } from '../interactive/live-run.js';
@@ -81,11 +82,7 @@ function Missing({ step, file }: { readonly step: LessonStep; readonly file: str
   const { live, model } = useRun();
   if (live?.branches.value[0]?.record !== model.record) return null;
   const missing = missingIn(model, step);
-  return missing.length === 0 ? null : (
-    <p role="alert" class="bad-text">
-      {file}:{step.line}: {missing.join('; ')}
-    </p>
-  );
+  return missing.length === 0 ? null : <Alert text={`${file}:${step.line}: ${missing.join('; ')}`} />;
 }
 
 function QuestionForm(props: { readonly question: Question; readonly player: LessonPlayer }): JSX.Element {

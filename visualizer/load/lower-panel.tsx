@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { RunModel } from '../../report/model/run-model.js';
+import { Segmented } from '../app/controls.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 
 type LowerPanel = ViewContext['lowerPanel']['value'];
@@ -15,18 +16,5 @@ export function firstLowerPanel({ parts, marked }: RunModel): LowerPanel {
 export function LowerPanelChoice(): JSX.Element | null {
   const { model, lowerPanel } = useRun();
   if (model.parts.length === 0) return null;
-  return (
-    <div class="segmented" role="group" aria-label="Panel">
-      {PANELS.map((name) => (
-        <button
-          type="button"
-          key={name}
-          aria-pressed={lowerPanel.value === name}
-          onClick={() => (lowerPanel.value = name)}
-        >
-          {name}
-        </button>
-      ))}
-    </div>
-  );
+  return <Segmented label="Panel" among={PANELS} chosen={lowerPanel} />;
 }

@@ -61,56 +61,33 @@ function Transport(): JSX.Element {
   const view = useRun();
   const { player } = view;
   const isMoving = player.playing.value && !isHeld(view);
+  const step = (by: number) => () => player.step(by);
   return (
     <div class="transport">
-      <button
-        type="button"
-        class="icon"
-        aria-label="Go to start"
-        title="Go to start (Home)"
-        onClick={() => player.step(-Infinity)}
-      >
-        <Icon path="M5 4v12M16 4 8 10l8 6z" />
-      </button>
-      <button
-        type="button"
-        class="icon"
-        aria-label="Previous event"
-        title="Previous event (←)"
-        onClick={() => player.step(-1)}
-      >
-        <Icon path="M14 4 6 10l8 6z" />
-      </button>
-      <button
-        type="button"
+      <IconButton label="Go to start" shortcut="Home" path="M5 4v12M16 4 8 10l8 6z" onClick={step(-Infinity)} />
+      <IconButton label="Previous event" shortcut="←" path="M14 4 6 10l8 6z" onClick={step(-1)} />
+      <IconButton
         class="icon play"
-        aria-label={isMoving ? 'Pause' : 'Play'}
-        title={isMoving ? 'Pause (space)' : 'Play (space)'}
+        label={isMoving ? 'Pause' : 'Play'}
+        shortcut="space"
+        path={isMoving ? 'M6 4h3v12H6zM11 4h3v12h-3z' : 'M6 3.5 16 10 6 16.5z'}
         onClick={() => togglePlay(view)}
-      >
-        <Icon path={isMoving ? 'M6 4h3v12H6zM11 4h3v12h-3z' : 'M6 3.5 16 10 6 16.5z'} />
-      </button>
-      <button type="button" class="icon" aria-label="Next event" title="Next event (→)" onClick={() => player.step(1)}>
-        <Icon path="M6 4l8 6-8 6z" />
-      </button>
-      <button
-        type="button"
-        class="icon"
-        aria-label="Go to end"
-        title="Go to end (End)"
-        onClick={() => player.step(Infinity)}
-      >
-        <Icon path="M15 4v12M4 4l8 6-8 6z" />
-      </button>
+      />
+      <IconButton label="Next event" shortcut="→" path="M6 4l8 6-8 6z" onClick={step(1)} />
+      <IconButton label="Go to end" shortcut="End" path="M15 4v12M4 4l8 6-8 6z" onClick={step(Infinity)} />
     </div>
   );
 }
 
-function Icon(props: { readonly path: string }): JSX.Element {
+type IconButtonProps = Readonly<Record<'label' | 'shortcut' | 'path', string> & { class?: string; onClick(): void }>;
+
+function IconButton({ label, shortcut, path, ...button }: IconButtonProps): JSX.Element {
   return (
-    <svg viewBox="0 0 20 20" width="20" height="20" aria-hidden="true">
-      <path d={props.path} fill="currentColor" stroke="currentColor" stroke-width="1.5" stroke-linejoin="round" />
-    </svg>
+    <button type="button" class="icon" aria-label={label} title={`${label} (${shortcut})`} {...button}>
+      <svg viewBox="0 0 20 20" width="20" height="20" aria-hidden="true">
+        <path d={path} fill="currentColor" stroke="currentColor" stroke-width="1.5" stroke-linejoin="round" />
+      </svg>
+    </button>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { JSX, RefObject } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
+import { Alert } from '../app/controls.js';
 import type { PlaygroundProps } from './student-work.js';
 import { Brand } from '../header/run-header.js';
 import { saveFile } from '../app/save-file.js';
@@ -70,11 +71,7 @@ export function PlaygroundView(props: PlaygroundProps): JSX.Element {
             '✓ All goals reached.'
           ) : null}
         </p>
-        {problem.value === null ? null : (
-          <p role="alert" class="bad-text">
-            {problem.value}
-          </p>
-        )}
+        <Alert text={problem.value} />
       </section>
       <Editor {...props} editor={editor} isBusy={isBusy.value} runTests={runTests} />
     </main>

@@ -1,6 +1,6 @@
 import { isObject } from '../../report/model/json-object.js';
 import { loadProtocolViews } from './protocol-views.js';
-import { readRun } from './read-run.js';
+import { broken, readRun } from './read-run.js';
 import type { RunReading } from './run-reading.js';
 import { unpackEvents } from './unpack.js';
 
@@ -14,13 +14,7 @@ export async function readEmbeddedRun(page: Document, elementId: string): Promis
     if (isObject(data) && Array.isArray(data['events']))
       data = { ...data, events: await unpackEvents(data['events'] as readonly unknown[]) };
   } catch (error) {
-    return {
-      ok: false,
-      problem: {
-        title: 'The embedded run cannot be read',
-        detail: `The file was probably truncated or edited: ${String(error)}`,
-      },
-    };
+    return broken('The embedded run cannot be read', `The file was probably truncated or edited: ${String(error)}`);
   }
   const reading = readRun(data);
   if (reading.ok) await loadProtocolViews(reading.record);

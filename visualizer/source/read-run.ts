@@ -86,7 +86,7 @@ function readPublished(given: unknown): Published | undefined {
   return { source, url, events, ...(typeof assumed === 'string' ? { assumed } : {}) };
 }
 
-function broken(title: string, detail: string): RunReading {
+export function broken(title: string, detail: string): RunReading {
   return { ok: false, problem: { title, detail } };
 }
 

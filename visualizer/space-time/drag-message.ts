@@ -1,10 +1,9 @@
 import type { Signal } from '@preact/signals';
 import type { MessageLeg } from '../../report/model/messages.js';
-import type { Axis } from '../canvas/axis.js';
+import { strokeSegments } from '../canvas/pen.js';
 import { senderOf } from '../interactive/manual-actions.js';
-import { legSegment, type Geometry } from './space-time-geometry.js';
+import { type Drawing, type Geometry, legSegment } from './space-time-geometry.js';
 import type { Hit } from './space-time-overlay.js';
-import type { Theme } from '../app/theme.js';
 import type { ViewContext } from '../app/view-context.js';
 
 /** A message whose arrowhead is being dragged to a new delivery time. */
@@ -43,19 +42,10 @@ export function dragMessage(
   };
 }
 
-export function drawDraggedMessage(
-  context: CanvasRenderingContext2D,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  { leg, x }: DraggedMessage,
-): void {
+export function drawDraggedMessage({ context, axis, geometry, theme }: Drawing, { leg, x }: DraggedMessage): void {
   const segment = legSegment(geometry, axis, leg);
   if (segment === undefined) return;
   context.strokeStyle = theme['--accent'];
   context.lineWidth = 3;
-  context.beginPath();
-  context.moveTo(segment.x0, segment.y0);
-  context.lineTo(x, segment.y1);
-  context.stroke();
+  strokeSegments(context, [{ ...segment, x1: x }]);
 }

@@ -1,7 +1,5 @@
 import type { MessageLeg } from '../../report/model/messages.js';
-import type { Axis } from '../canvas/axis.js';
-import { GUTTER, LANE_MIN, type Geometry } from './space-time-geometry.js';
-import type { Theme } from '../app/theme.js';
+import { type Drawing, GUTTER, LANE_MIN } from './space-time-geometry.js';
 import type { LabelSpace } from '../canvas/label-space.js';
 import { widthOf } from '../canvas/text-width.js';
 
@@ -17,11 +15,8 @@ interface Band {
 
 /** Draws heartbeats as bands along each sender's lane, labelled with their count. */
 export function drawHeartbeats(
-  context: CanvasRenderingContext2D,
-  axis: Axis,
-  geometry: Geometry,
+  { context, axis, geometry, theme }: Drawing,
   heartbeats: readonly MessageLeg[],
-  theme: Theme,
   space: LabelSpace,
 ): void {
   const lanes = new Map<string, Band[]>();

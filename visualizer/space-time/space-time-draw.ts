@@ -1,14 +1,13 @@
 import { append } from '../../checkers/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
-import type { RunModel } from '../../report/model/run-model.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { firstAbove } from '../../report/model/interval-index.js';
 import { messageColour } from '../../report/model/message-groups.js';
 import { isCallTimeout } from '../../report/model/sentences.js';
-import type { Axis } from '../canvas/axis.js';
+import { crossAt, fillTriangle, outlinedText, strokeSegments, type Segment } from '../canvas/pen.js';
 import { drawFaults, drawLanes, drawLaneLabels, drawParts, drawTicks } from './space-time-lanes.js';
 import { drawHeartbeats } from './heartbeat-bands.js';
-import { GUTTER, legSegment, type Geometry } from './space-time-geometry.js';
+import { type Drawing, GUTTER, legSegment, rightOfGutter } from './space-time-geometry.js';
 import type { ColourName, Theme } from '../app/theme.js';
 import { LabelSpace, rotatedBoxes } from '../canvas/label-space.js';
 import { widthOf } from '../canvas/text-width.js';
@@ -53,43 +52,32 @@ export interface Drawn {
 
 /** Draws the static layer: everything that does not depend on the cursor. */
 export function drawSpaceTime(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
+  drawing: Drawing,
   { foldsHeartbeats, differsAt }: { readonly foldsHeartbeats: boolean; readonly differsAt: number | null },
 ): Drawn {
-  drawParts(context, model, geometry, theme);
-  drawTicks(context, axis, geometry, theme);
-  drawFaults(context, model, axis, geometry, theme);
-  context.save();
-  context.beginPath();
-  context.rect(GUTTER, 0, geometry.width - GUTTER, geometry.height);
-  context.clip();
-  drawLanes(context, model, axis, geometry, theme);
-  const space = new LabelSpace();
-  const { legs, ...drawn } = drawMessages(context, model, axis, geometry, theme, foldsHeartbeats, space);
-  drawPoints(context, model, axis, geometry, theme, space);
-  drawLaneLabels(context, model, axis, geometry, theme, space);
-  if (legs.length < LABELLED_MAX) drawLegNames(context, axis, geometry, legs, theme, space);
-  if (differsAt !== null) drawDifference(context, geometry.x(axis.of(differsAt)), geometry, theme);
-  context.restore();
-  return drawn;
+  const { context, axis, geometry } = drawing;
+  drawParts(drawing);
+  drawTicks(drawing);
+  rightOfGutter(context, geometry, () => drawFaults(drawing));
+  return rightOfGutter(context, geometry, () => {
+    drawLanes(drawing);
+    const space = new LabelSpace();
+    const { legs, ...drawn } = drawMessages(drawing, foldsHeartbeats, space);
+    drawPoints(drawing, space);
+    drawLaneLabels(drawing, space);
+    if (legs.length < LABELLED_MAX) drawLegNames(drawing, legs, space);
+    if (differsAt !== null) drawDifference(drawing, geometry.x(axis.of(differsAt)));
+    return drawn;
+  });
 }
 
 /** Draws the line at which this branch diverges from its parent. */
-function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: Geometry, theme: Theme): void {
+function drawDifference({ context, geometry, theme }: Drawing, x: number): void {
   if (x < GUTTER || x > geometry.width) return;
   context.strokeStyle = theme['--candidate'];
   context.fillStyle = theme['--candidate'];
   context.lineWidth = 2.5;
-  context.setLineDash([7, 4]);
-  context.beginPath();
-  context.moveTo(x, geometry.axisHeight - 2);
-  context.lineTo(x, geometry.height);
-  context.stroke();
-  context.setLineDash([]);
+  strokeSegments(context, [{ x0: x, y0: geometry.axisHeight - 2, x1: x, y1: geometry.height }], [7, 4]);
   const says = 'first difference';
   context.font = `600 12px ${theme.sans}`;
   const width = widthOf(context, says) + 10;
@@ -103,14 +91,11 @@ function drawDifference(context: CanvasRenderingContext2D, x: number, geometry: 
 }
 
 function drawMessages(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
+  drawing: Drawing,
   foldsHeartbeats: boolean,
   space: LabelSpace,
 ): Drawn & { readonly legs: readonly MessageLeg[] } {
+  const { context, model, geometry, theme } = drawing;
   const all: MessageLeg[] = [];
   model.messages.overlapping(geometry.first - 1, geometry.last + 1, (leg) => void all.push(leg));
   const heartbeats = foldsHeartbeats && all.length <= FOLDED_MAX ? all.filter((leg) => model.background.has(leg)) : [];
@@ -118,7 +103,7 @@ function drawMessages(
   const legs = folded.size === 0 ? all : all.filter((leg) => !folded.has(leg));
   let lost = 0;
   for (const { outcome } of legs) if (outcome === 'lost') lost++;
-  drawHeartbeats(context, axis, geometry, heartbeats, theme, space);
+  drawHeartbeats(drawing, heartbeats, space);
   const stride = Math.ceil(legs.length / LINES_MAX);
   const lostStride = Math.ceil(lost / LOST_MAX);
   const byColour = new Map<ColourName, MessageLeg[]>();
@@ -135,46 +120,29 @@ function drawMessages(
   const few = legs.length < 260;
   context.lineWidth = few ? 1.4 : 1;
   context.globalAlpha = few ? 0.9 : legs.length < 1_200 ? 0.6 : 0.34;
-  for (const [colour, group] of byColour) drawLegs(context, axis, geometry, group, theme[colour], few);
+  for (const [colour, group] of byColour) drawLegs(drawing, group, theme[colour], few);
   context.globalAlpha = few ? 0.95 : 0.7;
-  drawLost(context, axis, geometry, lostLegs, theme, few);
+  drawLost(drawing, lostLegs, few);
   context.globalAlpha = 1;
   return { legs, stride, messages: legs.length, folded: heartbeats.length };
 }
 
 function drawLegs(
-  context: CanvasRenderingContext2D,
-  axis: Axis,
-  geometry: Geometry,
+  { context, axis, geometry }: Drawing,
   legs: readonly MessageLeg[],
   colour: string,
   heads: boolean,
 ): void {
   context.strokeStyle = colour;
   context.fillStyle = colour;
-  context.beginPath();
-  for (const leg of legs) {
-    const segment = leg.outcome === 'delivered' ? legSegment(geometry, axis, leg) : undefined;
-    if (segment === undefined) continue;
-    context.moveTo(segment.x0, segment.y0);
-    context.lineTo(segment.x1, segment.y1);
-  }
-  context.stroke();
-  context.setLineDash([2, 4]);
-  context.beginPath();
-  for (const leg of legs) {
-    const segment = leg.outcome === 'open' ? legSegment(geometry, axis, leg) : undefined;
-    if (segment === undefined) continue;
-    context.moveTo(segment.x0, segment.y0);
-    context.lineTo(segment.x1, segment.y1);
-  }
-  context.stroke();
-  context.setLineDash([]);
+  const segmentsOf = (outcome: MessageLeg['outcome']): Segment[] =>
+    legs.flatMap((leg) => (leg.outcome === outcome ? (legSegment(geometry, axis, leg) ?? []) : []));
+  const delivered = segmentsOf('delivered');
+  strokeSegments(context, delivered);
+  strokeSegments(context, segmentsOf('open'), [2, 4]);
   if (!heads) return;
   context.beginPath();
-  for (const leg of legs) {
-    const segment = leg.outcome === 'delivered' ? legSegment(geometry, axis, leg) : undefined;
-    if (segment === undefined) continue;
+  for (const segment of delivered) {
     const angle = Math.atan2(segment.y1 - segment.y0, segment.x1 - segment.x0);
     context.moveTo(segment.x1, segment.y1);
     context.lineTo(segment.x1 - 8 * Math.cos(angle - 0.36), segment.y1 - 8 * Math.sin(angle - 0.36));
@@ -183,44 +151,21 @@ function drawLegs(
   context.fill();
 }
 
-function drawLost(
-  context: CanvasRenderingContext2D,
-  axis: Axis,
-  geometry: Geometry,
-  legs: readonly MessageLeg[],
-  theme: Theme,
-  few: boolean,
-): void {
+function drawLost({ context, axis, geometry, theme }: Drawing, legs: readonly MessageLeg[], few: boolean): void {
   const size = few ? 4 : 2.6;
   const segments = legs.map((leg) => legSegment(geometry, axis, leg)).filter((segment) => segment !== undefined);
   context.strokeStyle = theme['--ink-3'];
-  context.setLineDash([3, 3]);
-  context.beginPath();
-  for (const { x0, y0, x1, y1 } of segments) {
-    context.moveTo(x0, y0);
-    context.lineTo(x1, y1);
-  }
-  context.stroke();
-  context.setLineDash([]);
+  strokeSegments(context, segments, [3, 3]);
   context.strokeStyle = theme['--bad'];
   context.lineWidth = few ? 2 : 1.4;
-  context.beginPath();
-  for (const { x1, y1 } of segments) {
-    context.moveTo(x1 - size, y1 - size);
-    context.lineTo(x1 + size, y1 + size);
-    context.moveTo(x1 + size, y1 - size);
-    context.lineTo(x1 - size, y1 + size);
-  }
-  context.stroke();
+  const crosses = segments.flatMap(({ x1, y1 }) => crossAt(x1, y1, size));
+  strokeSegments(context, crosses);
 }
 
 /** Labels the message lines that are long enough and have a free stretch. */
 function drawLegNames(
-  context: CanvasRenderingContext2D,
-  axis: Axis,
-  geometry: Geometry,
+  { context, axis, geometry, theme }: Drawing,
   legs: readonly MessageLeg[],
-  theme: Theme,
   space: LabelSpace,
 ): void {
   context.font = `12px ${theme.sans}`;
@@ -244,11 +189,7 @@ function drawLegNames(
     context.save();
     context.translate(middle.x, middle.y);
     context.rotate(angle);
-    context.lineWidth = 4;
-    context.strokeStyle = theme['--panel'];
-    context.strokeText(label, 0, 0);
-    context.fillStyle = theme['--ink'];
-    context.fillText(label, 0, 0);
+    outlinedText(context, theme, label, 0, 0);
     context.restore();
   }
 }
@@ -257,14 +198,8 @@ function drawLegNames(
  * Draws timers as ticks, the timeouts of calls as triangles, protocol marks as flags, and violations as lines across
  * all lanes. Ticks or flags that fall on the same spot in a lane are drawn only once.
  */
-function drawPoints(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  space: LabelSpace,
-): void {
+function drawPoints(drawing: Drawing, space: LabelSpace): void {
+  const { context, model, axis, geometry, theme } = drawing;
   const taken = new Set<number>();
   context.font = `12px ${theme.sans}`;
   context.textBaseline = 'alphabetic';
@@ -291,26 +226,18 @@ function drawPoints(
   }
   if (flags.length <= FLAGS_MAX) for (const flag of flags) drawFlag(context, theme, flag.x, flag.y);
   if (labelled) nameFlags(context, theme, flags, space);
-  drawViolations(context, model, axis, geometry, theme);
+  drawViolations(drawing);
 }
 
 function drawTimeout(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {
   context.fillStyle = theme['--bad'];
-  context.beginPath();
-  context.moveTo(x, y);
-  context.lineTo(x - 5, y - 9);
-  context.lineTo(x + 5, y - 9);
-  context.fill();
+  fillTriangle(context, [x, y], [x - 5, y - 9], [x + 5, y - 9]);
 }
 
 function drawFlag(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {
   context.fillStyle = theme['--accent'];
   context.fillRect(x - 0.75, y - 18, 1.5, 18);
-  context.beginPath();
-  context.moveTo(x, y - 18);
-  context.lineTo(x + 9, y - 14.5);
-  context.lineTo(x, y - 11);
-  context.fill();
+  fillTriangle(context, [x, y - 18], [x + 9, y - 14.5], [x, y - 11]);
 }
 
 /** Labels each flag, unless the label would overlap the next flag in its lane or another label. */
@@ -325,35 +252,19 @@ function nameFlags(
     const width = widthOf(context, flag.name);
     if (next !== undefined && next.x < flag.x + width + 16) continue;
     if (!space.claim({ left: flag.x, top: flag.y - 20, width: width + 16, height: 12 })) continue;
-    context.lineWidth = 4;
-    context.strokeStyle = theme['--panel'];
-    context.strokeText(flag.name, flag.x + 12, flag.y - 10);
-    context.fillStyle = theme['--ink'];
-    context.fillText(flag.name, flag.x + 12, flag.y - 10);
+    outlinedText(context, theme, flag.name, flag.x + 12, flag.y - 10);
   }
 }
 
-function drawViolations(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-): void {
+function drawViolations({ context, model, axis, geometry, theme }: Drawing): void {
   for (const item of model.story) {
     if (item.kind !== 'violation' || item.at < geometry.first || item.at > geometry.last) continue;
     const x = geometry.x(axis.of(item.at));
     context.strokeStyle = theme['--bad'];
     context.fillStyle = theme['--bad'];
     context.lineWidth = 2;
-    context.beginPath();
-    context.moveTo(x, geometry.axisHeight);
-    context.lineTo(x, geometry.height - 4);
-    context.stroke();
-    context.beginPath();
-    context.moveTo(x, geometry.axisHeight - 4);
-    context.lineTo(x + 7, geometry.axisHeight - 17);
-    context.lineTo(x - 7, geometry.axisHeight - 17);
-    context.fill();
+    const top = geometry.axisHeight;
+    strokeSegments(context, [{ x0: x, y0: top, x1: x, y1: geometry.height - 4 }]);
+    fillTriangle(context, [x, top - 4], [x + 7, top - 17], [x - 7, top - 17]);
   }
 }

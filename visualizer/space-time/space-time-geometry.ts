@@ -1,7 +1,9 @@
 import type { RunModel } from '../../report/model/run-model.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { laneOrder } from '../../report/model/parts.js';
+import type { Theme } from '../app/theme.js';
 import type { Axis } from '../canvas/axis.js';
+import { clipped, type Segment } from '../canvas/pen.js';
 
 export const GUTTER = 84;
 const AXIS_HEIGHT = 26;
@@ -29,6 +31,24 @@ export interface Geometry {
   coordinate(x: number): number;
   /** Returns the vertical centre of a lane, or `undefined` if there is no such lane. */
   y(lane: string): number | undefined;
+}
+
+/** A canvas, with everything that is needed to draw the diagram on it. */
+export interface Drawing {
+  readonly context: CanvasRenderingContext2D;
+  readonly model: RunModel;
+  readonly axis: Axis;
+  readonly geometry: Geometry;
+  readonly theme: Theme;
+}
+
+/** Clips what `draw` paints, so that the names of the lanes stay free. */
+export function rightOfGutter<T>(
+  context: CanvasRenderingContext2D,
+  { width, height }: Pick<Geometry, 'width' | 'height'>,
+  draw: () => T,
+): T {
+  return clipped(context, [GUTTER, 0, width - GUTTER, height], draw);
 }
 
 /** Returns the smallest height of the diagram. */
@@ -71,13 +91,6 @@ export function geometryOf(model: RunModel, axis: Axis, width: number, height: n
       return index === undefined ? undefined : lanesTop + (index + 0.5) * laneHeight;
     },
   };
-}
-
-export interface Segment {
-  readonly x0: number;
-  readonly y0: number;
-  readonly x1: number;
-  readonly y1: number;
 }
 
 /** Returns the line for a message. It ends at the receiver, or at the point where the message was lost. */

@@ -1,6 +1,5 @@
-import type { RunModel } from '../../report/model/run-model.js';
-import type { Axis } from '../canvas/axis.js';
-import { GUTTER, type Geometry } from './space-time-geometry.js';
+import { crossAt, strokeSegments } from '../canvas/pen.js';
+import { type Drawing, type Geometry, GUTTER } from './space-time-geometry.js';
 import { axisLabel, roundStep } from '../../report/html/scale.js';
 import { OUTCOME_COLOURS } from '../history/operation-bar.js';
 import type { Theme } from '../app/theme.js';
@@ -12,7 +11,7 @@ const LABEL_MIN = 34;
 /** The space reserved for a tick label, in pixels. */
 const TICK_WIDTH = 96;
 
-export function drawTicks(context: CanvasRenderingContext2D, axis: Axis, geometry: Geometry, theme: Theme): void {
+export function drawTicks({ context, axis, geometry, theme }: Drawing): void {
   const from = axis.from.value;
   const to = axis.to.value;
   const step = roundStep(to - from, (geometry.width - GUTTER) / TICK_WIDTH, 1);
@@ -37,7 +36,7 @@ function laneTop({ y, laneHeight, lanesTop }: Geometry, lane = ''): number {
 }
 
 /** Groups the lanes of a composed system. Every other copy is shaded, and a line is drawn above each part. */
-export function drawParts(context: CanvasRenderingContext2D, model: RunModel, geometry: Geometry, theme: Theme): void {
+export function drawParts({ context, model, geometry, theme }: Drawing): void {
   context.fillStyle = theme['--bg'];
   for (const [index, { nodes }] of model.parts.flatMap(({ copies }) => copies).entries())
     if (index % 2 === 0)
@@ -46,17 +45,7 @@ export function drawParts(context: CanvasRenderingContext2D, model: RunModel, ge
   for (const { copies } of model.parts) context.fillRect(0, laneTop(geometry, copies[0]!.nodes[0]), geometry.width, 1);
 }
 
-export function drawFaults(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-): void {
-  context.save();
-  context.beginPath();
-  context.rect(GUTTER, 0, geometry.width - GUTTER, geometry.height);
-  context.clip();
+export function drawFaults({ context, model, axis, geometry, theme }: Drawing): void {
   context.textAlign = 'left';
   context.textBaseline = 'middle';
   for (const [index, band] of model.faults.entries()) {
@@ -81,7 +70,6 @@ export function drawFaults(
     context.fillRect(x0, y, 3, geometry.faultRow - 4);
     labelInside(context, theme, band.says, x0 + 8, y + (geometry.faultRow - 4) / 2, x1 - 6);
   }
-  context.restore();
 }
 
 /**
@@ -104,16 +92,11 @@ function labelInside(
   context.fillText(shortened(context, text, room), left, y);
 }
 
-export function drawLanes(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-): void {
+export function drawLanes(drawing: Drawing): void {
+  const { context, model, geometry, theme } = drawing;
   for (const node of model.nodes) {
-    drawStatuses(context, model, axis, geometry, theme, node);
-    drawRoles(context, model, axis, geometry, theme, node);
+    drawStatuses(drawing, node);
+    drawRoles(drawing, node);
   }
   for (const client of model.clients) {
     const y = geometry.y(client);
@@ -121,17 +104,10 @@ export function drawLanes(
     context.fillStyle = theme['--line-2'];
     context.fillRect(GUTTER, y - 0.5, geometry.width - GUTTER, 1);
   }
-  drawClientOperations(context, model, axis, geometry, theme);
+  drawClientOperations(drawing);
 }
 
-function drawStatuses(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  node: string,
-): void {
+function drawStatuses({ context, model, axis, geometry, theme }: Drawing, node: string): void {
   const y = geometry.y(node);
   if (y === undefined) return;
   for (const span of model.lanes.get(node)?.statuses ?? []) {
@@ -140,35 +116,19 @@ function drawStatuses(
     const x1 = Math.min(geometry.x(axis.of(span.to)), geometry.width + 4);
     context.strokeStyle = span.status === 'up' ? theme['--ink-3'] : theme['--line-2'];
     context.lineWidth = 1.5;
-    context.setLineDash(span.status === 'up' ? [] : span.status === 'paused' ? [8, 5] : [1.5, 6]);
-    context.beginPath();
-    context.moveTo(x0, y);
-    context.lineTo(x1, y);
-    context.stroke();
-    context.setLineDash([]);
+    const dashes = span.status === 'up' ? [] : span.status === 'paused' ? [8, 5] : [1.5, 6];
+    strokeSegments(context, [{ x0, y0: y, x1, y1: y }], dashes);
     if (span.status === 'down') drawCrash(context, theme, geometry.x(axis.of(span.from)), y);
   }
 }
 
-function drawCrash(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {
+export function drawCrash(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {
   context.strokeStyle = theme['--bad'];
   context.lineWidth = 2.5;
-  context.beginPath();
-  context.moveTo(x - 5, y - 5);
-  context.lineTo(x + 5, y + 5);
-  context.moveTo(x + 5, y - 5);
-  context.lineTo(x - 5, y + 5);
-  context.stroke();
+  strokeSegments(context, crossAt(x, y, 5));
 }
 
-function drawRoles(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  node: string,
-): void {
+function drawRoles({ context, model, axis, geometry, theme }: Drawing, node: string): void {
   const y = geometry.y(node);
   if (y === undefined) return;
   for (const span of model.lanes.get(node)?.roles ?? []) {
@@ -190,14 +150,7 @@ function drawRoles(
 }
 
 /** Draws the role and status labels on the lanes. Call this after the lines, so that none covers a label. */
-export function drawLaneLabels(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  space: LabelSpace,
-): void {
+export function drawLaneLabels({ context, model, axis, geometry, theme }: Drawing, space: LabelSpace): void {
   context.textAlign = 'left';
   context.textBaseline = 'middle';
   for (const node of model.nodes) {
@@ -251,13 +204,7 @@ function drawLabel(
   context.fillText(text, x, y + 0.5);
 }
 
-function drawClientOperations(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-): void {
+function drawClientOperations({ context, model, axis, geometry, theme }: Drawing): void {
   for (const operation of model.operations) {
     if (operation.client === null || operation.endsAt < geometry.first || operation.beginsAt > geometry.last) continue;
     const y = geometry.y(operation.client);

@@ -2,12 +2,21 @@ import type { RunModel } from '../../report/model/run-model.js';
 import type { ClusterImage } from '../../report/model/node-states.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import type { Axis } from '../canvas/axis.js';
+import { strokeSegments, type Segment } from '../canvas/pen.js';
 import type { Player } from '../playback/player.js';
 import { shapePoints } from '../cluster/shapes.js';
 import type { Drawn } from './space-time-draw.js';
-import { distanceToSegment, GUTTER, legSegment, type Geometry, type Segment } from './space-time-geometry.js';
+import {
+  distanceToSegment,
+  type Drawing,
+  type Geometry,
+  GUTTER,
+  legSegment,
+  rightOfGutter,
+} from './space-time-geometry.js';
 import type { Theme } from '../app/theme.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
+import { drawCrash } from './space-time-lanes.js';
 
 /** The position and width of the lane names, to the right of the role icons. */
 const NAME_LEFT = 23;
@@ -25,26 +34,20 @@ export interface Hit {
  * @param chain the causal chain to draw, which is empty unless the user has asked for it
  */
 export function drawOverlay(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
+  drawing: Drawing,
   player: Player,
-  geometry: Geometry,
-  theme: Theme,
   { hover, chain }: { readonly hover: Hit | null; readonly chain: readonly number[] },
 ): void {
-  drawLaneNames(context, model, player.image.value, geometry, theme);
-  context.save();
-  context.beginPath();
-  context.rect(GUTTER, 0, geometry.width - GUTTER, geometry.height);
-  context.clip();
-  drawChain(context, model, axis, geometry, theme, chain);
-  if (hover !== null && hover.leg !== null) {
-    const segment = legSegment(geometry, axis, hover.leg);
-    if (segment !== undefined) strokeSegment(context, segment, theme['--ink'], 2.5);
-  } else if (hover !== null) ring(context, model, axis, geometry, theme['--ink'], hover.at, 6);
-  drawCursor(context, model, axis, player, geometry, theme);
-  context.restore();
+  const { context, axis, geometry, theme } = drawing;
+  drawLaneNames(drawing, player.image.value);
+  rightOfGutter(context, geometry, () => {
+    drawChain(drawing, chain);
+    if (hover !== null && hover.leg !== null) {
+      const segment = legSegment(geometry, axis, hover.leg);
+      if (segment !== undefined) strokeSegment(context, segment, theme['--ink'], 2.5);
+    } else if (hover !== null) ring(drawing, theme['--ink'], hover.at, 6);
+    drawCursor(drawing, player);
+  });
 }
 
 /** Hides the future events to the right of the cursor. */
@@ -67,32 +70,18 @@ export function cursorCoordinate(model: RunModel, axis: Axis, player: Player): n
   return player.now.value === model.timeOf(cursor) ? axis.of(cursor) : axis.ofTime(player.now.value);
 }
 
-function drawCursor(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  player: Player,
-  geometry: Geometry,
-  theme: Theme,
-): void {
+function drawCursor(drawing: Drawing, player: Player): void {
+  const { context, model, axis, geometry, theme } = drawing;
   const x = geometry.x(cursorCoordinate(model, axis, player));
   context.fillStyle = theme['--accent'];
   context.fillRect(x - 1, 0, 2, geometry.height);
   context.beginPath();
   context.roundRect(x - 6, 1, 12, 9, 3);
   context.fill();
-  if (!player.playing.value) ring(context, model, axis, geometry, theme['--accent'], player.cursor.value, 7);
+  if (!player.playing.value) ring(drawing, theme['--accent'], player.cursor.value, 7);
 }
 
-function ring(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  colour: string,
-  at: number,
-  radius: number,
-): void {
+function ring({ context, model, axis, geometry }: Drawing, colour: string, at: number, radius: number): void {
   const node = model.events[at]?.node;
   const y = node === null || node === undefined ? undefined : geometry.y(node);
   if (y === undefined) return;
@@ -106,21 +95,11 @@ function ring(
 function strokeSegment(context: CanvasRenderingContext2D, segment: Segment, colour: string, width: number): void {
   context.strokeStyle = colour;
   context.lineWidth = width;
-  context.beginPath();
-  context.moveTo(segment.x0, segment.y0);
-  context.lineTo(segment.x1, segment.y1);
-  context.stroke();
+  strokeSegments(context, [segment]);
 }
 
 /** Draws the causal chain of the current event along messages and lanes. */
-function drawChain(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  axis: Axis,
-  geometry: Geometry,
-  theme: Theme,
-  chain: readonly number[],
-): void {
+function drawChain({ context, model, axis, geometry, theme }: Drawing, chain: readonly number[]): void {
   if (chain.length < 2) return;
   const segments: Segment[] = [];
   for (const [index, at] of chain.entries()) {
@@ -153,13 +132,7 @@ function between(model: RunModel, axis: Axis, geometry: Geometry, from: number, 
   return { x0: geometry.x(axis.of(from)), y0, x1: geometry.x(axis.of(to)), y1 };
 }
 
-function drawLaneNames(
-  context: CanvasRenderingContext2D,
-  model: RunModel,
-  image: ClusterImage,
-  geometry: Geometry,
-  theme: Theme,
-): void {
+function drawLaneNames({ context, model, geometry, theme }: Drawing, image: ClusterImage): void {
   context.textBaseline = 'middle';
   for (const lane of geometry.lanes) {
     const y = geometry.y(lane);
@@ -181,7 +154,8 @@ function drawLaneNames(
     context.save();
     context.translate(11, y);
     if (node.status === 'unstarted') drawHollow(context, theme);
-    else drawGlyph(context, theme, style?.shape ?? 'circle', theme[style?.colour ?? '--follower'], down);
+    else if (down) drawCrash(context, theme, 0, 0);
+    else drawGlyph(context, style?.shape ?? 'circle', theme[style?.colour ?? '--follower']);
     context.restore();
   }
 }
@@ -196,30 +170,11 @@ function drawHollow(context: CanvasRenderingContext2D, theme: Theme): void {
   context.setLineDash([]);
 }
 
-function drawGlyph(
-  context: CanvasRenderingContext2D,
-  theme: Theme,
-  shape: Parameters<typeof shapePoints>[0],
-  colour: string,
-  down: boolean,
-): void {
+function drawGlyph(context: CanvasRenderingContext2D, shape: Parameters<typeof shapePoints>[0], colour: string): void {
   context.beginPath();
-  if (down) {
-    context.strokeStyle = theme['--bad'];
-    context.lineWidth = 2.5;
-    context.moveTo(-5, -5);
-    context.lineTo(5, 5);
-    context.moveTo(5, -5);
-    context.lineTo(-5, 5);
-    context.stroke();
-    return;
-  }
   const points = shapePoints(shape, 6.5);
   if (points.length === 0) context.arc(0, 0, 6, 0, 2 * Math.PI);
-  for (const [index, [x, y]] of points.entries()) {
-    if (index === 0) context.moveTo(x, y);
-    else context.lineTo(x, y);
-  }
+  for (const point of points) context.lineTo(...point);
   context.closePath();
   context.fillStyle = colour;
   context.fill();

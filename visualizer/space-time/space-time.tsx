@@ -49,7 +49,7 @@ export function SpaceTime({ title = 'Messages over time', isSecond = false }: Sp
       draw(context) {
         geometry.current = geometryOf(model, axis, size.width, size.height);
         const how = { foldsHeartbeats: foldsHeartbeats.value, differsAt };
-        const result = drawSpaceTime(context, model, axis, geometry.current, theme.value, how);
+        const result = drawSpaceTime({ context, model, axis, geometry: geometry.current, theme: theme.value }, how);
         if (!sameCounts(result, drawn.peek())) drawn.value = result;
       },
     },
@@ -60,10 +60,11 @@ export function SpaceTime({ title = 'Messages over time', isSecond = false }: Sp
       draw(context) {
         if (geometry.current === null) return;
         if (!showsFuture) hideFuture(context, model, axis, player, geometry.current, theme.value);
-        if (showsCones.value) drawCones(context, model, axis, player, geometry.current, theme.value);
+        const drawing = { context, model, axis, geometry: geometry.current, theme: theme.value };
+        if (showsCones.value) drawCones(drawing, player);
         const extras = { hover: tip.value?.hit ?? null, chain: showsCones.value ? player.chain.value : [] };
-        drawOverlay(context, model, axis, player, geometry.current, theme.value, extras);
-        if (dragged.value !== null) drawDraggedMessage(context, axis, geometry.current, theme.value, dragged.value);
+        drawOverlay(drawing, player, extras);
+        if (dragged.value !== null) drawDraggedMessage(drawing, dragged.value);
       },
     },
   );

@@ -68,11 +68,10 @@ function GroupFigures({ group, room }: { readonly group: NodeGroup; readonly roo
       <GroupHeading group={group} />
       {drawn.map(([node, figure]) => {
         const image = images.get(node);
-        const style = image?.role === null || image === undefined ? undefined : model.roles.get(image.role.name);
         return (
           <section key={node} class={pinnedNode.value === node ? 'is-chosen' : ''} aria-label={node}>
             <h3>
-              <RoleGlyph style={style} down={image?.status === 'down'} hollow={image?.status === 'unstarted'} /> {node}
+              <RoleGlyph node={node} /> {node}
               {image?.role?.term === undefined ? null : (
                 <span class="fact">
                   <span>{model.termNameOf(node)}</span> {image.role.term}

@@ -4,6 +4,7 @@ import { valueAt } from '../../engine/trace/changes.js';
 import { formatPlain } from '../../engine/content/format-plain.js';
 import type { NodeImage } from '../../report/model/node-states.js';
 import type { RunModel } from '../../report/model/run-model.js';
+import { Segmented } from '../app/controls.js';
 import { Figures } from './figures.js';
 import { Overview } from './overview.js';
 import { PlainTree, pathKey } from './plain-tree.js';
@@ -23,20 +24,7 @@ export function StatePanel(): JSX.Element {
   const followed = useRunComputed(() => nodeOfInterest(model, player.cursor.value));
   const shown = pinnedNode.value ?? followed.value;
   const views = stateViews(model);
-  const choice = (
-    <div class="segmented" role="group" aria-label="State view">
-      {views.map((name) => (
-        <button
-          type="button"
-          key={name}
-          aria-pressed={stateView.value === name}
-          onClick={() => (stateView.value = name)}
-        >
-          {name}
-        </button>
-      ))}
-    </div>
-  );
+  const choice = <Segmented label="State view" among={views} chosen={stateView} />;
   if (stateView.value !== FIELDS) {
     return (
       <section class="panel state" aria-labelledby="state-title">
@@ -125,35 +113,21 @@ function NodeTabs(props: { readonly shown: string }): JSX.Element {
         event.currentTarget.querySelectorAll<HTMLElement>('[role=tab]')[names.indexOf(next)]?.focus();
       }}
     >
-      {names.map((name) => {
-        const image = player.image.value.get(name);
-        const role = image?.role?.name;
-        return (
-          <button
-            type="button"
-            role="tab"
-            key={name}
-            aria-selected={props.shown === name}
-            aria-controls="state-panel"
-            tabIndex={props.shown === name ? 0 : -1}
-            class={touched === name ? 'touched' : ''}
-            onClick={() => (pinnedNode.value = name)}
-          >
-            {name === ALL ? (
-              'all'
-            ) : (
-              <>
-                <RoleGlyph
-                  style={role === undefined ? undefined : model.roles.get(role)}
-                  down={image?.status === 'down'}
-                  hollow={image?.status === 'unstarted'}
-                />
-                {name}
-              </>
-            )}
-          </button>
-        );
-      })}
+      {names.map((name) => (
+        <button
+          type="button"
+          role="tab"
+          key={name}
+          aria-selected={props.shown === name}
+          aria-controls="state-panel"
+          tabIndex={props.shown === name ? 0 : -1}
+          class={touched === name ? 'touched' : ''}
+          onClick={() => (pinnedNode.value = name)}
+        >
+          {name === ALL ? null : <RoleGlyph node={name} />}
+          {name === ALL ? 'all' : name}
+        </button>
+      ))}
     </div>
   );
 }

@@ -2,6 +2,7 @@ import type { EvidenceArrow, EvidenceBar, EvidenceOrder } from '../../checkers/r
 import { firstAbove } from '../../report/model/interval-index.js';
 import { arrowBetween, type BarPlace } from '../../report/html/arrow.js';
 import { axisLabel, multiplesOf, roundStep } from '../../report/html/scale.js';
+import { clipped, fillTriangle, outlinedText } from '../canvas/pen.js';
 import { drawOperationBars, OPERATION_BAR } from '../history/operation-bar.js';
 import { shortened, widthOf } from '../canvas/text-width.js';
 import type { Theme } from '../app/theme.js';
@@ -44,19 +45,6 @@ export function drawSelection(context: CanvasRenderingContext2D, view: EvidenceV
       context.strokeRect(x0 - 3.5, y - 3.5, Math.max(2, x1 - x0) + 7, OPERATION_BAR + 7);
     }
   });
-}
-
-function clipped(
-  context: CanvasRenderingContext2D,
-  box: readonly [x: number, y: number, width: number, height: number],
-  draw: () => void,
-): void {
-  context.save();
-  context.beginPath();
-  context.rect(...box);
-  context.clip();
-  draw();
-  context.restore();
 }
 
 function drawTimes(context: CanvasRenderingContext2D, view: EvidenceView, theme: Theme): void {
@@ -187,20 +175,11 @@ function drawArrow(context: CanvasRenderingContext2D, view: EvidenceView, arrow:
   context.moveTo(...start);
   context.quadraticCurveTo(...bend, ...end);
   context.stroke();
-  drawArrowhead(context, ...end, Math.atan2(end[1] - bend[1], end[0] - bend[0]));
+  const angle = Math.atan2(end[1] - bend[1], end[0] - bend[0]);
+  const barb = (side: number) => [end[0] - 9 * Math.cos(angle + side), end[1] - 9 * Math.sin(angle + side)] as const;
+  fillTriangle(context, end, barb(-0.4), barb(0.4));
   context.font = `600 12px ${theme.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
-  context.strokeStyle = theme['--panel'];
-  context.lineWidth = 4;
-  context.strokeText(arrow.label, ...name);
-  context.fillStyle = theme['--ink'];
-  context.fillText(arrow.label, ...name);
-}
-
-function drawArrowhead(context: CanvasRenderingContext2D, x: number, y: number, angle: number): void {
-  context.beginPath();
-  context.moveTo(x, y);
-  for (const side of [-0.4, 0.4]) context.lineTo(x - 9 * Math.cos(angle + side), y - 9 * Math.sin(angle + side));
-  context.fill();
+  outlinedText(context, theme, arrow.label, ...name);
 }

@@ -71,17 +71,11 @@ function Line(props: {
   readonly columns: LogColumns | undefined;
 }): JSX.Element {
   const { node, row, columns } = props;
-  const { model, player } = useRun();
-  const image = player.image.value.get(node);
-  const isDown = image?.status === 'down';
+  const isDown = useRun().player.image.value.get(node)?.status === 'down';
   return (
     <div class={`grid-line${isDown ? ' is-down' : ''}`} data-log={node}>
       <span class="grid-node">
-        <RoleGlyph
-          style={model.roles.get(image?.role?.name ?? '')}
-          down={isDown}
-          hollow={image?.status === 'unstarted'}
-        />
+        <RoleGlyph node={node} />
         {node}
       </span>
       {columns && isNumbered(row) ? <LogCells row={row} columns={columns} /> : <PlainCells row={row} />}

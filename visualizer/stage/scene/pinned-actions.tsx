@@ -2,8 +2,9 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import { useRun } from '../../app/view-context.js';
 import { useSize } from '../../canvas/use-canvas.js';
-import { pinnedLeg } from '../../interactive/manual-actions.js';
-import { MessageActions } from '../controls/message-actions.js';
+import { messageActions, pinnedLeg } from '../../interactive/manual-actions.js';
+import { ActionButtons } from '../../interactive/manual-controls.js';
+import { ActionCard } from '../controls/action-card.js';
 import { NodeActions } from '../controls/node-actions.js';
 import { flightOf } from './layout/flights.js';
 import type { Point } from './layout/geometry.js';
@@ -25,7 +26,9 @@ export function PinnedActions({ layout }: { readonly layout: SceneLayout }): JSX
     const point = route.at(flightOf(view.model, leg, view.player.now.value).progress);
     return (
       <Card key="message" layout={layout} beside={{ ...point, radius: MESSAGE_RADIUS }}>
-        <MessageActions />
+        <ActionCard title={`${leg.type} ${leg.from} → ${leg.to}`}>
+          <ActionButtons actions={messageActions(view, leg)} />
+        </ActionCard>
       </Card>
     );
   }

@@ -1,4 +1,4 @@
-import type { TargetedEvent } from 'preact';
+import type { SVGAttributes } from 'preact';
 import { useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { activeAt } from '../../../report/model/faults.js';
@@ -13,16 +13,7 @@ const CLICK_SLACK = 12;
 /** A node must be dragged at least this far to change the partition. */
 const REGROUP_DISTANCE = 70;
 
-type PointerOnNode = TargetedEvent<SVGGElement, PointerEvent>;
-
-interface Handlers {
-  onPointerDown(event: PointerOnNode): void;
-  onPointerMove(event: PointerOnNode): void;
-  onTouchMove(event: Event): void;
-  onPointerUp(): void;
-  onPointerCancel(): void;
-  onClickCapture(event: Event): void;
-}
+type Handlers = SVGAttributes<SVGGElement>;
 
 /**
  * Lets the user drag a node into another group of a partition. If there is no partition, dragging isolates the node.

@@ -3,6 +3,7 @@ import { useRef } from 'preact/hooks';
 import { useSignal, type Signal } from '@preact/signals';
 import { formatDuration } from '../../engine/index.js';
 import { messageLegend } from '../../report/model/message-groups.js';
+import type { RunModel } from '../../report/model/run-model.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { geometryOf, GUTTER, lanesHeight, type Geometry } from './space-time-geometry.js';
 import { drawCones } from './draw-cones.js';
@@ -77,12 +78,7 @@ export function SpaceTime({ title = 'Messages over time', isSecond = false }: Sp
         <AxisControls />
         {isSecond ? null : <MessageLegend folded={drawn.value.folded} />}
       </header>
-      <div
-        class="scroll-y"
-        tabIndex={0}
-        role="group"
-        aria-label={diagramLabel(model.nodes.length, model.events.length)}
-      >
+      <div class="scroll-y" tabIndex={0} role="group" aria-label={diagramLabel(model)}>
         <div
           class="surface"
           ref={surface}
@@ -144,8 +140,8 @@ function useHandlers(
   return handlers;
 }
 
-function diagramLabel(nodes: number, events: number): string {
-  return `Space-time diagram of ${nodes} nodes and ${events} events. Use the arrow keys to step through events, Shift with the arrow keys to pan, and plus and minus to zoom.`;
+function diagramLabel({ nodes, events }: RunModel): string {
+  return `Space-time diagram of ${nodes.length} nodes and ${events.length} events. Use the arrow keys to step through events, Shift with the arrow keys to pan, and plus and minus to zoom.`;
 }
 
 function EventTip(props: { readonly tip: Tip; readonly width: number }): JSX.Element | null {

@@ -1,6 +1,6 @@
 import { invariant, type Invariant } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
 import type { KeyValueDatum } from '../parts/key-value.js';
+import { getOrInsert } from '../parts/maps.js';
 import { sameValue, showValue } from '../parts/values.js';
 import type { Abd } from './shape.js';
 import { compareTags, showTag, type Tag } from './tag.js';
@@ -30,11 +30,8 @@ export const oneValuePerTag: Invariant<Abd> = invariant({
     const register = lastStored === null ? undefined : durable.registers.get(lastStored);
     if (register === undefined) return null;
     const tag = `${lastStored} ${showTag(register.tag)}`;
-    const known = tags.get(tag);
-    if (known === undefined) {
-      tags.set(tag, { value: register.value, at: id });
-      forgetOldest(tags, REMEMBERED_TAGS_MAX);
-    } else if (!sameValue(known.value, register.value)) {
+    const known = getOrInsert(tags, tag, () => ({ value: register.value, at: id }), REMEMBERED_TAGS_MAX);
+    if (!sameValue(known.value, register.value)) {
       return `tag ${tag} has two values: ${showValue(known.value)} at ${known.at} and ${showValue(register.value)} at ${id}`;
     }
     return null;

@@ -1,5 +1,5 @@
 import { invariant, ms, type Invariant, type Micros } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { forgetOldest, getOrInsert } from '../parts/maps.js';
 import type { Idempotency } from './shape.js';
 
 interface Memory {
@@ -23,9 +23,7 @@ export const atMostOnce: Invariant<Idempotency> = invariant({
     if (!isNew || latest === null) return null;
     const { key, sequence, creator, createdAt, stage } = latest;
     const name = key.startsWith('session/') ? `${key}/${sequence}` : key;
-    const executions = memory.executions.get(name) ?? new Map<string, { node: string; createdAt: Micros }>();
-    memory.executions.set(name, executions);
-    forgetOldest(memory.executions, KEYS_MAX);
+    const executions = getOrInsert(memory.executions, name, () => new Map(), KEYS_MAX);
     if (stage === 'started') executions.set(creator, { node: id, createdAt });
     if (stage === 'failed') executions.delete(creator);
     forgetOldest(executions, EXECUTIONS_PER_KEY_MAX);

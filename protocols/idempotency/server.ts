@@ -6,7 +6,7 @@ import {
   type RequestOutcome,
   type Plain,
 } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { remember } from '../parts/maps.js';
 import { copyValue, sameValue, showValue } from '../parts/values.js';
 import type { Claim, Execution, Idempotency, Keyed, KeyRecord, StoreCall } from './shape.js';
 
@@ -139,8 +139,7 @@ function replace(node: Server, key: string, from: KeyRecord | null | undefined, 
   const matches = from === undefined || sameValue(records.get(key) ?? null, from);
   if (matches) {
     records.delete(key);
-    records.set(key, copyValue(to));
-    forgetOldest(records, node.options.keysMax);
+    remember(records, key, copyValue(to), node.options.keysMax);
   }
   onStoreResult(node, { outcome: 'ok', value: matches }, call);
 }

@@ -1,5 +1,4 @@
 import { ms } from '../../engine/index.js';
-import { copyResult } from '../parts/key-value.js';
 import { copySessions } from '../parts/sessions.js';
 import { planCompaction, type Plan } from './compaction.js';
 import type { Job, Levels, Store } from './shape.js';
@@ -77,7 +76,7 @@ function installManifest(node: Store, job: Job): void {
   node.mark(job.kind === 'flush' ? 'flush-installed' : 'compaction-installed');
   if (job.kind === 'compaction') return;
   manifest.flushedSequence = volatile.frozen!.sequence;
-  manifest.sessions = copySessions(volatile.frozen!.sessions, copyResult);
+  manifest.sessions = copySessions(volatile.frozen!.sessions);
   volatile.frozen = null;
   resumeUpdates(node);
 }

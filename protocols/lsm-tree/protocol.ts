@@ -1,5 +1,5 @@
 import { defineProtocol, type RequestRef, type Session } from '../../engine/index.js';
-import { keyValueRequests, linearizableKeyValue, type KeyValueCommand } from '../parts/key-value.js';
+import { commandHandlers, keyValueRequests, linearizableKeyValue, type KeyValueCommand } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, POSITIVE } from '../parts/option-rules.js';
 import { invariants } from './invariants.js';
 import { onStep, startJob } from './jobs.js';
@@ -55,12 +55,7 @@ export const lsmTree = defineProtocol<LsmTree>({
   // The nodes do not replicate, so several of them are separate stores.
   guarantee: ({ sessionsMax }, nodes) => (nodes === 1 ? linearizableKeyValue(sessionsMax) : null),
   requests: keyValueRequests,
-  onRequest: {
-    read: (node, { ref, args }) => serve(node, ref, { op: 'read', key: args.key }, null),
-    write: (node, { ref, args: { key, value }, session }) => serve(node, ref, { op: 'write', key, value }, session),
-    cas: (node, { ref, args: { key, from, to }, session }) => serve(node, ref, { op: 'cas', key, from, to }, session),
-    append: (node, { ref, args: { key, value }, session }) => serve(node, ref, { op: 'append', key, value }, session),
-  },
+  onRequest: commandHandlers(serve),
   queueLength: ({ volatile }) => volatile.stalled.length,
   marks: [
     'compacted',

@@ -1,6 +1,7 @@
 import { clone } from '../../engine/index.js';
-import { applyCommand, copyResult, readKey, type KeyValueData } from '../parts/key-value.js';
+import { applyCommand, readKey, type KeyValueData } from '../parts/key-value.js';
 import { copySessions, rememberResult, sessionState } from '../parts/sessions.js';
+import { copyValue } from '../parts/values.js';
 import { lookUp } from './reads.js';
 import type { LogRecord, Store, Update } from './shape.js';
 import { copyEntry } from './tables.js';
@@ -45,7 +46,7 @@ function execute(node: Store, { ref, command, session }: Update): void {
 export function applyRecord({ volatile, options }: Store, { sequence, entry, session, result }: LogRecord): void {
   volatile.sequence = sequence;
   if (entry !== null) volatile.memtable.set(entry.key, copyEntry(entry));
-  if (session !== null) rememberResult(volatile.sessions, session, copyResult(result), sequence, options.sessionsMax);
+  if (session !== null) rememberResult(volatile.sessions, session, copyValue(result), sequence, options.sessionsMax);
 }
 
 /** Counts updates rather than keys, so that overwriting one key cannot make the log grow without limit. */
@@ -57,6 +58,6 @@ function freezeIfFull(node: Store): void {
   const { volatile } = node;
   if (volatile.frozen !== null || !isMemtableFull(node)) return;
   const { memtable, sequence, sessions } = volatile;
-  volatile.frozen = { entries: memtable, sequence, sessions: copySessions(sessions, copyResult) };
+  volatile.frozen = { entries: memtable, sequence, sessions: copySessions(sessions) };
   volatile.memtable = new Map();
 }

@@ -1,4 +1,5 @@
 import { invariant, toJson, type Invariant, type NodeView, type Plain } from '../../engine/index.js';
+import { getOrInsert } from '../parts/maps.js';
 import { showValue } from '../parts/values.js';
 import type { MessageQueue, Promised } from './shape.js';
 
@@ -40,8 +41,7 @@ class Ledger {
   }
 
   private followConsumer({ id, durable: { database } }: NodeView<MessageQueue>): void {
-    const effects = this.effects.get(id) ?? [];
-    this.effects.set(id, effects);
+    const effects = getOrInsert(this.effects, id, () => []);
     while (effects.length > database.effects) effects.pop()!.effects -= 1;
     if (effects.length === database.effects) return;
     this.fresh = this.accountOf(database.last);
@@ -80,9 +80,7 @@ class Ledger {
 
   private accountOf(body: Plain): Account {
     const key = JSON.stringify(toJson(body));
-    let account = this.accounts.get(key);
-    if (account === undefined) this.accounts.set(key, (account = { body, sent: 0, effects: 0, removed: new Set() }));
-    return account;
+    return getOrInsert(this.accounts, key, () => ({ body, sent: 0, effects: 0, removed: new Set() }));
   }
 }
 

@@ -1,8 +1,8 @@
-import { invariant, type Invariant, type NodeView } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { invariant, plainEquals, type Invariant, type NodeView } from '../../engine/index.js';
 import { compareBallots, showBallot, type Ballot } from '../parts/ballot.js';
-import { differingKey, type KeyValueDatum, showCommand } from '../parts/key-value.js';
-import { sameValue } from '../parts/values.js';
+import { showCommand } from '../parts/key-value.js';
+import { getOrInsert } from '../parts/maps.js';
+import { sameStateAtPosition } from '../parts/same-state.js';
 import { slotConfiguration } from './configuration-invariant.js';
 import { copyOfEntry } from './learning.js';
 import type { Entry, MultiPaxos } from './shape.js';
@@ -38,11 +38,8 @@ export const agreement: Invariant<MultiPaxos> = invariant({
     for (let slot = Math.min(before, volatile.executed) + 1; slot <= volatile.executed; slot += 1) {
       const entry = volatile.chosen.get(slot);
       if (entry === undefined) continue; // The slot came in a snapshot, which the Same State invariant checks.
-      const known = learned.get(slot);
-      if (known === undefined) {
-        learned.set(slot, { entry: copyOfEntry(entry), at: id });
-        forgetOldest(learned, REMEMBERED_SLOTS_MAX);
-      } else if (!sameEntry(known.entry, entry)) {
+      const known = getOrInsert(learned, slot, () => ({ entry: copyOfEntry(entry), at: id }), REMEMBERED_SLOTS_MAX);
+      if (!sameEntry(known.entry, entry)) {
         const [first, second] = showDistinctly(known.entry, entry);
         return `two commands were learned for slot ${slot}: ${first} by ${known.at} and ${second} by ${id}`;
       }
@@ -53,19 +50,7 @@ export const agreement: Invariant<MultiPaxos> = invariant({
 
 function sameEntry(a: Entry, b: Entry): boolean {
   if (a.command.op === 'reconfigure') return a.ref === b.ref && showEntry(a) === showEntry(b);
-  return a.ref === b.ref && sameFields(a.command, b.command);
-}
-
-function sameFields(a: object, b: object): boolean {
-  const left = a as Readonly<Record<string, unknown>>;
-  const right = b as Readonly<Record<string, unknown>>;
-  let fields = 0;
-  for (const field in left) {
-    if (!sameValue(left[field], right[field])) return false;
-    fields += 1;
-  }
-  for (const _ in right) fields -= 1;
-  return fields === 0;
+  return a.ref === b.ref && plainEquals(a.command, b.command);
 }
 
 /**
@@ -84,37 +69,13 @@ function showEntry({ command }: Entry): string {
 
 // -- Same State --
 
-interface SnapshotMemory {
-  /** The data in the first snapshot seen for each slot. */
-  data: Map<number, { readonly data: ReadonlyMap<string, KeyValueDatum>; readonly at: string }>;
-  latest: Map<string, number>;
-  hasCompared: boolean;
-}
-
-const REMEMBERED_SNAPSHOTS_MAX = 20;
-
-export const sameState: Invariant<MultiPaxos> = invariant({
-  name: 'Same State',
+export const sameState = sameStateAtPosition<MultiPaxos>({
   says: 'Snapshots taken at the same slot contain the same data.',
   source: 'Paxos Made Simple, section 3: the same commands in the same order',
-  memory: (): SnapshotMemory => ({ data: new Map(), latest: new Map(), hasCompared: false }),
-  vacuous: ({ hasCompared }) => (hasCompared ? null : 'no two snapshots covered the same slots'),
-  afterStep(memory, { id, durable: { snapshot } }) {
-    const { data, latest } = memory;
-    if (snapshot === null || latest.get(id) === snapshot.slot) return null;
-    latest.set(id, snapshot.slot);
-    const known = data.get(snapshot.slot);
-    if (known !== undefined) {
-      memory.hasCompared = true;
-      const key = differingKey(known.data, snapshot.machine.data);
-      return key === null
-        ? null
-        : `the snapshots of ${known.at} and ${id} at slot ${snapshot.slot} have different values for ${key}`;
-    }
-    data.set(snapshot.slot, { data: new Map(snapshot.machine.data), at: id });
-    if (data.size > REMEMBERED_SNAPSHOTS_MAX) data.delete(data.keys().next().value!);
-    return null;
-  },
+  whyVacuous: 'no two snapshots covered the same slots',
+  positionOf: ({ durable }) => durable.snapshot?.slot ?? null,
+  dataOf: ({ durable }) => durable.snapshot!.machine.data,
+  describe: (nodes, slot, key) => `the snapshots of ${nodes} at slot ${slot} have different values for ${key}`,
 });
 
 // -- One Value Per Ballot --
@@ -131,11 +92,8 @@ export const oneValuePerBallot: Invariant<MultiPaxos> = invariant({
     if (vote === undefined || latest.get(id) === vote) return null;
     latest.set(id, vote);
     const key = `${vote.slot}/${showBallot(vote.bal)}`;
-    const known = voted.get(key);
-    if (known === undefined) {
-      voted.set(key, { entry: copyOfEntry(vote.entry), at: id });
-      forgetOldest(voted, REMEMBERED_SLOTS_MAX);
-    } else if (!sameEntry(known.entry, vote.entry)) {
+    const known = getOrInsert(voted, key, () => ({ entry: copyOfEntry(vote.entry), at: id }), REMEMBERED_SLOTS_MAX);
+    if (!sameEntry(known.entry, vote.entry)) {
       return (
         `two commands for slot ${vote.slot} in ballot ${showBallot(vote.bal)}: ${known.at} voted for ${showEntry(known.entry)}` +
         ` and ${id} voted for ${showEntry(vote.entry)}`

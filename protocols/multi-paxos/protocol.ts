@@ -6,7 +6,7 @@ import {
   EXPIRED_TIMEOUTS,
   validElectionTimeouts,
 } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
+import { commandHandlers, emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import {
   COUNT_FROM_0,
   COUNT_FROM_1,
@@ -119,13 +119,7 @@ export const multiPaxos = defineProtocol<MultiPaxos>({
   guarantee: ({ sessionsMax }) => linearizableKeyValue(sessionsMax),
   requests: { ...keyValueRequests, reconfigure: { configuration: 'array' } },
   onRequest: {
-    read: (node, { ref, args, session }) => onCommand(node, ref, { op: 'read', key: args.key }, session),
-    write: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'write', key: args.key, value: args.value }, session),
-    cas: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'cas', key: args.key, from: args.from, to: args.to }, session),
-    append: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'append', key: args.key, value: args.value }, session),
+    ...commandHandlers(onCommand),
     reconfigure: (node, { ref, args, session }) => onReconfigure(node, ref, args.configuration.map(nodeId), session),
   },
   termName: 'ballot',

@@ -1,5 +1,5 @@
 import type { DeepReadonly, Micros, NodeView, World } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { forgetOldest } from '../parts/maps.js';
 import { CommittedRecords, type CommittedRecord } from './committed-records.js';
 import { consumersOf, controllerOf } from './layout.js';
 import { hasRead } from './read-epochs.js';

@@ -7,7 +7,7 @@ import {
   type NodeView,
   type World,
 } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { getOrInsert, remember } from '../parts/maps.js';
 import { showValue } from '../parts/values.js';
 import { groupInvariants } from './group-invariants.js';
 import { brokersOf, controllerOf, copiesMin } from './layout.js';
@@ -18,17 +18,6 @@ type View = NodeView<PartitionedLog>;
 
 /** The maximum number of recent elections, records or producers that an invariant remembers per partition. */
 const REMEMBERED_MAX = 2_000;
-
-function remember<K, V>(memory: Map<K, V>, key: K, value: V): void {
-  memory.set(key, value);
-  forgetOldest(memory, REMEMBERED_MAX);
-}
-
-function get<K, V>(memory: Map<K, V>, key: K, make: () => V): V {
-  let found = memory.get(key);
-  if (found === undefined) memory.set(key, (found = make()));
-  return found;
-}
 
 /** Checks each replica on this node and returns the first violation, or null. */
 function eachReplica(
@@ -53,9 +42,9 @@ export const oneLeaderPerEpoch: Invariant<PartitionedLog> = invariant({
     eachReplica(node, ({ role, leaderEpoch }, _, partition) => {
       if (role !== 'leader') return null;
       const epoch = `${partition}/${leaderEpoch}`;
-      const known = leaders.get(epoch);
-      if (known === undefined) remember(leaders, epoch, { id: node.id, life: node.durable.lives });
-      if (known === undefined || (known.id === node.id && known.life === node.durable.lives)) return null;
+      const life = node.durable.lives;
+      const known = getOrInsert(leaders, epoch, () => ({ id: node.id, life }), REMEMBERED_MAX);
+      if (known.id === node.id && known.life === life) return null;
       if (known.id === node.id)
         return `${node.id} leads partition ${partition} in epoch ${leaderEpoch} again after a restart`;
       return `${known.id} and ${node.id} both lead partition ${partition} in epoch ${leaderEpoch}`;
@@ -100,7 +89,7 @@ export const logMatching: Invariant<PartitionedLog> = invariant({
         const name = `${partition}/${offset}/${epoch}`;
         const known = seen.get(name);
         memory.hasCompared ||= known !== undefined && known.at !== node.id;
-        if (known === undefined) remember(seen, name, { value, before, at: node.id });
+        if (known === undefined) remember(seen, name, { value, before, at: node.id }, REMEMBERED_MAX);
         else if (!plainEquals(known.value, value) || known.before !== before) {
           const describe = (one: Omit<Seen, 'at'>): string =>
             `${showValue(one.value)} after a record of epoch ${one.before}`;
@@ -157,7 +146,7 @@ export const committedRecordsAreReplicated: Invariant<PartitionedLog> = invarian
   memory: (): Commits => ({ ends: new Map(), hasCompared: false }),
   afterStep: (memory, node, world) =>
     eachReplica(node, ({ role, leaderEpoch, highWatermark, acknowledged }, log, partition) => {
-      const ends = get(memory.ends, node.id, () => []);
+      const ends = getOrInsert(memory.ends, node.id, () => []);
       const end = node.options.acks === 'all' ? Math.max(highWatermark, acknowledged) : highWatermark;
       const before = ends[partition] ?? 0;
       ends[partition] = end;
@@ -245,7 +234,7 @@ export const acknowledgedRecordsSurvive: Invariant<PartitionedLog> = invariant({
   afterStep(memory, node) {
     return eachReplica(node, (replica, log, partition) => {
       if (replica.role !== 'leader') return null;
-      const survival = get(memory, partition, () => ({
+      const survival = getOrInsert(memory, partition, () => ({
         records: new Map(),
         takeOvers: [],
         ends: new Map(),
@@ -291,10 +280,10 @@ function checkAcknowledged(
 ): string | null {
   const end = Math.max(highWatermark, acknowledged);
   const from = Math.max(log.start, ends.get(leaderEpoch) ?? 0);
-  if (end > from || !ends.has(leaderEpoch)) remember(ends, leaderEpoch, end);
+  if (end > from || !ends.has(leaderEpoch)) remember(ends, leaderEpoch, end, REMEMBERED_MAX);
   for (let offset = from; offset < end; offset++) {
     const record = { epoch: log.records[offset - log.start]!.epoch, leader, leaderEpoch };
-    remember(records, offset, record);
+    remember(records, offset, record, REMEMBERED_MAX);
     const without = takeOvers.find((takeOver) => lacks(takeOver, offset, record));
     if (without !== undefined) return describeLostRecord(partition, offset, record, without);
   }

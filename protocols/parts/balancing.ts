@@ -1,6 +1,6 @@
 import { exp, ms, type AnyRequest, type Backend, type Micros, type Node, type NodeId } from '../../engine/index.js';
-import { forgetOldest } from './forget-oldest.js';
 import { hashRing, nodesFrom, positionOf, type HashRing } from './hash-ring.js';
+import { remember } from './maps.js';
 
 /** The policies by which a proxy chooses a server. */
 export const POLICIES = [
@@ -179,7 +179,6 @@ function byAffinity<U extends Upstream>(affinity: Map<string, NodeId>, candidate
   const assigned = affinity.get(client);
   const chosen = candidates.find(({ id }) => id === assigned) ?? byWeight(candidates);
   affinity.delete(client);
-  affinity.set(client, chosen.id);
-  forgetOldest(affinity, STICKY_CLIENTS_MAX);
+  remember(affinity, client, chosen.id, STICKY_CLIENTS_MAX);
   return chosen;
 }

@@ -33,6 +33,24 @@ export const keyValueRequests: RequestKinds<{ requests: KeyValueRequests }> = {
   append: { key: 'string', value: 'number' },
 };
 
+type CommandRequest<Ref, Name extends keyof KeyValueRequests> = {
+  readonly ref: Ref;
+  readonly args: Readonly<KeyValueRequests[Name]['args']>;
+  readonly session: Session | null;
+};
+
+/** Returns the `onRequest` handlers that turn each of `KeyValueRequests` into a command for `handle`. */
+export function commandHandlers<N, Ref>(
+  handle: (node: N, ref: Ref, command: KeyValueCommand, session: Session | null) => void,
+): { readonly [Name in keyof KeyValueRequests]: (node: N, request: CommandRequest<Ref, Name>) => void } {
+  return {
+    read: (node, { ref, args: { key }, session }) => handle(node, ref, { op: 'read', key }, session),
+    write: (node, { ref, args: { key, value }, session }) => handle(node, ref, { op: 'write', key, value }, session),
+    cas: (node, { ref, args: { key, from, to }, session }) => handle(node, ref, { op: 'cas', key, from, to }, session),
+    append: (node, { ref, args: { key, value }, session }) => handle(node, ref, { op: 'append', key, value }, session),
+  };
+}
+
 /** Returns the `guarantee` of a linearizable store that deduplicates the retries of up to `sessionsMax` clients. */
 export function linearizableKeyValue(sessionsMax: number): Guarantee {
   return { consistency: 'linearizable', model: 'kv', sessionsMax };
@@ -62,13 +80,8 @@ export function emptyKeyValueMachine(): KeyValueMachine {
 /** Returns a deep copy, for use in snapshots. */
 export function copyKeyValueMachine({ data, sessions }: DeepReadonly<KeyValueMachine>): KeyValueMachine {
   const copy: KeyValueData = new Map();
-  for (const [key, datum] of data) copy.set(key, copyResult(datum));
-  return { data: copy, sessions: copySessions(sessions, copyResult) };
-}
-
-/** Returns a deep copy of a result. */
-export function copyResult<R extends KeyValueResult>(result: R): R {
-  return copyValue(result);
+  for (const [key, datum] of data) copy.set(key, copyValue(datum));
+  return { data: copy, sessions: copySessions(sessions) };
 }
 
 export function readKey(data: ReadonlyMap<string, KeyValueDatum>, key: string): KeyValueDatum {

@@ -1,4 +1,5 @@
-import type { Session } from '../../engine/index.js';
+import type { Plain, Session } from '../../engine/index.js';
+import { copyValue } from './values.js';
 
 /**
  * A replicated state machine's record of one client, used to deduplicate retries (Ongaro's thesis, section 6.3). It is
@@ -63,13 +64,10 @@ function forgetOldest<R>(table: SessionTable<R>): void {
 }
 
 /** Returns a deep copy of a session table. */
-export function copySessions<R>(
-  table: ReadonlyMap<string, Readonly<SessionRecord<R>>>,
-  copyResult: (result: R) => R,
-): SessionTable<R> {
+export function copySessions<R extends Plain>(table: ReadonlyMap<string, Readonly<SessionRecord<R>>>): SessionTable<R> {
   const copy: SessionTable<R> = new Map();
   for (const [client, { sequence, result, usedAt }] of table) {
-    copy.set(client, { sequence, result: copyResult(result), usedAt });
+    copy.set(client, { sequence, result: copyValue(result), usedAt });
   }
   return copy;
 }

@@ -1,5 +1,6 @@
 import type { RequestRef, Session } from '../../engine/index.js';
-import { applyOnce, copyResult, readKey, type KeyValueCommand } from '../parts/key-value.js';
+import { applyOnce, readKey, type KeyValueCommand } from '../parts/key-value.js';
+import { copyValue } from '../parts/values.js';
 import { copyUpdate, serve } from './copying.js';
 import { isData } from './epochs.js';
 import type { PrimaryBackup, PrimaryBackupNode } from './shape.js';
@@ -21,7 +22,7 @@ export function onUpdate(
   const { replica } = durable;
   replica.seq += 1;
   const { result } = applyOnce(replica.machine, command, session, replica.seq, options.sessionsMax);
-  volatile.waiting.push({ ref, isRead: false, result: copyResult(result), seq: replica.seq, round: 0 });
+  volatile.waiting.push({ ref, isRead: false, result: copyValue(result), seq: replica.seq, round: 0 });
   copyUpdate(node, { seq: replica.seq, command, session });
   serve(node);
 }
@@ -34,7 +35,7 @@ export function onUpdate(
  */
 export function onRead(node: PrimaryBackupNode, ref: RequestRef<PrimaryBackup, 'read'>, key: string): void {
   const { durable, volatile, options } = node;
-  const result = copyResult(readKey(durable.replica.machine.data, key));
+  const result = copyValue(readKey(durable.replica.machine.data, key));
   if (options.readMode === 'replica' && isData(node, node.id)) return node.reply(ref, result);
   if (volatile.role !== 'primary') return node.redirect(ref, volatile.primary);
   if (node.bug('reads-local')) return node.reply(ref, result);

@@ -1,6 +1,6 @@
 import { invariant, type Invariant } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
-import { differingKey, type KeyValueDatum } from '../parts/key-value.js';
+import { getOrInsert, remember } from '../parts/maps.js';
+import { sameStateAtPosition } from '../parts/same-state.js';
 import { keepsAcknowledgedWrites } from './promises.js';
 import type { Position, PrimaryBackup, PrimaryBackupOptions } from './shape.js';
 
@@ -24,12 +24,8 @@ export const onePrimaryPerEpoch: Invariant<PrimaryBackup> = invariant({
   afterStep(memory, { id, durable, volatile }) {
     if (volatile.role !== 'primary') return null;
     const { epoch } = durable.vote;
-    const known = memory.get(epoch);
-    if (known === undefined) {
-      memory.set(epoch, id);
-      forgetOldest(memory, REMEMBERED_EPOCHS_MAX);
-    }
-    return known === undefined || known === id ? null : `${known} and ${id} are both primary in epoch ${epoch}`;
+    const known = getOrInsert(memory, epoch, () => id, REMEMBERED_EPOCHS_MAX);
+    return known === id ? null : `${known} and ${id} are both primary in epoch ${epoch}`;
   },
 });
 
@@ -40,40 +36,16 @@ export const onePrimaryPerEpoch: Invariant<PrimaryBackup> = invariant({
  * key.
  */
 export const COMPARED_EVERY = 10;
-const REMEMBERED_STATES_MAX = 20;
 
-interface StateMemory {
-  readonly states: Map<string, { readonly data: ReadonlyMap<string, KeyValueDatum>; readonly at: string }>;
-  readonly latest: Map<string, string>;
-  hasCompared: boolean;
-}
-
-export const sameState: Invariant<PrimaryBackup> = invariant({
-  name: 'Same State',
+export const sameState = sameStateAtPosition<PrimaryBackup>({
   says: 'Two nodes that have applied the same updates in the same epoch hold the same data.',
   source: 'Alsberg and Day 1976: backups apply the primary’s updates in the same order',
-  memory: (): StateMemory => ({ states: new Map(), latest: new Map(), hasCompared: false }),
   disabled: withoutFencing,
-  vacuous: ({ hasCompared }) =>
-    hasCompared ? null : `no two nodes reached the same comparison point (one every ${COMPARED_EVERY} updates)`,
-  afterStep(memory, { id, durable: { replica } }) {
-    const { states, latest } = memory;
-    if (replica.seq === 0 || replica.seq % COMPARED_EVERY !== 0) return null;
-    const at = `${replica.epoch}/${replica.seq}`;
-    if (latest.get(id) === at) return null;
-    latest.set(id, at);
-    const known = states.get(at);
-    if (known === undefined) {
-      states.set(at, { data: new Map(replica.machine.data), at: id });
-      forgetOldest(states, REMEMBERED_STATES_MAX);
-      return null;
-    }
-    memory.hasCompared = true;
-    const key = differingKey(known.data, replica.machine.data);
-    return key === null
-      ? null
-      : `replicas diverged: ${known.at} and ${id} hold different values for ${key} after update ${at}`;
-  },
+  whyVacuous: `no two nodes reached the same comparison point (one every ${COMPARED_EVERY} updates)`,
+  positionOf: ({ durable: { replica } }) =>
+    replica.seq === 0 || replica.seq % COMPARED_EVERY !== 0 ? null : `${replica.epoch}/${replica.seq}`,
+  dataOf: ({ durable }) => durable.replica.machine.data,
+  describe: (nodes, at, key) => `replicas diverged: ${nodes} hold different values for ${key} after update ${at}`,
 });
 
 // -- Acknowledged Writes Survive --
@@ -108,8 +80,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
     if (!keepsAcknowledgedWrites(options, members.length)) return null;
     const { epoch } = durable.vote;
     if (volatile.role === 'primary' && volatile.tookOverFrom !== null && !from.has(epoch)) {
-      from.set(epoch, { ...volatile.tookOverFrom, node: id });
-      forgetOldest(from, REMEMBERED_EPOCHS_MAX);
+      remember(from, epoch, { ...volatile.tookOverFrom, node: id }, REMEMBERED_EPOCHS_MAX);
       for (const [earlier, { seq, node }] of acknowledged) {
         const lost = lostAt({ epoch: earlier, seq }, epoch, volatile.tookOverFrom);
         if (lost) return describeLostWrite(node, { epoch: earlier, seq }, id, epoch, volatile.tookOverFrom);
@@ -117,8 +88,7 @@ export const acknowledgedWritesSurvive: Invariant<PrimaryBackup> = invariant({
     }
     const last = volatile.acknowledged;
     if (last === null || (acknowledged.get(last.epoch)?.seq ?? -1) >= last.seq) return null;
-    acknowledged.set(last.epoch, { seq: last.seq, node: id });
-    forgetOldest(acknowledged, REMEMBERED_EPOCHS_MAX);
+    remember(acknowledged, last.epoch, { seq: last.seq, node: id }, REMEMBERED_EPOCHS_MAX);
     for (const [later, position] of from) {
       if (lostAt(last, later, position)) return describeLostWrite(id, last, position.node, later, position);
     }

@@ -1,6 +1,6 @@
 import { defineProtocol } from '../../engine/index.js';
 import { electionTimeoutConflict, validElectionTimeouts } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
+import { commandHandlers, emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAME, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onCopy, onHeartbeat, onState } from './backup.js';
 import { primaryBackupBugs } from './bugs.js';
@@ -116,13 +116,8 @@ export const primaryBackup = defineProtocol<PrimaryBackup>({
     promisesLinearizability(options, nodes) ? linearizableKeyValue(options.sessionsMax) : null,
   requests: keyValueRequests,
   onRequest: {
+    ...commandHandlers(onUpdate),
     read: (node, { ref, args }) => onRead(node, ref, args.key),
-    write: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'write', key: args.key, value: args.value }, session),
-    cas: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'cas', key: args.key, from: args.from, to: args.to }, session),
-    append: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'append', key: args.key, value: args.value }, session),
   },
   termName: 'epoch',
   background: { Heartbeat: true, Acknowledge: true },

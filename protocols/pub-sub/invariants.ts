@@ -1,5 +1,5 @@
 import { invariant, type Invariant } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { remember } from '../parts/maps.js';
 import { sameValue, showValue } from '../parts/values.js';
 import { rankOf, type ExchangeType, type PubSub } from './shape.js';
 
@@ -114,8 +114,7 @@ const stableDeliveryId: Invariant<PubSub> = invariant({
           return `the queue ${name} delivered ${showValue(find(durable)?.value)} with the ID ${first}, and again with ${current}`;
         // An ID that is not on disk yet has not been sent, so a crash may still replace it.
         if (first !== undefined || !sameValue(find(synced)?.deliveryId, deliveryId)) continue;
-        memory.ids.set(id, current);
-        forgetOldest(memory.ids, DELIVERY_IDS_MAX);
+        remember(memory.ids, id, current, DELIVERY_IDS_MAX);
       }
     }
     return null;

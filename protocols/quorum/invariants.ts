@@ -1,7 +1,7 @@
 import { formatDuration, invariant, ms, type Invariant, type Micros, type World } from '../../engine/index.js';
 import { includes, sameDot, showDot, type CausalContext } from '../parts/causal-context.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
 import { hashRing, nodesFrom, positionOf } from '../parts/hash-ring.js';
+import { forgetOldest, remember } from '../parts/maps.js';
 import { ringName } from './membership.js';
 import { newest, replicaInvariants, showVersion, type View } from './replica-invariants.js';
 import type { Answered, Begun, Quorum, Version, Versions } from './shape.js';
@@ -97,8 +97,7 @@ function noteBegun({ reads, writes, acknowledged }: FreshMemory, { options }: Vi
   }
   const known = acknowledged.get(begun.key) ?? [];
   const must = known.filter(({ needed }) => needed + begun.needed > options.n).map(({ version }) => version);
-  reads.set(begun.ref, must);
-  forgetOldest(reads, IN_PROGRESS_MAX);
+  remember(reads, begun.ref, must, IN_PROGRESS_MAX);
 }
 
 function noteAcknowledged({ acknowledged }: FreshMemory, { options }: View, answered: Answered): void {

@@ -1,6 +1,6 @@
-import { forgetOldest } from '../parts/forget-oldest.js';
 import { hashRing, nodesFrom, positionOf, type HashRing } from '../parts/hash-ring.js';
 import type { NodeId } from '../../engine/index.js';
+import { getOrInsert } from '../parts/maps.js';
 import type { Membership, QuorumNode } from './shape.js';
 
 /** Dynamo, 4.3: returns the N replicas of a key, followed by the fallback nodes in clockwise order. */
@@ -21,10 +21,7 @@ const rings = new Map<string, HashRing>();
 
 export function ringOf({ members }: Membership, virtualNodes: number): HashRing {
   const key = JSON.stringify([virtualNodes, ...members]);
-  const ring = rings.get(key) ?? hashRing(members, virtualNodes);
-  rings.set(key, ring);
-  forgetOldest(rings, RINGS_MAX);
-  return ring;
+  return getOrInsert(rings, key, () => hashRing(members, virtualNodes), RINGS_MAX);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { invariant, type Invariant, type Micros, type NodeId, type NodeView } from '../../engine/index.js';
 import { includes, sameDot, showDot, type CausalContext, type Dot } from '../parts/causal-context.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
 import { nodesFrom, positionOf } from '../parts/hash-ring.js';
+import { forgetOldest } from '../parts/maps.js';
 import type { Answered, Begun, Quorum, Version, Versions } from './shape.js';
 import { StepChanges, type StepChange } from './step-changes.js';
 import { isTombstone, replaces } from './versions.js';

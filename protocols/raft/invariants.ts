@@ -1,5 +1,5 @@
 import { invariant, type Invariant, type NodeView, type World } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { getOrInsert } from '../parts/maps.js';
 import { copyOfEntry, sameEntry, showEntry } from './entry.js';
 import {
   appliesWhatIsCommitted,
@@ -36,12 +36,8 @@ export const electionSafety: Invariant<Raft> = invariant({
   afterStep({ leaders }, node) {
     if (node.volatile.role !== 'leader' || !isVoteSynced(node)) return;
     const term = node.durable.currentTerm;
-    const leader = leaders.get(term);
-    if (leader === node.id) return;
-    if (leader !== undefined) return `${leader} and ${node.id} are both leaders of term ${term}`;
-    leaders.set(term, node.id);
-    forgetOldest(leaders, REMEMBERED_ENTRIES_MAX);
-    return;
+    const leader = getOrInsert(leaders, term, () => node.id, REMEMBERED_ENTRIES_MAX);
+    return leader === node.id ? null : `${leader} and ${node.id} are both leaders of term ${term}`;
   },
 });
 
@@ -113,15 +109,6 @@ function firstNewIndex(known: KnownLog, node: View): number {
   if (terms.length > same) terms.length = same;
   for (let offset = same; offset < log.length; offset += 1) terms.push(log[offset]?.term ?? 0);
   return before + same + 1;
-}
-
-function knownLog(logs: Map<string, KnownLog>, node: View): KnownLog {
-  let known = logs.get(node.id);
-  if (known === undefined) {
-    known = { before: 0, terms: [] };
-    logs.set(node.id, known);
-  }
-  return known;
 }
 
 // -- Leader Append-Only --
@@ -199,7 +186,7 @@ export const logMatching: Invariant<Raft> = invariant({
   vacuous: ({ seen }) => (seen.size > 0 ? null : 'no entry was appended'),
   afterStep({ logs, seen }, node) {
     if (mayRepeatTerm(node)) return;
-    const known = knownLog(logs, node);
+    const known = getOrInsert(logs, node.id, () => ({ before: 0, terms: [] }));
     const first = firstNewIndex(known, node);
     const last = known.before + known.terms.length;
     for (let index = first; index <= last; index += 1) {
@@ -232,13 +219,8 @@ function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index
   if (entry === undefined) return null;
   if (entry.index !== index) return `${node.id} stores entry ${entry.index} at log index ${index}`;
   const previousTerm = termIn(node.durable, index - 1);
-  let atIndex = seen.get(index);
-  if (atIndex === undefined) {
-    atIndex = [];
-    seen.set(index, atIndex);
-    forgetOldest(seen, REMEMBERED_ENTRIES_MAX);
-  }
-  const first = ofTerm(atIndex, entry.term);
+  const atIndex = getOrInsert(seen, index, () => [], REMEMBERED_ENTRIES_MAX);
+  const first = atIndex.find((one) => one.entry.term === entry.term);
   if (first === undefined) {
     atIndex.push({ entry: copyOfEntry(entry), previousTerm, at: node.id });
     return null;
@@ -254,11 +236,6 @@ function compareWithFirstSeen(seen: LogMatchingMemory['seen'], node: View, index
   }
   first.previousTerm ??= previousTerm;
   return null;
-}
-
-function ofTerm(atIndex: readonly FirstSeen[], term: number): FirstSeen | undefined {
-  for (const first of atIndex) if (first.entry.term === term) return first;
-  return undefined;
 }
 
 // -- Durably committed entries --
@@ -413,12 +390,7 @@ export const stateMachineSafety: Invariant<Raft> = invariant({
 function compareApplied(applied: AppliedMemory['applied'], node: View, index: number): string | null {
   const entry = entryIn(node.durable, index);
   if (entry === undefined) return null;
-  const known = applied.get(index);
-  if (known === undefined) {
-    applied.set(index, { entry: copyOfEntry(entry), at: node.id });
-    forgetOldest(applied, REMEMBERED_ENTRIES_MAX);
-    return null;
-  }
+  const known = getOrInsert(applied, index, () => ({ entry: copyOfEntry(entry), at: node.id }), REMEMBERED_ENTRIES_MAX);
   if (sameEntry(known.entry, entry)) return null;
   return (
     `at index ${index}, ${known.at} applied ${showEntry(known.entry)} (term ${known.entry.term})` +

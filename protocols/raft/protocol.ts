@@ -1,6 +1,6 @@
 import { defineProtocol } from '../../engine/index.js';
 import { electionTimeoutConflict, EXPIRED_TIMEOUTS, validElectionTimeouts } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
+import { commandHandlers, emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_0, COUNT_FROM_1, NODE_NAMES, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onAppendEntries } from './append-entries.js';
 import { raftBugs } from './bugs.js';
@@ -120,13 +120,8 @@ export const raft = defineProtocol<Raft>({
     transferLeadership: { to: 'string' },
   },
   onRequest: {
+    ...commandHandlers(onUpdate),
     read: onRead,
-    write: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'write', key: args.key, value: args.value }, session),
-    cas: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'cas', key: args.key, from: args.from, to: args.to }, session),
-    append: (node, { ref, args, session }) =>
-      onUpdate(node, ref, { op: 'append', key: args.key, value: args.value }, session),
     addServer: onAddServer,
     addLearner: onAddLearner,
     removeServer: onRemoveServer,

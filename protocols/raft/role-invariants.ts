@@ -57,7 +57,7 @@ export const snapshotsKeepUp: Invariant<Raft> = invariant({
   },
 });
 
-export const appliesWhatIsCommitted: Invariant<Raft> = invariant<Raft>()({
+export const appliesWhatIsCommitted: Invariant<Raft> = invariant({
   name: 'Only Committed Is Applied',
   says: 'A server applies only entries that it knows to be committed, and an applied entry stays committed.',
   source: 'Raft paper, Figure 2, All servers',
@@ -71,7 +71,7 @@ export const appliesWhatIsCommitted: Invariant<Raft> = invariant<Raft>()({
   },
 });
 
-export const noForgottenClients: Invariant<Raft> = invariant<Raft>()({
+export const noForgottenClients: Invariant<Raft> = invariant({
   name: 'No Forgotten Clients',
   says: 'No client is left waiting for an entry that has already been applied.',
   source: 'Raft paper, section 8',
@@ -144,7 +144,7 @@ function latestConfigurationIn(durable: Durable, known: KnownMembers | undefined
  * Checks that servers that have applied the same entries have the same data. A separate invariant is needed because
  * clients would not notice that a server's data had diverged unless that server became leader.
  */
-export const machinesAgree: Invariant<Raft> = invariant<Raft>()({
+export const machinesAgree: Invariant<Raft> = invariant({
   name: 'Machines Agree',
   says: 'Servers that have applied the same entries have the same data.',
   source: 'Raft paper, Figure 3, State Machine Safety',

@@ -1,5 +1,5 @@
 import { invariant, type Invariant, type Micros } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { getOrInsert } from '../parts/maps.js';
 import { windowStart, type Policy } from './algorithms.js';
 import { policyOf, type RateLimiter } from './shape.js';
 
@@ -43,9 +43,7 @@ export const rateLimit: Invariant<RateLimiter> = invariant({
     const policy = policyOf(options);
     const ledger = latest.isShared ? shared : seen.local;
     const name = `${options.keyPrefix} ${policy.algorithm} ${policy.limit} ${policy.window} ${latest.bucket}`;
-    const entries = ledger.get(name) ?? [];
-    ledger.set(name, entries);
-    forgetOldest(ledger, BUCKETS_MAX);
+    const entries = getOrInsert(ledger, name, () => [], BUCKETS_MAX);
     for (const time of latest.times) {
       const excess = record(entries, { time, node: id, since: time, count: 1 }, policy);
       if (excess !== null) return `the limit for ${latest.bucket} was exceeded: ${excess}`;

@@ -1,5 +1,5 @@
 import { ms, type Micros } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
+import { remember } from '../parts/maps.js';
 import { locate, update, type Located } from './records.js';
 import type { CommitAttempt, Lock, Router, Task } from './shape.js';
 import { pause } from './storage.js';
@@ -44,8 +44,7 @@ function ageOf(node: Router, { primary, owner, primaryVersion }: Lock): Micros {
   const { locksMet } = node.volatile;
   const met = locksMet.get(primary);
   if (met !== undefined && isSameAttempt(met, { owner, primaryVersion })) return node.monotonic() - met.since;
-  locksMet.set(primary, { owner, primaryVersion, since: node.monotonic() });
-  forgetOldest(locksMet, node.options.tasksMax);
+  remember(locksMet, primary, { owner, primaryVersion, since: node.monotonic() }, node.options.tasksMax);
   return 0;
 }
 

@@ -1,5 +1,6 @@
 import { invariant, type Invariant, type NodeId, type NodeView } from '../../engine/index.js';
 import { noWriteIsLost } from '../parts/fenced-storage.js';
+import { getOrInsert } from '../parts/maps.js';
 import { cluster } from './leadership.js';
 import type { SplitBrain } from './shape.js';
 
@@ -18,11 +19,8 @@ const oneLeaderAnEpoch: Invariant<SplitBrain> = invariant({
   vacuous: (leaders) => (leaders.size > 0 ? null : 'no leader was elected'),
   afterStep(leaders, { id, durable, volatile }) {
     if (volatile.role !== 'leader') return null;
-    const known = leaders.get(durable.epoch);
-    if (known === undefined) leaders.set(durable.epoch, id);
-    return known === undefined || known === id
-      ? null
-      : `${known} and ${id} both became leader in epoch ${durable.epoch}`;
+    const known = getOrInsert(leaders, durable.epoch, () => id);
+    return known === id ? null : `${known} and ${id} both became leader in epoch ${durable.epoch}`;
   },
 });
 

@@ -1,6 +1,7 @@
 import { invariant, type DeepReadonly, type Invariant, type NodeView } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
-import { differingKey, type KeyValueDatum, showCommand } from '../parts/key-value.js';
+import { showCommand } from '../parts/key-value.js';
+import { forgetOldest, getOrInsert, remember } from '../parts/maps.js';
+import { sameStateAtPosition } from '../parts/same-state.js';
 import { isPrimary } from './group.js';
 import { entryAt, opNumber } from './log.js';
 import type { Entry, ViewstampedReplication } from './shape.js';
@@ -85,12 +86,7 @@ export const onePrimaryAView: Invariant<ViewstampedReplication> = invariant({
     if (isIn(led, node)) return null;
     leads.set(id, viewOf(node));
     const view = nameOf(node.volatile);
-    const leading = views.get(view);
-    if (leading === undefined) {
-      views.set(view, { id, over: false });
-      forgetOldest(views, REMEMBERED_OPERATIONS_MAX);
-      return null;
-    }
+    const leading = getOrInsert(views, view, () => ({ id, over: false }), REMEMBERED_OPERATIONS_MAX);
     if (leading.id !== id) return `${leading.id} and ${id} are both primary of view ${view}`;
     return leading.over ? `${id} crashed as primary of view ${view} and is now primary of the same view again` : null;
   },
@@ -133,8 +129,7 @@ export const stateMachineSafety: Invariant<ViewstampedReplication> = invariant({
       const known = committed.get(entry.opNumber);
       memory.compared ||= known !== undefined;
       if (known === undefined) {
-        committed.set(entry.opNumber, note(entry, node.id));
-        forgetOldest(committed, REMEMBERED_OPERATIONS_MAX);
+        remember(committed, entry.opNumber, note(entry, node.id), REMEMBERED_OPERATIONS_MAX);
       } else if (!isSame(known, entry)) {
         return `two operations were committed at op-number ${entry.opNumber}: ${showEntry(known)} by ${known.at} and ${showEntry(entry)} by ${node.id}`;
       }
@@ -224,13 +219,6 @@ interface LogsMemory {
 
 const REMEMBERED_VIEWS_MAX = 1_000;
 
-function operationsOf(prepared: LogsMemory['prepared'], view: string): Map<number, Noted> {
-  let operations = prepared.get(view);
-  if (operations === undefined) prepared.set(view, (operations = new Map()));
-  forgetOldest(prepared, REMEMBERED_VIEWS_MAX);
-  return operations;
-}
-
 export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
   name: 'One Log A View',
   says: 'Within a view, each op-number is assigned to at most one operation.',
@@ -245,13 +233,14 @@ export const oneLogAView: Invariant<ViewstampedReplication> = invariant({
     const before = latest.get(id);
     const inSameView = before !== undefined && isIn(before, node);
     if (inSameView && before.opNumber === entry.opNumber) return null;
-    const operations = inSameView ? before.operations : operationsOf(prepared, nameOf(volatile));
+    const operations = inSameView
+      ? before.operations
+      : getOrInsert(prepared, nameOf(volatile), () => new Map(), REMEMBERED_VIEWS_MAX);
     const { epochNumber, viewNumber } = volatile;
     latest.set(id, { epochNumber, viewNumber, opNumber: entry.opNumber, operations });
     const known = operations.get(entry.opNumber);
     if (known === undefined) {
-      operations.set(entry.opNumber, note(entry, id));
-      forgetOldest(operations, REMEMBERED_OPERATIONS_MAX);
+      remember(operations, entry.opNumber, note(entry, id), REMEMBERED_OPERATIONS_MAX);
       return null;
     }
     memory.compared = true;
@@ -293,35 +282,15 @@ export const executedOnce: Invariant<ViewstampedReplication> = invariant({
 
 // -- Same State --
 
-const REMEMBERED_CHECKPOINTS_MAX = 20;
-
-export const sameState: Invariant<ViewstampedReplication> = invariant({
-  name: 'Same State',
+export const sameState = sameStateAtPosition<ViewstampedReplication>({
   says: 'Checkpoints taken at the same op-number contain the same data.',
   source: 'Viewstamped Replication Revisited, section 5.1',
-  memory: () => ({
-    data: new Map<number, { readonly data: ReadonlyMap<string, KeyValueDatum>; readonly at: string }>(),
-    latest: new Map<string, number>(),
-    compared: false,
-  }),
-  vacuous: ({ compared }) => (compared ? null : 'no two replicas had a checkpoint of the same operation'),
-  afterStep(memory, { id, volatile: { checkpoint } }) {
-    const { data, latest } = memory;
-    if (latest.get(id) === checkpoint.opNumber) return null;
-    latest.set(id, checkpoint.opNumber);
-    const known = data.get(checkpoint.opNumber);
-    if (known !== undefined) {
-      // Every replica starts with the empty checkpoint of operation 0.
-      memory.compared ||= checkpoint.opNumber > 0;
-      const key = differingKey(known.data, checkpoint.machine.data);
-      return key === null
-        ? null
-        : `the checkpoints of ${known.at} and ${id} at operation ${checkpoint.opNumber} have different values for ${key}`;
-    }
-    data.set(checkpoint.opNumber, { data: new Map(checkpoint.machine.data), at: id });
-    forgetOldest(data, REMEMBERED_CHECKPOINTS_MAX);
-    return null;
-  },
+  whyVacuous: 'no two replicas had a checkpoint of the same operation',
+  // Every replica starts with the empty checkpoint of operation 0.
+  initialPosition: 0,
+  positionOf: ({ volatile }) => volatile.checkpoint.opNumber,
+  dataOf: ({ volatile }) => volatile.checkpoint.machine.data,
+  describe: (nodes, n, key) => `the checkpoints of ${nodes} at operation ${n} have different values for ${key}`,
 });
 
 // -- Contiguous --

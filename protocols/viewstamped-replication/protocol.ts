@@ -5,7 +5,7 @@ import {
   EXPIRED_TIMEOUTS,
   validElectionTimeouts,
 } from '../parts/election-timer.js';
-import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
+import { commandHandlers, emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, orNull, POSITIVE, SOME_NODE_NAMES } from '../parts/option-rules.js';
 import { viewstampedReplicationBugs } from './bugs.js';
 import { onCommand } from './client.js';
@@ -156,13 +156,7 @@ export const viewstampedReplication = defineProtocol<ViewstampedReplication>({
     crashVectors && !truncatesEarly && !fastReads ? linearizableKeyValue(sessionsMax) : null,
   requests: { ...keyValueRequests, reconfigure: { configuration: 'array' } },
   onRequest: {
-    read: (replica, { ref, args, session }) => onCommand(replica, ref, { op: 'read', key: args.key }, session),
-    write: (replica, { ref, args, session }) =>
-      onCommand(replica, ref, { op: 'write', key: args.key, value: args.value }, session),
-    cas: (replica, { ref, args, session }) =>
-      onCommand(replica, ref, { op: 'cas', key: args.key, from: args.from, to: args.to }, session),
-    append: (replica, { ref, args, session }) =>
-      onCommand(replica, ref, { op: 'append', key: args.key, value: args.value }, session),
+    ...commandHandlers(onCommand),
     reconfigure: (replica, { ref, args, session }) =>
       onCommand(replica, ref, { op: 'reconfigure', configuration: args.configuration.map(nodeId) }, session),
   },

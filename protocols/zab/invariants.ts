@@ -1,6 +1,6 @@
 import { invariant, type Invariant } from '../../engine/index.js';
-import { forgetOldest } from '../parts/forget-oldest.js';
-import { differingKey, type KeyValueData } from '../parts/key-value.js';
+import { forgetOldest, getOrInsert, remember } from '../parts/maps.js';
+import { sameStateAtPosition } from '../parts/same-state.js';
 import { lastZxid, zxidAt } from './history.js';
 import {
   EPOCHS_MAX,
@@ -33,8 +33,7 @@ export const integrity: Invariant<Zab> = invariant({
   afterStep(memory, view) {
     const { broadcast, seen, upTo } = memory;
     for (const { zxid, ref } of newlyBroadcast(seen, view)) {
-      broadcast.set(packed(zxid), ref);
-      forgetOldest(broadcast, REMEMBERED_MAX);
+      remember(broadcast, packed(zxid), ref, REMEMBERED_MAX);
     }
     for (const { txn } of newlyDelivered(upTo, view)) {
       memory.compared = true;
@@ -86,10 +85,8 @@ function differences(sequence: Sequence, view: View): readonly Difference[] {
     const key = packed(txn.zxid);
     const elsewhere = placeOf.get(key);
     if (known === undefined && elsewhere === undefined) {
-      places.set(index, { zxid: { ...txn.zxid }, ref: txn.ref, at: view.id });
-      placeOf.set(key, index);
-      forgetOldest(places, REMEMBERED_MAX);
-      forgetOldest(placeOf, REMEMBERED_MAX);
+      remember(places, index, { zxid: { ...txn.zxid }, ref: txn.ref, at: view.id }, REMEMBERED_MAX);
+      remember(placeOf, key, index, REMEMBERED_MAX);
       continue;
     }
     sequence.compared = true;
@@ -148,10 +145,8 @@ export const localPrimaryOrder: Invariant<Zab> = invariant({
   afterStep(memory, view) {
     const { before, last, seen, upTo } = memory;
     for (const { zxid } of newlyBroadcast(seen, view)) {
-      before.set(packed(zxid), last.get(zxid.epoch) ?? null);
-      last.set(zxid.epoch, { ...zxid });
-      forgetOldest(before, REMEMBERED_MAX);
-      forgetOldest(last, EPOCHS_MAX);
+      remember(before, packed(zxid), last.get(zxid.epoch) ?? null, REMEMBERED_MAX);
+      remember(last, zxid.epoch, { ...zxid }, EPOCHS_MAX);
     }
     for (const { txn, index } of newlyDelivered(upTo, view)) {
       const due = before.get(packed(txn.zxid));
@@ -204,8 +199,7 @@ export const primaryIntegrity: Invariant<Zab> = invariant({
       const { epoch } = zxid;
       if (ready.has(epoch)) continue;
       const { delivered } = view.volatile;
-      ready.set(epoch, { delivered, at: view.id });
-      forgetOldest(ready, EPOCHS_MAX);
+      remember(ready, epoch, { delivered, at: view.id }, EPOCHS_MAX);
       for (const [earlier, position] of last) {
         if (earlier < epoch && position > delivered) {
           return `${view.id} broadcast in epoch ${epoch} having delivered only up to position ${delivered}, but a transaction from epoch ${earlier} was already delivered at position ${position}`;
@@ -236,12 +230,8 @@ export const oneLeaderPerEpoch: Invariant<Zab> = invariant({
   vacuous: (leaders) => (leaders.size > 0 ? null : 'no leader was established'),
   afterStep(leaders, { id, volatile: { state, phase, epoch } }) {
     if (state !== 'leading' || phase !== 'broadcast') return null;
-    const known = leaders.get(epoch);
-    if (known === id) return null;
-    if (known !== undefined) return `${known} and ${id} are both established leaders of epoch ${epoch}`;
-    leaders.set(epoch, id);
-    forgetOldest(leaders, EPOCHS_MAX);
-    return null;
+    const known = getOrInsert(leaders, epoch, () => id, EPOCHS_MAX);
+    return known === id ? null : `${known} and ${id} are both established leaders of epoch ${epoch}`;
   },
 });
 
@@ -299,35 +289,13 @@ export const promisesRise: Invariant<Zab> = invariant({
   },
 });
 
-const SNAPSHOTS_MAX = 20;
-
-export const sameState: Invariant<Zab> = invariant({
-  name: 'Same State',
+export const sameState = sameStateAtPosition<Zab>({
   says: 'Snapshots taken at the same position in the delivery order contain the same data.',
   source: 'Zab, DSN 2011: backups apply what the primary broadcasts',
-  memory: () => ({
-    data: new Map<number, { readonly data: KeyValueData; readonly at: string }>(),
-    latest: new Map<string, number>(),
-    compared: false,
-  }),
-  vacuous: ({ compared }) => (compared ? null : 'no two nodes had a snapshot at the same index'),
-  afterStep(memory, { id, durable: { history } }) {
-    const { data, latest } = memory;
-    const { snapshot } = history;
-    if (snapshot === null || latest.get(id) === snapshot.index) return null;
-    latest.set(id, snapshot.index);
-    const known = data.get(snapshot.index);
-    if (known !== undefined) {
-      memory.compared = true;
-      const key = differingKey(known.data, snapshot.machine.data);
-      return key === null
-        ? null
-        : `the snapshots of ${known.at} and ${id} at position ${snapshot.index} have different values for ${key}`;
-    }
-    data.set(snapshot.index, { data: new Map(snapshot.machine.data), at: id });
-    forgetOldest(data, SNAPSHOTS_MAX);
-    return null;
-  },
+  whyVacuous: 'no two nodes had a snapshot at the same index',
+  positionOf: ({ durable }) => durable.history.snapshot?.index ?? null,
+  dataOf: ({ durable }) => durable.history.snapshot!.machine.data,
+  describe: (nodes, index, key) => `the snapshots of ${nodes} at position ${index} have different values for ${key}`,
 });
 
 /**
@@ -350,8 +318,7 @@ export const followersDeliver: Invariant<Zab> = invariant({
       : 'at the end, no follower held a proposal that its leader made after a commit',
   afterStep({ committedBefore, seen }, view) {
     for (const { zxid } of newlyBroadcast(seen, view)) {
-      committedBefore.set(packed(zxid), view.volatile.delivered);
-      forgetOldest(committedBefore, REMEMBERED_MAX);
+      remember(committedBefore, packed(zxid), view.volatile.delivered, REMEMBERED_MAX);
     }
     return null;
   },

@@ -1,5 +1,5 @@
 import { defineProtocol } from '../../engine/index.js';
-import { emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
+import { commandHandlers, emptyKeyValueMachine, keyValueRequests, linearizableKeyValue } from '../parts/key-value.js';
 import { COUNT_FROM_1, NON_NEGATIVE, POSITIVE } from '../parts/option-rules.js';
 import { onAck, onCommit, onCommitLeader, onPropose, sendAck } from './broadcast.js';
 import { zabBugs } from './bugs.js';
@@ -126,13 +126,8 @@ export const zab = defineProtocol<Zab>({
   guarantee: ({ reads, sessionsMax }) => (reads === 'broadcast' ? linearizableKeyValue(sessionsMax) : null),
   requests: keyValueRequests,
   onRequest: {
+    ...commandHandlers(onCommand),
     read: (node, { ref, args, session }) => onRead(node, ref, args.key, session),
-    write: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'write', key: args.key, value: args.value }, session),
-    cas: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'cas', key: args.key, from: args.from, to: args.to }, session),
-    append: (node, { ref, args, session }) =>
-      onCommand(node, ref, { op: 'append', key: args.key, value: args.value }, session),
   },
   termName: 'epoch',
   background: { PING: true },

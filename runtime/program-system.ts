@@ -16,7 +16,8 @@ import { FileSystem } from './system/fs/file-system.js';
 import { asAddressSpaceError } from './system/address-space.js';
 import { SimulatedWorld } from './javascript/globals/simulated-world.js';
 import { Host, type Device, type DeviceClass } from './system/host.js';
-import { NETWORK_DEVICES } from './system/net/devices.js';
+import { TcpStack } from './system/net/tcp-stack.js';
+import { UdpStack } from './system/net/udp-stack.js';
 import { callClient } from './javascript/process/client-calls.js';
 import { createCodeTracker } from './javascript/process/code-tracker.js';
 import { exposedState, exposers } from './javascript/process/hooks.js';
@@ -44,7 +45,8 @@ export class ProgramSystem implements OperatingSystem {
   private readonly tables: ProgramTable[] = [];
   /** The number of processes of each host that have failed in their first step. */
   private readonly failedStarts = new Map<Host, number>();
-  private readonly devices: Record<string, DeviceClass> = { ...NETWORK_DEVICES };
+  /** The devices that exchange packets, by the `via` field of their packets. */
+  private readonly devices: Record<string, DeviceClass> = { tcp: TcpStack, udp: UdpStack };
   private readonly codeTracker: AsyncHook | null;
   private readonly world = new SimulatedWorld();
   private restoreWorld: (() => void) | null = null;

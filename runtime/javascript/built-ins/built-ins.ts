@@ -1,14 +1,14 @@
 import type * as Fs from 'node:fs';
 import { posix } from 'node:path';
 import util from 'node:util';
-import { asyncContextModules } from '../built-ins/async-context.js';
-import { computerModules } from '../built-ins/computer.js';
-import { cryptoModule } from '../built-ins/crypto.js';
-import { moduleCopy } from '../built-ins/module-copy.js';
-import { refusedModules } from '../built-ins/refused-modules.js';
-import { timerPromisesModule, timersModule } from '../built-ins/timers.js';
-import { utilityModules } from '../built-ins/utilities.js';
-import { vmModule } from '../built-ins/vm.js';
+import { asyncContextModules } from './async-context.js';
+import { computerModules } from './computer.js';
+import { cryptoModule } from './crypto.js';
+import { moduleCopy } from './module-copy.js';
+import { refusedModules } from './refused-modules.js';
+import { timerPromisesModule, timersModule } from './timers.js';
+import { utilityModules } from './utilities.js';
+import { vmModule } from './vm.js';
 import { fsModules } from '../fs/modules.js';
 import { consoleObject } from '../globals/console.js';
 import { nodeError } from '../globals/node-error.js';
@@ -34,29 +34,24 @@ const COPIED = [
   ...['_http_client', '_http_common', '_http_incoming', '_http_outgoing', '_http_server'],
 ];
 
-let table: ReadonlyMap<string, BuiltInModules[string]> | undefined;
-
-function createTable(): NonNullable<typeof table> {
-  const modules: BuiltInModules = {
-    ...Object.fromEntries(SHARED.map((name) => [name, () => sharedObjects.watch(realModule(name))])),
-    ...Object.fromEntries(COPIED.map((name) => [name, () => moduleCopy(name)])),
-    ...refusedModules,
-    ...asyncContextModules,
-    ...computerModules,
-    ...utilityModules,
-    ...netModules,
-    ...httpModules,
-    ...fsModules,
-    console: consoleObject,
-    crypto: cryptoModule,
-    perf_hooks: (process) => moduleCopy('perf_hooks', process.local(performanceModule)),
-    process: processModule,
-    timers: timersModule,
-    'timers/promises': timerPromisesModule,
-    vm: vmModule,
-  };
-  return new Map(Object.entries(modules));
-}
+const MODULES: BuiltInModules = {
+  ...Object.fromEntries(SHARED.map((name) => [name, () => sharedObjects.watch(realModule(name))])),
+  ...Object.fromEntries(COPIED.map((name) => [name, () => moduleCopy(name)])),
+  ...refusedModules,
+  ...asyncContextModules,
+  ...computerModules,
+  ...utilityModules,
+  ...netModules,
+  ...httpModules,
+  ...fsModules,
+  console: consoleObject,
+  crypto: cryptoModule,
+  perf_hooks: (process) => moduleCopy('perf_hooks', process.local(performanceModule)),
+  process: processModule,
+  timers: timersModule,
+  'timers/promises': timerPromisesModule,
+  vm: vmModule,
+};
 
 /**
  * Returns a process's view of one of Node's modules, by name without `node:`. The loader handles `module` itself.
@@ -64,9 +59,8 @@ function createTable(): NonNullable<typeof table> {
  * @throws UsageError if the module is not in the table, such as one that a later version of Node adds
  */
 export function builtIn(process: SimulatedProcess, name: string): object {
-  const create = (table ??= createTable()).get(name);
   watchClassesOf(name);
-  if (create !== undefined) return process.local(create);
+  if (Object.hasOwn(MODULES, name)) return process.local(MODULES[name]!);
   throw process.refuse(`the module node:${name}`, 'import it only outside simulations, where splitbrain is undefined');
 }
 

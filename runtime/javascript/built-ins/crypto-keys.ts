@@ -1,5 +1,5 @@
 import crypto, { type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto';
-import { patchFunction, type Patch } from '../globals/patch.js';
+import { patchFunction, refuseFunction, type Patch } from '../globals/patch.js';
 import { randomBytes } from '../globals/randomness.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 
@@ -38,17 +38,14 @@ export function requireDeterministicSignature(process: SimulatedProcess, api: st
 /** The methods of crypto's classes that use OpenSSL's randomness. */
 export function cryptoKeyPatches(): Patch[] {
   const exchanges = ['ECDH', 'DiffieHellman', 'DiffieHellmanGroup'] as const;
+  const advice = 'use x25519 keys with crypto.diffieHellman, or pass crypto.randomBytes to setPrivateKey of an ECDH';
   return [
     patchFunction(crypto.Sign.prototype, 'sign', ({ process, self, original }, ...args) => {
       if (args[0]) requireDeterministicSignature(process, 'crypto.Sign', args[0]);
       return original.apply(self, args);
     }),
     ...exchanges.map((name) =>
-      patchFunction(crypto[name].prototype as object, 'generateKeys', ({ process }) => {
-        const advice =
-          'use x25519 keys with crypto.diffieHellman, or pass crypto.randomBytes to setPrivateKey of an ECDH';
-        throw process.refuse(`generateKeys of crypto.${name}`, advice);
-      }),
+      refuseFunction(crypto[name].prototype as object, 'generateKeys', `generateKeys of crypto.${name}`, advice),
     ),
   ];
 }

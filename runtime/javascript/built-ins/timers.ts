@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 import { promisify } from 'node:util';
-import { requireFunction } from '../globals/node-error.js';
+import { abortError, requireFunction } from '../globals/node-error.js';
 import { startTimer } from '../globals/scheduling.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { Timeout } from '../process/timers.js';
@@ -73,9 +73,4 @@ function abortable(options: Options, start: (resolve: (value?: unknown) => void)
     const timer = start((value) => (listener[Symbol.dispose](), resolve(value)));
     const listener = addAbortListener(signal, () => (timer[Symbol.dispose](), reject(abortError(signal))));
   });
-}
-
-function abortError({ reason }: AbortSignal): Error {
-  const error = new Error('The operation was aborted', { cause: reason });
-  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { inspect, types } from 'node:util';
-import { nodeError } from '../globals/node-error.js';
+import { abortError, nodeError } from '../globals/node-error.js';
 
 // These functions check the arguments of `node:fs`, and throw errors with the codes that Node uses.
 
@@ -38,7 +38,7 @@ export function toInteger(value: unknown, name: string, min = 0, max = Number.MA
   if (Number.isInteger(value) && value >= min && value <= max) return value;
   const range = `an integer >= ${min} && <= ${max}`;
   const message = `The value of "${name}" is out of range. It must be ${range}. Received ${value}`;
-  throw Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' });
+  throw nodeError(RangeError, 'ERR_OUT_OF_RANGE', message);
 }
 
 export function toDescriptor(value: unknown): number {
@@ -118,7 +118,5 @@ export function encodeName(name: string, { encoding }: Options): string | Buffer
 }
 
 export function throwIfAborted({ signal }: Options): void {
-  if (signal?.aborted !== true) return;
-  const error = new Error('The operation was aborted', { cause: signal.reason });
-  throw Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+  if (signal?.aborted === true) throw abortError(signal);
 }

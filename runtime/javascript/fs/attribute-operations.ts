@@ -56,19 +56,17 @@ function onDescriptor(syscall: string, action: Action) {
   };
 }
 
-export function attributeOperations() {
-  return {
-    access: onPath('access', access),
-    stat: onPath('stat', stat),
-    lstat: onPath('lstat', stat, false),
-    fstat: onDescriptor('fstat', stat),
-    chmod: onPath('chmod', chmod),
-    fchmod: onDescriptor('fchmod', chmod),
-    chown: onPath('chown', chown),
-    lchown: onPath('lchown', chown, false),
-    fchown: onDescriptor('fchown', chown),
-    utimes: onPath('utime', utimes),
-    lutimes: onPath('lutime', utimes, false),
-    futimes: onDescriptor('futime', utimes),
-  };
-}
+export const ATTRIBUTE_OPERATIONS = {
+  access: onPath('access', access),
+  stat: onPath('stat', stat),
+  lstat: onPath('lstat', stat, false),
+  fstat: onDescriptor('fstat', stat),
+  chmod: onPath('chmod', chmod),
+  fchmod: onDescriptor('fchmod', chmod),
+  chown: onPath('chown', chown),
+  lchown: onPath('lchown', chown, false),
+  fchown: onDescriptor('fchown', chown),
+  utimes: onPath('utime', utimes),
+  lutimes: onPath('lutime', utimes, false),
+  futimes: onDescriptor('futime', utimes),
+};

@@ -1,5 +1,5 @@
 import { constants } from 'node:fs';
-import { writeToDescriptor } from '../globals/standard-streams.js';
+import { outputOf } from '../globals/standard-streams.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { PathCalls } from './path-calls.js';
@@ -98,7 +98,7 @@ export class Descriptors {
     if ((flags & ACCESS_MODE) === O_RDONLY) throw new Errno('EBADF');
     if (bytes.length === 0 || process.end !== null) return;
     if (inode instanceof CharacterDevice && (inode.name === 'stdout' || inode.name === 'stderr'))
-      writeToDescriptor(process, inode.name === 'stdout' ? 1 : 2, bytes);
+      outputOf(process, inode.name === 'stdout' ? 1 : 2).write(bytes);
     if (!(inode instanceof RegularFile)) return;
     // On Linux, a file in append mode ignores the position.
     const start = flags & constants.O_APPEND ? inode.size : (position ?? open.position);

@@ -1,12 +1,13 @@
 import { constants } from 'node:fs';
 import { promisify } from 'node:util';
 import type { BuiltInModules } from '../built-ins/built-in-module.js';
+import { refusedMembers } from '../built-ins/module-copy.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { invalidType, toOptions, toPath } from './arguments.js';
 import { Dir } from './dir.js';
 import { FileHandle, isChunked } from './file-handle.js';
 import type { Transfer } from './file-operations.js';
-import { descriptors, operations, perform, promised, start, TRANSFERS } from './operations.js';
+import { descriptors, OPERATIONS, perform, promised, start, TRANSFERS } from './operations.js';
 import { Dirent, Stats } from './stats.js';
 import { fileStreams, type FileStreams } from './streams.js';
 
@@ -38,7 +39,7 @@ export const fsModules: BuiltInModules = { fs: fsModule, 'fs/promises': promises
 /** Every property is an ordinary, writable one, because packages such as graceful-fs clone and patch the module. */
 function fsModule(process: SimulatedProcess): object {
   const fs: Record<string, unknown> = {};
-  for (const name of Object.keys(operations())) {
+  for (const name of Object.keys(OPERATIONS)) {
     fs[name] = callbackForm(process, name);
     fs[`${name}Sync`] = (...args: unknown[]) => perform(process, name, args);
   }
@@ -104,7 +105,7 @@ function existenceChecks(process: SimulatedProcess): object {
 function promisesModule(process: SimulatedProcess): object {
   const advice = { ...REFUSED_PROMISES, mkdtempDisposable: NO_DISPOSABLE };
   const promises: Record<string, unknown> = { constants, ...refusals(process, 'fs.promises', advice) };
-  for (const name of Object.keys(operations()))
+  for (const name of Object.keys(OPERATIONS))
     if (!ON_DESCRIPTOR.test(name)) promises[name] = (...args: unknown[]) => promised(process, name, args);
 
   const streams = (): FileStreams => process.local(fsModule) as FileStreams;
@@ -127,9 +128,6 @@ function promisesModule(process: SimulatedProcess): object {
 }
 
 function refusals(process: SimulatedProcess, owner: string, advice: Readonly<Record<string, string>>): object {
-  const refusal = (name: string): AnyFunction =>
-    function () {
-      throw process.refuse(`${owner}.${name}`, advice[name]!);
-    };
-  return Object.fromEntries(Object.keys(advice).map((name) => [name, refusal(name)]));
+  const members = Object.entries(advice).map(([name, text]) => refusedMembers(process, owner, name, text));
+  return Object.assign({}, ...members) as object;
 }

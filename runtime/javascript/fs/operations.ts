@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { attributeOperations } from './attribute-operations.js';
+import { ATTRIBUTE_OPERATIONS } from './attribute-operations.js';
 import { Descriptors } from './descriptors.js';
 import { DIRECTORY_OPERATIONS } from './directory-operations.js';
 import { FILE_OPERATIONS, type Transfer } from './file-operations.js';
@@ -18,12 +18,12 @@ export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer:
   writev: ['bytesWritten', 'buffers'],
 };
 
-let table: Readonly<Record<string, Operation>> | undefined;
-
-/** Returns the operations that exist in synchronous, callback and promise forms, by name. */
-export function operations(): Readonly<Record<string, Operation>> {
-  return (table ??= { ...FILE_OPERATIONS, ...DIRECTORY_OPERATIONS, ...attributeOperations() });
-}
+/** The operations that exist in synchronous, callback and promise forms, by name. */
+export const OPERATIONS: Readonly<Record<string, Operation>> = {
+  ...FILE_OPERATIONS,
+  ...DIRECTORY_OPERATIONS,
+  ...ATTRIBUTE_OPERATIONS,
+};
 
 /** Use it as `process.local(descriptors)`. A process that loads `node:fs` but never calls it gets no disk. */
 export function descriptors(process: SimulatedProcess): Descriptors {
@@ -32,7 +32,7 @@ export function descriptors(process: SimulatedProcess): Descriptors {
 
 /** Runs the synchronous form of an operation. */
 export function perform(process: SimulatedProcess, name: string, args: readonly unknown[]): unknown {
-  const result = runNow(operations()[name]!(process.local(descriptors), ...args));
+  const result = runNow(OPERATIONS[name]!(process.local(descriptors), ...args));
   return name in TRANSFERS ? (result as Transfer)[0] : result;
 }
 
@@ -47,7 +47,7 @@ export function start(
   const files = process.local(descriptors);
   const describe = (wait: Wait): string =>
     process.host.cluster.isTraced ? describeCall(files, name, args, wait) : name;
-  runLater(process, operations()[name]!(files, ...args), describe, succeed, fail);
+  runLater(process, OPERATIONS[name]!(files, ...args), describe, succeed, fail);
 }
 
 /** Runs the promise form of an operation. */

@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
-import { patchFunction, patchGetter, patchValue, type Patch } from './patch.js';
+import { patchClass, patchFunction, patchGetter, patchValue, type Patch } from './patch.js';
 import { performanceModule, performanceNow } from './performance.js';
 import { startTimer } from './scheduling.js';
 
@@ -31,7 +31,11 @@ export function clockPatches(): Patch[] {
     patchFunction(AbortSignal, 'timeout', ({ process, original }, ms: number) =>
       Number.isInteger(ms) && ms >= 0 ? timeoutSignal(process, ms) : original(ms),
     ),
-    patchValue(globalThis, 'File', (real) => new Proxy(real as typeof File, { construct: createFile })),
+    patchClass(globalThis, 'File', (process, [parts, name, options]) => [
+      parts,
+      name,
+      { lastModified: process.wallMs(), ...(options as object) },
+    ]),
     ...temporalPatches(),
   ];
 }
@@ -107,11 +111,6 @@ function timeoutSignal(process: SimulatedProcess, ms: number): AbortSignal {
     controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
   startTimer(process, 'setTimeout', abort, ms).unref();
   return controller.signal;
-}
-
-function createFile(real: typeof File, [parts, name, options]: unknown[], subclass: unknown): object {
-  const withTime = { lastModified: running.process?.wallMs(), ...(options as object) };
-  return Reflect.construct(real, [parts, name, withTime], subclass as typeof File) as object;
 }
 
 interface TemporalInstant {

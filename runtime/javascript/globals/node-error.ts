@@ -9,3 +9,8 @@ export function requireFunction(value: unknown, name = 'callback'): (...args: un
   const message = `The "${name}" argument must be of type function. Received ${typeof value}`;
   throw nodeError(TypeError, 'ERR_INVALID_ARG_TYPE', message);
 }
+
+export function abortError({ reason }: AbortSignal): Error {
+  const error = new Error('The operation was aborted', { cause: reason });
+  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+}

@@ -13,6 +13,7 @@ export interface Patch {
 export const realGlobal = globalThis;
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
+type Constructor = new (...args: unknown[]) => object;
 
 /** One call of a patched function. */
 export interface PatchedCall<This> {
@@ -35,6 +36,29 @@ export function patchFunction<This = unknown, Args extends unknown[] = unknown[]
     }
     const { prototype: _, arguments: __, caller: ___, ...properties } = Object.getOwnPropertyDescriptors(original);
     return Object.defineProperties(replacement, properties);
+  });
+}
+
+/** Replaces a function or a method with one that ends the run; see `SimulatedProcess.refuse`. */
+export function refuseFunction(owner: object, key: PropertyKey, what: string, advice: string): Patch {
+  return patchFunction(owner, key, ({ process }) => {
+    throw process.refuse(what, advice);
+  });
+}
+
+/** Replaces a class with one whose constructor first passes its arguments through `adjust`. */
+export function patchClass(
+  owner: object,
+  key: string,
+  adjust: (process: SimulatedProcess, args: unknown[]) => unknown[],
+): Patch {
+  return patchValue(owner, key, (original) => {
+    const construct = (target: Constructor, args: unknown[], subclass: object): object => {
+      const given = running.process === null ? args : adjust(running.process, args);
+      return Reflect.construct(target, given, subclass === proxy ? target : (subclass as Constructor));
+    };
+    const proxy: Constructor = new Proxy(original as Constructor, { construct });
+    return proxy;
   });
 }
 

@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
+import { US_PER_SECOND } from '../../../engine/time.js';
 import { USER_IDS } from '../../system/fs/inodes.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exitMembers } from './process-exit.js';
-import { outputOf, standardInput, writeToDescriptor } from './standard-streams.js';
+import { outputOf, standardInput } from './standard-streams.js';
 
 const MIB = 1024 * 1024;
-const US_PER_SECOND = 1_000_000;
 
 /** The fixed properties of every simulated computer, which `process`, `os` and `v8` report. */
 export const COMPUTER = {
@@ -160,7 +160,7 @@ function warn(process: SimulatedProcess, self: EventEmitter & { pid: number }, w
   if (warning.name === 'DeprecationWarning' && Reflect.get(self, 'noDeprecation') === true) return;
   realProcess.nextTick(() => {
     const code = 'code' in warning ? `[${String(warning.code)}] ` : '';
-    writeToDescriptor(process, 2, `(node:${self.pid}) ${code}${warning.name}: ${warning.message}\n`);
+    outputOf(process, 2).write(`(node:${self.pid}) ${code}${warning.name}: ${warning.message}\n`);
     self.emit('warning', warning);
   });
 }

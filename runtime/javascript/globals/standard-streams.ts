@@ -88,20 +88,6 @@ export function outputOf(process: SimulatedProcess, fd: OutputDescriptor): Outpu
   return process.local(outputs)[fd];
 }
 
-/** Writes to standard output or standard error, as `fs.writeSync` does. */
-export function writeToDescriptor(process: SimulatedProcess, fd: OutputDescriptor, data: string | Uint8Array): void {
-  outputOf(process, fd).write(data);
-}
-
-/** Sends a process's standard output or standard error to `receiver` instead of the trace. */
-export function redirectOutput(
-  process: SimulatedProcess,
-  fd: OutputDescriptor,
-  receiver: (text: string) => void,
-): void {
-  outputOf(process, fd).receiver = receiver;
-}
-
 /** Standard input, which stays open and empty unless a built-in program pushes to `process.local(standardInput)`. */
 export function standardInput(process: SimulatedProcess): Readable {
   const stream = new Readable({ read() {} });

@@ -1,8 +1,6 @@
-import { patchValue, type Patch } from '../globals/patch.js';
+import { patchClass, type Patch } from '../globals/patch.js';
 import { randomBytes } from '../globals/randomness.js';
-import { running, type SimulatedProcess } from '../process/simulated-process.js';
-
-type Constructor = new (...args: unknown[]) => object;
+import type { SimulatedProcess } from '../process/simulated-process.js';
 
 const normalized = (text: string): string => text.replace(/\r\n?|\n/g, '\r\n');
 const quoted = (text: string): string => `"${text.replace(/["\r\n]/g, encodeURIComponent)}"`;
@@ -24,21 +22,12 @@ function encodeForm(process: SimulatedProcess, form: FormData): Blob {
  * randomness, and its versions do not produce the same bytes.
  */
 export function formDataPatches(): Patch[] {
-  const patch = (name: string, encoded: (process: SimulatedProcess, args: unknown[]) => unknown[]): Patch =>
-    patchValue(globalThis, name, (original) => {
-      const construct = (target: Constructor, args: unknown[], subclass: object): object => {
-        const given = running.process === null ? args : encoded(running.process, args);
-        return Reflect.construct(target, given, subclass === proxy ? target : (subclass as Constructor));
-      };
-      const proxy: Constructor = new Proxy(original as Constructor, { construct });
-      return proxy;
-    });
   return [
-    patch('Request', (process, args) => {
+    patchClass(globalThis, 'Request', (process, args) => {
       const init = args[1] as RequestInit | undefined;
       return init?.body instanceof FormData ? [args[0], { ...init, body: encodeForm(process, init.body) }] : args;
     }),
-    patch('Response', (process, args) =>
+    patchClass(globalThis, 'Response', (process, args) =>
       args[0] instanceof FormData ? [encodeForm(process, args[0]), args[1]] : args,
     ),
   ];

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type * as Http from 'node:http';
 import type { Socket } from 'node:net';
 import { realModule } from '../built-ins/built-in-module.js';
+import { bytesOf } from '../globals/randomness.js';
 import { decodeFrame, encodeFrame, OPCODES, type Frame } from './websocket-frames.js';
 
 const STATES = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 } as const;
@@ -74,9 +75,11 @@ export class WebSocket extends EventTarget {
   send(data: unknown): void {
     if (this.readyState === STATES.CONNECTING) throw new DOMException('Sent before connected.', 'InvalidStateError');
     if (this.readyState !== STATES.OPEN) return;
-    if (data instanceof Blob || data instanceof ArrayBuffer || ArrayBuffer.isView(data)) {
-      this.#write(OPCODES.binary, bytesOf(data));
-    } else this.#write(OPCODES.text, Buffer.from(String(data)));
+    if (data instanceof Blob) this.#write(OPCODES.binary, data.arrayBuffer().then(bytesOf));
+    // Binary data is copied, because the caller may change it before it is sent.
+    else if (data instanceof ArrayBuffer || ArrayBuffer.isView(data))
+      this.#write(OPCODES.binary, Buffer.from(bytesOf(data)));
+    else this.#write(OPCODES.text, Buffer.from(String(data)));
   }
 
   close(code?: number, reason = ''): void {
@@ -158,11 +161,4 @@ export class WebSocket extends EventTarget {
     if (handler) this.addEventListener(event.type, (same) => handler.call(this, same), { once: true });
     this.dispatchEvent(event);
   }
-}
-
-/** Copies binary data, which the caller may change before it is sent. */
-function bytesOf(data: Blob | ArrayBuffer | ArrayBufferView): Uint8Array | Promise<Uint8Array> {
-  if (data instanceof Blob) return data.arrayBuffer().then((buffer) => new Uint8Array(buffer));
-  if (data instanceof ArrayBuffer) return new Uint8Array(data).slice();
-  return new Uint8Array(data.buffer, data.byteOffset, data.byteLength).slice();
 }

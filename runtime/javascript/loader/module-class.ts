@@ -1,9 +1,10 @@
+import { builtinModules } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { builtInNames, isBuiltIn, isPath } from './resolve-module.js';
+import { isBuiltIn, isPath } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
 /** The value of `module` in a CommonJS file. */
@@ -80,7 +81,8 @@ export class ModuleApi {
     const { loader, Module } = this;
     Object.assign(Module, {
       Module,
-      builtinModules: builtInNames(),
+      // As on Node 20 and 22, the list omits modules such as `node:sqlite` that exist only with the prefix.
+      builtinModules: builtinModules.filter((name) => !name.startsWith('node:')),
       isBuiltin: (specifier: string) => isBuiltIn(specifier),
       createRequire: (location: string | URL) => {
         const file = fileOf(location);

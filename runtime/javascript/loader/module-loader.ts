@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import type { UsageError } from '../../../engine/errors.js';
+import { nodeError } from '../globals/node-error.js';
 import { processObject } from '../globals/process-globals.js';
 import { builtIn } from '../built-ins/built-ins.js';
 import { shownPath } from '../process/call-site.js';
@@ -124,10 +125,8 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private resolveId(specifier: unknown, importer: string, folders?: readonly string[]): string {
     if (typeof specifier !== 'string' || specifier === '') {
       const code = specifier === '' ? 'ERR_INVALID_ARG_VALUE' : 'ERR_INVALID_ARG_TYPE';
-      throw Object.assign(
-        new TypeError(`require: expected the name of a module, got ${specifier === '' ? "''" : typeof specifier}`),
-        { code },
-      );
+      const given = specifier === '' ? "''" : typeof specifier;
+      throw nodeError(TypeError, code, `require: expected the name of a module, got ${given}`);
     }
     return this.attempt(importer, () => {
       const origins = folders?.map((folder) => join(resolve(folder), 'noop.js')) ?? [];
@@ -145,7 +144,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   /** Many packages try an optional native accelerator and fall back to JavaScript, so the error can be caught. */
   private denyAddon(file: string, importer: string): Error {
     const what = `the native addon ${shownPath(file)}`;
-    const error = Object.assign(new Error(`Cannot load ${what} in a simulation`), { code: 'ERR_DLOPEN_DISABLED' });
+    const error = nodeError(Error, 'ERR_DLOPEN_DISABLED', `Cannot load ${what} in a simulation`);
     const refusal = this.process.refusal(
       what,
       'use a package that is written in JavaScript, or replace this one in simulations',

@@ -22,11 +22,6 @@ const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters']
 const RELATIVE = /^\.\.?([/\\]|$)/;
 const PACKAGE_AND_SUBPATH = /^((?:@[^/]*\/)?[^/]*)(.*)$/s;
 
-/** Omits modules such as `node:sqlite` that exist only with the prefix, as Node 20 and 22 do. */
-export function builtInNames(): string[] {
-  return builtinModules.filter((name) => !name.startsWith('node:'));
-}
-
 export function isBuiltIn(specifier: string): boolean {
   const name = specifier.replace(/^node:/, '');
   return PREFIXED.includes(specifier) || (!name.startsWith('node:') && builtinModules.includes(name));

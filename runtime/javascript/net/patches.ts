@@ -3,7 +3,7 @@ import type * as Dgram from 'node:dgram';
 import type * as Dns from 'node:dns';
 import type * as Net from 'node:net';
 import realProcess from 'node:process';
-import { patchFunction, type Patch, type PatchedCall } from '../globals/patch.js';
+import { patchFunction, refuseFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { canonical } from '../../system/net/addresses.js';
@@ -61,11 +61,7 @@ function resolverGuards(): Patch[] {
   const { Resolver } = realModule<typeof Dns>('dns');
   const channel = Object.getPrototypeOf(Reflect.get(new Resolver(), '_handle')) as object;
   const queries = Object.getOwnPropertyNames(channel).filter((name) => /^(query|getHostByAddr)/.test(name));
-  return queries.map((name) =>
-    patchFunction(channel, name, ({ process }) => {
-      throw process.refuse('a real DNS resolver', 'import node:dns in the program');
-    }),
-  );
+  return queries.map((name) => refuseFunction(channel, name, 'a real DNS resolver', 'import node:dns in the program'));
 }
 
 function refuseRealSocket(process: SimulatedProcess): Error {

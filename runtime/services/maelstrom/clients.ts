@@ -39,12 +39,6 @@ function echo(requester: Requester): object {
   };
 }
 
-function counter(requester: Requester): object {
-  return simple({ add: { argument: 'delta' }, read: { result: ['value', 'an integer', Number.isSafeInteger] } })(
-    requester,
-  );
-}
-
 function transactions(reads: string, isValidRead: (value: Plain) => boolean): Client {
   const completes = (step: Plain, [f, key, value]: MicroOperation): boolean => {
     if (!Array.isArray(step) || step.length !== 3) return false;
@@ -77,7 +71,7 @@ function clientOf(workload: MaelstromWorkload): Client {
       return simple({ add: { argument: 'element' }, read: { result: ['value', 'a list', isListOrNull] } });
     case 'g-counter':
     case 'pn-counter':
-      return counter;
+      return simple({ add: { argument: 'delta' }, read: { result: ['value', 'an integer', Number.isSafeInteger] } });
     case 'lin-kv':
       return simple({ read: { result: anyValue('value') }, write: {}, cas: {} });
     case 'txn-list-append':

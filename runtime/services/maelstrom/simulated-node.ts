@@ -1,5 +1,5 @@
 import { processObject } from '../../javascript/globals/process-globals.js';
-import { redirectOutput, standardInput } from '../../javascript/globals/standard-streams.js';
+import { outputOf, standardInput } from '../../javascript/globals/standard-streams.js';
 import { runMain } from '../../javascript/loader/module-loader.js';
 import { shownPath } from '../../javascript/process/call-site.js';
 import type { NodeLauncher } from './maelstrom-programs.js';
@@ -19,7 +19,7 @@ export function simulatedNode(file: string, args: readonly string[]): NodeLaunch
       const stdin = process.local(standardInput);
       // A write can be caused by the node's own output, and must not call the node's listeners from there.
       const session = new NodeSession(process, setup, (text) => process.soon(() => stdin.push(text)));
-      redirectOutput(process, 1, (text) => session.read(text));
+      outputOf(process, 1).receiver = (text) => session.read(text);
       if (args.length > 0) process.local(processObject).argv.push(...args);
       // Other programs may exit with status 0, but a Maelstrom node must keep running.
       process.host.device(Port).flush = () => {

@@ -2,7 +2,7 @@ import { fixed, fractionOf, roundFraction, scale, withoutTrailingZeros, type Fra
 import { fail } from './reply.js';
 
 export const INT64_MAX = 0x7fff_ffff_ffff_ffffn;
-export const NOT_INTEGER = 'value is not an integer or out of range';
+const NOT_INTEGER = 'value is not an integer or out of range';
 const NOT_FLOAT = 'value is not a valid float';
 
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;

@@ -26,23 +26,20 @@ export class Errno extends Error {
   }
 }
 
-/** Creates an error with the message and the fields that Node gives it. */
-export function systemError(code: ErrorCode, syscall: string, path?: string, dest?: string): NodeJS.ErrnoException {
-  const [number, description] = ERRORS[code];
-  const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
-  return Object.assign(
-    new Error(`${code}: ${description}, ${syscall}${paths}`),
-    { errno: -number, code, syscall },
-    path !== undefined && { path },
-    dest !== undefined && { dest },
-  );
-}
-
-/** Runs the body of a system call, and turns an `Errno` into the error that the program sees. */
+/** Runs the body of a system call, and turns an `Errno` into an error with the message and the fields of Node's. */
 export function systemCall<T>(syscall: string, body: () => T, path?: string, dest?: string): T {
   try {
     return body();
   } catch (error) {
-    throw error instanceof Errno ? systemError(error.code, syscall, path, dest) : error;
+    if (!(error instanceof Errno)) throw error;
+    const { code } = error;
+    const [number, description] = ERRORS[code];
+    const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
+    throw Object.assign(
+      new Error(`${code}: ${description}, ${syscall}${paths}`),
+      { errno: -number, code, syscall },
+      path !== undefined && { path },
+      dest !== undefined && { dest },
+    );
   }
 }

@@ -112,22 +112,21 @@ const commandInfo: Handler = ({ server }, names) => {
   return (names.length === 0 ? topLevel(server) : found).map((command) => (command ? describe(command) : null));
 };
 
-export function administrationCommands(): Definitions {
-  const noCluster = read(1, () => fail('This instance has cluster support disabled'));
-  return {
-    info: read(-1, info),
-    time: read(1, ({ server: { nowMs } }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]),
-    'config|get': control(-3, ({ server }, patterns) =>
-      mapOf([...server.config].filter(([name]) => patterns.some((one) => matchesGlob(one.toLowerCase(), name))).flat()),
-    ),
-    'config|set': control(-4, setConfig),
-    command: read(-1, commandInfo),
-    'command|info': read(-2, commandInfo),
-    'command|count': read(2, ({ server }) => topLevel(server).length),
-    'command|docs': read(-2, () => mapOf([])),
-    cluster: { ...noCluster, arity: -2 },
-    asking: noCluster,
-    readonly: noCluster,
-    readwrite: noCluster,
-  };
-}
+const noCluster = read(1, () => fail('This instance has cluster support disabled'));
+
+export const ADMINISTRATION_COMMANDS: Definitions = {
+  info: read(-1, info),
+  time: read(1, ({ server: { nowMs } }) => [String(Math.floor(nowMs / 1000)), String((nowMs % 1000) * 1000)]),
+  'config|get': control(-3, ({ server }, patterns) =>
+    mapOf([...server.config].filter(([name]) => patterns.some((one) => matchesGlob(one.toLowerCase(), name))).flat()),
+  ),
+  'config|set': control(-4, setConfig),
+  command: read(-1, commandInfo),
+  'command|info': read(-2, commandInfo),
+  'command|count': read(2, ({ server }) => topLevel(server).length),
+  'command|docs': read(-2, () => mapOf([])),
+  cluster: { ...noCluster, arity: -2 },
+  asking: noCluster,
+  readonly: noCluster,
+  readwrite: noCluster,
+};

@@ -1,21 +1,21 @@
 import { CommandTable } from '../command.js';
 import type { Command } from '../server.js';
-import { administrationCommands } from './administration.js';
-import { connectionCommands } from './connections.js';
-import { consumerGroupCommands } from './consumer-groups.js';
+import { ADMINISTRATION_COMMANDS } from './administration.js';
+import { CONNECTION_COMMANDS } from './connections.js';
+import { CONSUMER_GROUP_COMMANDS } from './consumer-groups.js';
 import { read, type Definitions } from './define.js';
-import { hashCommands } from './hashes.js';
-import { keyCommands } from './keys.js';
-import { listCommands } from './lists.js';
-import { pubSubCommands } from './pub-sub.js';
-import { replicationCommands } from './replication.js';
-import { scriptCommands } from './scripts.js';
-import { setCommands } from './sets.js';
-import { sortedSetCommands } from './sorted-sets.js';
-import { streamReadCommands } from './stream-reads.js';
-import { streamCommands } from './streams.js';
-import { stringCommands } from './strings.js';
-import { transactionCommands } from './transactions.js';
+import { HASH_COMMANDS } from './hashes.js';
+import { KEY_COMMANDS } from './keys.js';
+import { LIST_COMMANDS } from './lists.js';
+import { PUB_SUB_COMMANDS } from './pub-sub.js';
+import { REPLICATION_COMMANDS } from './replication.js';
+import { SCRIPT_COMMANDS } from './scripts.js';
+import { SET_COMMANDS } from './sets.js';
+import { SORTED_SET_COMMANDS } from './sorted-sets.js';
+import { STREAM_READ_COMMANDS } from './stream-reads.js';
+import { STREAM_COMMANDS } from './streams.js';
+import { STRING_COMMANDS } from './strings.js';
+import { TRANSACTION_COMMANDS } from './transactions.js';
 
 /** The commands of Redis 7.0 that are not implemented. */
 const MISSING = `
@@ -26,35 +26,34 @@ const MISSING = `
   client|reply client|tracking client|trackinginfo client|unpause command|getkeys command|getkeysandflags command|help
   command|list config|help config|resetstat config|rewrite pubsub|help script|debug script|help xgroup|help xinfo|help`;
 
+const refuse = read(-1, ({ server, command }) => {
+  const name = command.name.replace('|', ' ').toUpperCase();
+  throw server.env.refuse(`the Redis command ${name}`, 'use other commands, or replace this call in simulations');
+});
+
+const MISSING_COMMANDS: Definitions = Object.fromEntries(MISSING.match(/\S+/g)!.map((name) => [name, refuse]));
+
 let table: CommandTable<Command> | undefined;
 
 export function allCommands(): CommandTable<Command> {
   return (table ??= new CommandTable(
     [
-      administrationCommands,
-      connectionCommands,
-      consumerGroupCommands,
-      hashCommands,
-      keyCommands,
-      listCommands,
-      missingCommands,
-      pubSubCommands,
-      replicationCommands,
-      scriptCommands,
-      setCommands,
-      sortedSetCommands,
-      streamCommands,
-      streamReadCommands,
-      stringCommands,
-      transactionCommands,
-    ].flatMap((group) => Object.entries(group()).map(([name, definition]) => ({ name, ...definition }))),
+      ADMINISTRATION_COMMANDS,
+      CONNECTION_COMMANDS,
+      CONSUMER_GROUP_COMMANDS,
+      HASH_COMMANDS,
+      KEY_COMMANDS,
+      LIST_COMMANDS,
+      MISSING_COMMANDS,
+      PUB_SUB_COMMANDS,
+      REPLICATION_COMMANDS,
+      SCRIPT_COMMANDS,
+      SET_COMMANDS,
+      SORTED_SET_COMMANDS,
+      STREAM_COMMANDS,
+      STREAM_READ_COMMANDS,
+      STRING_COMMANDS,
+      TRANSACTION_COMMANDS,
+    ].flatMap((group) => Object.entries(group).map(([name, definition]) => ({ name, ...definition }))),
   ));
-}
-
-function missingCommands(): Definitions {
-  const refuse = read(-1, ({ server, command }) => {
-    const name = command.name.replace('|', ' ').toUpperCase();
-    throw server.env.refuse(`the Redis command ${name}`, 'use other commands, or replace this call in simulations');
-  });
-  return Object.fromEntries(MISSING.match(/\S+/g)!.map((name) => [name, refuse]));
 }

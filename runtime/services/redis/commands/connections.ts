@@ -129,29 +129,27 @@ const unblock: Handler = ({ server }, [text, reason = 'timeout']) => {
   return blocked ? 1 : 0;
 };
 
-export function connectionCommands(): Definitions {
-  return {
-    ping: read(-1, ({ client }, args) => {
-      if (args.length > 1) failArity('ping');
-      return client.isSubscribed && client.resp === 2 ? ['pong', args[0] ?? ''] : (args[0] ?? status('PONG'));
-    }),
-    echo: read(2, (_call, [message]) => message),
-    select: read(2, ({ server, client }, [index]) => {
-      client.dbIndex = server.database(databaseIndex(index)).index;
-      return OK;
-    }),
-    auth: control(-2, auth),
-    hello: control(-1, hello),
-    reset: control(1, reset),
-    quit: control(-1, ({ server, client }) => (server.disconnect(client), OK)),
-    'client|id': control(2, ({ client }) => client.id),
-    'client|setname': control(3, ({ client }, [name]) => (setName(client, name), OK)),
-    'client|getname': control(2, ({ client }) => client.name || null),
-    // Redis 7.2 added SETINFO. Clients send it to every version, and an error reply would clutter each trace.
-    'client|setinfo': control(4, () => OK),
-    'client|info': control(2, ({ server, client }) => verbatim(describe(server, client))),
-    'client|list': control(-2, list),
-    'client|kill': control(-3, kill),
-    'client|unblock': control(-3, unblock),
-  };
-}
+export const CONNECTION_COMMANDS: Definitions = {
+  ping: read(-1, ({ client }, args) => {
+    if (args.length > 1) failArity('ping');
+    return client.isSubscribed && client.resp === 2 ? ['pong', args[0] ?? ''] : (args[0] ?? status('PONG'));
+  }),
+  echo: read(2, (_call, [message]) => message),
+  select: read(2, ({ server, client }, [index]) => {
+    client.dbIndex = server.database(databaseIndex(index)).index;
+    return OK;
+  }),
+  auth: control(-2, auth),
+  hello: control(-1, hello),
+  reset: control(1, reset),
+  quit: control(-1, ({ server, client }) => (server.disconnect(client), OK)),
+  'client|id': control(2, ({ client }) => client.id),
+  'client|setname': control(3, ({ client }, [name]) => (setName(client, name), OK)),
+  'client|getname': control(2, ({ client }) => client.name || null),
+  // Redis 7.2 added SETINFO. Clients send it to every version, and an error reply would clutter each trace.
+  'client|setinfo': control(4, () => OK),
+  'client|info': control(2, ({ server, client }) => verbatim(describe(server, client))),
+  'client|list': control(-2, list),
+  'client|kill': control(-3, kill),
+  'client|unblock': control(-3, unblock),
+};

@@ -236,34 +236,32 @@ const streamInfo: Handler = (call, [key, ...rest]) => {
   });
 };
 
-export function consumerGroupCommands(): Definitions {
-  return {
-    'xgroup|create': write(-5, create),
-    'xgroup|setid': write(-5, setId),
-    'xgroup|destroy': write(4, (call, [key, name]) => {
-      if (!existingStream(call, key).groups.delete(name)) return 0;
-      groupChanged(call, key, 'xgroup-destroy');
-      call.server.signalReady(call.db, key);
-      return 1;
-    }),
-    'xgroup|createconsumer': write(5, (call, [key, name, consumer]) => {
-      const group = existingGroup(existingStream(call, key), key, name);
-      return Number(!group.consumers.has(consumer) && touchConsumer(call, key, group, consumer));
-    }),
-    'xgroup|delconsumer': write(5, deleteConsumer),
-    xack: write(-4, ({ db, server }, [key, name, ...texts]) => {
-      const group = db.view(key, 'stream').groups.get(name);
-      if (group === undefined) return 0;
-      const ids = texts.map((text) => parseId(text));
-      const acknowledged = count(ids, (id) => acknowledge(group, id));
-      server.changes += acknowledged;
-      return acknowledged;
-    }),
-    xpending: read(-3, pending),
-    xclaim: write(-6, claim),
-    xautoclaim: write(-6, autoClaim),
-    'xinfo|groups': read(3, groupInfo),
-    'xinfo|consumers': read(4, consumerInfo),
-    'xinfo|stream': read(-3, streamInfo),
-  };
-}
+export const CONSUMER_GROUP_COMMANDS: Definitions = {
+  'xgroup|create': write(-5, create),
+  'xgroup|setid': write(-5, setId),
+  'xgroup|destroy': write(4, (call, [key, name]) => {
+    if (!existingStream(call, key).groups.delete(name)) return 0;
+    groupChanged(call, key, 'xgroup-destroy');
+    call.server.signalReady(call.db, key);
+    return 1;
+  }),
+  'xgroup|createconsumer': write(5, (call, [key, name, consumer]) => {
+    const group = existingGroup(existingStream(call, key), key, name);
+    return Number(!group.consumers.has(consumer) && touchConsumer(call, key, group, consumer));
+  }),
+  'xgroup|delconsumer': write(5, deleteConsumer),
+  xack: write(-4, ({ db, server }, [key, name, ...texts]) => {
+    const group = db.view(key, 'stream').groups.get(name);
+    if (group === undefined) return 0;
+    const ids = texts.map((text) => parseId(text));
+    const acknowledged = count(ids, (id) => acknowledge(group, id));
+    server.changes += acknowledged;
+    return acknowledged;
+  }),
+  xpending: read(-3, pending),
+  xclaim: write(-6, claim),
+  xautoclaim: write(-6, autoClaim),
+  'xinfo|groups': read(3, groupInfo),
+  'xinfo|consumers': read(4, consumerInfo),
+  'xinfo|stream': read(-3, streamInfo),
+};

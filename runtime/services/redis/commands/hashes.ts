@@ -30,34 +30,30 @@ const incrementFloat: Handler = (call, [key, field, text]) => {
   return sum;
 };
 
-export function hashCommands(): Definitions {
-  return {
-    hset: write(-4, (call, [key, ...words]) => setFields(call, key, words)),
-    hmset: write(-4, (call, [key, ...words]) => (setFields(call, key, words), OK)),
-    hsetnx: write(4, (call, [key, ...words]) => (fieldsOf(call, key).has(words[0]) ? 0 : setFields(call, key, words))),
-    hget: read(3, (call, [key, field]) => fieldsOf(call, key).get(field) ?? null),
-    hmget: read(-3, (call, [key, ...names]) => names.map((field) => fieldsOf(call, key).get(field) ?? null)),
-    hgetall: read(2, (call, [key]) => mapOf([...fieldsOf(call, key)].flat())),
-    hkeys: read(2, (call, [key]) => [...fieldsOf(call, key).keys()]),
-    hvals: read(2, (call, [key]) => [...fieldsOf(call, key).values()]),
-    hlen: read(2, (call, [key]) => fieldsOf(call, key).size),
-    hexists: read(3, (call, [key, field]) => Number(fieldsOf(call, key).has(field))),
-    hstrlen: read(3, (call, [key, field]) => fieldsOf(call, key).get(field)?.length ?? 0),
-    hdel: write(-3, (call, [key, ...names]) => {
-      const removed = count(names, (field) => fieldsOf(call, key).delete(field));
-      if (removed > 0) call.db.changed(key, 'h', 'hdel');
-      return removed;
-    }),
-    hincrby: write(4, increment),
-    hincrbyfloat: write(4, incrementFloat),
-    hrandfield: read(-2, (call, [key, ...rest]) =>
-      samplePairs(call, rest, 'withvalues', () => [...fieldsOf(call, key)]),
-    ),
-    hscan: read(-3, (call, [key, text, ...rest]) => {
-      const [cursor, fields] = [parseCursor(text), fieldsOf(call, key)];
-      if (fields.size === 0) return ['0', []];
-      const valueFor = (field: string): string => fields.get(field)!;
-      return scan(cursor, rest, { names: [...fields.keys()], isCompact: fields.size <= COMPACT_MAX, valueFor });
-    }),
-  };
-}
+export const HASH_COMMANDS: Definitions = {
+  hset: write(-4, (call, [key, ...words]) => setFields(call, key, words)),
+  hmset: write(-4, (call, [key, ...words]) => (setFields(call, key, words), OK)),
+  hsetnx: write(4, (call, [key, ...words]) => (fieldsOf(call, key).has(words[0]) ? 0 : setFields(call, key, words))),
+  hget: read(3, (call, [key, field]) => fieldsOf(call, key).get(field) ?? null),
+  hmget: read(-3, (call, [key, ...names]) => names.map((field) => fieldsOf(call, key).get(field) ?? null)),
+  hgetall: read(2, (call, [key]) => mapOf([...fieldsOf(call, key)].flat())),
+  hkeys: read(2, (call, [key]) => [...fieldsOf(call, key).keys()]),
+  hvals: read(2, (call, [key]) => [...fieldsOf(call, key).values()]),
+  hlen: read(2, (call, [key]) => fieldsOf(call, key).size),
+  hexists: read(3, (call, [key, field]) => Number(fieldsOf(call, key).has(field))),
+  hstrlen: read(3, (call, [key, field]) => fieldsOf(call, key).get(field)?.length ?? 0),
+  hdel: write(-3, (call, [key, ...names]) => {
+    const removed = count(names, (field) => fieldsOf(call, key).delete(field));
+    if (removed > 0) call.db.changed(key, 'h', 'hdel');
+    return removed;
+  }),
+  hincrby: write(4, increment),
+  hincrbyfloat: write(4, incrementFloat),
+  hrandfield: read(-2, (call, [key, ...rest]) => samplePairs(call, rest, 'withvalues', () => [...fieldsOf(call, key)])),
+  hscan: read(-3, (call, [key, text, ...rest]) => {
+    const [cursor, fields] = [parseCursor(text), fieldsOf(call, key)];
+    if (fields.size === 0) return ['0', []];
+    const valueFor = (field: string): string => fields.get(field)!;
+    return scan(cursor, rest, { names: [...fields.keys()], isCompact: fields.size <= COMPACT_MAX, valueFor });
+  }),
+};

@@ -118,50 +118,46 @@ function flush(databases: (call: Call) => Iterable<Database>): Handler {
   };
 }
 
-export function keyCommands(): Definitions {
-  const del = write(-2, ({ db }, keys) => count(keys, (key) => db.remove(key)));
-  const exists = read(-2, ({ db }, keys) => count(keys, (key) => db.has(key)));
-  return {
-    del,
-    unlink: del,
-    exists,
-    touch: exists,
-    type: read(2, ({ db }, [key]) => status(db.find(key)?.type ?? 'none')),
-    keys: read(2, ({ db }, [pattern]) => db.keys().filter((key) => matchesGlob(pattern, key))),
-    scan: read(-2, ({ db }, [cursor, ...rest]) =>
-      scan(parseCursor(cursor), rest, { names: db.keys(), typeOf: (key) => db.find(key)?.type }),
-    ),
-    randomkey: read(1, (call) => sample(call, call.db.keys(), 1)[0] ?? null),
-    dbsize: read(1, ({ db }) => db.values.size),
-    rename: write(3, (call, [from, to]) => (rename(call, from, to, true), OK)),
-    renamenx: write(3, (call, [from, to]) => Number(rename(call, from, to, false))),
-    copy: write(-3, copy),
-    move: write(3, move),
-    expire: write(-3, expire('ex')),
-    pexpire: write(-3, expire('px')),
-    expireat: write(-3, expire('exat')),
-    pexpireat: write(-3, expire('pxat')),
-    ttl: read(2, timeToLive('ex')),
-    pttl: read(2, timeToLive('px')),
-    expiretime: read(2, timeToLive('exat')),
-    pexpiretime: read(2, timeToLive('pxat')),
-    persist: write(2, ({ db }, [key]) => Number(persist(db, key))),
-    flushdb: write(
-      -1,
-      flush(({ db }) => [db]),
-    ),
-    flushall: write(
-      -1,
-      flush(({ server }) => server.databases.values()),
-    ),
-    swapdb: write(3, ({ server }, [first, second]) => {
-      const indexes = [
-        databaseIndex(first, 'invalid first DB index'),
-        databaseIndex(second, 'invalid second DB index'),
-      ];
-      const [a, b] = indexes.map((index) => server.database(index)) as [Database, Database];
-      if (a !== b) a.replace(b.replace([a.values, a.deadlines]));
-      return OK;
-    }),
-  };
-}
+const del = write(-2, ({ db }, keys) => count(keys, (key) => db.remove(key)));
+const exists = read(-2, ({ db }, keys) => count(keys, (key) => db.has(key)));
+
+export const KEY_COMMANDS: Definitions = {
+  del,
+  unlink: del,
+  exists,
+  touch: exists,
+  type: read(2, ({ db }, [key]) => status(db.find(key)?.type ?? 'none')),
+  keys: read(2, ({ db }, [pattern]) => db.keys().filter((key) => matchesGlob(pattern, key))),
+  scan: read(-2, ({ db }, [cursor, ...rest]) =>
+    scan(parseCursor(cursor), rest, { names: db.keys(), typeOf: (key) => db.find(key)?.type }),
+  ),
+  randomkey: read(1, (call) => sample(call, call.db.keys(), 1)[0] ?? null),
+  dbsize: read(1, ({ db }) => db.values.size),
+  rename: write(3, (call, [from, to]) => (rename(call, from, to, true), OK)),
+  renamenx: write(3, (call, [from, to]) => Number(rename(call, from, to, false))),
+  copy: write(-3, copy),
+  move: write(3, move),
+  expire: write(-3, expire('ex')),
+  pexpire: write(-3, expire('px')),
+  expireat: write(-3, expire('exat')),
+  pexpireat: write(-3, expire('pxat')),
+  ttl: read(2, timeToLive('ex')),
+  pttl: read(2, timeToLive('px')),
+  expiretime: read(2, timeToLive('exat')),
+  pexpiretime: read(2, timeToLive('pxat')),
+  persist: write(2, ({ db }, [key]) => Number(persist(db, key))),
+  flushdb: write(
+    -1,
+    flush(({ db }) => [db]),
+  ),
+  flushall: write(
+    -1,
+    flush(({ server }) => server.databases.values()),
+  ),
+  swapdb: write(3, ({ server }, [first, second]) => {
+    const indexes = [databaseIndex(first, 'invalid first DB index'), databaseIndex(second, 'invalid second DB index')];
+    const [a, b] = indexes.map((index) => server.database(index)) as [Database, Database];
+    if (a !== b) a.replace(b.replace([a.values, a.deadlines]));
+    return OK;
+  }),
+};

@@ -110,44 +110,42 @@ const range: Handler = ({ db }, [key, start, stop]) => {
   return items.slice(...sliceBounds(...bounds, items.length));
 };
 
-export function listCommands(): Definitions {
-  return {
-    lpush: write(-3, (call, [key, ...items]) => push(call, key, 'left', items)),
-    rpush: write(-3, (call, [key, ...items]) => push(call, key, 'right', items)),
-    lpushx: write(-3, (call, [key, ...items]) => (call.db.has(key) ? push(call, key, 'left', items) : 0)),
-    rpushx: write(-3, (call, [key, ...items]) => (call.db.has(key) ? push(call, key, 'right', items) : 0)),
-    lpop: write(-2, popCommand('left')),
-    rpop: write(-2, popCommand('right')),
-    blpop: blocking(-3, blockingPop('left')),
-    brpop: blocking(-3, blockingPop('right')),
-    lmpop: write(-4, multiPop),
-    blmpop: write(-5, (call, [timeout, ...rest]) => multiPop(call, rest, timeout)),
-    lmove: write(5, (call, [source, target, from, to]) => move(call, source, target, sideOf(from), sideOf(to))),
-    blmove: blocking(6, (call, [source, target, from, to, timeout]) =>
-      move(call, source, target, sideOf(from), sideOf(to), timeout),
-    ),
-    rpoplpush: write(3, (call, [source, target]) => move(call, source, target, 'right', 'left')),
-    brpoplpush: blocking(4, (call, [source, target, timeout]) => move(call, source, target, 'right', 'left', timeout)),
-    llen: read(2, ({ db }, [key]) => db.view(key, 'list').items.length),
-    lindex: read(3, ({ db }, [key, index]) => db.get(key, 'list')?.items.at(integer(index)) ?? null),
-    lrange: read(4, range),
-    lpos: read(-3, position),
-    lrem: write(4, remove),
-    linsert: write(5, insert),
-    lset: write(4, ({ db }, [key, index, item]) => {
-      const { items } = db.get(key, 'list') ?? fail('no such key');
-      if (items.at(integer(index)) === undefined) fail('index out of range');
-      items.splice(integer(index), 1, item);
-      db.changed(key, 'l', 'lset');
-      return OK;
-    }),
-    ltrim: write(4, (call, args) => {
-      const kept = range(call, args) as string[];
-      const list = call.db.get(args[0], 'list');
-      if (list === undefined) return OK;
-      list.items = kept;
-      call.db.changed(args[0], 'l', 'ltrim');
-      return OK;
-    }),
-  };
-}
+export const LIST_COMMANDS: Definitions = {
+  lpush: write(-3, (call, [key, ...items]) => push(call, key, 'left', items)),
+  rpush: write(-3, (call, [key, ...items]) => push(call, key, 'right', items)),
+  lpushx: write(-3, (call, [key, ...items]) => (call.db.has(key) ? push(call, key, 'left', items) : 0)),
+  rpushx: write(-3, (call, [key, ...items]) => (call.db.has(key) ? push(call, key, 'right', items) : 0)),
+  lpop: write(-2, popCommand('left')),
+  rpop: write(-2, popCommand('right')),
+  blpop: blocking(-3, blockingPop('left')),
+  brpop: blocking(-3, blockingPop('right')),
+  lmpop: write(-4, multiPop),
+  blmpop: write(-5, (call, [timeout, ...rest]) => multiPop(call, rest, timeout)),
+  lmove: write(5, (call, [source, target, from, to]) => move(call, source, target, sideOf(from), sideOf(to))),
+  blmove: blocking(6, (call, [source, target, from, to, timeout]) =>
+    move(call, source, target, sideOf(from), sideOf(to), timeout),
+  ),
+  rpoplpush: write(3, (call, [source, target]) => move(call, source, target, 'right', 'left')),
+  brpoplpush: blocking(4, (call, [source, target, timeout]) => move(call, source, target, 'right', 'left', timeout)),
+  llen: read(2, ({ db }, [key]) => db.view(key, 'list').items.length),
+  lindex: read(3, ({ db }, [key, index]) => db.get(key, 'list')?.items.at(integer(index)) ?? null),
+  lrange: read(4, range),
+  lpos: read(-3, position),
+  lrem: write(4, remove),
+  linsert: write(5, insert),
+  lset: write(4, ({ db }, [key, index, item]) => {
+    const { items } = db.get(key, 'list') ?? fail('no such key');
+    if (items.at(integer(index)) === undefined) fail('index out of range');
+    items.splice(integer(index), 1, item);
+    db.changed(key, 'l', 'lset');
+    return OK;
+  }),
+  ltrim: write(4, (call, args) => {
+    const kept = range(call, args) as string[];
+    const list = call.db.get(args[0], 'list');
+    if (list === undefined) return OK;
+    list.items = kept;
+    call.db.changed(args[0], 'l', 'ltrim');
+    return OK;
+  }),
+};

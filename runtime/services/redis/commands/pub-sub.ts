@@ -36,13 +36,11 @@ function channelCommands(publish: string, prefix: string, kind: 'channel' | 'sha
   };
 }
 
-export function pubSubCommands(): Definitions {
-  return {
-    ...subscriptionCommands('', 'channel'),
-    ...subscriptionCommands('p', 'pattern'),
-    ...subscriptionCommands('s', 'shard'),
-    ...channelCommands('publish', '', 'channel'),
-    ...channelCommands('spublish', 'shard', 'shard'),
-    'pubsub|numpat': read(2, ({ server }) => server.broker.subscribers.pattern.size),
-  };
-}
+export const PUB_SUB_COMMANDS: Definitions = {
+  ...subscriptionCommands('', 'channel'),
+  ...subscriptionCommands('p', 'pattern'),
+  ...subscriptionCommands('s', 'shard'),
+  ...channelCommands('publish', '', 'channel'),
+  ...channelCommands('spublish', 'shard', 'shard'),
+  'pubsub|numpat': read(2, ({ server }) => server.broker.subscribers.pattern.size),
+};

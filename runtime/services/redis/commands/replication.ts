@@ -65,18 +65,16 @@ const wait: Handler = (call, [wantedText, timeout]) => {
   return block(call, { keys: [], queue: server.awaitingReplicas, timeoutMs, attempt, timedOut: acknowledged });
 };
 
-export function replicationCommands(): Definitions {
-  return {
-    replicaof: control(3, replicaOf),
-    slaveof: control(3, replicaOf),
-    psync: control(-3, startReplication),
-    replconf: control(-1, acknowledge),
-    wait: control(3, wait),
-    role: control(1, ({ server }) => {
-      const { upstream, offset } = server;
-      if (upstream === null) return ['master', offset, replicasOf(server).map((replica) => replica.slice(0, 3))];
-      const { primary, isSynced } = upstream;
-      return ['slave', primary.host, primary.port, isSynced ? 'connected' : 'connect', isSynced ? offset : -1];
-    }),
-  };
-}
+export const REPLICATION_COMMANDS: Definitions = {
+  replicaof: control(3, replicaOf),
+  slaveof: control(3, replicaOf),
+  psync: control(-3, startReplication),
+  replconf: control(-1, acknowledge),
+  wait: control(3, wait),
+  role: control(1, ({ server }) => {
+    const { upstream, offset } = server;
+    if (upstream === null) return ['master', offset, replicasOf(server).map((replica) => replica.slice(0, 3))];
+    const { primary, isSynced } = upstream;
+    return ['slave', primary.host, primary.port, isSynced ? 'connected' : 'connect', isSynced ? offset : -1];
+  }),
+};

@@ -77,21 +77,17 @@ function evaluate(isBySha: boolean, isReadOnly: boolean): Handler {
   };
 }
 
-export function scriptCommands(): Definitions {
-  return {
-    eval: control(-3, evaluate(false, false)),
-    eval_ro: control(-3, evaluate(false, true)),
-    evalsha: control(-3, evaluate(true, false)),
-    evalsha_ro: control(-3, evaluate(true, true)),
-    'script|load': control(3, ({ server }, [source]) => load(server, source)),
-    'script|exists': control(-3, ({ server }, shas) =>
-      shas.map((sha) => Number(server.scripts.has(sha.toLowerCase()))),
-    ),
-    'script|flush': control(-2, ({ server }, args) => {
-      if (args.length > 0 && !/^a?sync$/i.test(args.join(' '))) fail('SCRIPT FLUSH only support SYNC|ASYNC option');
-      server.scripts.clear();
-      return OK;
-    }),
-    'script|kill': control(2, () => fail('No scripts in execution right now.', 'NOTBUSY')),
-  };
-}
+export const SCRIPT_COMMANDS: Definitions = {
+  eval: control(-3, evaluate(false, false)),
+  eval_ro: control(-3, evaluate(false, true)),
+  evalsha: control(-3, evaluate(true, false)),
+  evalsha_ro: control(-3, evaluate(true, true)),
+  'script|load': control(3, ({ server }, [source]) => load(server, source)),
+  'script|exists': control(-3, ({ server }, shas) => shas.map((sha) => Number(server.scripts.has(sha.toLowerCase())))),
+  'script|flush': control(-2, ({ server }, args) => {
+    if (args.length > 0 && !/^a?sync$/i.test(args.join(' '))) fail('SCRIPT FLUSH only support SYNC|ASYNC option');
+    server.scripts.clear();
+    return OK;
+  }),
+  'script|kill': control(2, () => fail('No scripts in execution right now.', 'NOTBUSY')),
+};

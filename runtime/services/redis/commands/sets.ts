@@ -100,24 +100,22 @@ function algebra(operation: SetOperation): Definitions {
   };
 }
 
-export function setCommands(): Definitions {
-  return {
-    sadd: write(-3, (call, [key, ...members]) => add(call, key, members)),
-    srem: write(-3, (call, [key, ...members]) => remove(call, key, members)),
-    smembers: read(2, (call, [key]) => setOf(listed(membersOf(call, key)))),
-    scard: read(2, (call, [key]) => membersOf(call, key).size),
-    sismember: read(3, (call, [key, member]) => Number(membersOf(call, key).has(member))),
-    smismember: read(-3, (call, [key, ...members]) => members.map((one) => Number(membersOf(call, key).has(one)))),
-    spop: write(-2, pop),
-    srandmember: read(-2, randomMembers),
-    smove: write(4, move),
-    sintercard: read(-3, intersectionSize),
-    sscan: read(-3, (call, [key, text, ...rest]) => {
-      const [cursor, names] = [parseCursor(text), listed(membersOf(call, key))];
-      return names.length === 0 ? ['0', []] : scan(cursor, rest, { names, isCompact: isIntset(names) });
-    }),
-    ...algebra('union'),
-    ...algebra('inter'),
-    ...algebra('diff'),
-  };
-}
+export const SET_COMMANDS: Definitions = {
+  sadd: write(-3, (call, [key, ...members]) => add(call, key, members)),
+  srem: write(-3, (call, [key, ...members]) => remove(call, key, members)),
+  smembers: read(2, (call, [key]) => setOf(listed(membersOf(call, key)))),
+  scard: read(2, (call, [key]) => membersOf(call, key).size),
+  sismember: read(3, (call, [key, member]) => Number(membersOf(call, key).has(member))),
+  smismember: read(-3, (call, [key, ...members]) => members.map((one) => Number(membersOf(call, key).has(one)))),
+  spop: write(-2, pop),
+  srandmember: read(-2, randomMembers),
+  smove: write(4, move),
+  sintercard: read(-3, intersectionSize),
+  sscan: read(-3, (call, [key, text, ...rest]) => {
+    const [cursor, names] = [parseCursor(text), listed(membersOf(call, key))];
+    return names.length === 0 ? ['0', []] : scan(cursor, rest, { names, isCompact: isIntset(names) });
+  }),
+  ...algebra('union'),
+  ...algebra('inter'),
+  ...algebra('diff'),
+};

@@ -208,49 +208,47 @@ const scanMembers: Handler = ({ db }, [key, text, ...rest]) => {
   return scan(cursor, rest, { names: order.map(([name]) => name), isCompact: order.length <= COMPACT_MAX, valueFor });
 };
 
-export function sortedSetCommands(): Definitions {
-  return {
-    zadd: write(-4, (call, [key, ...rest]) => add(call, key, rest)),
-    zincrby: write(4, (call, [key, ...rest]) => add(call, key, ['incr', ...rest])),
-    zrem: write(-3, ({ db }, [key, ...members]) => {
-      const removed = count(members, (member) => removeMember(db.view(key, 'zset'), member));
-      if (removed > 0) db.changed(key, 'z', 'zrem');
-      return removed;
-    }),
-    zcard: read(2, ({ db }, [key]) => db.view(key, 'zset').order.length),
-    zscore: read(3, (call, [key, member]) => scoreReply(call, key, member)),
-    zmscore: read(-3, (call, [key, ...members]) => members.map((member) => scoreReply(call, key, member))),
-    zrank: read(3, ({ db }, [key, member]) => rankOf(db.view(key, 'zset'), member) ?? null),
-    zrevrank: read(3, ({ db }, [key, member]) => {
-      const set = db.view(key, 'zset');
-      return set.scores.has(member) ? set.order.length - 1 - rankOf(set, member)! : null;
-    }),
-    zcount: read(4, countRange('score')),
-    zlexcount: read(4, countRange('lex')),
-    zrange: read(-4, rangeCommand({})),
-    zrevrange: read(-4, rangeCommand({ kind: 'rank', isReversed: true })),
-    zrangebyscore: read(-4, rangeCommand({ kind: 'score', isReversed: false })),
-    zrevrangebyscore: read(-4, rangeCommand({ kind: 'score', isReversed: true })),
-    zrangebylex: read(-4, rangeCommand({ kind: 'lex', isReversed: false })),
-    zrevrangebylex: read(-4, rangeCommand({ kind: 'lex', isReversed: true })),
-    zrangestore: write(-5, (call, [key, ...rest]) => store(call, key, select(call, rest, { isStore: true }).entries)),
-    zremrangebyrank: write(4, removeRange('rank')),
-    zremrangebyscore: write(4, removeRange('score')),
-    zremrangebylex: write(4, removeRange('lex')),
-    zmpop: write(-4, multiPop),
-    bzmpop: write(-5, (call, [timeout, ...rest]) => multiPop(call, rest, timeout)),
-    zintercard: read(-3, (call, args) => {
-      const options = new Options(args);
-      return Math.min(combine('inter', parseInputs(call, options)).length, parseLimit(options));
-    }),
-    zrandmember: read(-2, (call, [key, ...rest]) =>
-      samplePairs(call, rest, 'withscores', () => call.db.view(key, 'zset').order.map(withScore)),
-    ),
-    zscan: read(-3, scanMembers),
-    ...popCommands('min'),
-    ...popCommands('max'),
-    ...algebra('union'),
-    ...algebra('inter'),
-    ...algebra('diff'),
-  };
-}
+export const SORTED_SET_COMMANDS: Definitions = {
+  zadd: write(-4, (call, [key, ...rest]) => add(call, key, rest)),
+  zincrby: write(4, (call, [key, ...rest]) => add(call, key, ['incr', ...rest])),
+  zrem: write(-3, ({ db }, [key, ...members]) => {
+    const removed = count(members, (member) => removeMember(db.view(key, 'zset'), member));
+    if (removed > 0) db.changed(key, 'z', 'zrem');
+    return removed;
+  }),
+  zcard: read(2, ({ db }, [key]) => db.view(key, 'zset').order.length),
+  zscore: read(3, (call, [key, member]) => scoreReply(call, key, member)),
+  zmscore: read(-3, (call, [key, ...members]) => members.map((member) => scoreReply(call, key, member))),
+  zrank: read(3, ({ db }, [key, member]) => rankOf(db.view(key, 'zset'), member) ?? null),
+  zrevrank: read(3, ({ db }, [key, member]) => {
+    const set = db.view(key, 'zset');
+    return set.scores.has(member) ? set.order.length - 1 - rankOf(set, member)! : null;
+  }),
+  zcount: read(4, countRange('score')),
+  zlexcount: read(4, countRange('lex')),
+  zrange: read(-4, rangeCommand({})),
+  zrevrange: read(-4, rangeCommand({ kind: 'rank', isReversed: true })),
+  zrangebyscore: read(-4, rangeCommand({ kind: 'score', isReversed: false })),
+  zrevrangebyscore: read(-4, rangeCommand({ kind: 'score', isReversed: true })),
+  zrangebylex: read(-4, rangeCommand({ kind: 'lex', isReversed: false })),
+  zrevrangebylex: read(-4, rangeCommand({ kind: 'lex', isReversed: true })),
+  zrangestore: write(-5, (call, [key, ...rest]) => store(call, key, select(call, rest, { isStore: true }).entries)),
+  zremrangebyrank: write(4, removeRange('rank')),
+  zremrangebyscore: write(4, removeRange('score')),
+  zremrangebylex: write(4, removeRange('lex')),
+  zmpop: write(-4, multiPop),
+  bzmpop: write(-5, (call, [timeout, ...rest]) => multiPop(call, rest, timeout)),
+  zintercard: read(-3, (call, args) => {
+    const options = new Options(args);
+    return Math.min(combine('inter', parseInputs(call, options)).length, parseLimit(options));
+  }),
+  zrandmember: read(-2, (call, [key, ...rest]) =>
+    samplePairs(call, rest, 'withscores', () => call.db.view(key, 'zset').order.map(withScore)),
+  ),
+  zscan: read(-3, scanMembers),
+  ...popCommands('min'),
+  ...popCommands('max'),
+  ...algebra('union'),
+  ...algebra('inter'),
+  ...algebra('diff'),
+};

@@ -153,6 +153,4 @@ const readGroup: Handler = (call, args) => {
   });
 };
 
-export function streamReadCommands(): Definitions {
-  return { xread: read(-4, readStreams), xreadgroup: write(-7, readGroup) };
-}
+export const STREAM_READ_COMMANDS: Definitions = { xread: read(-4, readStreams), xreadgroup: write(-7, readGroup) };

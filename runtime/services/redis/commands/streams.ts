@@ -127,13 +127,11 @@ const remove: Handler = ({ db }, [key, ...texts]) => {
   return removed;
 };
 
-export function streamCommands(): Definitions {
-  return {
-    xadd: write(-5, add),
-    xtrim: write(-4, (call, [key, ...rest]) => applyTrim(call, key, parseTrim(new Options(rest), false).trim)),
-    xlen: read(2, ({ db }, [key]) => db.view(key, 'stream').entries.length),
-    xrange: read(-4, range(false)),
-    xrevrange: read(-4, range(true)),
-    xdel: write(-3, remove),
-  };
-}
+export const STREAM_COMMANDS: Definitions = {
+  xadd: write(-5, add),
+  xtrim: write(-4, (call, [key, ...rest]) => applyTrim(call, key, parseTrim(new Options(rest), false).trim)),
+  xlen: read(2, ({ db }, [key]) => db.view(key, 'stream').entries.length),
+  xrange: read(-4, range(false)),
+  xrevrange: read(-4, range(true)),
+  xdel: write(-3, remove),
+};

@@ -135,46 +135,44 @@ const countBits: Handler = ({ db }, [key, ...rest]) => {
   return ones;
 };
 
-export function stringCommands(): Definitions {
-  return {
-    get: read(2, ({ db }, [key]) => get(db, key)),
-    set: write(-3, setWithOptions),
-    setnx: write(3, (call, args) => Number(setAll(call, args, false))),
-    setex: write(4, setExpiring('ex')),
-    psetex: write(4, setExpiring('px')),
-    getex: write(-2, getWithExpiry),
-    getset: write(3, ({ db }, [key, bytes]) => {
-      const old = get(db, key);
-      set(db, key, bytes);
-      return old;
-    }),
-    getdel: write(2, ({ db }, [key]) => {
-      const old = get(db, key);
-      db.remove(key);
-      return old;
-    }),
-    mget: read(-2, ({ db }, keys) => keys.map((key) => (db.find(key)?.type === 'string' ? get(db, key) : null))),
-    mset: write(-3, (call, args) => (setAll(call, args, true), OK)),
-    msetnx: write(-3, (call, args) => Number(setAll(call, args, false))),
-    incr: write(2, ({ db }, [key]) => increment(db, key, 1n)),
-    decr: write(2, ({ db }, [key]) => increment(db, key, -1n)),
-    incrby: write(3, ({ db }, [key, amount]) => increment(db, key, int64(amount))),
-    decrby: write(3, ({ db }, [key, amount]) =>
-      int64(amount) < -INT64_MAX ? fail('decrement would overflow') : increment(db, key, -int64(amount)),
-    ),
-    incrbyfloat: write(3, ({ db }, [key, amount]) =>
-      update(db, key, addLongDoubles(longDouble(get(db, key) ?? '0'), longDouble(amount)), 'incrbyfloat'),
-    ),
-    append: write(3, ({ db }, [key, part]) => update(db, key, (get(db, key) ?? '') + part, 'append').length),
-    strlen: read(2, ({ db }, [key]) => get(db, key)?.length ?? 0),
-    getrange: read(4, getRange),
-    substr: read(4, getRange),
-    setrange: write(4, setRange),
-    setbit: write(4, setBit),
-    getbit: read(3, ({ db }, [key, offset]) => {
-      const [index, mask] = bitPosition(offset);
-      return Number(((get(db, key) ?? '').charCodeAt(index) & mask) !== 0);
-    }),
-    bitcount: read(-2, countBits),
-  };
-}
+export const STRING_COMMANDS: Definitions = {
+  get: read(2, ({ db }, [key]) => get(db, key)),
+  set: write(-3, setWithOptions),
+  setnx: write(3, (call, args) => Number(setAll(call, args, false))),
+  setex: write(4, setExpiring('ex')),
+  psetex: write(4, setExpiring('px')),
+  getex: write(-2, getWithExpiry),
+  getset: write(3, ({ db }, [key, bytes]) => {
+    const old = get(db, key);
+    set(db, key, bytes);
+    return old;
+  }),
+  getdel: write(2, ({ db }, [key]) => {
+    const old = get(db, key);
+    db.remove(key);
+    return old;
+  }),
+  mget: read(-2, ({ db }, keys) => keys.map((key) => (db.find(key)?.type === 'string' ? get(db, key) : null))),
+  mset: write(-3, (call, args) => (setAll(call, args, true), OK)),
+  msetnx: write(-3, (call, args) => Number(setAll(call, args, false))),
+  incr: write(2, ({ db }, [key]) => increment(db, key, 1n)),
+  decr: write(2, ({ db }, [key]) => increment(db, key, -1n)),
+  incrby: write(3, ({ db }, [key, amount]) => increment(db, key, int64(amount))),
+  decrby: write(3, ({ db }, [key, amount]) =>
+    int64(amount) < -INT64_MAX ? fail('decrement would overflow') : increment(db, key, -int64(amount)),
+  ),
+  incrbyfloat: write(3, ({ db }, [key, amount]) =>
+    update(db, key, addLongDoubles(longDouble(get(db, key) ?? '0'), longDouble(amount)), 'incrbyfloat'),
+  ),
+  append: write(3, ({ db }, [key, part]) => update(db, key, (get(db, key) ?? '') + part, 'append').length),
+  strlen: read(2, ({ db }, [key]) => get(db, key)?.length ?? 0),
+  getrange: read(4, getRange),
+  substr: read(4, getRange),
+  setrange: write(4, setRange),
+  setbit: write(4, setBit),
+  getbit: read(3, ({ db }, [key, offset]) => {
+    const [index, mask] = bitPosition(offset);
+    return Number(((get(db, key) ?? '').charCodeAt(index) & mask) !== 0);
+  }),
+  bitcount: read(-2, countBits),
+};

@@ -20,29 +20,27 @@ const exec: Handler = ({ server, client }) => {
   );
 };
 
-export function transactionCommands(): Definitions {
-  return {
-    multi: control(1, ({ client }) => {
-      if (client.transaction !== null) fail('MULTI calls can not be nested');
-      client.transaction = { queued: [], isRejected: false };
-      return OK;
-    }),
-    exec: control(1, exec),
-    discard: control(1, ({ server, client }) => {
-      if (client.transaction === null) fail('DISCARD without MULTI');
-      client.transaction = null;
-      server.unwatch(client);
-      return OK;
-    }),
-    watch: control(-2, ({ client, db }, keys) => {
-      if (client.transaction !== null) fail('WATCH inside MULTI is not allowed');
-      for (const key of keys) {
-        db.find(key);
-        db.watchers.add(key, client);
-        client.watched.push([db.index, key]);
-      }
-      return OK;
-    }),
-    unwatch: control(1, ({ server, client }) => (server.unwatch(client), OK)),
-  };
-}
+export const TRANSACTION_COMMANDS: Definitions = {
+  multi: control(1, ({ client }) => {
+    if (client.transaction !== null) fail('MULTI calls can not be nested');
+    client.transaction = { queued: [], isRejected: false };
+    return OK;
+  }),
+  exec: control(1, exec),
+  discard: control(1, ({ server, client }) => {
+    if (client.transaction === null) fail('DISCARD without MULTI');
+    client.transaction = null;
+    server.unwatch(client);
+    return OK;
+  }),
+  watch: control(-2, ({ client, db }, keys) => {
+    if (client.transaction !== null) fail('WATCH inside MULTI is not allowed');
+    for (const key of keys) {
+      db.find(key);
+      db.watchers.add(key, client);
+      client.watched.push([db.index, key]);
+    }
+    return OK;
+  }),
+  unwatch: control(1, ({ server, client }) => (server.unwatch(client), OK)),
+};

@@ -1,19 +1,13 @@
+import { abd } from '../../protocols/abd/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { roundTrips } from './experiments/round-trips.js';
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import * as crashesAndDisks from './crashes-and-disks.js';
 import * as stormy from './stormy.js';
 import * as tagsAndReplies from './tags-and-replies.js';
 
 /** Ordered from introductory to advanced. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  crashesAndDisks.happyPath,
-  crashesAndDisks.minorityCrash,
-  crashesAndDisks.singleWriter,
-  crashesAndDisks.majorityLost,
-  crashesAndDisks.repeatedWrite,
-  crashesAndDisks.wipedDisk,
-  crashesAndDisks.unsyncedDisk,
+export const scenarios = scenariosOf(abd, [
+  ...crashesAndDisks.scenarios,
   stormy.stormy,
   stormy.stormySingleWriter,
   stormy.stormySmall,
@@ -23,6 +17,6 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   tagsAndReplies.bugTiedTags,
   tagsAndReplies.bugDuplicatedReply,
   tagsAndReplies.bugLateReply,
-  crashesAndDisks.bugForgottenRegister,
+  ...crashesAndDisks.bugScenarios,
   tagsAndReplies.bugReusedTag,
-];
+]);

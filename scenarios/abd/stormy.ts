@@ -1,5 +1,3 @@
-import { abd } from '../../protocols/abd/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore, mostlyQuick } from '../shared/key-value-workload.js';
 import { succeedAfterFaults } from '../shared/liveness-properties.js';
@@ -22,9 +20,8 @@ const storm = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['kept-newer'] },
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
-  protocol: abd,
   name: 'abd/stormy',
   summary:
     'Registers stay atomic despite frequent restarts, minority partitions, and delayed, duplicated or lost messages.',
@@ -33,9 +30,8 @@ export const stormy: ScenarioDefinition = {
     'scenario with --bug to find the planted bugs.',
 };
 
-export const stormySingleWriter: ScenarioDefinition = {
+export const stormySingleWriter: ScenarioInput = {
   ...storm,
-  protocol: abd,
   name: 'abd/stormy-single-writer',
   summary:
     'The same faults as abd/stormy, with a single writer that skips the query phase and restarts like any other node.',
@@ -45,7 +41,7 @@ export const stormySingleWriter: ScenarioDefinition = {
   options: { writer: 'n1' },
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   nodes: 4,
   name: 'abd/stormy-small',

@@ -1,11 +1,10 @@
-import { abd } from '../../protocols/abd/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
 import { evenNetwork, threeScriptedNodes } from './workload.js';
 
 /** The write of 2 reaches only n1. A read through n2 finds it there. A later read through n3 contacts n2 but not n1. */
-export const bugNewOldInversion: ScenarioDefinition = {
+export const bugNewOldInversion: ScenarioInput = {
   ...threeScriptedNodes,
   name: 'abd/bug-new-old-inversion',
   summary:
@@ -27,7 +26,7 @@ export const bugNewOldInversion: ScenarioDefinition = {
 };
 
 /** n3 misses both of n1's writes, so a tag derived from n3's local replica is too low. */
-export const bugForgottenQuery: ScenarioDefinition = {
+export const bugForgottenQuery: ScenarioInput = {
   ...threeScriptedNodes,
   name: 'abd/bug-forgotten-query',
   summary: 'One node writes twice. Then a node that missed both writes performs a third write.',
@@ -44,8 +43,7 @@ export const bugForgottenQuery: ScenarioDefinition = {
 };
 
 /** Both queries find no value, so both writes get sequence number 1. Each write reaches its own node first. */
-export const bugTiedTags: ScenarioDefinition = {
-  protocol: abd,
+export const bugTiedTags: ScenarioInput = {
   name: 'abd/bug-tied-tags',
   summary:
     'Two nodes write at the same time and find the same highest tag. Clients then read through each of the two nodes.',
@@ -66,8 +64,7 @@ export const bugTiedTags: ScenarioDefinition = {
   ],
 };
 
-export const bugDuplicatedReply: ScenarioDefinition = {
-  protocol: abd,
+export const bugDuplicatedReply: ScenarioInput = {
   name: 'abd/bug-duplicated-reply',
   summary: 'A writer can reach only one of the four other nodes, and every reply is duplicated.',
   teaches:
@@ -85,7 +82,7 @@ export const bugDuplicatedReply: ScenarioDefinition = {
 };
 
 /** n2's reply to n1's first query is held in the network. n1 restarts and queries again after 2 has been written. */
-export const bugLateReply: ScenarioDefinition = {
+export const bugLateReply: ScenarioInput = {
   ...threeScriptedNodes,
   name: 'abd/bug-late-reply',
   summary: 'A node sends a query, crashes and restarts. The reply to the old query arrives during a new query.',
@@ -109,8 +106,7 @@ export const bugLateReply: ScenarioDefinition = {
 };
 
 /** Both updates leave n1 10 ms after their requests arrive. The first update to n3 is lost. */
-export const bugReusedTag: ScenarioDefinition = {
-  protocol: abd,
+export const bugReusedTag: ScenarioInput = {
   name: 'abd/bug-reused-tag',
   summary: 'Two clients write the same key through the same node concurrently, and one update to n3 is lost.',
   teaches:

@@ -1,5 +1,3 @@
-import { abd } from '../../protocols/abd/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { fixedSchedule } from '../shared/scripted-workload.js';
 
@@ -21,9 +19,8 @@ export const evenNetwork = { latency: '5ms' } as const satisfies ScenarioInput['
 
 /** Shared settings for scripted scenarios with three nodes. */
 export const threeScriptedNodes = {
-  protocol: abd,
   nodes: 3,
   network: fixedSchedule.network,
   until: '1s',
   check: fixedSchedule.check,
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;

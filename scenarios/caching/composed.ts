@@ -24,55 +24,6 @@ const clients = {
   operations: [{ request: 'read', weight: 6 }, { request: 'write', weight: 2 }, { request: 'cas' }],
 } as const satisfies SystemDefinition['clients'];
 
-export const raftLeaderCrash: SystemDefinition = {
-  name: 'caching/raft-leader-crash',
-  summary: 'A single cache node sits in front of Raft, whose leader crashes. The history stays linearizable.',
-  teaches:
-    'The cache keeps answering hits while the store has no leader. A write that times out may take effect later, so ' +
-    'the cache drops the entry and reports an unknown outcome.',
-  parts: beforeRaft(1),
-  clients,
-  faults: [{ do: 'crash', target: 'db/leader', at: '1s', for: '1s' }],
-  check: linearizableStore,
-  progress: '1500ms',
-  until: '4s',
-};
-
-export const raftBypassed: SystemDefinition = {
-  name: 'caching/raft-bypassed',
-  summary: 'A client writes to Raft directly, so the cache serves a stale value although Raft is linearizable.',
-  teaches:
-    'A cache invalidates only the writes that pass through it. The history at the boundary of db is linearizable, ' +
-    'and the history of the cache is not, until the entry expires after one second.',
-  parts: { ...beforeRaft(1, { ttlMs: 1_000 }), db: { protocol: raft, nodes: 3, check: linearizableStore } },
-  script: [
-    { at: '500ms', client: 'c1', request: 'write', args: { key: 'x', value: 1 }, target: 'cache' },
-    { at: '700ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
-    { at: '900ms', client: 'c2', request: 'write', args: { key: 'x', value: 2 }, target: 'db' },
-    { at: '1200ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
-    { at: '1900ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
-  ],
-  check: linearizableStore,
-  until: '2200ms',
-  expects: { violation: 'linearizable' },
-};
-
-export const raftWriteAround: SystemDefinition = {
-  name: 'caching/raft-write-around',
-  summary: 'A write-around cache serves stale values from a Raft store whose own history is linearizable.',
-  teaches:
-    'Consistency is a property of a boundary. Every call to db is linearizable, so the stale reads first appear at ' +
-    'the cache, and a stronger store would not remove them.',
-  parts: {
-    ...beforeRaft(3, { writes: 'around', ttlMs: 500 }),
-    db: { protocol: raft, nodes: 3, check: linearizableStore },
-  },
-  clients: { ...clients, operations: [{ request: 'read', weight: 4 }, { request: 'write' }] },
-  check: linearizableStore,
-  until: '2s',
-  expects: { violation: 'linearizable' },
-};
-
 /** Some calls reach the store after they have timed out, and after calls that were sent later. */
 const lateCalls = {
   links: [
@@ -111,37 +62,84 @@ function storm(nodes: number) {
   } satisfies Partial<SystemDefinition>;
 }
 
-export const stormyRaft: SystemDefinition = {
-  ...storm(3),
-  name: 'caching/stormy-raft',
-  summary: 'Random faults hit a cache, two application servers and Raft. The strategies and limits vary by seed.',
-  teaches:
-    'Calls through a port may take effect in any order, and long after they have timed out. Cache-aside and ' +
-    'write-through stay linearizable, because every result passes through the cache before a client sees it.',
-};
-
-export const stormyRaftSingle: SystemDefinition = {
-  ...storm(1),
-  name: 'caching/stormy-raft-single',
-  summary: 'The same faults as caching/stormy-raft, with one node that is both the cache and its application server.',
-  teaches: 'A restarted cache is empty, so a write that its earlier incarnation sent cannot make it stale.',
-};
-
-export const stormyRaftWriteBack: SystemDefinition = {
-  name: 'caching/stormy-raft-write-back',
-  summary: 'Write-back in front of Raft loses no write while the cache stays up, although flushes arrive out of order.',
-  teaches:
-    'A flush that has timed out may reach the store after a newer one. Each flush carries a sequence number in the ' +
-    'session of its key, so the store ignores the older flush.',
-  parts: beforeRaft(3, { writes: 'back', ttlMs: 50, capacity: 2, flushMs: 10 }),
-  network: lateCalls,
-  clients: { ...clients, keys: 3, retry: false, operations: [{ request: 'read', weight: 2 }, { request: 'write' }] },
-  faults: [
-    { do: 'crash', target: { random: 1, of: { not: 'cache-1' } }, at: '700ms', for: '400ms', times: 3, every: '1s' },
-  ],
-  check: linearizableStore,
-  progress: '2s',
-  properties: bothAreServed('2s'),
-  until: '6s',
-  swarm: { planner: 2, families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
-};
+export const scenarios: readonly SystemDefinition[] = [
+  {
+    name: 'caching/raft-leader-crash',
+    summary: 'A single cache node sits in front of Raft, whose leader crashes. The history stays linearizable.',
+    teaches:
+      'The cache keeps answering hits while the store has no leader. A write that times out may take effect later, ' +
+      'so the cache drops the entry and reports an unknown outcome.',
+    parts: beforeRaft(1),
+    clients,
+    faults: [{ do: 'crash', target: 'db/leader', at: '1s', for: '1s' }],
+    check: linearizableStore,
+    progress: '1500ms',
+    until: '4s',
+  },
+  {
+    name: 'caching/raft-bypassed',
+    summary: 'A client writes to Raft directly, so the cache serves a stale value although Raft is linearizable.',
+    teaches:
+      'A cache invalidates only the writes that pass through it. The history at the boundary of db is linearizable, ' +
+      'and the history of the cache is not, until the entry expires after one second.',
+    parts: { ...beforeRaft(1, { ttlMs: 1_000 }), db: { protocol: raft, nodes: 3, check: linearizableStore } },
+    script: [
+      { at: '500ms', client: 'c1', request: 'write', args: { key: 'x', value: 1 }, target: 'cache' },
+      { at: '700ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
+      { at: '900ms', client: 'c2', request: 'write', args: { key: 'x', value: 2 }, target: 'db' },
+      { at: '1200ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
+      { at: '1900ms', client: 'c1', request: 'read', args: { key: 'x' }, target: 'cache' },
+    ],
+    check: linearizableStore,
+    until: '2200ms',
+    expects: { violation: 'linearizable' },
+  },
+  {
+    name: 'caching/raft-write-around',
+    summary: 'A write-around cache serves stale values from a Raft store whose own history is linearizable.',
+    teaches:
+      'Consistency is a property of a boundary. Every call to db is linearizable, so the stale reads first appear at ' +
+      'the cache, and a stronger store would not remove them.',
+    parts: {
+      ...beforeRaft(3, { writes: 'around', ttlMs: 500 }),
+      db: { protocol: raft, nodes: 3, check: linearizableStore },
+    },
+    clients: { ...clients, operations: [{ request: 'read', weight: 4 }, { request: 'write' }] },
+    check: linearizableStore,
+    until: '2s',
+    expects: { violation: 'linearizable' },
+  },
+  {
+    ...storm(3),
+    name: 'caching/stormy-raft',
+    summary: 'Random faults hit a cache, two application servers and Raft. The strategies and limits vary by seed.',
+    teaches:
+      'Calls through a port may take effect in any order, and long after they have timed out. Cache-aside and ' +
+      'write-through stay linearizable, because every result passes through the cache before a client sees it.',
+  },
+  {
+    ...storm(1),
+    name: 'caching/stormy-raft-single',
+    summary: 'The same faults as caching/stormy-raft, with one node that is both the cache and its application server.',
+    teaches: 'A restarted cache is empty, so a write that its earlier incarnation sent cannot make it stale.',
+  },
+  {
+    name: 'caching/stormy-raft-write-back',
+    summary:
+      'Write-back in front of Raft loses no write while the cache stays up, although flushes arrive out of order.',
+    teaches:
+      'A flush that has timed out may reach the store after a newer one. Each flush carries a sequence number in the ' +
+      'session of its key, so the store ignores the older flush.',
+    parts: beforeRaft(3, { writes: 'back', ttlMs: 50, capacity: 2, flushMs: 10 }),
+    network: lateCalls,
+    clients: { ...clients, keys: 3, retry: false, operations: [{ request: 'read', weight: 2 }, { request: 'write' }] },
+    faults: [
+      { do: 'crash', target: { random: 1, of: { not: 'cache-1' } }, at: '700ms', for: '400ms', times: 3, every: '1s' },
+    ],
+    check: linearizableStore,
+    progress: '2s',
+    properties: bothAreServed('2s'),
+    until: '6s',
+    swarm: { planner: 2, families: ['pause', 'partition', 'link', 'clock'], options: variedOptions },
+  },
+];

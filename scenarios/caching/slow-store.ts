@@ -1,5 +1,4 @@
 import { caching } from '../../protocols/caching/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { clients, baseScenario, noTimeout, read, write } from './workload.js';
 
@@ -22,7 +21,7 @@ const contended = {
   properties: noTimeout,
 } as const satisfies Partial<ScenarioInput> & { protocol: typeof caching };
 
-export const slowStore: ScenarioDefinition = {
+export const slowStore: ScenarioInput = {
   ...contended,
   name: 'caching/slow-store',
   summary:
@@ -33,7 +32,7 @@ export const slowStore: ScenarioDefinition = {
     'that has waited through five fetches or five writes is given a fetched value, which is not cached.',
 };
 
-export const slowStoreThrough: ScenarioDefinition = {
+export const slowStoreThrough: ScenarioInput = {
   ...contended,
   name: 'caching/slow-store-through',
   summary:
@@ -46,9 +45,8 @@ export const slowStoreThrough: ScenarioDefinition = {
   network: { links: [{ from: 'store', to: 'cache', latency: '150ms' }] },
 };
 
-export const overloadedStore: ScenarioDefinition = {
+export const overloadedStore: ScenarioInput = {
   ...baseScenario,
-  protocol: caching,
   name: 'caching/overloaded-store',
   summary: 'The store has one thread and no queue, so it rejects excess calls and clients fail fast.',
   teaches:

@@ -1,15 +1,8 @@
-import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { clients, readWrite, storeWorkload, type GenericSystemFields } from '../shared/generic-fields.js';
 
-export const generic = {
+export const generic: GenericSystemFields = {
+  ...storeWorkload,
   parts: { edge: { protocol: 'cdn', nodes: 3, uses: { origin: 'db' } }, db: { protocol: 'raft', nodes: 3 } },
-  clients: {
-    count: 3,
-    keys: 3,
-    target: 'random',
-    retry: true,
-    operations: [{ request: 'read' }, { request: 'write' }],
-  },
+  clients: clients(readWrite, { target: 'random', retry: true }),
   check: { consistency: 'regular', model: 'kv' },
-  progress: '2s',
-  until: '10s',
-} satisfies Partial<ScenarioInput>;
+};

@@ -35,83 +35,72 @@ function beforeRaft(instances: number, options: Options) {
   } satisfies SystemDefinition['parts'];
 }
 
-const rolling: SystemDefinition = {
-  ...versions({ strategy: 'rolling' }),
-  name: 'deployment/rolling',
-  summary: 'A rolling update replaces three instances one at a time, and no request fails.',
-  teaches:
-    'An old instance stops only when the previous replacement is ready. The update needs no spare machines, but a ' +
-    'third of the capacity is missing while it runs.',
-  availability: 1,
-};
-
-const recreate: SystemDefinition = {
-  ...versions({ strategy: 'recreate' }),
-  name: 'deployment/recreate',
-  summary: 'All old instances stop before the new ones start, so every request fails for half a second.',
-  teaches: 'Recreate is the only strategy under which two versions never run together. The price is downtime.',
-  availability: 0.75,
-  until: '3s',
-};
-
-const badCanary: SystemDefinition = {
-  ...versions({ strategy: 'canary', canarySteps: [0.25] }, { errorFraction: 0.6 }),
-  name: 'deployment/bad-canary',
-  summary: 'A new version that fails 60% of its requests gets a quarter of the traffic, and is rolled back.',
-  teaches:
-    'The bad version passes its readiness probe, so only real requests reveal it. Set parts.deploy.options.strategy ' +
-    'to blue-green or rolling to see the same version harm several times as many requests.',
-  availability: 0.9,
-};
-
-const quietCanary: SystemDefinition = {
-  ...versions({ strategy: 'canary', canarySteps: [0.05] }, { errorFraction: 1 }),
-  name: 'deployment/quiet-canary',
-  summary: 'A broken canary gets so few requests that the analysis cannot decide, and the rollout waits.',
-  teaches:
-    'A canary that nobody calls has no errors. An analysis must demand a minimum number of answers, or it promotes ' +
-    'any version that is released at night.',
-  clients: { count: 5, rate: 5, operations: work },
-  until: '8s',
-};
-
-const shadowWrites: SystemDefinition = {
-  name: 'deployment/shadow-writes',
-  summary: 'Shadow traffic reaches a new version that shares the store, so one append takes effect twice.',
-  teaches:
-    'Discarding the answer to a mirrored request does not discard its effect. Set ' +
-    'parts.deploy.options.mirroredRequests to ["read"], or give the new version a store of its own.',
-  parts: beforeRaft(1, { strategy: 'shadow', startAfterMs: 0 }),
-  clients: { count: 1, operations: [] },
-  script: [
-    { at: '1s', client: 'c1', request: 'append', args: { key: 'cart', value: 1 } },
-    { at: '1500ms', client: 'c1', request: 'read', args: { key: 'cart' } },
-  ],
-  check: linearizableStore,
-  expects: { violation: 'linearizable' },
-  until: '2s',
-};
-
-const stormy: SystemDefinition = {
-  name: 'deployment/stormy',
-  summary: 'Random faults hit a rollout, its two versions and their Raft store.',
-  teaches:
-    'The controller resumes its rollout or rollback after a crash. It always keeps enough instances ready, ' +
-    'promotes only on evidence, and leaves the store linearizable.',
-  parts: beforeRaft(3, { startAfterMs: 200, startupMs: 150, analysisMs: 300, samplesMin: 2, timeoutMs: 400 }),
-  clients: { count: 3, keys: 2, think: '80ms', retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: linearizableStore,
-  progress: '2s',
-  until: '8s',
-  swarm: { planner: 2, options: true },
-};
-
 export const scenarios: readonly (SystemDefinition | Experiment)[] = [
-  rolling,
-  recreate,
-  badCanary,
-  quietCanary,
-  shadowWrites,
-  stormy,
+  {
+    ...versions({ strategy: 'rolling' }),
+    name: 'deployment/rolling',
+    summary: 'A rolling update replaces three instances one at a time, and no request fails.',
+    teaches:
+      'An old instance stops only when the previous replacement is ready. The update needs no spare machines, but a ' +
+      'third of the capacity is missing while it runs.',
+    availability: 1,
+  },
+  {
+    ...versions({ strategy: 'recreate' }),
+    name: 'deployment/recreate',
+    summary: 'All old instances stop before the new ones start, so every request fails for half a second.',
+    teaches: 'Recreate is the only strategy under which two versions never run together. The price is downtime.',
+    availability: 0.75,
+    until: '3s',
+  },
+  {
+    ...versions({ strategy: 'canary', canarySteps: [0.25] }, { errorFraction: 0.6 }),
+    name: 'deployment/bad-canary',
+    summary: 'A new version that fails 60% of its requests gets a quarter of the traffic, and is rolled back.',
+    teaches:
+      'The bad version passes its readiness probe, so only real requests reveal it. Set ' +
+      'parts.deploy.options.strategy to blue-green or rolling to see the same version harm several times as many ' +
+      'requests.',
+    availability: 0.9,
+  },
+  {
+    ...versions({ strategy: 'canary', canarySteps: [0.05] }, { errorFraction: 1 }),
+    name: 'deployment/quiet-canary',
+    summary: 'A broken canary gets so few requests that the analysis cannot decide, and the rollout waits.',
+    teaches:
+      'A canary that nobody calls has no errors. An analysis must demand a minimum number of answers, or it promotes ' +
+      'any version that is released at night.',
+    clients: { count: 5, rate: 5, operations: work },
+    until: '8s',
+  },
+  {
+    name: 'deployment/shadow-writes',
+    summary: 'Shadow traffic reaches a new version that shares the store, so one append takes effect twice.',
+    teaches:
+      'Discarding the answer to a mirrored request does not discard its effect. Set ' +
+      'parts.deploy.options.mirroredRequests to ["read"], or give the new version a store of its own.',
+    parts: beforeRaft(1, { strategy: 'shadow', startAfterMs: 0 }),
+    clients: { count: 1, operations: [] },
+    script: [
+      { at: '1s', client: 'c1', request: 'append', args: { key: 'cart', value: 1 } },
+      { at: '1500ms', client: 'c1', request: 'read', args: { key: 'cart' } },
+    ],
+    check: linearizableStore,
+    expects: { violation: 'linearizable' },
+    until: '2s',
+  },
+  {
+    name: 'deployment/stormy',
+    summary: 'Random faults hit a rollout, its two versions and their Raft store.',
+    teaches:
+      'The controller resumes its rollout or rollback after a crash. It always keeps enough instances ready, ' +
+      'promotes only on evidence, and leaves the store linearizable.',
+    parts: beforeRaft(3, { startAfterMs: 200, startupMs: 150, analysisMs: 300, samplesMin: 2, timeoutMs: 400 }),
+    clients: { count: 3, keys: 2, think: '80ms', retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
+    check: linearizableStore,
+    progress: '2s',
+    until: '8s',
+    swarm: { planner: 2, options: true },
+  },
   strategies,
 ];

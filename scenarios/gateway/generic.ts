@@ -1,7 +1,7 @@
-import type { ScenarioInput } from '../../harness/schema/schema.js';
-import { linearizableStore } from '../shared/key-value-workload.js';
+import { storeWorkload, type GenericSystemFields } from '../shared/generic-fields.js';
 
-export const generic = {
+export const generic: GenericSystemFields = {
+  ...storeWorkload,
   parts: {
     api: {
       protocol: 'gateway',
@@ -12,8 +12,4 @@ export const generic = {
     old: { protocol: 'raft', nodes: 3 },
     new: { protocol: 'raft', nodes: 3 },
   },
-  clients: { count: 3, keys: 3, retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: linearizableStore,
-  progress: '2s',
-  until: '10s',
-} satisfies Partial<ScenarioInput>;
+};

@@ -1,11 +1,12 @@
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { gossip } from '../../protocols/gossip/protocol.js';
 import { loadBalancer } from '../../protocols/load-balancer/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { rounds } from './experiments/rounds.js';
-import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
+import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { read, write } from '../caching/workload.js';
 
-const happyPath: ScenarioDefinition = {
-  protocol: gossip,
+const happyPath: ScenarioInput = {
   name: 'gossip/happy-path',
   summary: 'One write spreads from n1 to twelve nodes by push–pull gossip.',
   teaches:
@@ -17,8 +18,7 @@ const happyPath: ScenarioDefinition = {
   until: '3s',
 };
 
-const staleRead: ScenarioDefinition = {
-  protocol: gossip,
+const staleRead: ScenarioInput = {
   name: 'gossip/stale-read',
   summary: 'A write is acknowledged at n1, and a later read at n5 misses it.',
   teaches: 'Gossip promises only that replicas converge. A node acknowledges a write before any other node has it.',
@@ -30,8 +30,7 @@ const staleRead: ScenarioDefinition = {
   until: '1s',
 };
 
-const overtakenWrite: ScenarioDefinition = {
-  protocol: gossip,
+const overtakenWrite: ScenarioInput = {
   name: 'gossip/overtaken-write',
   summary: 'The two sides of a partition write different keys. After it heals, every node pulls the key that it lacks.',
   teaches:
@@ -82,8 +81,7 @@ const behindBalancer: SystemDefinition = {
   until: '6s',
 };
 
-const stormy: ScenarioDefinition = {
-  protocol: gossip,
+const stormy: ScenarioInput = {
   name: 'gossip/stormy',
   summary: 'Random faults hit four replicas that accept writes. The style of gossip varies by seed.',
   teaches: 'Gossip needs no recovery procedure: the ordinary rounds repair whatever a fault has left behind.',
@@ -104,4 +102,4 @@ const stormy: ScenarioDefinition = {
   swarm: { planner: 2, options: { style: ['push', 'pull', 'push-pull'], staggered: [true, false] } },
 };
 
-export const scenarios = [happyPath, staleRead, overtakenWrite, behindBalancer, stormy, rounds];
+export const scenarios = scenariosOf(gossip, [happyPath, staleRead, overtakenWrite, behindBalancer, stormy, rounds]);

@@ -1,9 +1,9 @@
-import type { ScenarioInput } from '../../harness/schema/schema.js';
+import { clients, readWrite, storeWorkload, type GenericSystemFields } from '../shared/generic-fields.js';
 
-export const generic = {
+export const generic: GenericSystemFields = {
+  ...storeWorkload,
   parts: { web: { protocol: 'http', nodes: 3, uses: { backend: 'db' } }, db: { protocol: 'raft', nodes: 3 } },
-  clients: { count: 3, keys: 3, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: { consistency: 'linearizable', model: 'kv' },
+  clients: clients(readWrite),
   progress: '3s',
   until: '12s',
-} satisfies Partial<ScenarioInput>;
+};

@@ -22,97 +22,89 @@ const fetch = (atMs: number, client: string) => ({
   target: 'phone',
 });
 
-const headOfLine: SystemDefinition = {
-  name: 'http/head-of-line',
-  summary:
-    'One response is lost. HTTP/2 holds back three later responses that have arrived, until it is retransmitted.',
-  teaches:
-    'The streams of HTTP/2 share one ordered connection, so one loss delays them all. With --set ' +
-    'parts.web.options.version=http3, or with http1, only the lost response is late.',
-  parts: {
-    web: { protocol: http, nodes: ['www', 'phone'], uses: { backend: 'app' } },
-    app: { protocol: appServer, options: { serviceMs: 0 } },
+export const scenarios: readonly (SystemDefinition | Experiment)[] = [
+  {
+    name: 'http/head-of-line',
+    summary:
+      'One response is lost. HTTP/2 holds back three later responses that have arrived, until it is retransmitted.',
+    teaches:
+      'The streams of HTTP/2 share one ordered connection, so one loss delays them all. With --set ' +
+      'parts.web.options.version=http3, or with http1, only the lost response is late.',
+    parts: {
+      web: { protocol: http, nodes: ['www', 'phone'], uses: { backend: 'app' } },
+      app: { protocol: appServer, options: { serviceMs: 0 } },
+    },
+    network: { latency: '5ms' },
+    script: [fetch(100, 'c1'), ...[0, 1, 2, 3].map((i) => fetch(300 + 20 * i, `c${i + 1}`))],
+    faults: [{ do: 'link', from: 'www', to: 'phone', rule: { loss: 1 }, at: '315ms', for: '10ms' }],
+    properties: [
+      { property: 'always', name: 'no response waits for another', holds: { not: { mark: 'head-of-line-blocked' } } },
+    ],
+    expects: { violation: 'no response waits for another' },
+    until: '700ms',
   },
-  network: { latency: '5ms' },
-  script: [fetch(100, 'c1'), ...[0, 1, 2, 3].map((i) => fetch(300 + 20 * i, `c${i + 1}`))],
-  faults: [{ do: 'link', from: 'www', to: 'phone', rule: { loss: 1 }, at: '315ms', for: '10ms' }],
-  properties: [
-    { property: 'always', name: 'no response waits for another', holds: { not: { mark: 'head-of-line-blocked' } } },
-  ],
-  expects: { violation: 'no response waits for another' },
-  until: '700ms',
-};
-
-const lateResponse: SystemDefinition = {
-  name: 'http/late-response',
-  summary: 'An HTTP/1.1 request times out. The device closes its connection, so the late response is discarded.',
-  teaches:
-    'An HTTP/1.1 response does not say which request it answers. With --bug reuses-after-timeout, the read of y is ' +
-    'sent on the same connection, and returns the value of x.',
-  parts: site({ version: 'http1', timeoutMs: 300 }),
-  script: [write(500, 'c1', 'phone', 1), read(800, 'c1', 'phone'), read(1_150, 'c2', 'phone', 'y')],
-  faults: [{ do: 'link', from: 'www', to: 'phone', rule: { hold: true }, at: '750ms', for: '450ms' }],
-  check: linearizableStore,
-  until: '2s',
-};
-
-const brokenConnection: SystemDefinition = {
-  name: 'http/broken-connection',
-  summary: 'A connection breaks after the server has executed a write. The device reports an unknown outcome.',
-  teaches:
-    'Retransmission is safe within a connection, because the receiver discards duplicates. A new connection has no ' +
-    'such memory. With --bug resends-after-reset, the write of 2 is executed again, and overwrites the later 3.',
-  parts: site({ retransmitMs: 500 }),
-  script: [
-    write(500, 'c1', 'phone', 1),
-    write(800, 'c1', 'phone', 2),
-    read(900, 'c2', 'laptop'),
-    write(1_050, 'c2', 'laptop', 3),
-    read(1_700, 'c2', 'phone'),
-  ],
-  faults: [
-    { do: 'link', from: 'www', to: 'phone', rule: { loss: 1 }, at: '750ms', for: '500ms' },
-    { do: 'crash', target: 'www', at: '1200ms', for: '20ms' },
-  ],
-  check: linearizableStore,
-  until: '2s',
-};
-
-const stormy: SystemDefinition = {
-  name: 'http/stormy',
-  summary: 'Random faults hit two devices, the server, a store and the network. The HTTP version varies by seed.',
-  teaches:
-    'The clients use no sessions, so the store cannot recognize a duplicate. The history stays linearizable only if ' +
-    'the transport executes each request at most once, and returns each response to the right request.',
-  parts: site({ retransmitMs: 30, retransmitsMax: 2, timeoutMs: 300, idleMs: 1_000 }),
-  network: { loss: 0.02 },
-  clients: {
-    count: 4,
-    keys: 2,
-    target: { nodes: ['laptop', 'phone'] },
-    timeout: '400ms',
-    think: { exponential: { mean: '100ms' } },
-    // A compare-and-set that is executed twice reports a failure although it took effect, so it exposes duplicates.
-    operations: [{ request: 'read', weight: 2 }, { request: 'write' }, { request: 'cas', weight: 2 }],
+  {
+    name: 'http/late-response',
+    summary: 'An HTTP/1.1 request times out. The device closes its connection, so the late response is discarded.',
+    teaches:
+      'An HTTP/1.1 response does not say which request it answers. With --bug reuses-after-timeout, the read of y is ' +
+      'sent on the same connection, and returns the value of x.',
+    parts: site({ version: 'http1', timeoutMs: 300 }),
+    script: [write(500, 'c1', 'phone', 1), read(800, 'c1', 'phone'), read(1_150, 'c2', 'phone', 'y')],
+    faults: [{ do: 'link', from: 'www', to: 'phone', rule: { hold: true }, at: '750ms', for: '450ms' }],
+    check: linearizableStore,
+    until: '2s',
   },
-  check: linearizableStore,
-  progress: '2s',
-  properties: bothAreServed('2s'),
-  until: '5s',
-  swarm: {
-    planner: 2,
-    options: {
-      'web/version': ['http1', 'http1', 'http2', 'http3'],
-      'web/connectionsMax': [1, 2],
-      'web/streamsMax': [2, 100],
+  {
+    name: 'http/broken-connection',
+    summary: 'A connection breaks after the server has executed a write. The device reports an unknown outcome.',
+    teaches:
+      'Retransmission is safe within a connection, because the receiver discards duplicates. A new connection has no ' +
+      'such memory. With --bug resends-after-reset, the write of 2 is executed again, and overwrites the later 3.',
+    parts: site({ retransmitMs: 500 }),
+    script: [
+      write(500, 'c1', 'phone', 1),
+      write(800, 'c1', 'phone', 2),
+      read(900, 'c2', 'laptop'),
+      write(1_050, 'c2', 'laptop', 3),
+      read(1_700, 'c2', 'phone'),
+    ],
+    faults: [
+      { do: 'link', from: 'www', to: 'phone', rule: { loss: 1 }, at: '750ms', for: '500ms' },
+      { do: 'crash', target: 'www', at: '1200ms', for: '20ms' },
+    ],
+    check: linearizableStore,
+    until: '2s',
+  },
+  {
+    name: 'http/stormy',
+    summary: 'Random faults hit two devices, the server, a store and the network. The HTTP version varies by seed.',
+    teaches:
+      'The clients use no sessions, so the store cannot recognize a duplicate. The history stays linearizable only ' +
+      'if the transport executes each request at most once, and returns each response to the right request.',
+    parts: site({ retransmitMs: 30, retransmitsMax: 2, timeoutMs: 300, idleMs: 1_000 }),
+    network: { loss: 0.02 },
+    clients: {
+      count: 4,
+      keys: 2,
+      target: { nodes: ['laptop', 'phone'] },
+      timeout: '400ms',
+      think: { exponential: { mean: '100ms' } },
+      // A compare-and-set that is executed twice reports a failure although it took effect, so it exposes duplicates.
+      operations: [{ request: 'read', weight: 2 }, { request: 'write' }, { request: 'cas', weight: 2 }],
+    },
+    check: linearizableStore,
+    progress: '2s',
+    properties: bothAreServed('2s'),
+    until: '5s',
+    swarm: {
+      planner: 2,
+      options: {
+        'web/version': ['http1', 'http1', 'http2', 'http3'],
+        'web/connectionsMax': [1, 2],
+        'web/streamsMax': [2, 100],
+      },
     },
   },
-};
-
-export const scenarios: readonly (SystemDefinition | Experiment)[] = [
-  headOfLine,
-  lateResponse,
-  brokenConnection,
-  stormy,
   lossExperiment,
 ];

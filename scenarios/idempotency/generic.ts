@@ -1,13 +1,10 @@
-import { linearizableStore } from '../shared/key-value-workload.js';
+import { storeWorkload, type GenericSystemFields } from '../shared/generic-fields.js';
 
 /** Two servers with shared keys, and clients that retry. */
-export const generic = {
+export const generic: GenericSystemFields = {
+  ...storeWorkload,
   parts: {
     api: { protocol: 'idempotency', nodes: 2, uses: { backend: 'db', store: 'db' } },
     db: { protocol: 'raft', nodes: 3 },
   },
-  clients: { count: 3, keys: 3, retry: true, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: linearizableStore,
-  progress: '2s',
-  until: '10s',
 };

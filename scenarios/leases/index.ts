@@ -1,10 +1,10 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { leases } from '../../protocols/leases/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as lateWriters from './late-writers.js';
 import * as stormy from './stormy.js';
 import * as termsAndClocks from './terms-and-clocks.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(leases, [
   lateWriters.happyPath,
   lateWriters.pausedHolder,
   lateWriters.delayedWrite,
@@ -18,4 +18,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   termsAndClocks.driftBeyondBounds,
   stormy.stormy,
   stormy.stormyClocks,
-];
+]);

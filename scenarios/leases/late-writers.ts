@@ -1,9 +1,7 @@
-import { leases } from '../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { adding, aThenB, CLUSTER, whenChecked } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: leases,
+export const happyPath: ScenarioInput = {
   name: 'leases/happy-path',
   summary: 'Three nodes take turns holding a lock and incrementing a shared counter, with no faults.',
   teaches:
@@ -17,8 +15,7 @@ export const happyPath: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const pausedHolder: ScenarioDefinition = {
-  protocol: leases,
+export const pausedHolder: ScenarioInput = {
   name: 'leases/paused-holder',
   summary: 'A holder checks its lease, pauses for three seconds, and then writes. The storage rejects its stale token.',
   teaches:
@@ -32,8 +29,7 @@ export const pausedHolder: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const delayedWrite: ScenarioDefinition = {
-  protocol: leases,
+export const delayedWrite: ScenarioInput = {
   name: 'leases/delayed-write',
   summary: 'A write is delayed for two seconds and arrives long after its lease has expired.',
   teaches:
@@ -55,8 +51,7 @@ export const delayedWrite: ScenarioDefinition = {
   progress: '4s',
 };
 
-export const withoutFencing: ScenarioDefinition = {
-  protocol: leases,
+export const withoutFencing: ScenarioInput = {
   name: 'leases/without-fencing',
   summary:
     'Fencing tokens are not checked. Nodes crash but never pause, and clock drift and delays stay within their ' +
@@ -78,8 +73,7 @@ export const withoutFencing: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash'], disk: true },
 };
 
-export const lateWriterMeetsReader: ScenarioDefinition = {
-  protocol: leases,
+export const lateWriterMeetsReader: ScenarioInput = {
   name: 'leases/late-writer-meets-reader',
   summary:
     'A paused lease holder resumes and writes after the next holder has read the data, but before it has written.',
@@ -93,8 +87,7 @@ export const lateWriterMeetsReader: ScenarioDefinition = {
   faults: [{ do: 'pause', target: 'subject', when: whenChecked, for: '1500ms' }],
 };
 
-export const storageRestart: ScenarioDefinition = {
-  protocol: leases,
+export const storageRestart: ScenarioInput = {
   name: 'leases/storage-restart',
   summary: 'The storage restarts just before a stale write arrives, and must still reject that write.',
   teaches:

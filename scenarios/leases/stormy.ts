@@ -1,12 +1,10 @@
-import { leases } from '../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { adding } from './workload.js';
 
 const holders = ['a', 'b', 'c'];
 
-export const stormy: ScenarioDefinition = {
-  protocol: leases,
+export const stormy: ScenarioInput = {
   name: 'leases/stormy',
   summary:
     'No write is lost although holders pause, crash and are partitioned, the lock service and the storage restart, ' +
@@ -37,7 +35,7 @@ export const stormy: ScenarioDefinition = {
   },
 };
 
-export const stormyClocks: ScenarioDefinition = {
+export const stormyClocks: ScenarioInput = {
   ...stormy,
   name: 'leases/stormy-clocks',
   summary:

@@ -1,10 +1,7 @@
-import { leases } from '../../protocols/leases/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { aThenB, busy, CLUSTER, whenChecked } from './workload.js';
 
-export const clockJump: ScenarioDefinition = {
-  protocol: leases,
+export const clockJump: ScenarioInput = {
   name: 'leases/clock-jump',
   summary:
     'The lock service measures leases with its wall clock, which jumps forward, so two nodes hold the lock at the ' +
@@ -20,8 +17,7 @@ export const clockJump: ScenarioDefinition = {
   faults: [{ do: 'clock', target: 'lock', jump: '1h', when: whenChecked }],
 };
 
-export const serviceRestart: ScenarioDefinition = {
-  protocol: leases,
+export const serviceRestart: ScenarioInput = {
   name: 'leases/service-restart',
   summary:
     'The lock service restarts and forgets a lease, so it waits for the longest lease term before granting another.',
@@ -37,8 +33,7 @@ export const serviceRestart: ScenarioDefinition = {
   faults: [{ do: 'crash', target: 'lock', at: '600ms', for: '50ms' }],
 };
 
-export const delayedReply: ScenarioDefinition = {
-  protocol: leases,
+export const delayedReply: ScenarioInput = {
   name: 'leases/delayed-reply',
   summary: 'The reply that grants a lease is delayed for most of the lease term.',
   teaches:
@@ -70,9 +65,8 @@ const slowHolder = (ppm: number): ScenarioInput['clocks'] => ({
   perNode: { lock: { driftPpm: ppm }, a: { driftPpm: -ppm }, b: { driftPpm: -ppm } },
 });
 
-export const driftingClocks: ScenarioDefinition = {
+export const driftingClocks: ScenarioInput = {
   ...cutOffHolder,
-  protocol: leases,
   name: 'leases/drifting-clocks',
   summary: 'The service’s clock runs 10% fast and the holder’s runs 10% slow, and both allow for that drift.',
   teaches:
@@ -83,9 +77,8 @@ export const driftingClocks: ScenarioDefinition = {
   clocks: slowHolder(100_000),
 };
 
-export const driftBeyondBounds: ScenarioDefinition = {
+export const driftBeyondBounds: ScenarioInput = {
   ...cutOffHolder,
-  protocol: leases,
   name: 'leases/drift-beyond-bounds',
   summary: 'Clocks drift by 25% when the assumed bound is 10%, so two nodes hold the lock at the same time.',
   teaches:

@@ -4,18 +4,7 @@ import * as deliveries from './deliveries.js';
 import * as stormy from './stormy.js';
 
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  deliveries.happyPath,
-  deliveries.consumerCrash,
-  deliveries.lostAcknowledgement,
-  deliveries.carelessConsumer,
-  deliveries.atLeastOnce,
-  deliveries.atMostOnce,
-  deliveries.atMostOnceLoses,
-  deliveries.slowConsumer,
-  deliveries.slowWork,
-  deliveries.twoMemories,
-  deliveries.queueCrash,
-  deliveries.lostReplies,
+  ...deliveries.scenarios,
   stormy.stormy,
   stormy.stormyAtMostOnce,
 ];

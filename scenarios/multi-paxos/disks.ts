@@ -1,11 +1,9 @@
-import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { powerFailures } from '../shared/fault-plans.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
 
-export const unsyncedDisk: ScenarioDefinition = {
+export const unsyncedDisk: ScenarioInput = {
   ...powerFailures,
-  protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk',
   summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before responding.',
   teaches:
@@ -18,9 +16,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const unsyncedDiskCareless: ScenarioDefinition = {
+export const unsyncedDiskCareless: ScenarioInput = {
   ...powerFailures,
-  protocol: multiPaxos,
   name: 'multi-paxos/unsynced-disk-careless',
   summary:
     'Power failures as in multi-paxos/unsynced-disk, but nodes respond before syncing, so acknowledged writes are ' +

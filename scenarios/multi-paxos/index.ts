@@ -1,5 +1,5 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as disks from './disks.js';
 import * as leadersAndSlots from './leaders-and-slots.js';
 import * as promisesAndVotes from './promises-and-votes.js';
@@ -7,36 +7,20 @@ import * as reconfiguration from './reconfiguration.js';
 import * as stormy from './stormy.js';
 
 /** Ordered from introductory to advanced. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(multiPaxos, [
   leadersAndSlots.happyPath,
   leadersAndSlots.leaderCrash,
   leadersAndSlots.gap,
   leadersAndSlots.noPrimaryOrder,
   leadersAndSlots.laggingLearner,
-  promisesAndVotes.flexibleQuorums,
-  promisesAndVotes.flexibleQuorumsStuck,
+  ...promisesAndVotes.scenarios,
   leadersAndSlots.minority,
-  reconfiguration.grow,
-  reconfiguration.shrink,
-  reconfiguration.replaceOneByOne,
-  reconfiguration.reconfigurationLeaderCrash,
-  reconfiguration.laggingReconfiguration,
+  ...reconfiguration.scenarios,
   disks.unsyncedDisk,
   disks.unsyncedDiskCareless,
-  stormy.stormy,
-  stormy.stormyDisks,
-  stormy.stormyReconfiguration,
-  stormy.stormySmall,
-  stormy.stormyFlexibleQuorums,
-  promisesAndVotes.bugUnsafeQuorums,
-  promisesAndVotes.bugLastPromise,
-  promisesAndVotes.bugForgottenPromise,
-  promisesAndVotes.bugIgnoredVotes,
-  promisesAndVotes.bugOwnVote,
-  promisesAndVotes.bugOldPromise,
-  promisesAndVotes.bugDuplicatedVote,
+  ...stormy.scenarios,
+  ...promisesAndVotes.bugScenarios,
   leadersAndSlots.bugOmittedSnapshot,
-  reconfiguration.bugWindow,
-  reconfiguration.bugUnpromised,
+  ...reconfiguration.bugScenarios,
   leadersAndSlots.bugStaleRead,
-];
+]);

@@ -1,5 +1,4 @@
-import { multiPaxos } from '../../protocols/multi-paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import {
   dataCentre,
   deliveryOrder,
@@ -9,8 +8,7 @@ import {
 } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, standingAfter, write } from '../shared/scripted-workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: multiPaxos,
+export const happyPath: ScenarioInput = {
   name: 'multi-paxos/happy-path',
   summary: 'No faults: one node becomes leader and gets a sequence of commands chosen.',
   teaches:
@@ -26,8 +24,7 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const leaderCrash: ScenarioDefinition = {
-  protocol: multiPaxos,
+export const leaderCrash: ScenarioInput = {
   name: 'multi-paxos/leader-crash',
   summary:
     'The leader crashes and restarts, a minority is partitioned, and messages are lost. Clients notice only a pause.',
@@ -48,9 +45,8 @@ export const leaderCrash: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const gap: ScenarioDefinition = {
+export const gap: ScenarioInput = {
   ...fixedSchedule,
-  protocol: multiPaxos,
   name: 'multi-paxos/gap',
   summary: 'A leader proposes commands for three slots and then crashes. Only the third proposal is delivered.',
   teaches:
@@ -72,9 +68,8 @@ export const gap: ScenarioDefinition = {
   ],
 };
 
-export const noPrimaryOrder: ScenarioDefinition = {
+export const noPrimaryOrder: ScenarioInput = {
   ...gap,
-  protocol: multiPaxos,
   name: 'multi-paxos/no-primary-order',
   summary: 'The events of multi-paxos/gap: a leader’s third command is executed, but its first two never are.',
   teaches:
@@ -86,8 +81,7 @@ export const noPrimaryOrder: ScenarioDefinition = {
   expects: { violation: 'primary order' },
 };
 
-export const laggingLearner: ScenarioDefinition = {
-  protocol: multiPaxos,
+export const laggingLearner: ScenarioInput = {
   name: 'multi-paxos/lagging-learner',
   summary: 'Votes are compacted into snapshots, so a node that was down for two seconds must be sent a full snapshot.',
   teaches:
@@ -107,8 +101,7 @@ export const laggingLearner: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const minority: ScenarioDefinition = {
-  protocol: multiPaxos,
+export const minority: ScenarioInput = {
   name: 'multi-paxos/minority',
   summary: 'Three of five nodes crash permanently, and the remaining two cannot serve clients.',
   teaches:
@@ -124,9 +117,8 @@ export const minority: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const bugOmittedSnapshot: ScenarioDefinition = {
+export const bugOmittedSnapshot: ScenarioInput = {
   ...fixedSchedule,
-  protocol: multiPaxos,
   name: 'multi-paxos/bug-omitted-snapshot',
   summary: 'A previously partitioned node becomes leader after the others have compacted the slots that it missed.',
   teaches:
@@ -143,9 +135,8 @@ export const bugOmittedSnapshot: ScenarioDefinition = {
   ],
 };
 
-export const bugStaleRead: ScenarioDefinition = {
+export const bugStaleRead: ScenarioInput = {
   ...fixedSchedule,
-  protocol: multiPaxos,
   name: 'multi-paxos/bug-stale-read',
   summary: 'A partitioned leader that does not know it has been replaced receives a read.',
   teaches:

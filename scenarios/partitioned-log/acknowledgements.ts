@@ -1,9 +1,7 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, producers, send } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: partitionedLog,
+export const happyPath: ScenarioInput = {
   name: 'partitioned-log/happy-path',
   summary: 'Producers append records to three partitions. Each broker leads one partition and follows the other two.',
   teaches:
@@ -15,8 +13,7 @@ export const happyPath: ScenarioDefinition = {
   progress: '500ms',
 };
 
-export const lostAnswers: ScenarioDefinition = {
-  protocol: partitionedLog,
+export const lostAnswers: ScenarioInput = {
   name: 'partitioned-log/lost-answers',
   summary:
     'Producers retry because replies are lost and leaders change. Each record still appears in the log only once.',
@@ -32,7 +29,7 @@ export const lostAnswers: ScenarioDefinition = {
   ],
 };
 
-export const leaderCrash: ScenarioDefinition = {
+export const leaderCrash: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/leader-crash',
   summary: 'The leader crashes. When its session times out, the controller elects another in-sync replica.',
@@ -45,7 +42,7 @@ export const leaderCrash: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const leaderAcknowledges: ScenarioDefinition = {
+export const leaderAcknowledges: ScenarioInput = {
   ...leaderCrash,
   name: 'partitioned-log/acks-leader',
   summary:
@@ -58,7 +55,7 @@ export const leaderAcknowledges: ScenarioDefinition = {
   expects: { violation: 'Acknowledged Records Survive' },
 };
 
-export const noAcknowledgement: ScenarioDefinition = {
+export const noAcknowledgement: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/acks-none',
   summary: 'With acks=0, a record is acknowledged before it is on any disk. The leader crashes and the record is lost.',
@@ -74,7 +71,7 @@ export const noAcknowledgement: ScenarioDefinition = {
 };
 
 /** n2 and n3 miss a record. n1, which has the only copy, then crashes permanently. */
-const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
+const lastInSync: Omit<ScenarioInput, 'name' | 'summary' | 'teaches'> = {
   ...scriptedSetup,
   options: { ...scriptedSetup.options, minInSync: 1 },
   until: '3s',
@@ -89,7 +86,7 @@ const lastInSync: Omit<ScenarioDefinition, 'name' | 'summary' | 'teaches'> = {
   ],
 };
 
-export const uncleanElection: ScenarioDefinition = {
+export const uncleanElection: ScenarioInput = {
   ...lastInSync,
   name: 'partitioned-log/unclean-election',
   summary: 'The only in-sync replica fails. An out-of-sync replica is elected, and a committed record is lost.',
@@ -100,7 +97,7 @@ export const uncleanElection: ScenarioDefinition = {
   expects: { violation: 'Acknowledged Records Survive' },
 };
 
-export const cleanElection: ScenarioDefinition = {
+export const cleanElection: ScenarioInput = {
   ...lastInSync,
   name: 'partitioned-log/clean-election',
   summary: 'The only in-sync replica fails. No other replica may be elected, so the partition is unavailable.',
@@ -109,7 +106,7 @@ export const cleanElection: ScenarioDefinition = {
     'ensures that a committed record is never on just one replica; see partitioned-log/too-few-in-sync.',
 };
 
-export const tooFewInSync: ScenarioDefinition = {
+export const tooFewInSync: ScenarioInput = {
   ...lastInSync,
   name: 'partitioned-log/too-few-in-sync',
   summary:
@@ -122,7 +119,7 @@ export const tooFewInSync: ScenarioDefinition = {
   properties: [afterSend('c2', 'the record for a single replica is refused', { event: 'fail', node: 'c2' })],
 };
 
-export const oneCopy: ScenarioDefinition = {
+export const oneCopy: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/one-copy',
   summary:
@@ -142,7 +139,7 @@ export const oneCopy: ScenarioDefinition = {
   properties: [consumes('c1', 'only n1')],
 };
 
-export const oneCopyAcksLeader: ScenarioDefinition = {
+export const oneCopyAcksLeader: ScenarioInput = {
   ...oneCopy,
   name: 'partitioned-log/one-copy-acks-leader',
   summary:
@@ -164,7 +161,7 @@ export const oneCopyAcksLeader: ScenarioDefinition = {
   properties: [acknowledges('c1'), consumes('c1', 'only n1')],
 };
 
-export const oneCopyAcksNone: ScenarioDefinition = {
+export const oneCopyAcksNone: ScenarioInput = {
   ...oneCopyAcksLeader,
   name: 'partitioned-log/one-copy-acks-none',
   summary:
@@ -175,7 +172,7 @@ export const oneCopyAcksNone: ScenarioDefinition = {
   options: { ...scriptedSetup.options, acks: 'none' },
 };
 
-export const lateRetries: ScenarioDefinition = {
+export const lateRetries: ScenarioInput = {
   ...lostAnswers,
   name: 'partitioned-log/late-retries',
   summary:

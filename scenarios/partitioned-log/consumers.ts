@@ -1,22 +1,19 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { CLUSTER, never, scriptedSetup, producers } from './workload.js';
 
 /** Four seconds of traffic, followed by enough time to consume the backlog. */
 const baseScenario = {
-  protocol: partitionedLog,
   nodes: [...CLUSTER, 'a', 'b'],
   until: '7s',
   clients: { ...producers, stop: '4s' },
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /** The faults in these scenarios end at least this long before the end of the run. */
 const STALL = { stallMsMax: 1_400 };
 
 // -- Partition assignment --
 
-export const takesOver: ScenarioDefinition = {
+export const takesOver: ScenarioInput = {
   ...baseScenario,
   ...scriptedSetup,
   name: 'partitioned-log/next-consumer',
@@ -31,7 +28,7 @@ export const takesOver: ScenarioDefinition = {
   faults: [{ do: 'crash', target: 'a', when: { mark: 'effect', nth: 4 } }],
 };
 
-export const idleConsumer: ScenarioDefinition = {
+export const idleConsumer: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/idle-consumer',
   summary: 'With two partitions and three consumers, the third consumer is idle until another one crashes.',
@@ -43,7 +40,7 @@ export const idleConsumer: ScenarioDefinition = {
   faults: [{ do: 'crash', target: 'a', at: '2s' }],
 };
 
-export const consumerRestart: ScenarioDefinition = {
+export const consumerRestart: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/consumer-restart',
   summary: 'A consumer restarts within its session timeout and gets its partitions back without a rebalance.',
@@ -56,7 +53,7 @@ export const consumerRestart: ScenarioDefinition = {
   properties: [never('there is no second rebalance', { mark: 'rebalanced', detail: { generation: 2 } })],
 };
 
-export const rebalanceTimeout: ScenarioDefinition = {
+export const rebalanceTimeout: ScenarioInput = {
   ...idleConsumer,
   name: 'partitioned-log/rebalance-timeout',
   summary:
@@ -79,7 +76,7 @@ const fifo = {
   message: 'value',
 } as const satisfies NonNullable<ScenarioInput['properties']>[number];
 
-export const orderOfAKey: ScenarioDefinition = {
+export const orderOfAKey: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/order-of-a-key',
   summary:
@@ -91,7 +88,7 @@ export const orderOfAKey: ScenarioDefinition = {
   properties: [fifo],
 };
 
-export const orderAcrossKeys: ScenarioDefinition = {
+export const orderAcrossKeys: ScenarioInput = {
   ...orderOfAKey,
   name: 'partitioned-log/order-across-keys',
   summary: 'A producer sends records with several keys, and the consumer receives some of them out of order.',
@@ -107,7 +104,7 @@ const crashes = [
   { do: 'crash', target: { random: 1, of: ['a', 'b'] }, at: '500ms', for: '50ms', times: 20, every: '170ms' },
 ] as const satisfies ScenarioInput['faults'];
 
-export const consumerCrash: ScenarioDefinition = {
+export const consumerCrash: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/consumer-crash',
   summary: 'Consumers crash repeatedly, and each record still takes effect exactly once.',
@@ -118,7 +115,7 @@ export const consumerCrash: ScenarioDefinition = {
   faults: crashes,
 };
 
-export const doubled: ScenarioDefinition = {
+export const doubled: ScenarioInput = {
   ...consumerCrash,
   name: 'partitioned-log/at-least-once-doubles',
   summary: 'Consumers commit the offset after the effect. A crash between the two makes the record take effect twice.',
@@ -130,7 +127,7 @@ export const doubled: ScenarioDefinition = {
   expects: { violation: 'No Effect Twice' },
 };
 
-export const skipped: ScenarioDefinition = {
+export const skipped: ScenarioInput = {
   ...consumerCrash,
   name: 'partitioned-log/at-most-once-skips',
   summary: 'Consumers commit the offset before processing a record. A crash during processing skips the record.',
@@ -139,7 +136,7 @@ export const skipped: ScenarioDefinition = {
   expects: { violation: 'No Record Skipped' },
 };
 
-export const atMostOnce: ScenarioDefinition = {
+export const atMostOnce: ScenarioInput = {
   ...consumerCrash,
   name: 'partitioned-log/at-most-once',
   summary: 'Consumers commit the offset before processing a record and crash repeatedly. No record takes effect twice.',
@@ -149,7 +146,7 @@ export const atMostOnce: ScenarioDefinition = {
   options: { ...STALL, delivery: 'at-most-once', promise: 'at-most-once' },
 };
 
-export const workedTwice: ScenarioDefinition = {
+export const workedTwice: ScenarioInput = {
   ...consumerCrash,
   name: 'partitioned-log/effectively-once-works-twice',
   summary: 'Consumers crash after processing a record but before committing it, so the record is processed again.',
@@ -166,7 +163,7 @@ export const workedTwice: ScenarioDefinition = {
   expects: { violation: 'at most once' },
 };
 
-export const pausedConsumer: ScenarioDefinition = {
+export const pausedConsumer: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/paused-consumer',
   summary:
@@ -180,7 +177,7 @@ export const pausedConsumer: ScenarioDefinition = {
   faults: [{ do: 'pause', target: { random: 1, of: ['a', 'b'] }, at: '700ms', for: '900ms', times: 7, every: '1s' }],
 };
 
-export const poison: ScenarioDefinition = {
+export const poison: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/poison',
   summary: 'Some records cannot be processed. Each is attempted three times and then moved to the dead-letter queue.',
@@ -199,7 +196,7 @@ export const poison: ScenarioDefinition = {
 
 // -- Slow consumers --
 
-export const slowConsumer: ScenarioDefinition = {
+export const slowConsumer: ScenarioInput = {
   ...baseScenario,
   name: 'partitioned-log/slow-consumer',
   summary:
@@ -213,7 +210,7 @@ export const slowConsumer: ScenarioDefinition = {
   clients: { ...baseScenario.clients, stop: '3s' },
 };
 
-export const tooSlowConsumer: ScenarioDefinition = {
+export const tooSlowConsumer: ScenarioInput = {
   ...slowConsumer,
   name: 'partitioned-log/too-slow-consumer',
   summary:

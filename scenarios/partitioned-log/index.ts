@@ -1,6 +1,6 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
+import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { acknowledgements } from './experiments/acknowledgements.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import * as acks from './acknowledgements.js';
 import * as consumers from './consumers.js';
 import * as leadersAndReplicas from './leaders-and-replicas.js';
@@ -8,7 +8,7 @@ import * as staleMessages from './stale-messages.js';
 import * as stormy from './stormy.js';
 import * as uncleanElections from './unclean-elections.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(partitionedLog, [
   acks.happyPath,
   acks.leaderCrash,
   acks.leaderAcknowledges,
@@ -56,4 +56,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   leadersAndReplicas.fastLeaderChanges,
   leadersAndReplicas.earlyJoin,
   leadersAndReplicas.earlyDrop,
-];
+]);

@@ -1,7 +1,7 @@
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, never, scriptedSetup, producers, send } from './workload.js';
 
-export const laggingFollower: ScenarioDefinition = {
+export const laggingFollower: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/lagging-follower',
   summary:
@@ -31,7 +31,7 @@ export const laggingFollower: ScenarioDefinition = {
   ],
 };
 
-export const distantFollower: ScenarioDefinition = {
+export const distantFollower: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/distant-follower',
   summary:
@@ -47,7 +47,7 @@ export const distantFollower: ScenarioDefinition = {
   properties: [never('all replicas stay in sync', { mark: 'changed-in-sync' })],
 };
 
-export const followerAhead: ScenarioDefinition = {
+export const followerAhead: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/follower-ahead',
   summary:
@@ -63,7 +63,7 @@ export const followerAhead: ScenarioDefinition = {
   properties: [afterSend('c2', 'n3 truncates its log', { mark: 'truncated', node: 'n3' }), acknowledges('c2')],
 };
 
-export const deposedLeader: ScenarioDefinition = {
+export const deposedLeader: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/deposed-leader',
   summary:
@@ -85,7 +85,7 @@ export const deposedLeader: ScenarioDefinition = {
   properties: [never('the truncated record is not acknowledged', { event: 'ok', node: 'c1' }), acknowledges('c3')],
 };
 
-export const controllerOutage: ScenarioDefinition = {
+export const controllerOutage: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/controller-outage',
   summary:
@@ -105,7 +105,7 @@ export const controllerOutage: ScenarioDefinition = {
   properties: [acknowledges('c1'), acknowledges('c2')],
 };
 
-export const damagedDisk: ScenarioDefinition = {
+export const damagedDisk: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/damaged-disk',
   summary: 'A follower finds its disk damaged when it restarts, and halts. The other two replicas continue.',
@@ -121,7 +121,7 @@ export const damagedDisk: ScenarioDefinition = {
   properties: [afterSend('c1', 'n2 halts', { event: 'halt', node: 'n2' }), acknowledges('c2')],
 };
 
-export const highWatermark: ScenarioDefinition = {
+export const highWatermark: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/bug-high-watermark',
   summary:
@@ -140,7 +140,7 @@ export const highWatermark: ScenarioDefinition = {
   ],
 };
 
-export const fastLeaderChanges: ScenarioDefinition = {
+export const fastLeaderChanges: ScenarioInput = {
   ...scriptedSetup,
   name: 'partitioned-log/bug-fast-leader-changes',
   summary:
@@ -169,7 +169,7 @@ const alone = {
   options: { ...scriptedSetup.options, minInSync: 1 },
 } as const;
 
-export const earlyJoin: ScenarioDefinition = {
+export const earlyJoin: ScenarioInput = {
   ...alone,
   name: 'partitioned-log/bug-early-join',
   summary:
@@ -193,7 +193,7 @@ export const earlyJoin: ScenarioDefinition = {
   ],
 };
 
-export const earlyDrop: ScenarioDefinition = {
+export const earlyDrop: ScenarioInput = {
   ...alone,
   name: 'partitioned-log/bug-early-drop',
   summary: 'A leader is partitioned from all other nodes, but a producer can still reach it and sends a record.',

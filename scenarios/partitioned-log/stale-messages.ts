@@ -1,4 +1,4 @@
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, CLUSTER, consumes, scriptedSetup, send } from './workload.js';
 
 /* Scenarios in which a message from an earlier epoch, or about an earlier record, arrives late and must be ignored. */
@@ -13,7 +13,7 @@ const scripted = {
 /** The other brokers crash at the end and n3 becomes leader, so n3 must have every committed record. */
 const n3Leads = afterSend('c2', 'n3 leads', { mark: 'became-leader', node: 'n3' });
 
-export const staleRecords: ScenarioDefinition = {
+export const staleRecords: ScenarioInput = {
   ...scripted,
   name: 'partitioned-log/stale-records',
   summary: 'A delayed record from the old leader reaches a follower that has already switched to the new leader.',
@@ -30,7 +30,7 @@ export const staleRecords: ScenarioDefinition = {
   properties: [acknowledges('c2'), n3Leads],
 };
 
-export const staleFetch: ScenarioDefinition = {
+export const staleFetch: ScenarioInput = {
   ...scripted,
   name: 'partitioned-log/stale-fetch',
   summary:
@@ -50,7 +50,7 @@ export const staleFetch: ScenarioDefinition = {
   properties: [n3Leads],
 };
 
-export const staleCommitted: ScenarioDefinition = {
+export const staleCommitted: ScenarioInput = {
   ...scripted,
   name: 'partitioned-log/stale-committed',
   summary: 'With at-most-once delivery, the reply to a retried commit arrives while the next commit is delayed.',

@@ -1,5 +1,3 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { mostlyQuick } from '../shared/key-value-workload.js';
 import { CLUSTER, producers } from './workload.js';
@@ -23,9 +21,8 @@ export const storm = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'changed-in-sync', 'truncated'] },
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
-  protocol: partitionedLog,
   name: 'partitioned-log/stormy',
   summary: 'No committed record is lost despite frequent restarts, leader crashes, partitions and delayed messages.',
   teaches:
@@ -33,7 +30,7 @@ export const stormy: ScenarioDefinition = {
     'controller has recorded them. Fuzz this scenario with --bug to find the planted bugs.',
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   name: 'partitioned-log/stormy-small',
   summary:
@@ -45,9 +42,8 @@ export const stormySmall: ScenarioDefinition = {
   swarm: { ...storm.swarm, options: true },
 };
 
-export const stormyConsumers: ScenarioDefinition = {
+export const stormyConsumers: ScenarioInput = {
   ...storm,
-  protocol: partitionedLog,
   name: 'partitioned-log/stormy-consumers',
   summary:
     'The same faults as partitioned-log/stormy, plus consumers that crash and pause. Each committed record takes ' +
@@ -66,7 +62,7 @@ export const stormyConsumers: ScenarioDefinition = {
   swarm: { ...storm.swarm, options: true, powerCutsAfter: ['effect', 'rebalanced', 'became-leader'] },
 };
 
-export const stormyUnclean: ScenarioDefinition = {
+export const stormyUnclean: ScenarioInput = {
   ...stormyConsumers,
   name: 'partitioned-log/stormy-unclean',
   summary:

@@ -1,4 +1,4 @@
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { acknowledges, afterSend, consumes, never, scriptedSetup, send } from './workload.js';
 
 // An unclean election loses committed records. These scenarios accept that loss, and check the guarantees that remain.
@@ -8,7 +8,7 @@ const unclean = {
   options: { partitions: 1, brokers: 2, minInSync: 1, uncleanElection: true, keepsAcknowledged: false },
 } as const;
 
-export const consumerAfterTruncation: ScenarioDefinition = {
+export const consumerAfterTruncation: ScenarioInput = {
   ...unclean,
   name: 'partitioned-log/consumer-after-truncation',
   summary:
@@ -42,7 +42,7 @@ export const consumerAfterTruncation: ScenarioDefinition = {
   ],
 };
 
-export const discardedLog: ScenarioDefinition = {
+export const discardedLog: ScenarioInput = {
   ...unclean,
   name: 'partitioned-log/discarded-log',
   summary:

@@ -1,5 +1,3 @@
-import { partitionedLog } from '../../protocols/partitioned-log/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 /** A controller and three brokers. */
@@ -21,11 +19,10 @@ type Scripted = NonNullable<ScenarioInput['script']>[number];
  * which does not retry.
  */
 export const scriptedSetup = {
-  protocol: partitionedLog,
   nodes: CLUSTER,
   network: { latency: { uniform: ['1ms', '3ms'] } },
   options: { partitions: 1 },
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 export function send(at: string, client: string, target: string, value: string): Scripted {
   return { at, client, request: 'send', args: { key: 'x', value }, target };

@@ -1,9 +1,7 @@
-import { paxos } from '../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { holdUntil, lose, fixedSchedule, propose, proposers } from './workload.js';
 
-export const lossyDisks: ScenarioDefinition = {
-  protocol: paxos,
+export const lossyDisks: ScenarioInput = {
   name: 'paxos/lossy-disks',
   summary: 'Nodes crash repeatedly and disks lose or tear unsynced writes, but only one value is chosen.',
   teaches:
@@ -19,7 +17,7 @@ export const lossyDisks: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const wipedDisk: ScenarioDefinition = {
+export const wipedDisk: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/wiped-disk',
   summary:
@@ -38,7 +36,7 @@ export const wipedDisk: ScenarioDefinition = {
   expects: { violation: 'Agreement' },
 };
 
-export const bugForgottenPromise: ScenarioDefinition = {
+export const bugForgottenPromise: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-forgotten-promise',
   summary: 'An acceptor makes a promise, restarts, and is then asked to vote in a lower ballot.',
@@ -58,7 +56,7 @@ export const bugForgottenPromise: ScenarioDefinition = {
   ],
 };
 
-export const bugLateAccept: ScenarioDefinition = {
+export const bugLateAccept: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-late-accept',
   summary: 'The Phase 2a message of an old ballot arrives after a newer ballot has chosen its value.',

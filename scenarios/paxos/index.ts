@@ -1,12 +1,12 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { paxos } from '../../protocols/paxos/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as acceptors from './acceptors.js';
 import { intro } from './intro.js';
 import * as proposers from './proposers.js';
 import * as stormy from './stormy.js';
 
 /** Ordered from basic to advanced. `intro` is last, because tools take the first scenario as a typical workload. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(paxos, [
   proposers.happyPath,
   proposers.duellingProposers,
   proposers.randomBackOff,
@@ -23,4 +23,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   proposers.bugDuplicatedPromise,
   proposers.bugReusedBallot,
   intro,
-];
+]);

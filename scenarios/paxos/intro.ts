@@ -1,9 +1,7 @@
-import { paxos } from '../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { propose } from './workload.js';
 
-export const intro: ScenarioDefinition = {
-  protocol: paxos,
+export const intro: ScenarioInput = {
   name: 'paxos/intro',
   summary: 'Ballot 1 gets A accepted, and its proposer crashes. Ballot 2 is asked for B, but must choose A.',
   teaches:

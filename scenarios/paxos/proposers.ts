@@ -1,10 +1,7 @@
-import { paxos } from '../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { holdUntil, lose, fixedSchedule, propose, proposers } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: paxos,
+export const happyPath: ScenarioInput = {
   name: 'paxos/happy-path',
   summary: 'One node proposes a value, a majority votes for it, and all nodes learn it.',
   teaches:
@@ -30,9 +27,8 @@ const duel = {
   progress: '5s',
 } as const satisfies Partial<ScenarioInput>;
 
-export const duellingProposers: ScenarioDefinition = {
+export const duellingProposers: ScenarioInput = {
   ...duel,
-  protocol: paxos,
   name: 'paxos/duelling-proposers',
   summary: 'Two proposers keep preempting each other with higher ballots, and no value is ever chosen.',
   teaches:
@@ -43,9 +39,8 @@ export const duellingProposers: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const randomBackOff: ScenarioDefinition = {
+export const randomBackOff: ScenarioInput = {
   ...duel,
-  protocol: paxos,
   name: 'paxos/random-back-off',
   summary: 'The two proposers from paxos/duelling-proposers, but each retries after a random, growing delay.',
   teaches:
@@ -54,9 +49,8 @@ export const randomBackOff: ScenarioDefinition = {
   options: { timeoutMs: 30, cure: 'back-off' },
 };
 
-export const distinguishedProposer: ScenarioDefinition = {
+export const distinguishedProposer: ScenarioInput = {
   ...duel,
-  protocol: paxos,
   name: 'paxos/distinguished-proposer',
   summary:
     'Two clients propose values, but only the first live node runs ballots. It crashes, and the next node takes ' +
@@ -70,8 +64,7 @@ export const distinguishedProposer: ScenarioDefinition = {
   faults: [{ do: 'crash', target: 'n1', at: '12ms' }],
 };
 
-export const noMajority: ScenarioDefinition = {
-  protocol: paxos,
+export const noMajority: ScenarioInput = {
   name: 'paxos/no-majority',
   summary: 'Three of five nodes crash permanently, and the remaining two cannot choose a value.',
   teaches:
@@ -85,7 +78,7 @@ export const noMajority: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const bugLastPromise: ScenarioDefinition = {
+export const bugLastPromise: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-last-promise',
   summary:
@@ -107,7 +100,7 @@ export const bugLastPromise: ScenarioDefinition = {
   ],
 };
 
-export const bugOwnValue: ScenarioDefinition = {
+export const bugOwnValue: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-own-value',
   summary:
@@ -123,7 +116,7 @@ export const bugOwnValue: ScenarioDefinition = {
   ],
 };
 
-export const bugDuplicatedPromise: ScenarioDefinition = {
+export const bugDuplicatedPromise: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-duplicated-promise',
   summary: 'Two of five acceptors promise, and one of the promises is duplicated.',
@@ -143,7 +136,7 @@ export const bugDuplicatedPromise: ScenarioDefinition = {
   ],
 };
 
-export const bugReusedBallot: ScenarioDefinition = {
+export const bugReusedBallot: ScenarioInput = {
   ...fixedSchedule,
   name: 'paxos/bug-reused-ballot',
   summary: 'A proposer crashes after sending Phase 2a, restarts, and proposes a different value.',

@@ -1,10 +1,8 @@
-import { paxos } from '../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { proposers } from './workload.js';
 
-export const stormy: ScenarioDefinition = {
-  protocol: paxos,
+export const stormy: ScenarioInput = {
   name: 'paxos/stormy',
   summary: 'Five clients propose different values while nodes crash and messages are delayed, duplicated or lost.',
   teaches:
@@ -34,7 +32,7 @@ export const stormy: ScenarioDefinition = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['promised', 'voted', 'began-phase-2'] },
 };
 
-export const stormyOptions: ScenarioDefinition = {
+export const stormyOptions: ScenarioInput = {
   ...stormy,
   name: 'paxos/stormy-options',
   summary:

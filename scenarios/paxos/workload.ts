@@ -1,5 +1,3 @@
-import { paxos } from '../../protocols/paxos/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
@@ -7,11 +5,10 @@ type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** Shared settings for scripted scenarios: a fast network, and proposers that never retry. */
 export const fixedSchedule = {
-  protocol: paxos,
   network: { latency: { uniform: ['1ms', '5ms'] } },
   options: { timeoutMs: 60_000, cure: 'none' },
   until: '600ms',
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 export function propose(at: string, client: string, target: string, value: string): Scripted {
   return { at, client, request: 'propose', args: { value }, target };

@@ -1,11 +1,12 @@
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { phiAccrual } from '../../protocols/phi-accrual/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { thresholds } from './experiments/thresholds.js';
-import type { ScenarioDefinition, SystemDefinition } from '../../harness/schema/scenario.js';
+import type { SystemDefinition } from '../../harness/schema/scenario.js';
 import { never } from '../shared/liveness-properties.js';
 import { discoveryThrough, lookups } from '../shared/membership-workload.js';
 
-const secondCrash: ScenarioDefinition = {
-  protocol: phiAccrual,
+const secondCrash: ScenarioInput = {
   name: 'phi-accrual/second-crash',
   summary: 'n3 is down for 5 s, restarts, and crashes again. Both crashes are detected within half a second.',
   teaches:
@@ -20,8 +21,7 @@ const secondCrash: ScenarioDefinition = {
   until: '13s',
 };
 
-const earlyCrash: ScenarioDefinition = {
-  protocol: phiAccrual,
+const earlyCrash: ScenarioInput = {
   name: 'phi-accrual/early-crash',
   summary: 'n3 crashes after its first heartbeat. The others suspect it, using a guess of the interval.',
   teaches: 'A detector that learns from samples needs a prior. With --bug needs-two-heartbeats, n3 is trusted forever.',
@@ -33,8 +33,7 @@ const earlyCrash: ScenarioDefinition = {
 
 const noRemoval = never('no running member is removed', { mark: 'member-down' });
 
-const growingJitter: ScenarioDefinition = {
-  protocol: phiAccrual,
+const growingJitter: ScenarioInput = {
   name: 'phi-accrual/growing-jitter',
   summary: 'The latency varies more and more, up to 200 ms. The timeouts grow with it, and nobody is suspected.',
   teaches: 'The detector starts with a timeout of about 310 ms, which some of the later heartbeats would exceed.',
@@ -49,8 +48,7 @@ const growingJitter: ScenarioDefinition = {
   until: '24s',
 };
 
-const suddenPause: ScenarioDefinition = {
-  protocol: phiAccrual,
+const suddenPause: ScenarioInput = {
   name: 'phi-accrual/sudden-pause',
   summary: 'After 10 s of regular heartbeats, n3 pauses for 400 ms, and is suspected although it has not crashed.',
   teaches:
@@ -70,9 +68,8 @@ const discovery: SystemDefinition = {
   teaches: 'The crash is detected sooner than in swim/discovery, but every agent sends heartbeats to every other.',
 };
 
-const stormy: ScenarioDefinition = {
+const stormy: ScenarioInput = {
   ...lookups,
-  protocol: phiAccrual,
   name: 'phi-accrual/stormy',
   summary: 'Random faults hit four members. The threshold and the size of the window vary by seed.',
   teaches: 'Faults distort the samples, but a silent member is always suspected, and a running one is trusted again.',
@@ -83,4 +80,12 @@ const stormy: ScenarioDefinition = {
   swarm: { planner: 2, options: { threshold: [3, 8], windowSize: [2, 5, 20] } },
 };
 
-export const scenarios = [secondCrash, earlyCrash, growingJitter, suddenPause, discovery, stormy, thresholds];
+export const scenarios = scenariosOf(phiAccrual, [
+  secondCrash,
+  earlyCrash,
+  growingJitter,
+  suddenPause,
+  discovery,
+  stormy,
+  thresholds,
+]);

@@ -1,5 +1,4 @@
-import { primaryBackup, type PrimaryBackupOptions } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { PrimaryBackupOptions } from '../../protocols/primary-backup/protocol.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 
@@ -11,24 +10,22 @@ export const threeAndTwoWitnesses = {
 
 /** Two data nodes and one witness. */
 export const twoAndAWitness = {
-  protocol: primaryBackup,
   nodes: ['n1', 'n2', 'w1'],
   options: { witnesses: ['w1'] },
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /**
  * Two nodes without a witness. Heartbeats are sent every 50 ms and are assumed to arrive within 30 ms (the actual limit
  * is 10 ms), so 80 ms of silence is treated as a crash.
  */
 export const pair = {
-  protocol: primaryBackup,
   until: '4s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '3500ms' },
   check: linearizableStore,
   nodes: ['n1', 'n2'],
   options: { fencing: 'none', heartbeatMs: 50, electionTimeoutMsMin: 80, electionTimeoutMsMax: 80 },
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 type Scripted = NonNullable<ScenarioInput['script']>[number];
 

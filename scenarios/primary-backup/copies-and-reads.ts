@@ -1,11 +1,9 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
 import { takingOverAfter, threeAndTwoWitnesses, twoAndAWitness } from './configurations.js';
 
-export const semiSynchronous: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const semiSynchronous: ScenarioInput = {
   name: 'primary-backup/semi-synchronous',
   summary:
     'In a three-node cluster, one backup must acknowledge each write. Primaries crash, and messages are delayed, ' +
@@ -28,9 +26,8 @@ export const semiSynchronous: ScenarioDefinition = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['took-over'] },
 };
 
-export const lostAcknowledgedWrites: ScenarioDefinition = {
+export const lostAcknowledgedWrites: ScenarioInput = {
   ...threeAndTwoWitnesses,
-  protocol: primaryBackup,
   name: 'primary-backup/lost-acknowledged-writes',
   summary: 'Asynchronous replication lags by 100 ms. The primary crashes, and its last acknowledged writes are lost.',
   teaches:
@@ -46,8 +43,7 @@ export const lostAcknowledgedWrites: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const staleReplicas: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const staleReplicas: ScenarioInput = {
   name: 'primary-backup/stale-replicas',
   summary: 'Every replica serves reads from its own copy, which lags 20 ms behind the primary. There are no faults.',
   teaches:
@@ -62,7 +58,7 @@ export const staleReplicas: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const bugEarlyAnswer: ScenarioDefinition = {
+export const bugEarlyAnswer: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/bug-early-answer',
   summary: 'A client writes to the primary just after a partition has cut the primary off from the other nodes.',
@@ -78,8 +74,7 @@ export const bugEarlyAnswer: ScenarioDefinition = {
 };
 
 /** The ninth update writes y. It takes 30 ms to reach n2, and the tenth update overtakes it. */
-export const bugOvertakenCopy: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const bugOvertakenCopy: ScenarioInput = {
   name: 'primary-backup/bug-overtaken-copy',
   summary: 'One update is delayed on its way to a backup, and the next update overtakes it.',
   teaches:
@@ -97,7 +92,7 @@ export const bugOvertakenCopy: ScenarioDefinition = {
   faults: [{ do: 'link', from: 'n1', to: 'n2', types: ['Copy'], rule: { latency: '30ms' }, at: '495ms', for: '12ms' }],
 };
 
-export const bugStaleRead: ScenarioDefinition = {
+export const bugStaleRead: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/bug-stale-read',
   summary: 'A client reads from a partitioned primary, which does not know that it has been replaced.',
@@ -112,8 +107,7 @@ export const bugStaleRead: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '600ms' }],
 };
 
-export const bugLateConfirmation: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const bugLateConfirmation: ScenarioInput = {
   name: 'primary-backup/bug-late-confirmation',
   summary:
     'The backup’s confirmation of a read is delayed for a second. Meanwhile the primary crashes, is replaced, and ' +

@@ -1,9 +1,8 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { twoAndAWitness } from './configurations.js';
 
-export const wipedDisk: ScenarioDefinition = {
+export const wipedDisk: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/wiped-disk',
   summary: 'A backup that is recorded as in sync restarts with an empty disk, and then the primary crashes.',
@@ -21,8 +20,7 @@ export const wipedDisk: ScenarioDefinition = {
   expects: { violation: 'Acknowledged Writes Survive' },
 };
 
-export const unsyncedDisk: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const unsyncedDisk: ScenarioInput = {
   name: 'primary-backup/unsynced-disk',
   summary: 'All nodes lose power three times, and unsynced writes are lost or torn. Replies wait for the disk sync.',
   teaches:

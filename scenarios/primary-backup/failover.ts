@@ -1,12 +1,9 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, write } from '../shared/scripted-workload.js';
 import { takingOverAfter, threeAndTwoWitnesses, throughBoth, twoAndAWitness } from './configurations.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const happyPath: ScenarioInput = {
   name: 'primary-backup/happy-path',
   summary: 'With no faults, the primary executes each request, replicates it to both backups, and replies.',
   teaches:
@@ -20,9 +17,8 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const primaryCrash: ScenarioDefinition = {
+export const primaryCrash: ScenarioInput = {
   ...threeAndTwoWitnesses,
-  protocol: primaryBackup,
   name: 'primary-backup/primary-crash',
   summary: 'The primary crashes and rejoins as a backup. Later, a partition isolates the new primary and one witness.',
   teaches:
@@ -40,8 +36,7 @@ export const primaryCrash: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const manualFailover: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const manualFailover: ScenarioInput = {
   name: 'primary-backup/manual-failover',
   summary: 'The primary crashes. An operator confirms that it is down, and promotes the backup 1.5 seconds later.',
   teaches:
@@ -76,9 +71,8 @@ const droppedBackup = {
   check: linearizableStore,
 } as const satisfies Partial<ScenarioInput>;
 
-export const manualFailoverOutOfSync: ScenarioDefinition = {
+export const manualFailoverOutOfSync: ScenarioInput = {
   ...droppedBackup,
-  protocol: primaryBackup,
   name: 'primary-backup/manual-failover-out-of-sync',
   summary:
     'The primary continues without a partitioned backup and then crashes. The operator promotes the out-of-date ' +
@@ -92,7 +86,7 @@ export const manualFailoverOutOfSync: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const manualFailoverWitness: ScenarioDefinition = {
+export const manualFailoverWitness: ScenarioInput = {
   ...droppedBackup,
   name: 'primary-backup/manual-failover-witness',
   summary:
@@ -107,8 +101,7 @@ export const manualFailoverWitness: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const wrongOperator: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const wrongOperator: ScenarioInput = {
   name: 'primary-backup/wrong-operator',
   summary: 'The primary is partitioned from both its backup and the operator, who then promotes the backup.',
   teaches:
@@ -128,7 +121,7 @@ export const wrongOperator: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const twoSites: ScenarioDefinition = {
+export const twoSites: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/two-sites',
   summary:
@@ -156,7 +149,7 @@ export const twoSites: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const lastCopy: ScenarioDefinition = {
+export const lastCopy: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/last-copy',
   summary:
@@ -176,7 +169,7 @@ export const lastCopy: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const bugLaggingBackup: ScenarioDefinition = {
+export const bugLaggingBackup: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/bug-lagging-backup',
   summary: 'The primary continues without a partitioned backup, and crashes just as the backup reconnects.',
@@ -198,9 +191,8 @@ export const bugLaggingBackup: ScenarioDefinition = {
  * n2 wins the vote for epoch 2, but its `Record` messages are delayed. n3 cannot reach n2, and also requests votes for
  * epoch 2.
  */
-export const bugForgottenVote: ScenarioDefinition = {
+export const bugForgottenVote: ScenarioInput = {
   ...threeAndTwoWitnesses,
-  protocol: primaryBackup,
   name: 'primary-backup/bug-forgotten-vote',
   summary: 'Both witnesses grant an epoch and restart. Another backup then requests the same epoch.',
   teaches:
@@ -219,7 +211,7 @@ export const bugForgottenVote: ScenarioDefinition = {
   ],
 };
 
-export const bugEarlyJoin: ScenarioDefinition = {
+export const bugEarlyJoin: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/bug-early-join',
   summary: 'A node rejoins as a backup, its state transfer is lost, and the primary crashes.',

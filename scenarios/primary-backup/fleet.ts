@@ -1,5 +1,4 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre } from '../shared/key-value-workload.js';
 
 const MINUTE_MS = 60_000;
@@ -8,8 +7,7 @@ const MINUTE_MS = 60_000;
  * This scenario is small by default. The `import` command replaces its nodes, duration and faults with those from a
  * failure log.
  */
-export const fleet: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const fleet: ScenarioInput = {
   name: 'primary-backup/fleet',
   summary:
     'A store with three-node shards, tuned to simulate months: heartbeats are ten minutes apart and requests are rare.',

@@ -1,8 +1,8 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
+import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { lostWrites } from './experiments/lost-writes.js';
 import { stalenessOfReplicas } from './experiments/staleness.js';
 import { switchOverGap } from './experiments/switch-over-gap.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import * as copiesAndReads from './copies-and-reads.js';
 import * as disks from './disks.js';
 import * as failover from './failover.js';
@@ -11,7 +11,7 @@ import { fleet } from './fleet.js';
 import * as stormy from './stormy.js';
 
 /** Ordered from introductory to advanced. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(primaryBackup, [
   failover.happyPath,
   failover.primaryCrash,
   copiesAndReads.semiSynchronous,
@@ -47,4 +47,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   failover.bugEarlyJoin,
   copiesAndReads.bugStaleRead,
   copiesAndReads.bugLateConfirmation,
-];
+]);

@@ -1,10 +1,9 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule, write } from '../shared/scripted-workload.js';
 import { pair, takingOverAfter, throughBoth, twoAndAWitness } from './configurations.js';
 
-export const pairFailStop: ScenarioDefinition = {
+export const pairFailStop: ScenarioInput = {
   ...pair,
   name: 'primary-backup/pair-fail-stop',
   summary:
@@ -18,7 +17,7 @@ export const pairFailStop: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const falseSuspicion: ScenarioDefinition = {
+export const falseSuspicion: ScenarioInput = {
   ...pair,
   name: 'primary-backup/false-suspicion',
   summary: 'In a two-node cluster, the primary pauses, is presumed dead, and resumes while still acting as primary.',
@@ -30,7 +29,7 @@ export const falseSuspicion: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const splitBrain: ScenarioDefinition = {
+export const splitBrain: ScenarioInput = {
   ...pair,
   name: 'primary-backup/split-brain',
   summary: 'Two nodes with automatic failover are partitioned from each other, and both act as primary.',
@@ -42,7 +41,7 @@ export const splitBrain: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const splitBrainEpochs: ScenarioDefinition = {
+export const splitBrainEpochs: ScenarioInput = {
   ...splitBrain,
   name: 'primary-backup/split-brain-epochs',
   summary:
@@ -53,7 +52,7 @@ export const splitBrainEpochs: ScenarioDefinition = {
   options: { ...pair.options, fencing: 'epochs' },
 };
 
-export const splitBrainWitness: ScenarioDefinition = {
+export const splitBrainWitness: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/split-brain-witness',
   summary:
@@ -73,8 +72,7 @@ export const splitBrainWitness: ScenarioDefinition = {
 };
 
 /** Messages from n1 are lost for a while, and n2 takes over. n1 receives only direct replies from n2 and n3. */
-export const bugStalePrimary: ScenarioDefinition = {
-  protocol: primaryBackup,
+export const bugStalePrimary: ScenarioInput = {
   name: 'primary-backup/bug-stale-primary',
   summary:
     'The primary’s messages are lost for a while and another node takes over. A client then writes to the old primary.',
@@ -101,7 +99,7 @@ export const bugStalePrimary: ScenarioDefinition = {
   ],
 };
 
-export const bugEarlyDrop: ScenarioDefinition = {
+export const bugEarlyDrop: ScenarioInput = {
   ...twoAndAWitness,
   name: 'primary-backup/bug-early-drop',
   summary: 'An isolated primary tries to continue without its backup, which has taken over in the meantime.',

@@ -1,5 +1,3 @@
-import { primaryBackup } from '../../protocols/primary-backup/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { marksOnce, succeedAfterFaults, succeedAtAll } from '../shared/liveness-properties.js';
@@ -28,9 +26,8 @@ const storm = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['changed-in-sync', 'took-over'] },
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
-  protocol: primaryBackup,
   name: 'primary-backup/stormy',
   summary:
     'No write is lost despite frequent restarts, primary crashes, partitions, and delayed, duplicated or lost ' +
@@ -43,7 +40,7 @@ export const stormy: ScenarioDefinition = {
   check: linearizableStore,
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   name: 'primary-backup/stormy-small',
   summary:
@@ -94,9 +91,8 @@ const readers = {
   ]),
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormyLocal: ScenarioDefinition = {
+export const stormyLocal: ScenarioInput = {
   ...readers,
-  protocol: primaryBackup,
   name: 'primary-backup/stormy-local',
   summary:
     'The same faults as primary-backup/stormy, with local reads at the primary. Reads may be stale, but never go ' +
@@ -108,9 +104,8 @@ export const stormyLocal: ScenarioDefinition = {
   check: { consistency: 'strong-eventual', model: 'kv', settle: '2500ms' },
 };
 
-export const stormyReplica: ScenarioDefinition = {
+export const stormyReplica: ScenarioInput = {
   ...readers,
-  protocol: primaryBackup,
   name: 'primary-backup/stormy-replica',
   summary:
     'The same faults as primary-backup/stormy, with reads from any replica. All replicas converge after the faults ' +

@@ -1,11 +1,9 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre } from '../shared/key-value-workload.js';
 import { follows, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { noBackgroundRepair, scriptedSetup, read, registerWorkload, regularStore, write } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: quorum,
+export const happyPath: ScenarioInput = {
   name: 'quorum/happy-path',
   summary:
     'Five nodes with three replicas per key. Any node coordinates a request, and two of three replies form a quorum.',
@@ -23,9 +21,8 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const levels: ScenarioDefinition = {
+export const levels: ScenarioInput = {
   ...scriptedSetup,
-  protocol: quorum,
   name: 'quorum/levels',
   summary:
     'One of three replicas is down. Requests at consistency level ONE or QUORUM succeed, and requests at ALL do not.',
@@ -45,9 +42,8 @@ export const levels: ScenarioDefinition = {
   faults: [{ do: 'crash', target: 'n3', at: '300ms', for: '2s' }],
 };
 
-export const minority: ScenarioDefinition = {
+export const minority: ScenarioInput = {
   ...scriptedSetup,
-  protocol: quorum,
   name: 'quorum/minority',
   summary:
     'One of three replicas crashes, and another halts with a damaged disk. Only requests at consistency level ONE ' +
@@ -87,9 +83,8 @@ const REFUSED = [
   { request: 'leave', args: { node: 'n3' } },
 ];
 
-export const refusals: ScenarioDefinition = {
+export const refusals: ScenarioInput = {
   ...scriptedSetup,
-  protocol: quorum,
   name: 'quorum/refusals',
   summary:
     'A store that keeps siblings rejects requests it cannot support, such as compare-and-set, append, and writes ' +

@@ -1,5 +1,3 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { ceases, happens } from '../shared/liveness-properties.js';
 import { scriptedSetup, read, write } from './workload.js';
@@ -25,9 +23,8 @@ const comparing = {
   settledAfterMs: 4_000,
 };
 
-export const deleted: ScenarioDefinition = {
+export const deleted: ScenarioInput = {
   ...deletedMeanwhile,
-  protocol: quorum,
   name: 'quorum/deleted',
   summary:
     'A value is deleted while one replica is cut off by a partition. The replica learns of the delete on reconnecting.',
@@ -37,9 +34,8 @@ export const deleted: ScenarioDefinition = {
   options: { ...comparing, graceMs: 60_000 },
 };
 
-export const shortGrace: ScenarioDefinition = {
+export const shortGrace: ScenarioInput = {
   ...deletedMeanwhile,
-  protocol: quorum,
   name: 'quorum/short-grace',
   summary:
     'A replica is unreachable for two seconds, but tombstones are collected after half a second, so a deleted value ' +
@@ -51,9 +47,8 @@ export const shortGrace: ScenarioDefinition = {
   expects: { violation: 'No Resurrection' },
 };
 
-export const longGrace: ScenarioDefinition = {
+export const longGrace: ScenarioInput = {
   ...deletedMeanwhile,
-  protocol: quorum,
   name: 'quorum/long-grace',
   summary:
     'The grace period is longer than the replica’s outage, so tombstones are collected safely and the value stays ' +

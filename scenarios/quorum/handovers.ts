@@ -1,5 +1,3 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { ceases, happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { scriptedSetup, read, regularStore, write } from './workload.js';
@@ -30,9 +28,8 @@ function singleCopies(...changes: Scripted[]) {
 
 const replaced = singleCopies(change('300ms', 'c2', 'join', 'n2'), change('600ms', 'c2', 'leave', 'n1'));
 
-export const replacedNode: ScenarioDefinition = {
+export const replacedNode: ScenarioInput = {
   ...replaced,
-  protocol: quorum,
   name: 'quorum/replaced-node',
   summary: 'n2 joins and n1, which holds the only copy of each key, leaves. Hinted handoff is off.',
   teaches: 'Keys move to their new replicas when the ring changes, even without hinted handoff or anti-entropy.',
@@ -47,7 +44,7 @@ export const replacedNode: ScenarioDefinition = {
   ],
 };
 
-export const rejoiningNode: ScenarioDefinition = {
+export const rejoiningNode: ScenarioInput = {
   ...singleCopies(
     // n2 leaves again before n1 has synced the hints that it created for n2.
     change('200ms', 'c2', 'join', 'n2'),
@@ -56,7 +53,6 @@ export const rejoiningNode: ScenarioDefinition = {
     change('800ms', 'c2', 'leave', 'n2'),
     change('1300ms', 'c2', 'join', 'n2'),
   ),
-  protocol: quorum,
   name: 'quorum/rejoining-node',
   summary:
     'n2 joins three times and leaves twice. Its acknowledgement of a handoff arrives only after it has left and ' +
@@ -72,9 +68,8 @@ export const rejoiningNode: ScenarioDefinition = {
   properties: [ceases('handovers end', { mark: 'handed-off' }, '500ms')],
 };
 
-export const standIns: ScenarioDefinition = {
+export const standIns: ScenarioInput = {
   ...scriptedSetup,
-  protocol: quorum,
   name: 'quorum/stand-ins',
   summary: 'Two of a key’s three replicas are down, and writes need three acknowledgements from a sloppy quorum.',
   teaches:

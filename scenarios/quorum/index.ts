@@ -1,5 +1,5 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { quorum } from '../../protocols/quorum/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { happyPath, levels, minority, refusals } from './basics.js';
 import { convergenceScenarios } from './convergence.js';
 import { deleteScenarios } from './deletes.js';
@@ -11,7 +11,7 @@ import { ring } from './experiments/ring.js';
 import { storms } from './stormy.js';
 import { versionScenarios } from './versions.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(quorum, [
   happyPath,
   levels,
   minority,
@@ -25,4 +25,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   ring,
   pbs,
   intro,
-];
+]);

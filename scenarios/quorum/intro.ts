@@ -1,9 +1,7 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { noBackgroundRepair, read, regularStore, write } from './workload.js';
 
-export const intro: ScenarioDefinition = {
-  protocol: quorum,
+export const intro: ScenarioInput = {
   name: 'quorum/intro',
   summary: 'One of three replicas misses a write, but a read of two replicas still finds the new value.',
   teaches:

@@ -1,5 +1,3 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { mostlyQuick } from '../shared/key-value-workload.js';
 import { succeedAtAll } from '../shared/liveness-properties.js';
@@ -10,7 +8,6 @@ import { contextualWorkload, registerWorkload, regularStore } from './workload.j
  * runs lose one message in five, so anti-entropy may need many attempts.
  */
 const storm = {
-  protocol: quorum,
   nodes: 5,
   until: '30s',
   network: { latency: mostlyQuick, loss: 0.05, duplicate: 0.05 },
@@ -22,11 +19,11 @@ const storm = {
   // In a test of 10,000 seeds, one run with 20% message loss went 2.6 s without a successful request.
   progress: '4s',
   properties: succeedAtAll('4s', 'get', 'put'),
-} satisfies Partial<ScenarioDefinition>;
+} satisfies Partial<ScenarioInput>;
 
 const inStorm = { antiEntropyMs: 200, handoffMs: 200, graceMs: 22_000, settledAfterMs: 24_000 };
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
   name: 'quorum/stormy',
   summary:
@@ -41,42 +38,6 @@ export const stormy: ScenarioDefinition = {
   swarm: { planner: 1, late: true },
 };
 
-export const alwaysWriteable: ScenarioDefinition = {
-  ...storm,
-  name: 'quorum/always-writeable',
-  summary:
-    'The same faults as quorum/stormy, with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write ' +
-    'is lost.',
-  teaches:
-    'Dynamo never rejects a write. One acknowledged copy, even a hint, is enough for the write to reach every ' +
-    'replica eventually. Until then, reads may be stale.',
-  options: { ...inStorm, versions: 'dotted', sloppy: true, r: 1, w: 1 },
-  clients: { ...contextualWorkload, stop: '22s' },
-  swarm: { planner: 1, late: true },
-};
-
-export const stormyMembers: ScenarioDefinition = {
-  ...storm,
-  name: 'quorum/stormy-members',
-  summary:
-    'The same faults as quorum/stormy, plus nodes that join and leave the ring and power failures during key ' +
-    'transfers.',
-  teaches:
-    'Keys move safely even if the sender or receiver crashes, or if they disagree about the ring. No acknowledged ' +
-    'write is lost, and all nodes eventually agree on the ring.',
-  options: { ...inStorm, versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'] },
-  clients: { ...contextualWorkload, stop: '22s' },
-  swarm: {
-    planner: 1,
-    late: true,
-    requests: [
-      { request: 'join', args: { node: '$node' } },
-      { request: 'leave', args: { node: '$node' } },
-    ],
-    powerCutsAfter: ['ring-changed', 'gave-away'],
-  },
-};
-
 /** Each key acts as a register. There are no siblings, because timestamps order the writes. */
 const registers = {
   ...storm,
@@ -85,42 +46,7 @@ const registers = {
   check: regularStore,
   properties: succeedAtAll('4s', 'read', 'write'),
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true, late: true },
-} as const satisfies Partial<ScenarioInput> & { protocol: typeof quorum };
-
-export const lastWriterWins: ScenarioDefinition = {
-  ...registers,
-  name: 'quorum/last-writer-wins',
-  summary:
-    'The same faults as quorum/stormy, with timestamps and perfect clocks. If two writes do not overlap, the later ' +
-    'one always wins.',
-  teaches:
-    'With perfect clocks the last writer really does win, and a strict quorum behaves as a regular register: a read ' +
-    'returns the last completed write or a concurrent one. Only one of several concurrent writes survives, which is ' +
-    'acceptable for blind writes.',
-  options: inStorm,
-};
-
-export const stormyReadOne: ScenarioDefinition = {
-  ...registers,
-  name: 'quorum/stormy-read-one',
-  summary: 'The same faults as quorum/last-writer-wins, with R = 1 and W = 3: any single replica can serve a read.',
-  teaches:
-    'If every write waits for all replicas, a read needs only one, and each key is still a regular register, as ' +
-    'with R = W = 2. The drawback is that writes block whenever a replica is down.',
-  options: { ...inStorm, r: 1, w: 3 },
-};
-
-export const stormyReadAll: ScenarioDefinition = {
-  ...registers,
-  name: 'quorum/stormy-read-all',
-  summary:
-    'The same faults as quorum/last-writer-wins, with R = 3 and W = 1: a read waits for all replicas, and a write ' +
-    'for only one.',
-  teaches:
-    'A read that waits for all replicas sees a write even if only one replica has it. The drawback is that reads ' +
-    'fail whenever a replica is down.',
-  options: { ...inStorm, r: 3, w: 1 },
-};
+} as const satisfies Partial<ScenarioInput>;
 
 /** All nodes repeatedly lose power while they have unsynced writes. */
 const powerFailures = {
@@ -132,53 +58,106 @@ const powerFailures = {
   faults: [{ do: 'crash', target: 'all', at: '1s', for: '100ms', times: 16, every: '450ms' }],
 } satisfies Partial<ScenarioInput>;
 
-export const unsyncedDisk: ScenarioDefinition = {
-  ...powerFailures,
-  protocol: quorum,
-  name: 'quorum/unsynced-disk',
-  summary: 'All nodes lose power repeatedly, and unsynced writes are lost or torn. No acknowledged write is lost.',
-  teaches:
-    'A replica syncs a version before acknowledging it, and a coordinator syncs its counter before sending a ' +
-    'version. A crash therefore loses nothing that another node has seen, and no counter value is used twice.',
-  disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
-  swarm: { planner: 1 },
-};
-
-export const unsyncedDiskCareless: ScenarioDefinition = {
-  ...powerFailures,
-  protocol: quorum,
-  name: 'quorum/unsynced-disk-careless',
-  summary:
-    'The same power failures as quorum/unsynced-disk, but nodes send messages before syncing, so counter values are ' +
-    'reused.',
-  teaches:
-    'A node whose counter was not synced restarts with an old value, and gives a new version the same number as an ' +
-    'existing one.',
-  disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5, syncBeforeSend: false },
-  expects: { violation: 'One Version Per Dot' },
-};
-
-export const stormySmall: ScenarioDefinition = {
-  ...stormy,
-  nodes: 4,
-  name: 'quorum/stormy-small',
-  summary:
-    'The same faults as quorum/stormy, with three or four nodes. The quorum, repair and ring options vary by seed.',
-  teaches:
-    'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
-    'fuzzing; without swarm testing it behaves like quorum/stormy.',
-  options: { ...inStorm, versions: 'dotted' },
-  swarm: { ...stormy.swarm, nodesMin: 3, options: true },
-};
-
-export const storms = [
-  unsyncedDisk,
-  unsyncedDiskCareless,
-  alwaysWriteable,
-  lastWriterWins,
-  stormyReadOne,
-  stormyReadAll,
-  stormyMembers,
+export const storms: readonly ScenarioInput[] = [
+  {
+    ...powerFailures,
+    name: 'quorum/unsynced-disk',
+    summary: 'All nodes lose power repeatedly, and unsynced writes are lost or torn. No acknowledged write is lost.',
+    teaches:
+      'A replica syncs a version before acknowledging it, and a coordinator syncs its counter before sending a ' +
+      'version. A crash therefore loses nothing that another node has seen, and no counter value is used twice.',
+    disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5 },
+    swarm: { planner: 1 },
+  },
+  {
+    ...powerFailures,
+    name: 'quorum/unsynced-disk-careless',
+    summary:
+      'The same power failures as quorum/unsynced-disk, but nodes send messages before syncing, so counter values ' +
+      'are reused.',
+    teaches:
+      'A node whose counter was not synced restarts with an old value, and gives a new version the same number as an ' +
+      'existing one.',
+    disk: { syncLatency: { uniform: ['10ms', '60ms'] }, torn: 0.5, syncBeforeSend: false },
+    expects: { violation: 'One Version Per Dot' },
+  },
+  {
+    ...storm,
+    name: 'quorum/always-writeable',
+    summary:
+      'The same faults as quorum/stormy, with R = W = 1 and a sloppy quorum. Every node accepts writes, and no write ' +
+      'is lost.',
+    teaches:
+      'Dynamo never rejects a write. One acknowledged copy, even a hint, is enough for the write to reach every ' +
+      'replica eventually. Until then, reads may be stale.',
+    options: { ...inStorm, versions: 'dotted', sloppy: true, r: 1, w: 1 },
+    clients: { ...contextualWorkload, stop: '22s' },
+    swarm: { planner: 1, late: true },
+  },
+  {
+    ...registers,
+    name: 'quorum/last-writer-wins',
+    summary:
+      'The same faults as quorum/stormy, with timestamps and perfect clocks. If two writes do not overlap, the later ' +
+      'one always wins.',
+    teaches:
+      'With perfect clocks the last writer really does win, and a strict quorum behaves as a regular register: a ' +
+      'read returns the last completed write or a concurrent one. Only one of several concurrent writes survives, ' +
+      'which is acceptable for blind writes.',
+    options: inStorm,
+  },
+  {
+    ...registers,
+    name: 'quorum/stormy-read-one',
+    summary: 'The same faults as quorum/last-writer-wins, with R = 1 and W = 3: any single replica can serve a read.',
+    teaches:
+      'If every write waits for all replicas, a read needs only one, and each key is still a regular register, as ' +
+      'with R = W = 2. The drawback is that writes block whenever a replica is down.',
+    options: { ...inStorm, r: 1, w: 3 },
+  },
+  {
+    ...registers,
+    name: 'quorum/stormy-read-all',
+    summary:
+      'The same faults as quorum/last-writer-wins, with R = 3 and W = 1: a read waits for all replicas, and a write ' +
+      'for only one.',
+    teaches:
+      'A read that waits for all replicas sees a write even if only one replica has it. The drawback is that reads ' +
+      'fail whenever a replica is down.',
+    options: { ...inStorm, r: 3, w: 1 },
+  },
+  {
+    ...storm,
+    name: 'quorum/stormy-members',
+    summary:
+      'The same faults as quorum/stormy, plus nodes that join and leave the ring and power failures during key ' +
+      'transfers.',
+    teaches:
+      'Keys move safely even if the sender or receiver crashes, or if they disagree about the ring. No acknowledged ' +
+      'write is lost, and all nodes eventually agree on the ring.',
+    options: { ...inStorm, versions: 'dotted', ring: ['n1', 'n2', 'n3', 'n4'] },
+    clients: { ...contextualWorkload, stop: '22s' },
+    swarm: {
+      planner: 1,
+      late: true,
+      requests: [
+        { request: 'join', args: { node: '$node' } },
+        { request: 'leave', args: { node: '$node' } },
+      ],
+      powerCutsAfter: ['ring-changed', 'gave-away'],
+    },
+  },
   stormy,
-  stormySmall,
+  {
+    ...stormy,
+    nodes: 4,
+    name: 'quorum/stormy-small',
+    summary:
+      'The same faults as quorum/stormy, with three or four nodes. The quorum, repair and ring options vary by seed.',
+    teaches:
+      'Read repair and hints only speed up convergence; anti-entropy alone is sufficient. This scenario is meant for ' +
+      'fuzzing; without swarm testing it behaves like quorum/stormy.',
+    options: { ...inStorm, versions: 'dotted' },
+    swarm: { ...stormy.swarm, nodesMin: 3, options: true },
+  },
 ];

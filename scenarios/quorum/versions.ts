@@ -1,5 +1,3 @@
-import { quorum } from '../../protocols/quorum/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { never } from '../shared/liveness-properties.js';
 import { get, scriptedSetup, put, read, write } from './workload.js';
@@ -23,9 +21,8 @@ const concurrentPuts = {
   ],
 } satisfies Partial<ScenarioInput>;
 
-export const siblings: ScenarioDefinition = {
+export const siblings: ScenarioInput = {
   ...concurrentPuts,
-  protocol: quorum,
   name: 'quorum/siblings',
   summary:
     'Two clients add to one shopping cart at the same time. Both carts are kept, until a third client merges them.',
@@ -34,33 +31,6 @@ export const siblings: ScenarioDefinition = {
     'version, so both are kept as siblings. A write whose context includes both replaces both.',
   options: { versions: 'dotted', settledAfterMs: 1_000 },
   properties: [never('the merged cart replaces both', { mark: 'siblings', detail: { count: 3 } })],
-};
-
-export const siblingsVectors: ScenarioDefinition = {
-  ...siblings,
-  name: 'quorum/siblings-vectors',
-  summary:
-    'The same updates as quorum/siblings, with Dynamo’s version vectors. Both carts are kept, because different ' +
-    'nodes coordinate the writes.',
-  teaches:
-    'Version vectors detect concurrent writes through different nodes. For writes through one node, see ' +
-    'quorum/same-coordinator.',
-  options: { ...siblings.options, versions: 'vectors' },
-};
-
-export const lostUpdate: ScenarioDefinition = {
-  ...concurrentPuts,
-  protocol: quorum,
-  name: 'quorum/lost-update',
-  summary:
-    'Two clients add to one shopping cart concurrently under last-writer-wins, and one acknowledged update is lost.',
-  teaches:
-    'Timestamps put all writes in one order, and only the last write is kept. Both clients get an acknowledgement, ' +
-    'but the item that one of them added disappears from the cart.',
-  options: { versions: 'timestamps' },
-  // End the run before the third client's merge.
-  until: '450ms',
-  expects: { violation: 'No Lost Write' },
 };
 
 /** Two clients read the same version, and then write one after the other through the same node. */
@@ -77,30 +47,6 @@ const sameCoordinator = {
   ],
 } satisfies Partial<ScenarioInput>;
 
-export const sameCoordinatorVectors: ScenarioDefinition = {
-  ...sameCoordinator,
-  protocol: quorum,
-  name: 'quorum/same-coordinator',
-  summary: 'Two clients write concurrently through the same node. With Dynamo’s version vectors, one write is lost.',
-  teaches:
-    'A per-node counter records the order of that node’s writes, not what each writer had seen. The second version ' +
-    'appears to descend from the first and replaces it. This flaw is in the published design, and dotted version ' +
-    'vectors fix it.',
-  options: { versions: 'vectors' },
-  expects: { violation: 'No Lost Write' },
-};
-
-export const sameCoordinatorDotted: ScenarioDefinition = {
-  ...sameCoordinator,
-  protocol: quorum,
-  name: 'quorum/same-coordinator-dotted',
-  summary: 'Two clients write concurrently through the same node. With dotted version vectors, both writes are kept.',
-  teaches:
-    'Each version has its own identifier (its dot), stored separately from the versions that its writer had seen. ' +
-    'Two writes through the same node can therefore be kept as siblings.',
-  options: { versions: 'dotted', settledAfterMs: 800 },
-};
-
 /** n1's clock is half a second ahead. */
 const skewed = {
   ...scriptedSetup,
@@ -108,67 +54,98 @@ const skewed = {
   until: '1s',
 } satisfies Partial<ScenarioInput>;
 
-export const skewedClocks: ScenarioDefinition = {
-  ...skewed,
-  protocol: quorum,
-  name: 'quorum/skewed-clocks',
-  summary:
-    'One node’s clock is half a second ahead, so a later write through another node is acknowledged but discarded.',
-  teaches:
-    'Last-writer-wins follows the clocks, not the real order of events. The later write never becomes visible, and ' +
-    'its client gets no error. Better clocks make this rarer, but only causal versioning prevents it.',
-  script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c2', 'n2', 2), read('500ms', 'c2', 'n2')],
-  expects: { violation: 'No Lost Write' },
-};
-
-export const skewedClocksDotted: ScenarioDefinition = {
-  ...skewed,
-  protocol: quorum,
-  name: 'quorum/skewed-clocks-dotted',
-  summary:
-    'The same clock skew as quorum/skewed-clocks, with dotted version vectors: the later write wins despite its ' +
-    'lower timestamp.',
-  teaches: 'When versions are ordered by causality, clock skew does not matter.',
-  options: { versions: 'dotted', settledAfterMs: 800 },
-  script: [
-    put('100ms', 'c1', 'n1', 1),
-    get('200ms', 'c2', 'n2'),
-    put('300ms', 'c2', 'n2', 2),
-    get('500ms', 'c2', 'n2'),
-  ],
-};
-
-export const shoppingCart: ScenarioDefinition = {
-  ...scriptedSetup,
-  protocol: quorum,
-  name: 'quorum/shopping-cart',
-  summary:
-    'A cart is updated on both sides of a partition. When the partition heals, the two versions become siblings.',
-  teaches:
-    'With R = W = 1, the store always accepts writes. In return, clients may see different values, and must resolve ' +
-    'conflicts later when they read.',
-  options: { versions: 'dotted', r: 1, w: 1, settledAfterMs: 4_000 },
-  until: '5s',
-  script: [
-    put('100ms', 'c1', 'n1', 'milk'),
-    get('600ms', 'c1', 'n1'),
-    get('600ms', 'c2', 'n3'),
-    put('700ms', 'c1', 'n1', 'milk, bread'),
-    put('800ms', 'c2', 'n3', 'milk, eggs'),
-    get('900ms', 'c1', 'n2'),
-    get('4s', 'c3', 'n2'),
-    put('4100ms', 'c3', 'n2', 'milk, bread, eggs'),
-  ],
-  faults: [{ do: 'partition', shape: { groups: [['n1', 'n2'], ['n3']] }, at: '500ms', for: '1500ms' }],
-};
-
-export const versionScenarios = [
+export const versionScenarios: readonly ScenarioInput[] = [
   siblings,
-  siblingsVectors,
-  lostUpdate,
-  sameCoordinatorVectors,
-  sameCoordinatorDotted,
-  skewedClocks,
-  skewedClocksDotted,
-  shoppingCart,
+  {
+    ...siblings,
+    name: 'quorum/siblings-vectors',
+    summary:
+      'The same updates as quorum/siblings, with Dynamo’s version vectors. Both carts are kept, because different ' +
+      'nodes coordinate the writes.',
+    teaches:
+      'Version vectors detect concurrent writes through different nodes. For writes through one node, see ' +
+      'quorum/same-coordinator.',
+    options: { ...siblings.options, versions: 'vectors' },
+  },
+  {
+    ...concurrentPuts,
+    name: 'quorum/lost-update',
+    summary:
+      'Two clients add to one shopping cart concurrently under last-writer-wins, and one acknowledged update is lost.',
+    teaches:
+      'Timestamps put all writes in one order, and only the last write is kept. Both clients get an acknowledgement, ' +
+      'but the item that one of them added disappears from the cart.',
+    options: { versions: 'timestamps' },
+    // End the run before the third client's merge.
+    until: '450ms',
+    expects: { violation: 'No Lost Write' },
+  },
+  {
+    ...sameCoordinator,
+    name: 'quorum/same-coordinator',
+    summary: 'Two clients write concurrently through the same node. With Dynamo’s version vectors, one write is lost.',
+    teaches:
+      'A per-node counter records the order of that node’s writes, not what each writer had seen. The second version ' +
+      'appears to descend from the first and replaces it. This flaw is in the published design, and dotted version ' +
+      'vectors fix it.',
+    options: { versions: 'vectors' },
+    expects: { violation: 'No Lost Write' },
+  },
+  {
+    ...sameCoordinator,
+    name: 'quorum/same-coordinator-dotted',
+    summary: 'Two clients write concurrently through the same node. With dotted version vectors, both writes are kept.',
+    teaches:
+      'Each version has its own identifier (its dot), stored separately from the versions that its writer had seen. ' +
+      'Two writes through the same node can therefore be kept as siblings.',
+    options: { versions: 'dotted', settledAfterMs: 800 },
+  },
+  {
+    ...skewed,
+    name: 'quorum/skewed-clocks',
+    summary:
+      'One node’s clock is half a second ahead, so a later write through another node is acknowledged but discarded.',
+    teaches:
+      'Last-writer-wins follows the clocks, not the real order of events. The later write never becomes visible, and ' +
+      'its client gets no error. Better clocks make this rarer, but only causal versioning prevents it.',
+    script: [write('100ms', 'c1', 'n1', 1), write('300ms', 'c2', 'n2', 2), read('500ms', 'c2', 'n2')],
+    expects: { violation: 'No Lost Write' },
+  },
+  {
+    ...skewed,
+    name: 'quorum/skewed-clocks-dotted',
+    summary:
+      'The same clock skew as quorum/skewed-clocks, with dotted version vectors: the later write wins despite its ' +
+      'lower timestamp.',
+    teaches: 'When versions are ordered by causality, clock skew does not matter.',
+    options: { versions: 'dotted', settledAfterMs: 800 },
+    script: [
+      put('100ms', 'c1', 'n1', 1),
+      get('200ms', 'c2', 'n2'),
+      put('300ms', 'c2', 'n2', 2),
+      get('500ms', 'c2', 'n2'),
+    ],
+  },
+  {
+    ...scriptedSetup,
+    name: 'quorum/shopping-cart',
+    summary:
+      'A cart is updated on both sides of a partition. When the partition heals, the two versions become siblings.',
+    teaches:
+      'With R = W = 1, the store always accepts writes. In return, clients may see different values, and must ' +
+      'resolve conflicts later when they read.',
+    options: { versions: 'dotted', r: 1, w: 1, settledAfterMs: 4_000 },
+    until: '5s',
+    script: [
+      put('100ms', 'c1', 'n1', 'milk'),
+      get('600ms', 'c1', 'n1'),
+      get('600ms', 'c2', 'n3'),
+      put('700ms', 'c1', 'n1', 'milk, bread'),
+      put('800ms', 'c2', 'n3', 'milk, eggs'),
+      get('900ms', 'c1', 'n2'),
+      get('4s', 'c3', 'n2'),
+      put('4100ms', 'c3', 'n2', 'milk, bread, eggs'),
+    ],
+    faults: [{ do: 'partition', shape: { groups: [['n1', 'n2'], ['n3']] }, at: '500ms', for: '1500ms' }],
+  },
 ];

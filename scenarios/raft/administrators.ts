@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
 import { administer, n1LeadsFirst, linearizableWithAdministration, never, theLeaderStays } from './workload.js';
 
@@ -33,8 +32,7 @@ const changes = [
   administer('7s', 'changeMembers', { voters: ['n3', 'n4', 'n5'] }),
 ];
 
-export const quietAdministration: ScenarioDefinition = {
-  protocol: raft,
+export const quietAdministration: ScenarioInput = {
   name: 'raft/quiet-administration',
   summary: 'Membership and leadership change constantly, but there are no faults, so every request gets a reply.',
   teaches:
@@ -101,8 +99,7 @@ const atOnce: readonly (readonly [request: string, wanted: Args, other?: Args])[
   ['transferLeadership', { to: 'n3' }, { to: 'n4' }],
 ];
 
-export const administrators: ScenarioDefinition = {
-  protocol: raft,
+export const administrators: ScenarioInput = {
   name: 'raft/administrators',
   summary:
     'Three administrators send concurrent requests. The two identical requests succeed, and the third is rejected.',

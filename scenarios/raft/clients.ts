@@ -1,19 +1,17 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { never, threeScriptedServers } from './workload.js';
 
 const updates = {
-  protocol: raft,
   nodes: 3,
   until: '5s',
   network: dataCentre,
   check: linearizableStore,
   properties: [{ property: 'no lost update', read: 'read' }],
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
-export const lostUpdate: ScenarioDefinition = {
+export const lostUpdate: ScenarioInput = {
   ...updates,
   name: 'raft/lost-update',
   summary: 'Clients read a value and then write a new one. Two clients do so concurrently, and one update is lost.',
@@ -24,7 +22,7 @@ export const lostUpdate: ScenarioDefinition = {
   expects: { violation: 'no lost update' },
 };
 
-export const compareAndSet: ScenarioDefinition = {
+export const compareAndSet: ScenarioInput = {
   ...updates,
   name: 'raft/compare-and-set',
   summary: 'Clients read a value and replace it only if it is unchanged, so no update is lost.',
@@ -43,7 +41,7 @@ export const compareAndSet: ScenarioDefinition = {
   },
 };
 
-export const lockedUpdate: ScenarioDefinition = {
+export const lockedUpdate: ScenarioInput = {
   ...updates,
   name: 'raft/locked-update',
   summary: 'Clients acquire a lock before they read and write, and release it afterwards, so no update is lost.',
@@ -64,7 +62,7 @@ export const lockedUpdate: ScenarioDefinition = {
   },
 };
 
-export const overload: ScenarioDefinition = {
+export const overload: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/overload',
   summary:

@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore } from '../shared/key-value-workload.js';
 import { standingAfter, write } from '../shared/scripted-workload.js';
 import {
@@ -11,7 +10,7 @@ import {
   threeScriptedServers,
 } from './workload.js';
 
-export const unsyncedDisk: ScenarioDefinition = {
+export const unsyncedDisk: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/unsynced-disk',
   summary: 'Crashes lose or tear unsynced writes, but servers wait for the sync before sending messages.',
@@ -27,8 +26,7 @@ export const unsyncedDisk: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const unsyncedDiskCareless: ScenarioDefinition = {
-  protocol: raft,
+export const unsyncedDiskCareless: ScenarioInput = {
   name: 'raft/unsynced-disk-careless',
   summary:
     'The disks and crashes of raft/unsynced-disk, but servers do not wait for the sync, so acknowledged writes are ' +
@@ -44,7 +42,7 @@ export const unsyncedDiskCareless: ScenarioDefinition = {
   expects: { violation: 'Leader Completeness' },
 };
 
-export const lyingDisk: ScenarioDefinition = {
+export const lyingDisk: ScenarioInput = {
   ...unsyncedDiskCareless,
   name: 'raft/lying-disk',
   summary: 'The disks report nearly every sync as complete without performing it, and then the power fails.',
@@ -54,7 +52,7 @@ export const lyingDisk: ScenarioDefinition = {
   disk: { ...slowDisk, lyingSync: 0.95 },
 };
 
-export const bugCorruptTail: ScenarioDefinition = {
+export const bugCorruptTail: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-corrupt-tail',
   summary:

@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { twoAgainstThree } from '../shared/fault-plans.js';
 import { mixedWorkload } from '../shared/key-value-workload.js';
 import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
@@ -11,7 +10,7 @@ import {
   threeScriptedServers,
 } from './workload.js';
 
-export const leadershipTransfer: ScenarioDefinition = {
+export const leadershipTransfer: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/leadership-transfer',
   summary: 'Leadership is transferred from server to server. One of the transfers targets a server that is isolated.',
@@ -27,9 +26,8 @@ export const leadershipTransfer: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const bugDuplicatedVote: ScenarioDefinition = {
+export const bugDuplicatedVote: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-duplicated-vote',
   summary: 'The network is partitioned and duplicates every vote. A candidate with two of five voters must not win.',
   teaches:
@@ -45,9 +43,8 @@ export const bugDuplicatedVote: ScenarioDefinition = {
   ],
 };
 
-export const bugForgottenVote: ScenarioDefinition = {
+export const bugForgottenVote: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-forgotten-vote',
   summary: 'A server votes, restarts immediately, and is asked for its vote by another candidate in the same term.',
   teaches:
@@ -67,9 +64,8 @@ export const bugForgottenVote: ScenarioDefinition = {
  * n1, n2 and n3 are candidates in term 1, and n2 wins. n1 learns this from a heartbeat, and then n3's RequestVote
  * arrives. n2's no-op is dropped, because otherwise n1 would reject n3 for having a shorter log.
  */
-export const bugClearedVote: ScenarioDefinition = {
+export const bugClearedVote: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-cleared-vote',
   summary:
     'A candidate that has lost the election receives a delayed RequestVote from another candidate in the same term.',
@@ -90,9 +86,8 @@ export const bugClearedVote: ScenarioDefinition = {
  * The voters elect n1 and learn from a heartbeat that it is the leader. Then n5's RequestVotes for the same term
  * arrive. n1's no-op is dropped, because otherwise the voters would reject n5 for having a shorter log.
  */
-export const bugDelayedVoteRequest: ScenarioDefinition = {
+export const bugDelayedVoteRequest: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-delayed-vote-request',
   summary: 'The servers are already following a leader when another candidate’s delayed RequestVotes arrive.',
   teaches:
@@ -118,7 +113,7 @@ export const bugDelayedVoteRequest: ScenarioDefinition = {
 };
 
 /** n3 falls behind n1 and n2. Then n1 crashes, and n3 asks n2 for its vote. */
-export const bugStaleCandidate: ScenarioDefinition = {
+export const bugStaleCandidate: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-stale-candidate',
   summary: 'A server that missed two writes during a partition starts an election.',
@@ -139,7 +134,7 @@ export const bugStaleCandidate: ScenarioDefinition = {
  * n1 keeps appending while partitioned, and n2 and n3 commit two entries in term 2. When n2 crashes, n1 has the longer
  * log.
  */
-export const bugLongStaleLog: ScenarioDefinition = {
+export const bugLongStaleLog: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-long-stale-log',
   summary:
@@ -164,7 +159,7 @@ export const bugLongStaleLog: ScenarioDefinition = {
  * The sequence of events differs from the original bug report, in which the voter never timed out because the old
  * leader could still reach it.
  */
-export const bugFormerLeader: ScenarioDefinition = {
+export const bugFormerLeader: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/bug-former-leader',
   summary: 'One of three servers is down. The leader is briefly partitioned, steps down, and starts a new election.',

@@ -1,10 +1,8 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { fiveBusyServers, storeInDataCentre, theLeaderStays } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: raft,
+export const happyPath: ScenarioInput = {
   name: 'raft/happy-path',
   summary: 'No faults: one leader is elected, and clients read and write through it.',
   teaches:
@@ -22,7 +20,7 @@ export const happyPath: ScenarioDefinition = {
  * The checks in raft/happy-path are lenient, because users may add faults to that scenario. This variant fails on any
  * event that should not occur in a fault-free run.
  */
-export const steadyLeader: ScenarioDefinition = {
+export const steadyLeader: ScenarioInput = {
   ...happyPath,
   name: 'raft/steady-leader',
   summary:
@@ -36,8 +34,7 @@ export const steadyLeader: ScenarioDefinition = {
   ],
 };
 
-export const leaderCrash: ScenarioDefinition = {
-  protocol: raft,
+export const leaderCrash: ScenarioInput = {
   name: 'raft/leader-crash',
   summary:
     'The leader crashes and restarts, a minority is partitioned, and messages are lost. Clients notice only a pause.',
@@ -66,7 +63,7 @@ export const leaderCrash: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const minorityPartition: ScenarioDefinition = {
+export const minorityPartition: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/minority-partition',
   summary:
@@ -82,7 +79,7 @@ export const minorityPartition: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const majorityPartition: ScenarioDefinition = {
+export const majorityPartition: ScenarioInput = {
   ...minorityPartition,
   name: 'raft/majority-partition',
   summary:
@@ -102,7 +99,7 @@ export const majorityPartition: ScenarioDefinition = {
   ],
 };
 
-export const pausedLeader: ScenarioDefinition = {
+export const pausedLeader: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/paused-leader',
   summary:
@@ -115,7 +112,7 @@ export const pausedLeader: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const slowLeader: ScenarioDefinition = {
+export const slowLeader: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/slow-leader',
   summary:
@@ -127,7 +124,7 @@ export const slowLeader: ScenarioDefinition = {
   check: linearizableStore,
 };
 
-export const quorumLoss: ScenarioDefinition = {
+export const quorumLoss: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/quorum-loss',
   summary:
@@ -142,7 +139,7 @@ export const quorumLoss: ScenarioDefinition = {
   check: linearizableStore,
 };
 
-export const quorumLossStuck: ScenarioDefinition = {
+export const quorumLossStuck: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/quorum-loss-stuck',
   summary:
@@ -162,7 +159,7 @@ export const quorumLossStuck: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const quorumLossForGood: ScenarioDefinition = {
+export const quorumLossForGood: ScenarioInput = {
   ...quorumLossStuck,
   name: 'raft/quorum-loss-for-good',
   summary: 'The links fail as in raft/quorum-loss but are never repaired. The leader still steps down.',
@@ -173,7 +170,7 @@ export const quorumLossForGood: ScenarioDefinition = {
   expects: 'ok',
 };
 
-export const restartAll: ScenarioDefinition = {
+export const restartAll: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/restart-all',
   summary: 'All servers crash at the same time and restart. The log survives.',
@@ -188,7 +185,7 @@ export const restartAll: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const rollingUpgrade: ScenarioDefinition = {
+export const rollingUpgrade: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/rolling-upgrade',
   summary: 'Servers are restarted one at a time to turn on pre-vote and checkQuorum, while clients keep working.',
@@ -205,7 +202,7 @@ export const rollingUpgrade: ScenarioDefinition = {
   swarm: { planner: 1, families: ['partition', 'link', 'pause'], disk: true },
 };
 
-export const bugOldVote: ScenarioDefinition = {
+export const bugOldVote: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/bug-old-vote',
   summary: 'The leader crashes permanently, and the other servers elect a new one.',

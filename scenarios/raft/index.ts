@@ -1,6 +1,6 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
+import { raft } from '../../protocols/raft/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import { electionTimes } from './experiments/election-times.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import * as administrators from './administrators.js';
 import * as clients from './clients.js';
 import * as disks from './disks.js';
@@ -16,7 +16,7 @@ import * as snapshots from './snapshots.js';
 import * as stormy from './stormy.js';
 
 /** Ordered from basic to advanced. `intro` is last, because tools take the first scenario as a typical workload. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(raft, [
   everydayFailures.happyPath,
   everydayFailures.leaderCrash,
   everydayFailures.minorityPartition,
@@ -44,13 +44,7 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   snapshots.logCompaction,
   snapshots.snapshotBehindLog,
   everydayFailures.rollingUpgrade,
-  membership.membershipChange,
-  membership.jointConsensus,
-  membership.removedServer,
-  membership.removedLeaderIsNeeded,
-  membership.membersBySnapshot,
-  membership.overwrittenMembers,
-  membership.soleVoter,
+  ...membership.scenarios,
   learners.slowNewcomer,
   learners.learner,
   learners.learnerIsNoReserve,
@@ -89,8 +83,7 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   readsAndLeases.bugStaleRead,
   readsAndLeases.bugEarlyReadIndex,
   logAndCommit.bugDivergentSuffix,
-  membership.bugEarlyChange,
-  membership.bugEarlyLeave,
+  ...membership.bugScenarios,
   learners.bugCountedLearner,
   elections.bugFormerLeader,
   snapshots.bugConflictingSnapshot,
@@ -102,4 +95,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   snapshots.bugTornSnapshot,
   snapshots.bugTornCompaction,
   intro,
-];
+]);

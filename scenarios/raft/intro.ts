@@ -1,9 +1,7 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableIfRead } from '../shared/key-value-workload.js';
 
-export const intro: ScenarioDefinition = {
-  protocol: raft,
+export const intro: ScenarioInput = {
   name: 'raft/intro',
   summary: 'Five servers elect a leader, which copies each write to the others and commits it.',
   teaches:

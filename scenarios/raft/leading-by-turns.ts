@@ -1,14 +1,12 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { fixedSchedule, read, standingAfter, write } from '../shared/scripted-workload.js';
 
 /** n1 leads terms 1 and 3. n2 leads term 2, and also term 4 if the run gets that far. */
 export const leadingByTurns = {
   ...fixedSchedule,
-  protocol: raft,
   nodes: 3,
   nodeOptions: standingAfter(3, { n1: 150, n2: 400 }),
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /** Clients contact n1 in term 1, and again in term 3 after n2 has written another value. */
 export const askedInTwoTerms = [
@@ -23,7 +21,7 @@ export const askedInTwoTerms = [
 export const cutOffInTermThree = [
   { do: 'pause', target: 'n2', at: '920ms', for: '300ms' },
   { do: 'partition', shape: { isolate: 'n1' }, at: '1300ms' },
-] satisfies ScenarioDefinition['faults'];
+] satisfies ScenarioInput['faults'];
 
 /** Enough writes for n1 to take a snapshot, which n3 then needs. */
 export const fourteenWrites = Array.from({ length: 14 }, (_, i) => write(`${200 + 15 * i}ms`, 'c9', 'n1', i));
@@ -44,4 +42,4 @@ export const lateSnapshot = [
   { do: 'pause', target: 'n1', at: '800ms', for: '500ms' },
   { do: 'link', from: 'n2', to: 'n3', types: ['InstallSnapshot'], rule: { loss: 1 }, at: '1s', for: '400ms' },
   { do: 'pause', target: 'n2', at: '1310ms', for: '300ms' },
-] satisfies ScenarioDefinition['faults'];
+] satisfies ScenarioInput['faults'];

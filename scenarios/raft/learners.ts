@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule, standingAfter, write } from '../shared/scripted-workload.js';
 import { administer, linearizableWithAdministration, never } from './workload.js';
@@ -10,8 +9,7 @@ import { administer, linearizableWithAdministration, never } from './workload.js
  */
 const { n1: _usual, ...onlyFirstStands } = standingAfter(4, {});
 
-export const slowNewcomer: ScenarioDefinition = {
-  protocol: raft,
+export const slowNewcomer: ScenarioInput = {
   name: 'raft/slow-newcomer',
   summary:
     'A request to add a server fails because the link to that server is slow. A second request succeeds once the ' +
@@ -50,8 +48,7 @@ export const slowNewcomer: ScenarioDefinition = {
  */
 const FAR = { uniform: ['40ms', '50ms'] } as const;
 
-export const learner: ScenarioDefinition = {
-  protocol: raft,
+export const learner: ScenarioInput = {
   name: 'raft/learner',
   summary:
     'A distant server joins as a learner, is partitioned for a while, becomes a voter, and replaces another server.',
@@ -82,8 +79,7 @@ export const learner: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const learnerIsNoReserve: ScenarioDefinition = {
-  protocol: raft,
+export const learnerIsNoReserve: ScenarioInput = {
   name: 'raft/learner-is-no-reserve',
   summary: 'Two of three voters crash permanently. Two learners have all committed entries but cannot elect a leader.',
   teaches:
@@ -105,9 +101,8 @@ export const learnerIsNoReserve: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const bugCountedLearner: ScenarioDefinition = {
+export const bugCountedLearner: ScenarioInput = {
   ...fixedSchedule,
-  protocol: raft,
   name: 'raft/bug-counted-learner',
   summary:
     'A leader is partitioned together with a learner and receives a write, while the other two voters elect a new ' +

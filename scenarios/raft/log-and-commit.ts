@@ -1,13 +1,11 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { twoAgainstThree } from '../shared/fault-plans.js';
 import { invariantsOnly, standingAfter, write } from '../shared/scripted-workload.js';
 import { threeScriptedServers } from './workload.js';
 
 /** Figure 8 of the Raft paper, (a) to (d): S1 is n1, S5 is n5. */
-export const bugFigure8: ScenarioDefinition = {
+export const bugFigure8: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-figure-8',
   summary:
     'Figure 8 of the Raft paper: an entry from an old term reaches a majority, and the next leader still overwrites ' +
@@ -48,7 +46,7 @@ export const bugFigure8: ScenarioDefinition = {
  * With the planted bug, a delayed heartbeat makes n2 delete the entry that overtook the heartbeat. The leader is then
  * partitioned.
  */
-export const bugLateAppend: ScenarioDefinition = {
+export const bugLateAppend: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-late-append',
   summary: 'An entry overtakes an earlier heartbeat, which arrives after the entry has been stored.',
@@ -70,9 +68,8 @@ export const bugLateAppend: ScenarioDefinition = {
  * With the bug, n1 reaches only n2 but credits n2's acknowledgements to other followers. n3 then becomes leader without
  * the write.
  */
-export const bugMinorityCommit: ScenarioDefinition = {
+export const bugMinorityCommit: ScenarioInput = {
   ...invariantsOnly,
-  protocol: raft,
   name: 'raft/bug-minority-commit',
   summary: 'A leader that can reach only one of its four followers receives a write.',
   teaches:
@@ -90,7 +87,7 @@ export const bugMinorityCommit: ScenarioDefinition = {
  * n1 appends two entries while partitioned, and n2 and n3 commit different entries at the same indexes. A heartbeat
  * then gives n1 their commit index.
  */
-export const bugDivergentSuffix: ScenarioDefinition = {
+export const bugDivergentSuffix: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-divergent-suffix',
   summary: 'An old leader rejoins with uncommitted entries at indexes where the others have committed different ones.',

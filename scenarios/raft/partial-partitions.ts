@@ -1,9 +1,9 @@
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { write } from '../shared/scripted-workload.js';
 import { chainPartition, fiveBusyServers, flapping, n1LeadsFirst, storeInDataCentre } from './workload.js';
 
-export const deafLeader: ScenarioDefinition = {
+export const deafLeader: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/deaf-leader',
   summary: 'The leader can send but not receive messages. It notices the missing replies and steps down.',
@@ -17,7 +17,7 @@ export const deafLeader: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const flappingLink: ScenarioDefinition = {
+export const flappingLink: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/flapping-link',
   summary: 'The link between the leader and one follower fails and recovers twice a second.',
@@ -29,7 +29,7 @@ export const flappingLink: ScenarioDefinition = {
   check: linearizableStore,
 };
 
-export const preVote: ScenarioDefinition = {
+export const preVote: ScenarioInput = {
   ...fiveBusyServers,
   name: 'raft/pre-vote',
   summary: 'The flapping link from raft/flapping-link, but with pre-vote enabled, so the leader stays in place.',
@@ -43,7 +43,7 @@ export const preVote: ScenarioDefinition = {
 };
 
 /** The constrained-election scenario from Omni-Paxos (Ng, Haridi, Carbone, EuroSys 2023). */
-export const constrainedElection: ScenarioDefinition = {
+export const constrainedElection: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/constrained-election',
   summary:
@@ -70,7 +70,7 @@ export const constrainedElection: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const chained: ScenarioDefinition = {
+export const chained: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/chained',
   summary:
@@ -87,7 +87,7 @@ export const chained: ScenarioDefinition = {
   faults: chainPartition,
 };
 
-export const chainedPreVote: ScenarioDefinition = {
+export const chainedPreVote: ScenarioInput = {
   ...chained,
   name: 'raft/chained-pre-vote',
   summary:
@@ -108,7 +108,7 @@ export const chainedPreVote: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const chainedPreVoteAlone: ScenarioDefinition = {
+export const chainedPreVoteAlone: ScenarioInput = {
   ...chainedPreVote,
   name: 'raft/chained-pre-vote-alone',
   summary:

@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { leaseReaders, linearizableStore } from '../shared/key-value-workload.js';
 import { fixedSchedule, read, standingAfter, write } from '../shared/scripted-workload.js';
 import {
@@ -11,7 +10,7 @@ import {
 } from './leading-by-turns.js';
 import { administer, linearizableWithAdministration, never, threeScriptedServers } from './workload.js';
 
-export const lateAnswer: ScenarioDefinition = {
+export const lateAnswer: ScenarioInput = {
   ...leadingByTurns,
   name: 'raft/late-answer',
   summary:
@@ -36,7 +35,7 @@ export const lateAnswer: ScenarioDefinition = {
   ],
 };
 
-export const lateRefusal: ScenarioDefinition = {
+export const lateRefusal: ScenarioInput = {
   ...leadingByTurns,
   name: 'raft/late-refusal',
   summary:
@@ -59,8 +58,7 @@ export const lateRefusal: ScenarioDefinition = {
   faults: [...lateSnapshot, { do: 'partition', shape: { isolate: 'n1' }, at: '1900ms' }],
 };
 
-export const clockSkewLease: ScenarioDefinition = {
-  protocol: raft,
+export const clockSkewLease: ScenarioInput = {
   name: 'raft/clock-skew-lease',
   summary:
     'A leader that serves reads under a lease is partitioned. Clocks drift by up to 4%, and the lease allows for 5%.',
@@ -80,8 +78,7 @@ export const clockSkewLease: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link'], disk: true },
 };
 
-export const clockSkewLeaseBroken: ScenarioDefinition = {
-  protocol: raft,
+export const clockSkewLeaseBroken: ScenarioInput = {
   name: 'raft/clock-skew-lease-broken',
   summary:
     'A leader with a lease is partitioned while its clock runs at half speed, so it still serves reads after being ' +
@@ -106,13 +103,12 @@ export const clockSkewLeaseBroken: ScenarioDefinition = {
 /** n1 leads with a 500 ms lease. n3 starts an election 600 ms after it last hears from n1. */
 const leaseOfN1 = {
   ...fixedSchedule,
-  protocol: raft,
   nodes: 3,
   options: { readMode: 'lease' },
   nodeOptions: standingAfter(3, { n1: 500, n2: 900, n3: 600 }),
   clocks: true,
   until: '4s',
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 export const leaseRestart = {
   ...leaseOfN1,
@@ -132,9 +128,9 @@ export const leaseRestart = {
   ],
   // n1 must still serve the read while partitioned.
   properties: [never('info', 'c3')],
-} as const satisfies ScenarioDefinition;
+} as const satisfies ScenarioInput;
 
-export const noLease: ScenarioDefinition = {
+export const noLease: ScenarioInput = {
   ...leaseOfN1,
   name: 'raft/no-lease',
   summary: 'A follower votes for another server while it still has a leader, and the old leader then receives a read.',
@@ -147,7 +143,7 @@ export const noLease: ScenarioDefinition = {
   faults: leaseRestart.faults.slice(0, 2),
 };
 
-export const leaseTransfer: ScenarioDefinition = {
+export const leaseTransfer: ScenarioInput = {
   ...leaseOfN1,
   name: 'raft/lease-transfer',
   summary: 'A leader with a lease transfers leadership but never learns that it has been replaced.',
@@ -166,7 +162,7 @@ export const leaseTransfer: ScenarioDefinition = {
   properties: [never('info', 'c9')],
 };
 
-export const lateTransfer: ScenarioDefinition = {
+export const lateTransfer: ScenarioInput = {
   ...leaseOfN1,
   name: 'raft/late-transfer',
   summary: 'A leader asks n3 to take over, but the message arrives in the next term, when the leader has a new lease.',
@@ -190,7 +186,7 @@ export const lateTransfer: ScenarioDefinition = {
   properties: [never('fail', 'c1'), never('info', 'c1'), never('info', 'c3')],
 };
 
-export const bugStaleRead: ScenarioDefinition = {
+export const bugStaleRead: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-stale-read',
   summary: 'A partitioned leader that does not know it has been replaced receives a read.',
@@ -207,7 +203,7 @@ export const bugStaleRead: ScenarioDefinition = {
  * n1 acknowledges a write and crashes before the others learn that it is committed. n2's first messages as leader are
  * lost.
  */
-export const bugEarlyReadIndex: ScenarioDefinition = {
+export const bugEarlyReadIndex: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-early-read-index',
   summary: 'A new leader receives a read before it knows what its predecessor committed.',
@@ -224,7 +220,7 @@ export const bugEarlyReadIndex: ScenarioDefinition = {
   ],
 };
 
-export const bugLateHeartbeat: ScenarioDefinition = {
+export const bugLateHeartbeat: ScenarioInput = {
   ...leadingByTurns,
   name: 'raft/bug-late-heartbeat',
   summary:

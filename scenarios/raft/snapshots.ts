@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { fourteenWrites, lateSnapshot, leadingByTurns } from './leading-by-turns.js';
@@ -11,7 +10,7 @@ import {
   threeScriptedServers,
 } from './workload.js';
 
-export const logCompaction: ScenarioDefinition = {
+export const logCompaction: ScenarioInput = {
   ...storeInDataCentre,
   name: 'raft/log-compaction',
   summary: 'Snapshots replace old entries, so a follower that was down for two seconds must be sent a full snapshot.',
@@ -31,11 +30,11 @@ export const logCompaction: ScenarioDefinition = {
 };
 
 /** Drops all AppendEntries, including heartbeats, from n1 to this server from time `at` onwards. */
-function entriesAreLost(to: string, at: string): NonNullable<ScenarioDefinition['faults']>[number] {
+function entriesAreLost(to: string, at: string): NonNullable<ScenarioInput['faults']>[number] {
   return { do: 'link', from: 'n1', to, types: ['AppendEntries'], rule: { loss: 1 }, at };
 }
 
-export const snapshotBehindLog: ScenarioDefinition = {
+export const snapshotBehindLog: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/snapshot-behind-log',
   summary: 'A follower acknowledges entries 2 and 3, and then receives a snapshot that ends at entry 2.',
@@ -65,7 +64,7 @@ export const snapshotBehindLog: ScenarioDefinition = {
 const clientNames = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => `c${from + i}`);
 
 /** n1, the old leader, has a conflicting entry at the snapshot's last index. */
-export const bugConflictingSnapshot: ScenarioDefinition = {
+export const bugConflictingSnapshot: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-conflicting-snapshot',
   summary:
@@ -90,7 +89,7 @@ export const bugConflictingSnapshot: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const bugNewerSnapshot: ScenarioDefinition = {
+export const bugNewerSnapshot: ScenarioInput = {
   ...threeScriptedServers,
   name: 'raft/bug-newer-snapshot',
   summary:
@@ -111,7 +110,7 @@ export const bugNewerSnapshot: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const bugLateSnapshot: ScenarioDefinition = {
+export const bugLateSnapshot: ScenarioInput = {
   ...leadingByTurns,
   name: 'raft/bug-late-snapshot',
   summary:
@@ -143,8 +142,7 @@ export const bugLateSnapshot: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const bugTornSnapshot: ScenarioDefinition = {
-  protocol: raft,
+export const bugTornSnapshot: ScenarioInput = {
   name: 'raft/bug-torn-snapshot',
   summary: 'Old leaders rejoin with uncommitted entries, install a snapshot, and then lose power.',
   teaches:
@@ -164,8 +162,7 @@ export const bugTornSnapshot: ScenarioDefinition = {
   check: linearizableStore,
 };
 
-export const bugTornCompaction: ScenarioDefinition = {
-  protocol: raft,
+export const bugTornCompaction: ScenarioInput = {
   name: 'raft/bug-torn-compaction',
   summary: 'The voters change repeatedly, and the leader loses power just after appending each configuration.',
   teaches:

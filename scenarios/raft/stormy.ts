@@ -1,5 +1,4 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { damagedDisks } from '../shared/damaged-disks.js';
 import { leaderStorm } from '../shared/fault-plans.js';
 import { mixedWorkload, mostlyQuick, sometimesVeryLate } from '../shared/key-value-workload.js';
@@ -16,9 +15,8 @@ const servesAndReconfigures = [
   marksOnce('membership changes', 'appended-configuration', '3s'),
 ];
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...leaderStorm,
-  protocol: raft,
   name: 'raft/stormy',
   summary:
     'Servers restart constantly, leaders crash or are partitioned, and messages are delayed, duplicated or lost.',
@@ -40,9 +38,8 @@ export const stormy: ScenarioDefinition = {
   swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'truncated-log'] },
 };
 
-export const stormyDisks: ScenarioDefinition = {
+export const stormyDisks: ScenarioInput = {
   ...damagedDisks,
-  protocol: raft,
   name: 'raft/stormy-disks',
   teaches:
     'A torn entry at the end of a log was never acknowledged, so it is dropped. Any other damage may affect an ' +
@@ -63,8 +60,7 @@ export const stormyDisks: ScenarioDefinition = {
   options: { entriesPerAppendMax: 4, pipelineMax: 2, snapshotAfter: 30, preVote: true, checkQuorum: true },
 };
 
-export const stormyMembership: ScenarioDefinition = {
-  protocol: raft,
+export const stormyMembership: ScenarioInput = {
   name: 'raft/stormy-membership',
   summary:
     'The random faults of raft/stormy, combined with constant membership changes, learners and leadership ' +
@@ -130,8 +126,7 @@ export const stormyMembership: ScenarioDefinition = {
   },
 };
 
-export const stormySnapshots: ScenarioDefinition = {
-  protocol: raft,
+export const stormySnapshots: ScenarioInput = {
   name: 'raft/stormy-snapshots',
   summary:
     'Servers take a snapshot every three entries and the membership changes constantly. Power failures interrupt ' +
@@ -162,8 +157,7 @@ export const stormySnapshots: ScenarioDefinition = {
   swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['installed-snapshot', 'compacted-log'] },
 };
 
-export const stormyLateMessages: ScenarioDefinition = {
-  protocol: raft,
+export const stormyLateMessages: ScenarioInput = {
   name: 'raft/stormy-late-messages',
   summary:
     'One message in twenty is delayed by 0.3 to 1.5 s and every leader is soon partitioned, while clients use a ' +
@@ -183,8 +177,7 @@ export const stormyLateMessages: ScenarioDefinition = {
   swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader'] },
 };
 
-export const stormyReads: ScenarioDefinition = {
-  protocol: raft,
+export const stormyReads: ScenarioInput = {
   name: 'raft/stormy-reads',
   summary:
     'Long message delays and frequent leader changes, while clients read one key from any server. Finally one server ' +
@@ -214,8 +207,7 @@ export const stormyReads: ScenarioDefinition = {
   swarm: { planner: 1, late: true, requests: transfers, powerCutsAfter: ['became-leader', 'installed-snapshot'] },
 };
 
-export const stormyLease: ScenarioDefinition = {
-  protocol: raft,
+export const stormyLease: ScenarioInput = {
   name: 'raft/stormy-lease',
   summary:
     'Leaders serve reads under leases while clocks drift by up to 20% and the leaders are partitioned, paused or ' +
@@ -244,8 +236,7 @@ export const stormyLease: ScenarioDefinition = {
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const threeKeys = ['x', 'y', 'z'];
 
-export const stormyLocal: ScenarioDefinition = {
-  protocol: raft,
+export const stormyLocal: ScenarioInput = {
   name: 'raft/stormy-local',
   summary: 'Under random faults, each server answers reads from its own state, and all servers eventually converge.',
   teaches:
@@ -290,9 +281,9 @@ export const stormyLocal: ScenarioDefinition = {
 const few = {
   ...stormy,
   nodes: 4,
-} as const satisfies ScenarioDefinition;
+} as const satisfies ScenarioInput;
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...few,
   name: 'raft/stormy-small',
   summary: 'Three or four servers, very frequent snapshots, torn disk writes, and elections that often split the vote.',
@@ -320,7 +311,7 @@ export const stormySmall: ScenarioDefinition = {
   },
 };
 
-export const stormyOptions: ScenarioDefinition = {
+export const stormyOptions: ScenarioInput = {
   ...few,
   name: 'raft/stormy-options',
   summary:

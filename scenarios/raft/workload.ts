@@ -1,5 +1,3 @@
-import { raft } from '../../protocols/raft/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { fixedSchedule } from '../shared/scripted-workload.js';
@@ -107,24 +105,21 @@ export const n1LeadsFirst = { n1: { electionTimeoutMsMin: 120, electionTimeoutMs
 
 /** Five servers under a mixed workload, which must keep making progress. */
 export const fiveBusyServers = {
-  protocol: raft,
   nodes: 5,
   until: '8s',
   network: dataCentre,
   clients: { ...mixedWorkload, stop: '7500ms' },
   progress: '1500ms',
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /** Shared settings for scripted scenarios with three servers. */
 export const threeScriptedServers = {
   ...fixedSchedule,
-  protocol: raft,
   nodes: 3,
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /** A store on a data-centre network, whose history is checked for linearizability. */
 export const storeInDataCentre = {
-  protocol: raft,
   network: dataCentre,
   check: linearizableStore,
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;

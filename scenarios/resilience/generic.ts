@@ -1,13 +1,10 @@
-import type { ScenarioInput } from '../../harness/schema/schema.js';
-import { linearizableStore } from '../shared/key-value-workload.js';
+import { clients, readWrite, storeWorkload, type GenericSystemFields } from '../shared/generic-fields.js';
 
-export const generic = {
+export const generic: GenericSystemFields = {
+  ...storeWorkload,
   parts: {
     proxy: { protocol: 'resilience', nodes: 2, uses: { backend: 'db' }, options: { timeoutMs: 200 } },
     db: { protocol: 'raft', nodes: 3 },
   },
-  clients: { count: 3, keys: 3, operations: [{ request: 'read' }, { request: 'write' }] },
-  check: linearizableStore,
-  progress: '2s',
-  until: '10s',
-} satisfies Partial<ScenarioInput>;
+  clients: clients(readWrite),
+};

@@ -6,21 +6,8 @@ import * as publishing from './publishing.js';
 import * as stormy from './stormy.js';
 
 export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  compensation.happyPath,
-  compensation.choreographed,
-  compensation.soldOut,
-  compensation.repeatedRefund,
-  compensation.earlyCompensation,
-  compensation.repeatedOrder,
-  compensation.lostAnswer,
-  compensation.reservedGoods,
-  compensation.noIsolation,
-  compensation.semanticLock,
-  publishing.dualWrite,
-  publishing.outbox,
-  publishing.publishedTooEarly,
-  publishing.replay,
-  publishing.viewBehind,
+  ...compensation.scenarios,
+  ...publishing.scenarios,
   stormy.stormy,
   stormy.stormyChoreographed,
   stormy.recovery,

@@ -19,11 +19,14 @@ export function clients(operations: Clients['operations'], more: Partial<Clients
 export const readWrite = [{ request: 'read' }, { request: 'write' }];
 export const addOne = [{ request: 'add', args: {} }];
 export const cluster = { nodes: 5, until: '10s', progress: '2s' } as const;
-export const store: GenericFields = {
-  ...cluster,
+/** The workload, check and limits of a key-value store, whether it is one protocol or a system of parts. */
+export const storeWorkload = {
+  until: '10s',
+  progress: '2s',
   clients: clients(readWrite, { retry: true }),
   check: linearizableStore,
-};
+} as const;
+export const store: GenericFields = { nodes: 5, ...storeWorkload };
 export const atomicCommitment: GenericFields = {
   ...cluster,
   until: '12s',

@@ -1,9 +1,9 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { splitBrain } from '../../protocols/split-brain/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as defined from './scenarios.js';
 import { sideBySide } from './experiments/side-by-side.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(splitBrain, [
   defined.noQuorum,
   defined.quorum,
   defined.quorumAndFencing,
@@ -13,4 +13,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   defined.rivalCandidates,
   defined.stormy,
   defined.stormySmall,
-];
+]);

@@ -1,5 +1,4 @@
-import { splitBrain } from '../../protocols/split-brain/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { twoAgainstThree } from '../shared/fault-plans.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 import { CLUSTER, clients, partitioned } from './workload.js';
@@ -42,8 +41,7 @@ export const quorumAndFencing = partitioned(
   { quorum: true, fencing: true },
 );
 
-export const evenSplit: ScenarioDefinition = {
-  protocol: splitBrain,
+export const evenSplit: ScenarioInput = {
   name: 'split-brain/even-split',
   summary:
     'Four nodes are partitioned into two halves. Neither is a majority, so there is no leader until the partition ' +
@@ -70,8 +68,7 @@ export const evenSplit: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const rivalCandidates: ScenarioDefinition = {
-  protocol: splitBrain,
+export const rivalCandidates: ScenarioInput = {
   name: 'split-brain/rival-candidates',
   summary: 'Leaders crash repeatedly and messages are slow, so several candidates run in the same election.',
   teaches:
@@ -86,8 +83,7 @@ export const rivalCandidates: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const idleSuccessor: ScenarioDefinition = {
-  protocol: splitBrain,
+export const idleSuccessor: ScenarioInput = {
   name: 'split-brain/idle-successor',
   summary: 'The new leader reads the storage and then stays idle for a while, while the old leader keeps writing.',
   teaches:
@@ -108,8 +104,7 @@ export const idleSuccessor: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: twoAgainstThree, at: '1s' }],
 };
 
-export const stormy: ScenarioDefinition = {
-  protocol: splitBrain,
+export const stormy: ScenarioInput = {
   name: 'split-brain/stormy',
   summary: 'With a quorum and fencing, no write is lost despite partitions, paused leaders, crashes and clock faults.',
   teaches: 'Neither the quorum nor fencing depends on timing, so clock faults and message delays cannot break safety.',
@@ -134,7 +129,7 @@ export const stormy: ScenarioDefinition = {
   },
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   name: 'split-brain/stormy-small',
   summary:

@@ -1,5 +1,4 @@
 import { transactions } from '../../protocols/transactions/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 
 type Asked = readonly [f: 'r' | 'add', account: string, value: number | null];
@@ -39,7 +38,7 @@ const bankOf = (options: NonNullable<ScenarioInput['options']>) =>
     properties: [{ property: 'conservation', request: 'txn', accounts: [...accounts], total: 40 }],
   }) satisfies Partial<ScenarioInput> & { readonly protocol: typeof transactions };
 
-export const bank: ScenarioDefinition = {
+export const bank: ScenarioInput = {
   ...bankOf({ concurrency: 'snapshot' }),
   name: 'transactions/bank',
   summary: 'Clients transfer money between accounts, and every audit sees the same total.',
@@ -51,7 +50,7 @@ export const bank: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const bankReadCommitted: ScenarioDefinition = {
+export const bankReadCommitted: ScenarioInput = {
   ...bankOf({ level: 'read-committed' }),
   name: 'transactions/bank-read-committed',
   summary: 'Bank transfers under READ COMMITTED: a transfer can overwrite a balance that changed after it was read.',

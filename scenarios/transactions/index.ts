@@ -1,30 +1,17 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { transactions } from '../../protocols/transactions/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as bank from './bank.js';
 import * as isolationLevels from './isolation-levels.js';
 import * as locksAndChecks from './locks-and-checks.js';
 import * as stormy from './stormy.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(transactions, [
   locksAndChecks.twoPhaseLocking,
   locksAndChecks.deadlocks,
-  isolationLevels.readUncommitted,
-  isolationLevels.dirtyRead,
-  isolationLevels.readCommitted,
-  isolationLevels.fuzzyRead,
-  isolationLevels.lostUpdate,
-  isolationLevels.repeatableRead,
-  isolationLevels.phantom,
-  isolationLevels.snapshot,
-  isolationLevels.writeSkew,
+  ...isolationLevels.scenarios,
   locksAndChecks.optimistic,
   bank.bank,
   bank.bankReadCommitted,
   locksAndChecks.crash,
-  stormy.stormy,
-  stormy.stormySnapshot,
-  stormy.stormyOptimistic,
-  stormy.stormyRepeatableRead,
-  stormy.stormyReadCommitted,
-  stormy.stormyReadUncommitted,
-];
+  ...stormy.scenarios,
+]);

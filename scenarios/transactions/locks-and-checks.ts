@@ -1,9 +1,7 @@
-import { transactions } from '../../protocols/transactions/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { append, clientsOf, mixed, skewed } from './workload.js';
 
-export const twoPhaseLocking: ScenarioDefinition = {
-  protocol: transactions,
+export const twoPhaseLocking: ScenarioInput = {
   name: 'transactions/two-phase-locking',
   summary:
     'Six clients run transactions on three lists and hold all locks until commit, so the result matches a serial ' +
@@ -19,8 +17,7 @@ export const twoPhaseLocking: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const deadlocks: ScenarioDefinition = {
-  protocol: transactions,
+export const deadlocks: ScenarioInput = {
   name: 'transactions/deadlocks',
   summary: 'Three kinds of transaction take three locks in a cyclic order, which causes frequent deadlocks.',
   teaches:
@@ -41,8 +38,7 @@ export const deadlocks: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const optimistic: ScenarioDefinition = {
-  protocol: transactions,
+export const optimistic: ScenarioInput = {
   name: 'transactions/optimistic',
   summary:
     'Transactions take no locks and never wait. Each is validated against the transactions that committed while it ' +
@@ -59,8 +55,7 @@ export const optimistic: ScenarioDefinition = {
   progress: '2s',
 };
 
-export const crash: ScenarioDefinition = {
-  protocol: transactions,
+export const crash: ScenarioInput = {
   name: 'transactions/crash',
   summary: 'The store crashes repeatedly under load, and recovers all committed transactions each time.',
   teaches:

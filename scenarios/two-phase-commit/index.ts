@@ -1,19 +1,13 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { twoPhaseCommit } from '../../protocols/two-phase-commit/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as decisions from './decisions.js';
 import { intro } from './intro.js';
 import * as stormy from './stormy.js';
 
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
-  decisions.happyPath,
-  decisions.coordinatorCrashes,
-  decisions.cooperativeTermination,
-  decisions.uncertainTogether,
-  decisions.partitionDuringDecision,
-  decisions.presumedAbortLateInquiry,
-  decisions.lateQuestion,
+export const scenarios = scenariosOf(twoPhaseCommit, [
+  ...decisions.scenarios,
   stormy.stormy,
   stormy.stormyCooperative,
   stormy.stormySmall,
   intro,
-];
+]);

@@ -1,5 +1,3 @@
-import { twoPhaseCommit } from '../../protocols/two-phase-commit/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { marksOnce } from '../shared/liveness-properties.js';
 
@@ -32,9 +30,8 @@ const storm = {
   },
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
-  protocol: twoPhaseCommit,
   name: 'two-phase-commit/stormy',
   summary: 'Many transactions under crashes, partitions and message loss. Some block for a while, but all are atomic.',
   teaches:
@@ -42,7 +39,7 @@ export const stormy: ScenarioDefinition = {
     'sent.',
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   name: 'two-phase-commit/stormy-small',
   summary:
@@ -56,9 +53,8 @@ export const stormySmall: ScenarioDefinition = {
   swarm: { ...storm.swarm, nodesMin: 2, options: true },
 };
 
-export const stormyCooperative: ScenarioDefinition = {
+export const stormyCooperative: ScenarioInput = {
   ...storm,
-  protocol: twoPhaseCommit,
   name: 'two-phase-commit/stormy-cooperative',
   summary: 'The random faults of two-phase-commit/stormy, with cooperative termination and presumed commit enabled.',
   teaches:

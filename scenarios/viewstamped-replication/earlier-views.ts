@@ -1,4 +1,4 @@
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { cutOff, fixedSchedule } from './workload.js';
@@ -7,7 +7,7 @@ import { cutOff, fixedSchedule } from './workload.js';
 
 const HELD = { hold: true } as const;
 
-export const inheritedOperation: ScenarioDefinition = {
+export const inheritedOperation: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/inherited-operation',
   summary:
@@ -34,7 +34,7 @@ export const inheritedOperation: ScenarioDefinition = {
   ],
 };
 
-export const latePrepareOk: ScenarioDefinition = {
+export const latePrepareOk: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/late-prepare-ok',
   summary:
@@ -69,7 +69,7 @@ export const latePrepareOk: ScenarioDefinition = {
   ],
 };
 
-export const lateDoViewChange: ScenarioDefinition = {
+export const lateDoViewChange: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/late-do-view-change',
   summary:
@@ -97,7 +97,7 @@ export const lateDoViewChange: ScenarioDefinition = {
   properties: servedWithin('100ms', 'c1', 'c2'),
 };
 
-export const startViewWithGap: ScenarioDefinition = {
+export const startViewWithGap: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/start-view-with-gap',
   summary:

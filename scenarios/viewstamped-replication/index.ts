@@ -1,5 +1,5 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as earlierViews from './earlier-views.js';
 import * as normalOperation from './normal-operation.js';
 import * as publishedMistakes from './published-mistakes.js';
@@ -10,17 +10,14 @@ import * as stormy from './stormy.js';
 import * as viewChanges from './view-changes.js';
 
 /** Ordered from introductory to advanced. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(viewstampedReplication, [
   viewChanges.happyPath,
   viewChanges.primaryCrash,
   recovery.recovery,
   viewChanges.laggingReplica,
   viewChanges.partitions,
   recovery.tooManyCrashes,
-  normalOperation.lostMessages,
-  normalOperation.lostReply,
-  normalOperation.refusals,
-  normalOperation.catchUp,
+  ...normalOperation.scenarios,
   earlierViews.latePrepareOk,
   earlierViews.lateDoViewChange,
   earlierViews.startViewWithGap,
@@ -29,12 +26,7 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   stormy.stormyReconfiguration,
   stormy.stormyFastReads,
   stormy.stormySmall,
-  publishedMistakes.publishedStateTransfer,
-  publishedMistakes.repairedStateTransfer,
-  publishedMistakes.publishedRecovery,
-  publishedMistakes.repairedRecovery,
-  publishedMistakes.promptDoViewChange,
-  publishedMistakes.secondCrash,
+  ...publishedMistakes.scenarios,
   reconfiguration.reconfiguration,
   reconfiguration.handover,
   reconfiguration.secondHandover,
@@ -53,4 +45,4 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   reads.bugForgottenLease,
   reconfiguration.bugLateRequest,
   reconfiguration.bugForgottenEpoch,
-];
+]);

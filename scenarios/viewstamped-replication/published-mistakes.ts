@@ -1,5 +1,3 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { servedWithin } from '../shared/liveness-properties.js';
 import { standingAfter, write } from '../shared/scripted-workload.js';
@@ -59,83 +57,79 @@ const repliesFromBefore = {
     // n1, n4 and n5 commit the write in view 0. Then n3, which missed the write, joins view 1.
     cutOff('n1', 'n3', null, { at: '800ms' }),
   ],
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
-export const publishedStateTransfer: ScenarioDefinition = {
-  ...threeViewChanges,
-  protocol: viewstampedReplication,
-  name: 'viewstamped-replication/published-state-transfer',
-  summary: 'State transfer as published in the paper loses a committed write after three view changes.',
-  teaches:
-    'A replica that learns of a later view truncates its log to its commit-number and then requests the rest, but ' +
-    'other replicas were relying on the truncated operations. viewstamped-replication/repaired-state-transfer has ' +
-    'the same faults and loses nothing.',
-  options: { truncatesEarly: true },
-  expects: { violation: 'Committed Operations Survive' },
-};
-
-export const repairedStateTransfer: ScenarioDefinition = {
-  ...threeViewChanges,
-  protocol: viewstampedReplication,
-  name: 'viewstamped-replication/repaired-state-transfer',
-  summary:
-    'The faults of viewstamped-replication/published-state-transfer, but a log is replaced only once the new entries ' +
-    'have arrived.',
-  teaches:
-    'A replica keeps its prepared operations until it can atomically replace its log with that of the later view, so ' +
-    'f + 1 replicas have the write at all times.',
-};
-
-export const publishedRecovery: ScenarioDefinition = {
-  ...repliesFromBefore,
-  name: 'viewstamped-replication/published-recovery',
-  summary:
-    'Recovery as published in the paper loses a committed write, because a DOVIEWCHANGE sent before a crash still ' +
-    'counts after it.',
-  teaches:
-    'By sending DOVIEWCHANGE, n5 promises to stop participating in view 0. It crashes, forgets the promise, and ' +
-    'participates again. viewstamped-replication/repaired-recovery has the same faults and loses nothing.',
-  options: { crashVectors: false },
-  expects: { violation: 'Committed Operations Survive' },
-};
-
-export const repairedRecovery: ScenarioDefinition = {
-  ...repliesFromBefore,
-  name: 'viewstamped-replication/repaired-recovery',
-  summary:
-    'The crashes of viewstamped-replication/published-recovery, but crash vectors invalidate messages sent before a ' +
-    'crash.',
-  teaches:
-    'Every DOVIEWCHANGE carries a crash vector: the number of times that each replica has crashed, as far as the ' +
-    'sender knows. n3 knows that n5 has recovered, so its message tells n2 that n5’s DOVIEWCHANGE is from an ' +
-    'earlier incarnation.',
-};
-
-export const promptDoViewChange: ScenarioDefinition = {
-  ...repliesFromBefore,
-  name: 'viewstamped-replication/prompt-do-view-change',
-  summary: 'The crashes of viewstamped-replication/repaired-recovery, but n5’s DOVIEWCHANGE arrives before n5 crashes.',
-  teaches:
-    'A new primary discards a DOVIEWCHANGE that it has already collected if it learns that the sender has since ' +
-    'crashed.',
-  faults: repliesFromBefore.faults.filter((fault) => !(fault.do === 'link' && fault.types?.includes('DoViewChange'))),
-};
-
-export const secondCrash: ScenarioDefinition = {
-  ...repliesFromBefore,
-  name: 'viewstamped-replication/second-crash',
-  summary:
-    'The crashes of viewstamped-replication/repaired-recovery, plus an earlier crash of n5 that n2 does not know ' +
-    'about.',
-  teaches:
-    'A recovering replica asks f + 1 others how many times it has crashed. If n5 relied on the first reply, which ' +
-    'comes from n2, it would reuse the number of its previous incarnation, and the DOVIEWCHANGE that it sent ' +
-    'before the crash would still count.',
-  faults: [
-    ...repliesFromBefore.faults,
-    { do: 'crash', target: 'n5', at: '100ms', for: '5ms' },
-    cutOff(['n4', 'n5'], 'n2', ['Recovery']),
-    cutOff(['n1', 'n3', 'n4'], 'n5', ['CrashVectorReply'], { at: '750ms', lasts: '25ms', rule: { hold: true } }),
-  ],
-  properties: servedWithin('100ms', 'c1'),
-};
+export const scenarios: readonly ScenarioInput[] = [
+  {
+    ...threeViewChanges,
+    name: 'viewstamped-replication/published-state-transfer',
+    summary: 'State transfer as published in the paper loses a committed write after three view changes.',
+    teaches:
+      'A replica that learns of a later view truncates its log to its commit-number and then requests the rest, but ' +
+      'other replicas were relying on the truncated operations. viewstamped-replication/repaired-state-transfer has ' +
+      'the same faults and loses nothing.',
+    options: { truncatesEarly: true },
+    expects: { violation: 'Committed Operations Survive' },
+  },
+  {
+    ...threeViewChanges,
+    name: 'viewstamped-replication/repaired-state-transfer',
+    summary:
+      'The faults of viewstamped-replication/published-state-transfer, but a log is replaced only once the new ' +
+      'entries have arrived.',
+    teaches:
+      'A replica keeps its prepared operations until it can atomically replace its log with that of the later view, ' +
+      'so f + 1 replicas have the write at all times.',
+  },
+  {
+    ...repliesFromBefore,
+    name: 'viewstamped-replication/published-recovery',
+    summary:
+      'Recovery as published in the paper loses a committed write, because a DOVIEWCHANGE sent before a crash still ' +
+      'counts after it.',
+    teaches:
+      'By sending DOVIEWCHANGE, n5 promises to stop participating in view 0. It crashes, forgets the promise, and ' +
+      'participates again. viewstamped-replication/repaired-recovery has the same faults and loses nothing.',
+    options: { crashVectors: false },
+    expects: { violation: 'Committed Operations Survive' },
+  },
+  {
+    ...repliesFromBefore,
+    name: 'viewstamped-replication/repaired-recovery',
+    summary:
+      'The crashes of viewstamped-replication/published-recovery, but crash vectors invalidate messages sent before ' +
+      'a crash.',
+    teaches:
+      'Every DOVIEWCHANGE carries a crash vector: the number of times that each replica has crashed, as far as the ' +
+      'sender knows. n3 knows that n5 has recovered, so its message tells n2 that n5’s DOVIEWCHANGE is from an ' +
+      'earlier incarnation.',
+  },
+  {
+    ...repliesFromBefore,
+    name: 'viewstamped-replication/prompt-do-view-change',
+    summary:
+      'The crashes of viewstamped-replication/repaired-recovery, but n5’s DOVIEWCHANGE arrives before n5 crashes.',
+    teaches:
+      'A new primary discards a DOVIEWCHANGE that it has already collected if it learns that the sender has since ' +
+      'crashed.',
+    faults: repliesFromBefore.faults.filter((fault) => !(fault.do === 'link' && fault.types?.includes('DoViewChange'))),
+  },
+  {
+    ...repliesFromBefore,
+    name: 'viewstamped-replication/second-crash',
+    summary:
+      'The crashes of viewstamped-replication/repaired-recovery, plus an earlier crash of n5 that n2 does not know ' +
+      'about.',
+    teaches:
+      'A recovering replica asks f + 1 others how many times it has crashed. If n5 relied on the first reply, which ' +
+      'comes from n2, it would reuse the number of its previous incarnation, and the DOVIEWCHANGE that it sent ' +
+      'before the crash would still count.',
+    faults: [
+      ...repliesFromBefore.faults,
+      { do: 'crash', target: 'n5', at: '100ms', for: '5ms' },
+      cutOff(['n4', 'n5'], 'n2', ['Recovery']),
+      cutOff(['n1', 'n3', 'n4'], 'n5', ['CrashVectorReply'], { at: '750ms', lasts: '25ms', rule: { hold: true } }),
+    ],
+    properties: servedWithin('100ms', 'c1'),
+  },
+];

@@ -1,11 +1,9 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { leaseReaders, linearizableStore } from '../shared/key-value-workload.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { cutOff, fixedSchedule } from './workload.js';
 
-export const fastReads: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const fastReads: ScenarioInput = {
   name: 'viewstamped-replication/fast-reads',
   summary:
     'A repeatedly partitioned primary serves reads under leases. Clocks drift by up to 4%, and the leases allow for ' +
@@ -27,8 +25,7 @@ export const fastReads: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'membership'] },
 };
 
-export const fastReadsBroken: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const fastReadsBroken: ScenarioInput = {
   name: 'viewstamped-replication/fast-reads-broken',
   summary:
     'A primary with leases is partitioned while its clock runs at half speed, so it still serves reads after being ' +
@@ -50,7 +47,7 @@ export const fastReadsBroken: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const bugStaleRead: ScenarioDefinition = {
+export const bugStaleRead: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-stale-read',
   summary: 'A partitioned primary that does not know about a later view receives a read.',
@@ -64,7 +61,7 @@ export const bugStaleRead: ScenarioDefinition = {
   faults: [{ do: 'partition', shape: { isolate: 'n1' }, at: '250ms', for: '550ms' }],
 };
 
-export const bugForgottenLease: ScenarioDefinition = {
+export const bugForgottenLease: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-forgotten-lease',
   summary:

@@ -1,12 +1,10 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { administer, cutOff, linearizableWithAdministration, fixedSchedule } from './workload.js';
 
-export const changingGroups: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const changingGroups: ScenarioInput = {
   name: 'viewstamped-replication/changing-groups',
   summary: 'The group is constantly reconfigured to a random three of six nodes, under partitions and message delays.',
   teaches:
@@ -35,8 +33,7 @@ export const changingGroups: ScenarioDefinition = {
   swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
-export const reconfiguration: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const reconfiguration: ScenarioInput = {
   name: 'viewstamped-replication/reconfiguration',
   summary:
     'The group grows from three replicas to five under client load. Two of the original three are then replaced and ' +
@@ -62,7 +59,7 @@ export const reconfiguration: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const handover: ScenarioDefinition = {
+export const handover: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/handover',
   summary:
@@ -91,7 +88,7 @@ export const handover: ScenarioDefinition = {
   ],
 };
 
-export const secondHandover: ScenarioDefinition = {
+export const secondHandover: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/second-handover',
   summary:
@@ -114,7 +111,7 @@ export const secondHandover: ScenarioDefinition = {
   properties: [never('n1 stays on', { mark: 'shut-down', node: 'n1' }), ...servedWithin('100ms', 'c1', 'c2', 'c9')],
 };
 
-export const viewChangeInNewEpoch: ScenarioDefinition = {
+export const viewChangeInNewEpoch: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/view-change-in-new-epoch',
   summary: 'n3 was in view 1 of the old epoch, misses a write in view 0 of the new epoch, and then becomes primary.',
@@ -135,7 +132,7 @@ export const viewChangeInNewEpoch: ScenarioDefinition = {
   properties: servedWithin('100ms', 'c1', 'c2', 'c9'),
 };
 
-export const orphanedEpoch: ScenarioDefinition = {
+export const orphanedEpoch: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/orphaned-epoch',
   summary:
@@ -157,7 +154,7 @@ export const orphanedEpoch: ScenarioDefinition = {
   properties: servedWithin('100ms', 'c1', 'c2', 'c9'),
 };
 
-export const bugLateRequest: ScenarioDefinition = {
+export const bugLateRequest: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-late-request',
   summary: 'A client writes during a reconfiguration that replaces two of three replicas.',
@@ -181,7 +178,7 @@ export const bugLateRequest: ScenarioDefinition = {
   check: { ...linearizableWithAdministration, requireInput: false },
 };
 
-export const bugForgottenEpoch: ScenarioDefinition = {
+export const bugForgottenEpoch: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-forgotten-epoch',
   summary:

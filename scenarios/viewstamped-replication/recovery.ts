@@ -1,11 +1,9 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { standingAfter, write } from '../shared/scripted-workload.js';
 import { cutOff, fixedSchedule } from './workload.js';
 
-export const recovery: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const recovery: ScenarioInput = {
   name: 'viewstamped-replication/recovery',
   summary:
     'The replicas crash one at a time and lose all state. Each recovers from the others before the next one crashes.',
@@ -22,8 +20,7 @@ export const recovery: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const tooManyCrashes: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const tooManyCrashes: ScenarioInput = {
   name: 'viewstamped-replication/too-many-crashes',
   summary: 'Three of five replicas crash at the same time and restart. The group never serves a request again.',
   teaches:
@@ -40,7 +37,7 @@ export const tooManyCrashes: ScenarioDefinition = {
   expects: { violation: 'progress' },
 };
 
-export const bugOldPrimary: ScenarioDefinition = {
+export const bugOldPrimary: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-old-primary',
   summary: 'A recovering replica can reach the primary of an old view, but only a backup from the latest view.',
@@ -69,7 +66,7 @@ export const bugOldPrimary: ScenarioDefinition = {
   ],
 };
 
-export const bugOldResponse: ScenarioDefinition = {
+export const bugOldResponse: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-old-response',
   summary:
@@ -95,10 +92,9 @@ export const bugOldResponse: ScenarioDefinition = {
   ],
 };
 
-export const bugAnswersInViewChange: ScenarioDefinition = {
+export const bugAnswersInViewChange: ScenarioInput = {
   // The correct protocol replies to no client here, so there is no history to check.
   network: fixedSchedule.network,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/bug-answers-in-view-change',
   summary: 'A replica joins a view change, crashes, and recovers while the view change is still in progress.',
   teaches:

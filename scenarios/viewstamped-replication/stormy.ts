@@ -1,5 +1,3 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { leaderStorm } from '../shared/fault-plans.js';
 import { leaseReaders, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
@@ -20,9 +18,8 @@ const replicasRecover = {
   within: '2500ms',
 } as const satisfies NonNullable<ScenarioInput['properties']>[number];
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...leaderStorm,
-  protocol: viewstampedReplication,
   name: 'viewstamped-replication/stormy',
   summary:
     'Up to f replicas at a time crash and lose all state, primaries are partitioned, and messages are delayed, ' +
@@ -39,7 +36,7 @@ export const stormy: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'], late: true },
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   nodes: 4,
   name: 'viewstamped-replication/stormy-small',
@@ -55,8 +52,7 @@ export const stormySmall: ScenarioDefinition = {
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };
 
-export const stormyReconfiguration: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const stormyReconfiguration: ScenarioInput = {
   name: 'viewstamped-replication/stormy-reconfiguration',
   summary: 'Crashes and partitions, while the group is repeatedly reconfigured to a different five of six nodes.',
   teaches:
@@ -103,8 +99,7 @@ export const stormyReconfiguration: ScenarioDefinition = {
   },
 };
 
-export const stormyFastReads: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const stormyFastReads: ScenarioInput = {
   name: 'viewstamped-replication/stormy-fast-reads',
   summary:
     'Primaries serve lease reads while replicas crash and forget their leases, and messages are delayed, duplicated ' +

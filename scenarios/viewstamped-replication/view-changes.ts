@@ -1,11 +1,9 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableStore, mixedWorkload, mostlyQuick } from '../shared/key-value-workload.js';
 import { read, standingAfter, write } from '../shared/scripted-workload.js';
 import { cutOff, fixedSchedule } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const happyPath: ScenarioInput = {
   name: 'viewstamped-replication/happy-path',
   summary: 'No faults: the first replica is the primary of view 0 throughout the run.',
   teaches:
@@ -19,8 +17,7 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const primaryCrash: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const primaryCrash: ScenarioInput = {
   name: 'viewstamped-replication/primary-crash',
   summary:
     'The primary crashes and loses all state, a minority is partitioned, and messages are lost. Clients notice only ' +
@@ -43,8 +40,7 @@ export const primaryCrash: ScenarioDefinition = {
   swarm: { planner: 1, families: ['crash', 'pause', 'partition', 'link', 'clock', 'membership'] },
 };
 
-export const laggingReplica: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const laggingReplica: ScenarioInput = {
   name: 'viewstamped-replication/lagging-replica',
   summary:
     'A replica is partitioned while the others compact their logs, so it must be sent a checkpoint and the log after ' +
@@ -63,8 +59,7 @@ export const laggingReplica: ScenarioDefinition = {
   swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
-export const partitions: ScenarioDefinition = {
-  protocol: viewstampedReplication,
+export const partitions: ScenarioInput = {
   name: 'viewstamped-replication/partitions',
   summary:
     'No replica crashes, but the network is partitioned in many ways, sometimes leaving no majority. Nothing is ' +
@@ -87,7 +82,7 @@ export const partitions: ScenarioDefinition = {
   swarm: { planner: 1, families: ['pause', 'partition', 'link', 'clock'] },
 };
 
-export const bugLongestLog: ScenarioDefinition = {
+export const bugLongestLog: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-longest-log',
   summary:
@@ -108,7 +103,7 @@ export const bugLongestLog: ScenarioDefinition = {
   ],
 };
 
-export const bugDuplicatedPrepareOk: ScenarioDefinition = {
+export const bugDuplicatedPrepareOk: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-duplicated-prepare-ok',
   summary:
@@ -127,7 +122,7 @@ export const bugDuplicatedPrepareOk: ScenarioDefinition = {
   ],
 };
 
-export const bugDoneTwice: ScenarioDefinition = {
+export const bugDoneTwice: ScenarioInput = {
   ...fixedSchedule,
   name: 'viewstamped-replication/bug-done-twice',
   summary: 'A client retries a request that is in the new primary’s log but has not been executed yet.',

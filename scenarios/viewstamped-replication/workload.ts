@@ -1,5 +1,3 @@
-import { viewstampedReplication } from '../../protocols/viewstamped-replication/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableIfRead } from '../shared/key-value-workload.js';
 
@@ -9,10 +7,9 @@ type Fault = NonNullable<ScenarioInput['faults']>[number];
 
 /** Shared settings for scripted scenarios: a fast network, and a linearizability check if there are any reads. */
 export const fixedSchedule = {
-  protocol: viewstampedReplication,
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /** Drops (or holds) messages of the given types between replicas. By default the fault lasts for the whole run. */
 export function cutOff(

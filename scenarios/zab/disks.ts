@@ -1,12 +1,10 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { powerFailures } from '../shared/fault-plans.js';
 import { linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { dataCentreConnections } from './workload.js';
 
-export const unsyncedDisk: ScenarioDefinition = {
+export const unsyncedDisk: ScenarioInput = {
   ...powerFailures,
-  protocol: zab,
   name: 'zab/unsynced-disk',
   summary: 'Five power failures lose or tear unsynced writes, but nodes wait for the sync before acknowledging.',
   teaches:
@@ -19,9 +17,8 @@ export const unsyncedDisk: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const lyingDisk: ScenarioDefinition = {
+export const lyingDisk: ScenarioInput = {
   ...powerFailures,
-  protocol: zab,
   name: 'zab/lying-disk',
   summary:
     'The power failures of zab/unsynced-disk on disks that report syncs without performing them, so writes are lost.',
@@ -34,8 +31,7 @@ export const lyingDisk: ScenarioDefinition = {
   expects: { violation: 'Primary Integrity' },
 };
 
-export const damagedDisk: ScenarioDefinition = {
-  protocol: zab,
+export const damagedDisk: ScenarioInput = {
   name: 'zab/damaged-disk',
   summary: 'Two of five nodes restart with corrupt disks. They halt, and the other three continue.',
   teaches:

@@ -1,5 +1,5 @@
-import type { Experiment } from '../../harness/experiment/experiment.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import { zab } from '../../protocols/zab/protocol.js';
+import { scenariosOf } from '../shared/scenarios-of.js';
 import * as disks from './disks.js';
 import * as epochsAndHistories from './epochs-and-histories.js';
 import * as failureDetection from './failure-detection.js';
@@ -10,16 +10,13 @@ import * as stormy from './stormy.js';
 import * as synchronization from './synchronization.js';
 
 /** Ordered from basic to advanced. `intro` is last, because tools take the first scenario as a typical workload. */
-export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
+export const scenarios = scenariosOf(zab, [
   leaders.happyPath,
   leaders.leaderCrash,
   leaders.lateFollowers,
   leaders.twoLeaders,
   leaders.minority,
-  failureDetection.idleLeader,
-  failureDetection.silentLeader,
-  failureDetection.connectionReset,
-  failureDetection.noQuorum,
+  ...failureDetection.scenarios,
   synchronization.refusedEpoch,
   leaders.overloaded,
   synchronization.adoptedHistory,
@@ -38,14 +35,7 @@ export const scenarios: readonly (ScenarioDefinition | Experiment)[] = [
   stormy.stormySync,
   stormy.stormyLocal,
   stormy.stormySmall,
-  epochsAndHistories.bugMissedProposal,
-  epochsAndHistories.bugWholeHistory,
-  epochsAndHistories.bugKeptUncommitted,
-  epochsAndHistories.bugUnsyncedHistory,
-  epochsAndHistories.bugEpochBeforeHistory,
-  epochsAndHistories.bugForgottenEpoch,
-  epochsAndHistories.bugEpochAgain,
-  epochsAndHistories.bugRepeatedAck,
+  ...epochsAndHistories.scenarios,
   reads.bugLateSync,
   intro,
-];
+]);

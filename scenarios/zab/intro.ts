@@ -1,9 +1,7 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableIfRead } from '../shared/key-value-workload.js';
 
-export const intro: ScenarioDefinition = {
-  protocol: zab,
+export const intro: ScenarioInput = {
   name: 'zab/intro',
   summary: 'Three nodes elect a leader, agree on epoch 1 and its history, and broadcast writes in order.',
   teaches:

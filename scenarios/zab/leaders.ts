@@ -1,11 +1,9 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
+import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, deliveryOrder, linearizableStore, mixedWorkload } from '../shared/key-value-workload.js';
 import { happens, servedWithin } from '../shared/liveness-properties.js';
 import { dataCentreConnections, fixedSchedule, read, write } from './workload.js';
 
-export const happyPath: ScenarioDefinition = {
-  protocol: zab,
+export const happyPath: ScenarioInput = {
   name: 'zab/happy-path',
   summary: 'No faults: one node is elected, synchronizes its followers, and broadcasts transactions.',
   teaches:
@@ -20,8 +18,7 @@ export const happyPath: ScenarioDefinition = {
   progress: '1s',
 };
 
-export const leaderCrash: ScenarioDefinition = {
-  protocol: zab,
+export const leaderCrash: ScenarioInput = {
   name: 'zab/leader-crash',
   summary:
     'The leader crashes three times, for a second each, and the others elect the node with the most recent history.',
@@ -39,8 +36,7 @@ export const leaderCrash: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const lateFollowers: ScenarioDefinition = {
-  protocol: zab,
+export const lateFollowers: ScenarioInput = {
   name: 'zab/late-followers',
   summary:
     'Followers are down briefly or for two seconds, and leaders are partitioned with writes that no other node has.',
@@ -64,8 +60,7 @@ export const lateFollowers: ScenarioDefinition = {
   swarm: { planner: 2 },
 };
 
-export const twoLeaders: ScenarioDefinition = {
-  protocol: zab,
+export const twoLeaders: ScenarioInput = {
   name: 'zab/two-leaders',
   summary:
     'The leader is partitioned with one follower and keeps proposing, while the other three establish a new leader.',
@@ -89,7 +84,7 @@ export const twoLeaders: ScenarioDefinition = {
   progress: '1500ms',
 };
 
-export const overloaded: ScenarioDefinition = {
+export const overloaded: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/overloaded',
   summary: 'The leader allows only one outstanding proposal, and a second write arrives before the first is committed.',
@@ -104,8 +99,7 @@ export const overloaded: ScenarioDefinition = {
   properties: [...servedWithin('100ms', 'c1', 'c3'), happens('c2 is refused', { event: 'fail', node: 'c2' }, '400ms')],
 };
 
-export const minority: ScenarioDefinition = {
-  protocol: zab,
+export const minority: ScenarioInput = {
   name: 'zab/minority',
   summary: 'Three of five nodes crash permanently, and the remaining two can never elect a leader.',
   teaches:

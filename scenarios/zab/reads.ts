@@ -1,5 +1,3 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { linearizableStore } from '../shared/key-value-workload.js';
 import { servedWithin } from '../shared/liveness-properties.js';
@@ -21,9 +19,8 @@ const readers = {
   check: linearizableStore,
 } as const satisfies Partial<ScenarioInput>;
 
-export const localReads: ScenarioDefinition = {
+export const localReads: ScenarioInput = {
   ...readers,
-  protocol: zab,
   name: 'zab/local-reads',
   summary:
     'Every node serves reads immediately from its local state, so a node that is one message behind returns a stale ' +
@@ -35,9 +32,8 @@ export const localReads: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const syncReads: ScenarioDefinition = {
+export const syncReads: ScenarioInput = {
   ...readers,
-  protocol: zab,
   name: 'zab/sync-reads',
   summary: 'The clients from zab/local-reads, but a node syncs with the leader before each read, so no read is stale.',
   teaches:
@@ -46,7 +42,7 @@ export const syncReads: ScenarioDefinition = {
   options: { reads: 'sync' },
 };
 
-export const syncDeposed: ScenarioDefinition = {
+export const syncDeposed: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/sync-deposed',
   summary:
@@ -64,7 +60,7 @@ export const syncDeposed: ScenarioDefinition = {
   expects: { violation: 'linearizable' },
 };
 
-export const broadcastDeposed: ScenarioDefinition = {
+export const broadcastDeposed: ScenarioInput = {
   ...syncDeposed,
   name: 'zab/broadcast-deposed',
   summary:
@@ -79,7 +75,7 @@ export const broadcastDeposed: ScenarioDefinition = {
   expects: 'ok',
 };
 
-export const readModes: ScenarioDefinition = {
+export const readModes: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/read-modes',
   summary: 'n1 reads locally and the other nodes sync before reading, while a write is waiting for acknowledgements.',
@@ -105,7 +101,7 @@ export const readModes: ScenarioDefinition = {
   properties: servedWithin('300ms', 'c1', 'c2', 'c3', 'c4', 'c5', 'c6', 'c7'),
 };
 
-export const bugLateSync: ScenarioDefinition = {
+export const bugLateSync: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/bug-late-sync',
   summary: 'n1 sends a sync that has to wait for a write, restarts, and sends another sync after a second write.',

@@ -1,5 +1,3 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { leaderStorm } from '../shared/fault-plans.js';
 import { linearizableStore, mixedWorkload, mostlyQuick, sometimesVeryLate } from '../shared/key-value-workload.js';
@@ -25,9 +23,8 @@ const storm = {
   swarm: { planner: 1, late: true, powerCutsAfter: ['became-leader', 'joined', 'took-snapshot', 'truncated'] },
 } as const satisfies Partial<ScenarioInput>;
 
-export const stormy: ScenarioDefinition = {
+export const stormy: ScenarioInput = {
   ...storm,
-  protocol: zab,
   name: 'zab/stormy',
   summary:
     'Nodes restart constantly, leaders crash or are partitioned, messages are delayed or retransmitted, and disk ' +
@@ -38,9 +35,8 @@ export const stormy: ScenarioDefinition = {
   options: { snapshotAfter: 20 },
 };
 
-export const zookeeperStormy: ScenarioDefinition = {
+export const zookeeperStormy: ScenarioInput = {
   ...storm,
-  protocol: zab,
   name: 'zab/zookeeper/stormy',
   summary: 'The random faults of zab/stormy, with followers synchronized as in ZooKeeper, using DIFF, TRUNC and SNAP.',
   teaches:
@@ -49,7 +45,7 @@ export const zookeeperStormy: ScenarioDefinition = {
   options: { snapshotAfter: 20, synchronization: 'zookeeper' },
 };
 
-export const stormySmall: ScenarioDefinition = {
+export const stormySmall: ScenarioInput = {
   ...stormy,
   nodes: 4,
   name: 'zab/stormy-small',
@@ -63,8 +59,7 @@ export const stormySmall: ScenarioDefinition = {
   swarm: { ...stormy.swarm, nodesMin: 3, options: true },
 };
 
-export const stormySync: ScenarioDefinition = {
-  protocol: zab,
+export const stormySync: ScenarioInput = {
   name: 'zab/stormy-sync',
   summary:
     'Nodes sync before each read, while followers restart or are partitioned and some messages are delayed by over a ' +
@@ -107,9 +102,8 @@ export const stormySync: ScenarioDefinition = {
   swarm: { planner: 1, families: ['link'], late: true },
 };
 
-export const stormyLocal: ScenarioDefinition = {
+export const stormyLocal: ScenarioInput = {
   ...storm,
-  protocol: zab,
   name: 'zab/stormy-local',
   summary:
     'The faults of zab/stormy with local reads and each client pinned to one server. Reads may be stale but never ' +

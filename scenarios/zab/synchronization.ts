@@ -1,10 +1,8 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { happens, never, servedWithin } from '../shared/liveness-properties.js';
 import { fixedSchedule, read, write } from './workload.js';
 
-export const refusedEpoch: ScenarioDefinition = {
+export const refusedEpoch: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/refused-epoch',
   summary:
@@ -45,9 +43,8 @@ const followerAhead = {
   ],
 } satisfies Partial<ScenarioInput>;
 
-export const adoptedHistory: ScenarioDefinition = {
+export const adoptedHistory: ScenarioInput = {
   ...followerAhead,
-  protocol: zab,
   name: 'zab/adopted-history',
   summary: 'A follower reports a more recent history than the elected leader’s, and the leader adopts it.',
   teaches:
@@ -63,9 +60,8 @@ export const adoptedHistory: ScenarioDefinition = {
   ],
 };
 
-export const notMostRecent: ScenarioDefinition = {
+export const notMostRecent: ScenarioInput = {
   ...followerAhead,
-  protocol: zab,
   name: 'zab/zookeeper/not-most-recent',
   summary:
     'The faults of zab/adopted-history, but followers are synchronized as in ZooKeeper, so the elected leader has ' +
@@ -81,7 +77,7 @@ export const notMostRecent: ScenarioDefinition = {
   ],
 };
 
-export const catchUp: ScenarioDefinition = {
+export const catchUp: ScenarioInput = {
   ...fixedSchedule,
   name: 'zab/zookeeper/catch-up',
   summary: 'n1 misses two writes, n2 misses nine, and n5 restarts with a write that the next epoch has dropped.',

@@ -1,5 +1,3 @@
-import { zab } from '../../protocols/zab/protocol.js';
-import type { ScenarioDefinition } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
 import { dataCentre, linearizableIfRead } from '../shared/key-value-workload.js';
 
@@ -10,10 +8,9 @@ export { read, write } from '../shared/scripted-workload.js';
  * node wins the election.
  */
 export const fixedSchedule = {
-  protocol: zab,
   network: { latency: { uniform: ['1ms', '5ms'] } },
   check: linearizableIfRead,
-} as const satisfies Partial<ScenarioDefinition>;
+} as const satisfies Partial<ScenarioInput>;
 
 /**
  * A data-centre network with fast retransmission. Swarm testing may drop 20% of messages, and each loss blocks its

@@ -103,7 +103,7 @@ describe('a failure trace', () => {
     );
   });
 
-  const samples = new URL('../../../../shared/data/traces/', import.meta.url);
+  const samples = new URL('../../../shared/data/traces/', import.meta.url);
   it.skipIf(!existsSync(samples)).each([
     ['lanl-systems-3-4-8.csv', 'lanl'],
     ['web-servers-20-hosts.csv', 'matrix'],

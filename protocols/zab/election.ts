@@ -66,7 +66,7 @@ function countSettled(node: ZabNode, message: MessageOfType<Zab, 'Notification'>
 }
 
 /**
- * True if a quorum follows `leader` and that node itself claims to be leading (ZooKeeper's checkLeader).
+ * True if a quorum follows `leader` (ZooKeeper's hasAllQuorums) and that node claims to be leading (checkLeader).
  *
  * Deviation: the epochs of the votes are not compared. Following the wrong node only delays the election.
  */

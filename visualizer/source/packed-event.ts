@@ -3,7 +3,6 @@ import type { DecodedMessage } from '../../engine/trace/decoded-message.js';
 import type { TracedFile, TracedStatement } from '../../engine/trace/program-effects.js';
 import { isMessage, type EventContent } from '../../report/embed/packed-events.js';
 import { fromJson } from '../../engine/content/plain.js';
-import { textOf } from './inflate.js';
 
 /** The maximum number of lines that are kept in parsed form. */
 const PARSED_MAX = 256;
@@ -13,7 +12,7 @@ export class EventContents {
   private static readonly recent: EventContents[] = [];
   private parsed: readonly EventContent[] | null = null;
 
-  constructor(private readonly bytes: readonly Uint8Array[]) {}
+  constructor(private readonly readLine: () => string) {}
 
   at(index: number): EventContent {
     return (this.parsed ??= this.parse())[index] ?? {};
@@ -22,7 +21,7 @@ export class EventContents {
   private parse(): readonly EventContent[] {
     const { recent } = EventContents;
     if (recent.push(this) > PARSED_MAX) recent.shift()!.parsed = null;
-    const text = textOf(this.bytes);
+    const text = this.readLine();
     const contents = JSON.parse(text) as readonly EventContent[];
     // Most runs contain no maps or sets, so skip decoding when possible.
     return text.includes('"#') ? (fromJson(contents) as readonly EventContent[]) : contents;

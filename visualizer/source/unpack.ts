@@ -1,3 +1,4 @@
+import { LINE_EVENTS } from '../../report/embed/packed-events.js';
 import { inflateBytes, textOf } from './inflate.js';
 import { EventContents } from './packed-event.js';
 
@@ -20,24 +21,27 @@ export async function unpackEvents(events: readonly unknown[]): Promise<readonly
 }
 
 function toChunk(pieces: readonly Uint8Array[]): EventChunk {
-  const [first, ...rest] = splitLines(pieces);
+  const lines = splitLines(pieces);
+  const outlines = JSON.parse(textOf(lines.next().value!)) as readonly unknown[];
+  // Even finding the other lines would delay the first picture.
+  let rest: Uint8Array[][] | undefined;
+  const length = Math.ceil(outlines.length / LINE_EVENTS);
   return new EventChunk(
-    JSON.parse(textOf(first!)) as readonly unknown[],
-    rest.map((line) => new EventContents(line)),
+    outlines,
+    Array.from({ length }, (_, i) => new EventContents(() => textOf((rest ??= [...lines])[i]!))),
   );
 }
 
-/** Returns the pieces of each line, without copying them. */
-function splitLines(pieces: readonly Uint8Array[]): Uint8Array[][] {
-  const lines: Uint8Array[][] = [[]];
+/** Yields the pieces of each line, without copying them. */
+function* splitLines(pieces: readonly Uint8Array[]): Generator<Uint8Array[], undefined> {
+  const begun: Uint8Array[] = [];
   for (const piece of pieces) {
     let start = 0;
     for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
-      lines.at(-1)!.push(piece.subarray(start, end));
-      lines.push([]);
+      yield [...begun.splice(0), piece.subarray(start, end)];
       start = end + 1;
     }
-    lines.at(-1)!.push(piece.subarray(start));
+    begun.push(piece.subarray(start));
   }
-  return lines;
+  yield begun;
 }

@@ -118,6 +118,6 @@ function digest(/** @type {string} */ path) {
     .slice(0, 16);
 }
 
-function stampPath(/** @type {Target} */ target) {
+export function stampPath(/** @type {Target} */ target) {
   return `${root}dist/.stamp-${target}.json`;
 }

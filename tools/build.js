@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { staleSource, takeStamp, writeStamp } from '../bin/build-stamp.js';
+import { staleSource, stampPath, takeStamp, writeStamp } from '../bin/build-stamp.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 const lock = `${root}dist/.lock`;
@@ -26,6 +26,8 @@ export function build(target) {
   return locked(() => {
     if (staleSource(target) === null) return { ok: true, output: '' };
     const stamp = takeStamp(target);
+    // A build that fails has removed the old output, so undoing the edit must not make the old stamp valid again.
+    rmSync(stampPath(target), { force: true });
     // The bundlers clear their own output, but tsc would keep the declarations of deleted files.
     if (target === 'types') rmSync(`${root}dist/types`, { recursive: true, force: true });
     const [script, ...args] = scripts[target];

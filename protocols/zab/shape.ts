@@ -5,7 +5,10 @@ import type { Zxid } from './zxid.js';
 
 /** The options of Zab. `protocol.ts` has their defaults. */
 export interface ZabOptions {
-  /** The unit of `initLimit` and `syncLimit`. A leader pings its followers and checks its quorum once per tick. */
+  /**
+   * The unit of `initLimit` and `syncLimit`. A leader checks its quorum and pings its followers once per tick, whereas
+   * ZooKeeper pings twice.
+   */
   tickMs: number;
   /** The number of ticks allowed for establishing a leader and synchronizing a follower with it. */
   initLimit: number;

@@ -23,6 +23,8 @@ interface SectionPlan {
 const SAMPLES = 24;
 /** Further sections are left out once the grid has this many lines. The Inspect view shows them all. */
 const LINES_MAX = 10;
+/** Further nodes are left out of a section, because even lines that are scrolled out of sight slow down every frame. */
+const SECTION_NODES_MAX = 25;
 
 /**
  * Chooses the sections once for the whole run, so that the grid keeps its size during playback. If there are logs, only
@@ -71,13 +73,14 @@ export function logGridAt(model: RunModel, cursor: number): readonly GridSection
   if (!hasLogGrid(model)) return [];
   const images = model.states.at(cursor);
   return planOf(model).map(({ group, name, isLog, nodes }) => {
-    const shown = group.nodes.filter((node) => nodes.has(node));
+    const shown = group.nodes.filter((node) => nodes.has(node)).slice(0, SECTION_NODES_MAX);
     const rows = shown.map((node) =>
       figureOf(group.protocol, node, images.get(node))?.rows?.find((row) => row.name === name),
     );
     const first = rows.find((row) => row?.first !== undefined)?.first ?? 1;
+    const title = [group.name, name ?? (isLog ? 'log' : 'state')].filter(Boolean).join(': ');
     return {
-      title: [group.name, name ?? (isLog ? 'log' : 'state')].filter(Boolean).join(': '),
+      title: shown.length < nodes.size ? `${title} (${shown.length} of ${nodes.size} nodes)` : title,
       isLog,
       lines: shown.map((node, i) => ({ node, row: rows[i] ?? { cells: [], ...(isLog && { first }) } })),
     };

@@ -94,6 +94,11 @@ describe('the log grid', () => {
     ]);
   });
 
+  it('shows only the first nodes of a large cluster, and says so', () => {
+    const [section] = logGridAt(runModelOf('raft/happy-path', { nodes: '30', until: '500ms' }), -1);
+    expect([section?.title, section?.lines.length]).toEqual(['log (25 of 30 nodes)', 25]);
+  });
+
   it('shows stored values if there is no log, and nothing if there is no figure', () => {
     const quorum = runModelOf('quorum/intro');
     const [section] = logGridAt(quorum, quorum.events.length - 1);

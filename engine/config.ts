@@ -9,6 +9,7 @@ import type { NodeSelector } from './faults/node-selector.js';
 import type { WithTarget } from './faults/target-key.js';
 import type { Intervention } from './control/intervention.js';
 import type { LinkRule } from './network/links.js';
+import type { RuntimeVersion } from './programs/runtime-version.js';
 import type { AnyProtocol } from './protocol/protocol.js';
 import type { Plain } from './protocol/shape.js';
 import type { StackFrame } from './stack-frames.js';
@@ -304,8 +305,8 @@ export interface SimulationConfig {
    * Disables the planted bug after the step that contains the event with this id. By default, the bug stays enabled.
    */
   readonly bugUntil?: number;
-  /** The version of the rules by which programs run. Default: the latest, 2. */
-  readonly runtimeVersion?: 1 | 2;
+  /** The version of the rules by which programs run. Default: the latest. */
+  readonly runtimeVersion?: RuntimeVersion;
   /** The seed from which all random choices are derived. */
   readonly seed: string;
   readonly network?: NetworkConfig;

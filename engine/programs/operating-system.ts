@@ -13,13 +13,6 @@ export const ANY_MESSAGE = '*';
 export const ANY_PORT = '*';
 
 /**
- * The version of the rules by which programs run. Repros and traces record it, so that they replay by their own rules.
- * In version 1, acknowledgements are never lost, a write of up to 64 KiB is one packet, a pause stops the kernel too,
- * and a process handles its events in their order of arrival.
- */
-export const RUNTIME_VERSION = 2;
-
-/**
  * The extent of a crash. If only the `process` is killed, its machine closes the process's connections and keeps
  * unsynced writes. A lost `machine` goes silent, and may lose unsynced writes.
  */

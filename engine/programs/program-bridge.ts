@@ -10,7 +10,6 @@ import { EngineMachine, type MachineContext } from './engine-machine.js';
 import { gatherEvents } from './gather-events.js';
 import {
   isPacket,
-  RUNTIME_VERSION,
   type ClientCall,
   type Cluster,
   type CrashScope,
@@ -20,6 +19,7 @@ import {
   type Packet,
   type WaitingEvent,
 } from './operating-system.js';
+import { RUNTIME_VERSION } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
 

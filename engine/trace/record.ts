@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../history.js';
 import type { PartFigures } from '../parts/part-meter.js';
+import type { RuntimeVersion } from '../programs/runtime-version.js';
 import type { Role } from '../protocol/protocol.js';
 import type { Plain } from '../protocol/shape.js';
 import type { StackFrame } from '../stack-frames.js';
@@ -167,7 +168,7 @@ export interface TraceHeader {
   /** Present if the nodes were real processes, so that the run can be viewed but not replayed. */
   readonly realTime?: true;
   /** The version of the rules by which programs ran. A trace of programs without it has version 1. */
-  readonly runtimeVersion?: 1 | 2;
+  readonly runtimeVersion?: RuntimeVersion;
   readonly level: TraceLevel;
   readonly nodes: readonly string[];
   readonly clients: readonly string[];

@@ -1,7 +1,7 @@
 import type { FinalPhaseConfig, FinalRead, FinalReads } from '../../engine/clients/final-reads-config.js';
 import { isRecord } from '../../engine/clients/operation-value.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
-import { RUNTIME_VERSION } from '../../engine/programs/operating-system.js';
+import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { divergenceOf, hasConverged, isEndToEnd, settleOf, type HistoryCheck } from '../check/history-check.js';

@@ -22,6 +22,7 @@ import {
 } from '../../engine/index.js';
 import { workloadClients } from '../../engine/clients/client-phase.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
+import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { addedBy, type Added } from './added.js';
 import { runtimeVersionOf } from './runtime-version.js';
 import { beforeFinalReads, finalPhaseOf, finalReadsOf } from './final-reads.js';
@@ -53,7 +54,7 @@ export interface RunOptions extends Added {
   /** Turns the planted bug off after the event with this number. Default: it stays on. */
   readonly bugUntil?: number;
   /** The version of the rules by which programs run. Default: the latest. */
-  readonly runtimeVersion?: 1 | 2;
+  readonly runtimeVersion?: RuntimeVersion;
   /** The execution mode. Both modes give the same run. */
   readonly speed?: 'direct' | 'recorded';
   /** How much of the run to record in `result.trace`. */
@@ -102,7 +103,7 @@ export interface ScenarioRun {
   readonly bug: string | undefined;
   readonly added: Added;
   /** The version of the rules by which programs ran. It is absent if the scenario has no programs. */
-  readonly runtimeVersion?: 1 | 2;
+  readonly runtimeVersion?: RuntimeVersion;
   readonly verdict: RunVerdict;
   /** True if the outcome matches the scenario's `expects`. */
   readonly expected: boolean;

@@ -28,7 +28,7 @@ export const reproSchema = z.strictObject({
   seed: z.string().min(1).max(SEED_MAX).describe('The seed for all random choices that are not overridden'),
   bug: name.optional().describe('The planted bug to enable'),
   runtimeVersion: z
-    .literal([1, 2])
+    .literal([1, 2, 3])
     .optional()
     .describe('The version of the rules by which programs run. Default: 1, the rules of repros that lack this field'),
   settings: z.record(name, z.string()).optional().describe('Scenario settings, as given with --set'),

@@ -1,7 +1,7 @@
 import { UsageError } from '../../engine/errors.js';
 import type { Fault, Intervention, Micros } from '../../engine/index.js';
 import { copiesOf } from '../../engine/parts/parts-of.js';
-import { RUNTIME_VERSION } from '../../engine/programs/operating-system.js';
+import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunOptions, Scenario, Settings } from '../../harness/index.js';

@@ -1,6 +1,5 @@
 import { kindOf, type Fault } from '../../engine/faults/fault.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
-import { RUNTIME_VERSION } from '../../engine/programs/operating-system.js';
 import type { Rehearsal } from './rehearsal.js';
 
 /** Something that the simulation did and a real run does not, and the reason. */
@@ -31,11 +30,8 @@ export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = []
   }
   for (const node of unsyncedAtCrash)
     omissions.push([`the loss of unsynced writes on ${node}`, 'a killed process keeps what it has written']);
-  if (run.runtimeVersion !== RUNTIME_VERSION)
-    omissions.push([
-      `runtimeVersion ${run.runtimeVersion!}`,
-      'the proxy follows the latest model of TCP, so fuzz again',
-    ]);
+  if (run.runtimeVersion === 1)
+    omissions.push(['runtimeVersion 1', 'the proxy follows the latest model of TCP, so fuzz again']);
   if (disk?.syncLatency !== undefined) omissions.push(['disk.syncLatency', 'the disk is real']);
   if ((protocol.invariants ?? []).length > 0)
     for (const { program, host } of real)

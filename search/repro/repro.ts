@@ -1,4 +1,5 @@
 import { UsageError } from '../../engine/index.js';
+import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import type { Added, ScenarioRun, Settings, RunPlan } from '../../harness/index.js';
 import { LocatedDocument } from '../../harness/schema/located-document.js';
 import { parseWith } from '../../harness/schema/problems.js';
@@ -19,7 +20,7 @@ export interface Repro extends Added {
   readonly bug?: string;
   readonly settings?: Settings;
   /** The version of the rules by which programs run. Default: 1, the rules of repros that lack this field. */
-  readonly runtimeVersion?: 1 | 2;
+  readonly runtimeVersion?: RuntimeVersion;
   /** An explicit plan that replaces the scenario's nodes, clients, operations and faults. */
   readonly plan?: RunPlan;
   /**
@@ -51,7 +52,7 @@ export interface FailedRun {
   /** The run's digest, or null if the run never finished. */
   readonly digest: string | null;
   readonly online?: boolean;
-  readonly runtimeVersion?: 1 | 2 | undefined;
+  readonly runtimeVersion?: RuntimeVersion | undefined;
 }
 
 /** Creates a repro of a run. `settings` are the settings that were applied to its scenario. */

@@ -3,6 +3,7 @@ import type { UsageError } from '../../engine/errors.js';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 import type { Host } from './host.js';
 import { Loopback } from './net/loopback.js';
+import type { Wait } from '../../engine/programs/wait.js';
 
 /** The date that a wall clock without offset shows at the start of a run: 2030-01-01T00:00:00Z. */
 export const EPOCH_MS = 1_893_456_000_000;
@@ -13,6 +14,8 @@ const CLOCK_READS_MAX = 5_000_000;
 export abstract class Process {
   /** The seed of the generator, once the process has used it. */
   seed: string | undefined;
+  /** The functions that list unfinished work. They are called between steps, and must not change the process. */
+  readonly waitSources = new Set<() => readonly Omit<Wait, 'node'>[]>();
   /** A generator of numbers in [0, 1) with 32 random bits each. */
   private generator: (() => number) | null = null;
   private readonly locals = new Map<object, unknown>();

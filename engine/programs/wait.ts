@@ -1,0 +1,20 @@
+import type { StackFrame } from '../stack-frames.js';
+import type { Micros } from '../time.js';
+
+/** Unfinished work of a program. Idle workers, listeners and streams are not waits. */
+export interface Wait {
+  /** Identifies the wait for as long as it lasts, and is the same in every repetition of the run. */
+  readonly id: string;
+  /** A `hang` is code that has not finished. A `leak` is a group of resources whose number has only grown. */
+  readonly kind: 'hang' | 'leak';
+  /** The node or client that waits. */
+  readonly node: string;
+  /** A noun phrase, such as `the request POST /orders` or `14 connections to db:5432`. */
+  readonly subject: string;
+  /** The time at which the wait began. For a leak, the time at which its newest member was created. */
+  readonly since: Micros;
+  /** A clause that explains why nothing will end the wait, if that is known. */
+  readonly reason?: string | undefined;
+  /** The code that waits, innermost frame first. It is absent if only a run with `locatedWaits` can find it. */
+  readonly stack?: readonly StackFrame[] | undefined;
+}

@@ -72,9 +72,8 @@ export function addNew(program: Command, { terminal }: CommandContext, done: (co
 
   function newProgram(name: string, template: ProgramTemplate): void {
     checkName(name, name, 'a program');
-    const files = PROGRAMS[template].files(name);
-    writeFolder(name, files);
-    const install = 'package.json' in files ? `\n  npm install --prefix ${name}` : '';
+    writeFolder(name, PROGRAMS[template].files(name));
+    const install = template === 'postgres' ? `\n  npm install --prefix ${name}` : '';
     terminal.out(
       `\nNext, find, shrink and explain the bug in ${name}/${PROGRAMS[template].main}:${install}\n  npx splitbrain fuzz ${name}/scenario.yaml`,
     );

@@ -1,3 +1,5 @@
+import { MODULE_PACKAGE } from './new-protocol.js';
+
 /** Returns the files of a new project for `splitbrain/runtime`, by name. docs/getting-started.md shows them. */
 export function newProgramFiles(name: string): Readonly<Record<string, string>> {
   return {
@@ -6,6 +8,7 @@ export function newProgramFiles(name: string): Readonly<Record<string, string>> 
     'scenario.yaml': scenarioFile(name),
     [`${name}.test.js`]: TEST,
     'README.md': readmeFile(name),
+    'package.json': MODULE_PACKAGE,
   };
 }
 

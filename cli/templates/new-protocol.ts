@@ -1,3 +1,6 @@
+/** Makes a folder's files ES modules even if the enclosing project is CommonJS, which is the default of `npm init`. */
+export const MODULE_PACKAGE = '{ "private": true, "type": "module" }\n';
+
 /** Returns the files of a new protocol: a register stored on one node. It is small, correct, and easy to break. */
 export function newProtocolFiles(name: string): Readonly<Record<string, string>> {
   const camel = name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
@@ -7,8 +10,7 @@ export function newProtocolFiles(name: string): Readonly<Record<string, string>>
     'scenario.ts': scenarioFile(name, camel),
     [`${name}.test.ts`]: TEST_FILE,
     'README.md': readmeFile(name),
-    // The files are ES modules even if the enclosing project is CommonJS, which is the default of `npm init`.
-    'package.json': '{ "private": true, "type": "module" }\n',
+    'package.json': MODULE_PACKAGE,
   };
 }
 

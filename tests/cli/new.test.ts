@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Workplace } from './workplace.js';
 
 let place: Workplace;
@@ -11,6 +11,15 @@ beforeAll(() => {
 afterAll(() => place.remove());
 
 describe('new', () => {
+  it('creates a program that runs in a CommonJS project', async () => {
+    const project = new Workplace();
+    onTestFinished(() => project.remove());
+    project.write('package.json', '{ "type": "commonjs" }');
+    expect((await project.run(['new', 'program', 'likes'])).stdout).not.toContain('npm install');
+    const run = await project.run(['run', 'likes/scenario.yaml', '--set', 'clients.count=1']);
+    expect(run).toMatchObject({ status: 0, stderr: '' });
+  });
+
   it('creates a protocol that passes until its value is moved to volatile state', { timeout: 180_000 }, async () => {
     expect((await place.run(['new', 'my-register'])).status).toBe(0);
     expect(await place.refusal(['new', 'my-register'])).toMatch(/my-register already exists/);

@@ -15,7 +15,7 @@ export interface HistoryProblem {
     | 'bad-input';
   /** The position of the event in the history, starting at 0. `ReadHistory.lineOf` converts it to a line number. */
   readonly at: number;
-  /** The event's own `index`. */
+  /** The event's own `index`, or its position if it has none. */
   readonly index: number;
   readonly message: string;
   readonly expected: string;
@@ -90,7 +90,7 @@ export function problemsOf(history: History): HistoryProblem[] {
   for (const [at, event] of history.entries()) {
     const found =
       indexProblem(event, last) ?? (event.process === 'nemesis' ? undefined : processProblem(event, open, gone));
-    if (found !== undefined) problems.push({ at, index: event.index, ...found });
+    if (found !== undefined) problems.push({ at, index: event.index ?? at, ...found });
     last = event;
     if (event.process === 'nemesis') continue;
     if (event.type === 'invoke') open.set(event.process, event);
@@ -103,13 +103,21 @@ export function problemsOf(history: History): HistoryProblem[] {
 type Found = Omit<HistoryProblem, 'at' | 'index'>;
 
 function indexProblem(event: HistoryEvent, last: HistoryEvent | undefined): Found | undefined {
-  const rising = last === undefined || event.index > last.index;
+  if (event.index === undefined) {
+    return {
+      code: 'index-not-rising',
+      message: 'the event has no index',
+      expected: 'numbered events, as from events.map((event, index) => ({ ...event, index }))',
+      hint: 'Number the events in their order, or read them from text with readHistory, which numbers them from 0.',
+    };
+  }
+  const rising = last?.index === undefined || event.index > last.index;
   if (Number.isSafeInteger(event.index) && event.index >= 0 && rising) return undefined;
   return {
     code: 'index-not-rising',
     message: `index ${showValue(event.index)} follows ${last === undefined ? 'nothing' : showValue(last.index)}`,
     expected: 'strictly increasing integers',
-    hint: 'If the history comes from another tool, omit the indices and they will be numbered from 0.',
+    hint: 'In a file, omit the indices and they will be numbered from 0. In an array, number the events in their order.',
   };
 }
 

@@ -1,5 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { HistoryError, kv, linearizable, problemsOf, readHistory, register } from '../../../checkers/index.js';
+import {
+  consistency,
+  HistoryError,
+  kv,
+  linearizable,
+  problemsOf,
+  readHistory,
+  register,
+} from '../../../checkers/index.js';
 import { locateProblem } from '../../../checkers/formats/read-history.js';
 import type { HistoryEvent } from '../../../engine/history.js';
 import { randomHistory } from '../random-history.js';
@@ -31,6 +39,11 @@ describe('a malformed history is rejected', () => {
   test('a repeated or decreasing index', () => {
     expect(codes([event(3, 'invoke', 0), event(3, 'ok', 0)])).toEqual(['1 index-not-rising']);
     expect(codes([event(3, 'invoke', 0), event(2, 'ok', 0)])).toEqual(['1 index-not-rising']);
+  });
+  test('events without an index', () => {
+    const events = [event(0, 'invoke', 0), event(1, 'ok', 0)].map(({ index: _, ...rest }) => rest as HistoryEvent);
+    expect(() => consistency(events, kv)).toThrow(/^event 0: the event has no index; .* events\.map\(/);
+    expect(codes(events.map((one, index) => ({ ...one, index })))).toEqual([]);
   });
   test('acting after info', () => {
     expect(codes([event(0, 'invoke', 0), event(1, 'info', 0), event(2, 'invoke', 0)])).toEqual(['2 acts-after-info']);

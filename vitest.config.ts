@@ -41,29 +41,33 @@ process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache
  */
 const V8_FLAGS = parseInt(process.versions.node) === 24 ? ['--invocation-count-for-turbofan=30000'] : [];
 
+/** The projects do not extend the root's options, because an inherited `maxWorkers` would override `--maxWorkers`. */
+const PROJECT_OPTIONS = {
+  testTimeout,
+  hookTimeout: 60_000,
+  // Failures show long messages and values in full.
+  chaiConfig: { truncateThreshold: 400 },
+  // HTML reports embed their style sheets, which vitest would otherwise replace with empty strings.
+  css: true,
+  pool: 'forks',
+  execArgv: V8_FLAGS,
+  server: { deps: { external: [/\/dist\//] } },
+};
+
 export default defineConfig(({ mode }) => {
   const skipped = ['**/node_modules/**', ...(SKIPPED_IN_MODE[mode] ?? [])];
   return {
     test: {
       globalSetup: ['tests/global-setup.js'],
       ...(REPORT_FILE !== undefined && { reporters: ['default', 'json'], outputFile: REPORT_FILE }),
-      testTimeout,
-      hookTimeout: 60_000,
-      // Failures show long messages and values in full.
-      chaiConfig: { truncateThreshold: 400 },
-      // HTML reports embed their style sheets, which vitest would otherwise replace with empty strings.
-      css: true,
-      pool: 'forks',
-      execArgv: V8_FLAGS,
       // The default is one less than the number of cores, which would halve the speed on two cores.
       maxWorkers: '100%',
-      server: { deps: { external: [/\/dist\//] } },
       // Projects run in alphabetical order. The second has hundreds of short files, which keep every core busy.
       projects: [
-        { extends: true, test: { name: 'isolated', include: ISOLATED_TESTS, exclude: [...skipped] } },
+        { test: { ...PROJECT_OPTIONS, name: 'isolated', include: ISOLATED_TESTS, exclude: [...skipped] } },
         {
-          extends: true,
           test: {
+            ...PROJECT_OPTIONS,
             name: 'native',
             include: ['tests/**/*.test.{ts,tsx}'],
             exclude: [...ISOLATED_TESTS, ...skipped],

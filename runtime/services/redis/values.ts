@@ -68,17 +68,6 @@ export function isEmptyCollection(value: Value): boolean {
   return value.type === 'zset' && value.scores.size === 0;
 }
 
-/** Returns the number of leading items that satisfy `isBefore`, by binary search. */
-export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let low = 0;
-  for (let high = items.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(items[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** Serializes to JSON, which unlike V8's own format is the same on every Node version. */
 export function serialize(data: unknown): string {
   return JSON.stringify(data, (_key, value: unknown) => {

@@ -1,6 +1,7 @@
+import { countBefore } from '../../../system/count-before.js';
 import { integer, parseDouble, sliceBounds } from '../numbers.js';
 import { fail } from '../reply.js';
-import { countBefore, type Scored, type SortedSet } from '../values.js';
+import type { Scored, SortedSet } from '../values.js';
 
 export type RangeKind = 'rank' | 'score' | 'lex';
 /** Finds a range in the members of a sorted set, and returns the arguments of `slice`. */

@@ -1,12 +1,6 @@
+import { countBefore } from '../../../system/count-before.js';
 import { fail, type Reply } from '../reply.js';
-import {
-  countBefore,
-  type ConsumerGroup,
-  type Delivery,
-  type Stream,
-  type StreamEntry,
-  type StreamId,
-} from '../values.js';
+import { type ConsumerGroup, type Delivery, type Stream, type StreamEntry, type StreamId } from '../values.js';
 
 /** Redis stores entries in nodes of up to this many, and trimming with `~` removes only whole nodes. */
 export const NODE_ENTRIES = 100;

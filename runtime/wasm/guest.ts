@@ -1,3 +1,4 @@
+import type { Wait } from '../../engine/programs/wait.js';
 import type { StackFrame } from '../../engine/stack-frames.js';
 import type { Micros } from '../../engine/time.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
@@ -10,6 +11,16 @@ export type Imports = Record<string, (...args: never[]) => number>;
 
 /** The WASI functions that may have to wait. */
 export const BLOCKING_CALLS: readonly string[] = ['fd_read', 'poll_oneoff', 'fd_sync', 'fd_datasync', 'sched_yield'];
+
+export type GuestWait = Omit<Wait, 'node'>;
+
+/** A request that the program has to answer, in any protocol. */
+export interface GuestRequest {
+  /** Unique among the open requests of a process. */
+  readonly id: string;
+  /** The kind of request, such as `read`. */
+  readonly name: string;
+}
 
 /** A module as a compiler has written it, and what is known about its sources. */
 export interface Build {
@@ -29,6 +40,8 @@ export interface GuestModule {
   readonly root: string;
   /** Patterns for the names of the library functions that cannot be simulated, by the feature that they provide. */
   readonly refused: Readonly<Record<string, RegExp>>;
+  /** True if the program contains code that waits for signals. */
+  readonly handlesSignals?: boolean;
   attach(host: GuestHost): Guest;
 }
 
@@ -45,6 +58,8 @@ export interface GuestHost {
   readonly memory: LinearMemory;
   /** True until the node has answered its setup requests. */
   isStarting(): boolean;
+  /** The number of bytes that wait on stdin. */
+  unreadBytes(): number;
   /** Suspends the program until `isDone` returns true. An import must return the result, which is 0, at once. */
   block(isDone: () => boolean): number;
   /** Blocks for a time, and then calls `complete`. `call` describes the wait in traces. */
@@ -70,7 +85,11 @@ export interface Guest {
   /** Makes `run` return after the current import. */
   suspend(): void;
   /** Called when stdin has new data. */
-  onInput?(): void;
+  onInput?(request: GuestRequest | undefined): void;
+  /** Called during the import with which the program answers a request. */
+  onAnswer?(id: string): void;
+  /** Lists the unfinished work of a suspended program. */
+  waits(): GuestWait[];
   /** True if the program must leave `poll_oneoff` although it has no event. */
   hasWork?(): boolean;
   /** Returns the frames of the user's own code, innermost first, during an import or after a trap. */

@@ -6,7 +6,7 @@ import { withinLimit } from '../javascript/globals/web-assembly.js';
 import { locationText } from '../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { Instance, RuntimeError } from '../system/web-assembly-api.js';
-import type { Guest, GuestExports, GuestHost, Imports, PendingSync } from './guest.js';
+import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, PendingSync } from './guest.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
 import { FileCalls } from './wasi/file-calls.js';
 import { LinearMemory } from './wasi/linear-memory.js';
@@ -19,6 +19,7 @@ import { MEMORY_MB_MAX, type WasmProgram } from './wasm-program.js';
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
 const HAS_EFFECT = /^fd_(p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
+const STRIPPED = 'the module is stripped, so its attempts to use sockets, threads or child processes go unnoticed';
 /** Thrown through the module's frames when its process has ended. */
 const ENDED = new Error('the process has ended');
 
@@ -28,6 +29,7 @@ export class WasmProcess implements GuestHost {
   readonly memory: LinearMemory;
   private readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
+  readonly time: TimeCalls = new TimeCalls(this, () => this.guest.hasWork?.() === true);
   private readonly files: FileCalls;
   /** Tries to complete the call in which the program is blocked. It is null while the program runs. */
   private tryToUnblock: (() => boolean) | null = () => true;
@@ -44,13 +46,24 @@ export class WasmProcess implements GuestHost {
     this.exports = withinLimit(() => new Instance<GuestExports>(program.compiled, imports)).exports;
     this.memory = new LinearMemory(this.exports.memory);
     process.handles.add({ keepsAlive: () => true });
+    process.waitSources.add(() => (process.end === null ? this.guest.waits() : []));
+    if (program.isStripped) process.host.machine.reportNotChecked('unsupported calls', STRIPPED);
   }
 
   /** Appends to stdin, and lets the program handle the text. */
-  write(text: string): void {
+  write(text: string, request?: GuestRequest): void {
     this.streams.input.push(Buffer.from(text));
-    this.guest.onInput?.();
+    this.guest.onInput?.(request);
     this.run();
+  }
+
+  /** Records that the output which the program is writing answers a request. */
+  answered(id: string): void {
+    this.guest.onAnswer?.(id);
+  }
+
+  unreadBytes(): number {
+    return this.streams.input.length;
   }
 
   run(): void {
@@ -92,12 +105,10 @@ export class WasmProcess implements GuestHost {
   }
 
   private systemCalls(args: readonly string[]): Imports {
-    const { streams, guest } = this;
-    const sources = { inputBytes: () => streams.input.length, isInterrupted: () => guest.hasWork?.() === true };
     const calls: Imports = {
       ...processCalls(this, args),
-      ...new TimeCalls(this, sources).imports,
-      ...streams.over(this.files.imports),
+      ...this.time.imports,
+      ...this.streams.over(this.files.imports),
       proc_exit: (status: number) => {
         this.end(status);
         throw ENDED;

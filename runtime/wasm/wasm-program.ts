@@ -23,6 +23,8 @@ export interface WasmProgram extends GuestModule {
   readonly compiled: object;
   /** The feature that each disabled function provides, by function index. */
   readonly refusedFunctions: ReadonlyMap<number, string>;
+  /** True if the module has no names by which to recognize those functions. */
+  readonly isStripped: boolean;
 }
 
 const LANGUAGES = {
@@ -60,7 +62,7 @@ function prepare(build: Build, path: string): WasmProgram {
       for (const [index, name] of names) if (pattern.test(name)) refusedFunctions.set(index, feature);
     for (const index of refusedFunctions.keys()) binary.disable(index);
     binary.limitMemory((MEMORY_MB_MAX * 1024 * 1024) / WASM_PAGE_BYTES);
-    return { ...module, compiled: new Module(binary.toBytes()), refusedFunctions };
+    return { ...module, compiled: new Module(binary.toBytes()), refusedFunctions, isStripped: names.size === 0 };
   } catch (error) {
     if (!(error instanceof RangeError) && (error as Error).name !== 'CompileError') throw error;
     throw cannotRun(

@@ -3,6 +3,7 @@ import type { Plain } from '../../../engine/protocol/shape.js';
 import { US_PER_SECOND, type Micros } from '../../../engine/time.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { Timeout } from '../../javascript/process/timers.js';
+import type { GuestRequest } from '../../wasm/guest.js';
 import { parseExactly, stringifyExactly } from './exact-json.js';
 import { excerpt, Port, violate, type Body, type Message } from './port.js';
 
@@ -19,6 +20,8 @@ const LINE_LENGTH_MAX = 16_000_000;
  * up, and then passes messages between the network and the node's standard streams.
  */
 export class NodeSession {
+  /** Called with the id of a request when the node answers it, or forwards it in the name of its client. */
+  onAnswer: ((id: string) => void) | undefined;
   private readonly port: Port;
   private deadline: Timeout;
   /** The requests of clients that arrived before the node was set up. */
@@ -35,7 +38,7 @@ export class NodeSession {
   constructor(
     readonly process: SimulatedProcess,
     private readonly setup: readonly Body[],
-    private readonly write: (text: string) => void,
+    private readonly write: (text: string, request?: GuestRequest) => void,
   ) {
     this.port = process.host.device(Port);
     this.port.onMessage = (message) => this.deliver(message);
@@ -94,9 +97,13 @@ export class NodeSession {
   }
 
   private deliver(message: Message): void {
-    if (this.isReady || this.process.host.cluster.machine(message.src)?.isClient !== true)
-      this.write(`${stringifyExactly(message)}\n`);
-    else this.hold(message);
+    const { src, body } = message;
+    const isFromClient = this.process.host.cluster.machine(src)?.isClient === true;
+    if (isFromClient && !this.isReady) return this.hold(message);
+    // A message from another node need not be answered, even if it has a `msg_id`.
+    const isRequest = isFromClient || src === SETUP_CLIENT;
+    const request = isRequest ? { id: requestId(src, body['msg_id']), name: body['type'] as string } : undefined;
+    this.write(`${stringifyExactly(message)}\n`, request);
   }
 
   /** A scenario may end before the setup times out, and must not pass in silence. */
@@ -137,6 +144,8 @@ export class NodeSession {
       return 'a line that is not a message, which needs the strings "src" and "dest" and the object "body"';
     const { cluster } = this.process.host;
     if (cluster.machine(src) === undefined) return `a message from the unknown node ${excerpt(JSON.stringify(src))}`;
+    if (src !== this.process.host.name) this.onAnswer?.(requestId(src, body['msg_id']));
+    if ('in_reply_to' in body) this.onAnswer?.(requestId(dest, body['in_reply_to']));
     if (dest === SETUP_CLIENT) return this.handleSetupReply(body);
     if (cluster.machine(dest) === undefined) return `a message to the unknown node ${excerpt(JSON.stringify(dest))}`;
     this.port.send(dest, body, src);
@@ -153,4 +162,8 @@ export class NodeSession {
     this.continueSetup();
     return null;
   }
+}
+
+function requestId(client: string, messageId: Plain | undefined): string {
+  return `${client} ${typeof messageId === 'number' ? messageId : ''}`;
 }

@@ -1,3 +1,4 @@
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { termination } from '../../javascript/globals/process-exit.js';
 import { processObject } from '../../javascript/globals/process-globals.js';
 import { outputOf, standardInput } from '../../javascript/globals/standard-streams.js';
@@ -5,11 +6,18 @@ import { runMain } from '../../javascript/loader/module-loader.js';
 import { shownPath } from '../../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import { compiledSourceAt, type CompiledSource } from '../../wasm/compiled-source.js';
+import type { GuestRequest } from '../../wasm/guest.js';
 import { WasmProcess } from '../../wasm/wasm-process.js';
 import { loadWasmProgram } from '../../wasm/wasm-program.js';
 import type { NodeLauncher } from './maelstrom-node.js';
 import { NodeSession } from './node-session.js';
 import { Port, type Body } from './port.js';
+
+/** A real node may well have to wait this long for `init`. */
+const INIT_DELAY: Micros = 250 * US_PER_MS;
+const EARLY_TIMER =
+  'the node starts a short timer before init, which arrives at once here but may come after the timer fires';
+const NO_SIGNALS = 'WASI has no signals, so a shutdown ended the node without notifying it';
 
 type Language = Pick<NodeLauncher, 'files' | 'start'>;
 
@@ -42,20 +50,37 @@ function webAssembly(source: CompiledSource, args: readonly string[]): Language 
   return {
     files: program.sources,
     start(process, setup) {
-      const session: NodeSession = connect(process, setup, (text) => instance.write(text));
+      const { machine } = process.host;
+      const onShutdown = (): void => {
+        if (program.handlesSignals === true) machine.reportNotChecked('signal handlers', NO_SIGNALS);
+      };
+      const session: NodeSession = connect(
+        process,
+        setup,
+        (text, request) => instance.write(text, request),
+        onShutdown,
+      );
       const instance = new WasmProcess(process, program, args, () => !session.isReady);
+      session.onAnswer = (id) => instance.answered(id);
       instance.run();
+      if (instance.time.nextTimer <= INIT_DELAY) machine.reportNotChecked('a late init', EARLY_TIMER);
     },
   };
 }
 
-function connect(process: SimulatedProcess, setup: readonly Body[], write: (text: string) => void): NodeSession {
+function connect(
+  process: SimulatedProcess,
+  setup: readonly Body[],
+  write: (text: string, request?: GuestRequest) => void,
+  onShutdown?: () => void,
+): NodeSession {
   // A write can be caused by the node's own output, and must not enter the node's code from there.
-  const session = new NodeSession(process, setup, (text) => process.soon(() => write(text)));
+  const session = new NodeSession(process, setup, (text, request) => process.soon(() => write(text, request)));
   outputOf(process, 1).receiver = (text) => session.read(text);
   // Other programs may exit with status 0, but a Maelstrom node must keep running.
   process.host.device(Port).flush = () => {
-    if (process.end?.kind !== 'exit' || process.local(termination).isRequested) return;
+    if (process.end?.kind !== 'exit') return;
+    if (process.local(termination).isRequested) return onShutdown?.();
     const { code } = process.end;
     process.end = null;
     session.failExit(`status ${code}`);

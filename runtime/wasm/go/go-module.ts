@@ -8,15 +8,22 @@ import {
   type GuestExports,
   type GuestHost,
   type GuestModule,
+  type GuestRequest,
+  type GuestWait,
   type Imports,
   type Panic,
 } from '../guest.js';
+import { STDIN } from '../wasi/stream-calls.js';
 import { goPanicIn } from './go-panic.js';
+import { GoroutineRoles } from './goroutine-roles.js';
 import { GoroutineScheduler } from './goroutine-scheduler.js';
+import { GoroutineTable } from './goroutine-table.js';
+import { GoroutineWaits } from './goroutine-waits.js';
 import { LineTable, type CallSite } from './line-table.js';
+import { runtimeLayout, type RuntimeLayout } from './runtime-layout.js';
 
 /** The indexes of Go's registers among the module's globals. */
-const [SP, PAUSE] = [0, 7];
+const [SP, G, PAUSE] = [0, 2, 7];
 const [CALL, GLOBAL_GET] = [0x10, 0x23];
 const STUB_BYTES_MAX = 100;
 /** The end of the dispatch loop: repeat while PAUSE is 0, and then clear it. */
@@ -26,11 +33,17 @@ const AFTER_CALL = ['230021013602', '23002101ad21'].map((code) => Buffer.from(co
 /** The end of a function that returns normally: store SP, and return 0. */
 const NORMAL_RETURN = Buffer.from('240041000f', 'hex');
 const FRAMES_MAX = 64;
+/** The functions of a package main, and of packages whose path begins with a domain. */
+const NOT_STANDARD = /^main\.|^[\w-]+\.[\w.-]+\//;
+/** The compiler generates these functions to pass the arguments of a `go` statement. */
+const WRAPPER = /\.gowrap\d+$/;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
+const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const ONE_THREAD = 'goroutines run on one thread, and switch only where they synchronize';
 
 interface GoExports extends GuestExports {
   readonly sp: { readonly value: number };
+  readonly g: { readonly value: bigint };
   readonly pause: { value: number };
   dispatch(): void;
 }
@@ -39,7 +52,9 @@ interface GoExports extends GuestExports {
 interface GoCode {
   readonly build: Build;
   readonly choices: Map<CallSite, string | null>;
+  readonly forEachG: Buffer | undefined;
   lines?: LineTable;
+  layout?: RuntimeLayout | null;
 }
 
 /**
@@ -63,20 +78,24 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
     stub.set([GLOBAL_GET, PAUSE], stub.lastIndexOf(NORMAL_RETURN) + 2);
   }
   binary.addExport('sp', 'global', SP);
+  binary.addExport('g', 'global', G);
   binary.addExport('pause', 'global', PAUSE);
   binary.addExport('dispatch', 'function', loop[0]);
   binary.mergeData();
-  const code: GoCode = { build, choices: new Map() };
+  const bodies = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, binary.bodies.get(index)]));
+  const code: GoCode = { build, choices: new Map(), forEachG: bodies.get('runtime.forEachG') };
   const refused = {
     'a socket': /^net\.socket$/,
     'a child process': /^os\.startProcess$|^os_exec\.__Cmd_\.Start$/,
     ...(build.isStandard === undefined && { 'os/signal in a prebuilt module': /^os_signal\.Notify$/ }),
   };
-  return { binary, root: '/', refused, attach: (host) => new GoGuest(host, code) };
+  const handlesSignals = bodies.has('os_signal.Notify');
+  return { binary, root: '/', refused, handlesSignals, attach: (host) => new GoGuest(host, code) };
 }
 
 class GoGuest implements Guest {
   private readonly scheduler: GoroutineScheduler;
+  private roles: GoroutineRoles | undefined;
   private hasStarted = false;
 
   constructor(
@@ -93,29 +112,55 @@ class GoGuest implements Guest {
     return this.host.exports as GoExports;
   }
 
+  /** The address of the goroutine that has called the current import. */
+  private get running(): number {
+    return Number(this.exports.g.value);
+  }
+
   link(wasi: Imports): Record<string, Imports> {
     const splitbrain = {
       preempt: (goroutine: number, isIo: number) => this.preempt(goroutine, isIo === 1),
       sync: (goroutine: number, fd: number) => Number(this.scheduler.sync(goroutine, fd)),
       next: (willPoll: number) => this.scheduler.next(willPoll === 1),
     };
-    return { wasi_snapshot_preview1: wasi, splitbrain };
+    const observed: Imports = {
+      // The main goroutine makes this call when it initializes the package syscall, before any of the user's code.
+      fd_prestat_get: (fd, result) => {
+        this.roles ??= this.findGoroutines();
+        return wasi['fd_prestat_get']!(fd, result);
+      },
+      fd_read: (fd, vectors, count, result) => {
+        if (fd === STDIN) this.roles?.onRead(this.running);
+        return wasi['fd_read']!(fd, vectors, count, result);
+      },
+    };
+    return { wasi_snapshot_preview1: { ...wasi, ...observed }, splitbrain };
   }
 
   run(): void {
     this.scheduler.beginStep();
-    if (this.hasStarted) return this.exports.dispatch();
-    this.hasStarted = true;
     this.code.lines ??= new LineTable(this.host.memory.bytes);
-    this.exports._start();
+    if (this.hasStarted) this.exports.dispatch();
+    else this.exports._start();
+    this.hasStarted = true;
+    this.roles?.endStep(this.scheduler.isSettled);
   }
 
   suspend(): void {
     this.exports.pause.value = 1;
   }
 
-  onInput(): void {
+  onInput(request: GuestRequest | undefined): void {
     this.scheduler.onInput();
+    if (request !== undefined) this.roles?.onRequest(request);
+  }
+
+  onAnswer(id: string): void {
+    this.roles?.onAnswer(id, this.running);
+  }
+
+  waits(): GuestWait[] {
+    return this.roles === undefined ? [] : new GoroutineWaits(this.roles, (calls) => this.ownOrLibrary(calls)).list();
   }
 
   hasWork(): boolean {
@@ -146,7 +191,28 @@ class GoGuest implements Guest {
       choice = isIo || build.isStandard?.(caller.file) === false ? `preempt:${name}` : null;
       choices.set(caller, choice);
     }
+    this.roles?.onPoint(goroutine);
     return choice === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, choice));
+  }
+
+  private findGoroutines(): GoroutineRoles | undefined {
+    const { code, host, running } = this;
+    if (code.layout === undefined)
+      code.layout = code.forEachG === undefined ? null : runtimeLayout(host.memory, code.forEachG, running);
+    if (code.layout !== null)
+      return new GoroutineRoles(host, new GoroutineTable(host.memory, code.layout, code.lines!, running));
+    host.process.host.machine.reportNotChecked('blocked goroutines', NO_LAYOUT);
+    return undefined;
+  }
+
+  /** A goroutine has none of the user's frames if a library has started it, or if the sources of a module are missing. */
+  private ownOrLibrary(calls: readonly CallSite[]): StackFrame[] {
+    const written = calls.filter((call) => !WRAPPER.test(call.function));
+    const own = this.own(written);
+    if (own.length > 0) return own;
+    return written
+      .filter((call) => NOT_STANDARD.test(call.function))
+      .map(({ function: name, file, line }) => ({ function: name, file, line, column: 1 }));
   }
 
   private callers(count: number): CallSite[] {

@@ -45,6 +45,11 @@ export class GoroutineScheduler {
     private readonly frames: () => StackFrame[],
   ) {}
 
+  /** True if no goroutine is preempted or syncing. */
+  get isSettled(): boolean {
+    return this.parked === 0;
+  }
+
   beginStep(): void {
     this.points = 0;
     if (this.ready.length === 0) this.visits.clear();

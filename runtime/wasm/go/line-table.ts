@@ -45,13 +45,24 @@ export class LineTable {
     const sites: CallSite[] = [];
     for (let at = sp; sites.length < count && at + RETURN_ADDRESS_BYTES <= memory.byteLength;) {
       const pc = memory.getUint32(at + 2, true) * BLOCKS + memory.getUint16(at, true);
-      let site = this.sites.get(pc);
-      if (site === undefined) this.sites.set(pc, (site = this.lookUp(pc)));
+      const site = this.siteAt(pc);
       if (site === null) break;
       sites.push(site);
       at += site.frameBytes;
     }
     return sites;
+  }
+
+  /** Returns the calls of a parked goroutine, given the registers that it has saved. */
+  parkedCallers(memory: DataView, pc: number, sp: number, count: number): CallSite[] {
+    const site = this.siteAt(pc);
+    return site === null ? [] : [site, ...this.callers(memory, sp + site.frameBytes - RETURN_ADDRESS_BYTES, count - 1)];
+  }
+
+  private siteAt(pc: number): CallSite | null {
+    let site = this.sites.get(pc);
+    if (site === undefined) this.sites.set(pc, (site = this.lookUp(pc)));
+    return site;
   }
 
   private lookUp(pc: number): CallSite | null {

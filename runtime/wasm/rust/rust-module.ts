@@ -1,4 +1,5 @@
 import type { StackFrame } from '../../../engine/stack-frames.js';
+import type { Micros } from '../../../engine/time.js';
 import { WASM_PAGE_BYTES } from '../../system/web-assembly-api.js';
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
 import type { WasmBinary } from '../binary/wasm-binary.js';
@@ -9,9 +10,11 @@ import {
   type GuestExports,
   type GuestHost,
   type GuestModule,
+  type GuestWait,
   type Imports,
   type Panic,
 } from '../guest.js';
+import { STDIN } from '../wasi/stream-calls.js';
 import { wasmFrames, type WasmFrame } from '../wasm-frames.js';
 import { asyncify } from './asyncify.js';
 import { readableName, rustPanicIn } from './rust-panic.js';
@@ -28,6 +31,9 @@ const REFUSED = {
   'std::process::id': /std(7process2id|::process::id\b)/,
   'std::env::temp_dir': /std(3env8|::env::)temp_dir/,
 };
+
+const SPAWNS_TASKS = /tokio.{1,2}task.{1,2}(spawn.{1,3}spawn|local.*spawn_local)/;
+const FIXED_ORDER = 'tokio runs tasks in one fixed order, and none of them while the node waits for stdin';
 
 interface AsyncifyExports extends GuestExports {
   asyncify_start_unwind(savedStack: number): void;
@@ -48,13 +54,24 @@ export function rustModule(original: WasmBinary, build: Build, program: string):
       return file === undefined ? [] : { ...position!, file, function: readableName(names.get(functionIndex)) };
     });
   };
+  const hasTasks = [...names.values()].some((name) => SPAWNS_TASKS.test(name));
+  const attach = (host: GuestHost): Guest => {
+    const { machine } = host.process.host;
+    if (hasTasks) {
+      machine.reportNotChecked('task schedules', FIXED_ORDER);
+      machine.reportNotChecked('blocked tasks', "tokio's tasks cannot be listed");
+    }
+    return new RustGuest(host, build, ownFrames);
+  };
   // In wasi-libc, the working directory is always the root.
-  return { binary, root: WORKING_DIRECTORY, refused: REFUSED, attach: (host) => new RustGuest(host, build, ownFrames) };
+  return { binary, root: WORKING_DIRECTORY, refused: REFUSED, attach };
 }
 
 class RustGuest implements Guest {
   private state: 'running' | 'suspended' | 'rewinding' = 'running';
   private savedStack = 0;
+  /** The time of the first sleep since the program last read stdin, and the stack of the latest. */
+  private sleep: { readonly since: Micros; readonly trace: Error } | null = null;
 
   constructor(
     private readonly host: GuestHost,
@@ -76,7 +93,18 @@ class RustGuest implements Guest {
         this.state = 'running';
         return 0;
       };
-    const blocking = Object.fromEntries(BLOCKING_CALLS.map((name) => [name, resumable(wasi[name]!)]));
+    const observed: Imports = {
+      ...wasi,
+      fd_read: (fd, vectors, count, result) => {
+        if (fd === STDIN) this.sleep = null;
+        return wasi['fd_read']!(fd, vectors, count, result);
+      },
+      poll_oneoff: (...args) => {
+        this.sleep = { since: this.sleep?.since ?? this.host.process.host.cluster.now(), trace: new Error('current') };
+        return wasi['poll_oneoff']!(...args);
+      },
+    };
+    const blocking = Object.fromEntries(BLOCKING_CALLS.map((name) => [name, resumable(observed[name]!)]));
     return { wasi_snapshot_preview1: { ...wasi, ...blocking } };
   }
 
@@ -104,6 +132,15 @@ class RustGuest implements Guest {
     host.memory.setU32(this.savedStack + 4, this.savedStack + SAVED_STACK_PAGES * WASM_PAGE_BYTES);
     exports.asyncify_start_unwind(this.savedStack);
     this.state = 'suspended';
+  }
+
+  waits(): GuestWait[] {
+    if (this.sleep === null || this.host.unreadBytes() === 0) return [];
+    const { since, trace } = this.sleep;
+    const reason = 'it sleeps, and no longer reads stdin';
+    return [
+      { id: `sleep ${since}`, kind: 'hang', subject: 'the main thread', since, reason, stack: this.frames(trace) },
+    ];
   }
 
   frames(trap = new Error('current')): StackFrame[] {

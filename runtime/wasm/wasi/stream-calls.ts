@@ -3,7 +3,8 @@ import { ByteQueue } from '../../system/net/byte-queue.js';
 import type { GuestHost, Imports } from '../guest.js';
 import { ERRNO } from './errno.js';
 
-const [STDIN, STDOUT, STDERR] = [0, 1, 2] as const;
+export const STDIN = 0;
+const [STDOUT, STDERR] = [1, 2] as const;
 const NONBLOCK = 4;
 const FDSTAT_BYTES = 24;
 /** The report of a panic is looked for in this much of stderr. Go prints every goroutine after a fatal error. */

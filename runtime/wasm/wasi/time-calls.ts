@@ -16,13 +16,6 @@ const SLEEP_MIN: Micros = 50;
 /** A longer sleep never ends. */
 const SLEEP_MAX: Micros = 365 * 86_400 * US_PER_SECOND;
 
-/** The reasons other than time for which `poll_oneoff` returns. */
-export interface PollSources {
-  /** The number of unread bytes on stdin. */
-  inputBytes(): number;
-  isInterrupted(): boolean;
-}
-
 /** The calls that read clocks and that wait. */
 export class TimeCalls {
   private alarm: { readonly due: Micros; readonly timer: Timeout } | null = null;
@@ -44,8 +37,14 @@ export class TimeCalls {
 
   constructor(
     private readonly host: GuestHost,
-    private readonly sources: PollSources,
+    /** True if `poll_oneoff` must return although it has no event. */
+    private readonly isInterrupted: () => boolean,
   ) {}
+
+  /** The uptime at which the program's next timer fires. */
+  get nextTimer(): Micros {
+    return this.alarm?.due ?? Infinity;
+  }
 
   private timeOn(clock: number): Micros {
     const { process } = this.host;
@@ -70,7 +69,7 @@ export class TimeCalls {
     let [ready, earliest] = [0, Infinity];
     for (let at = subscriptions; at < subscriptions + count * SUBSCRIPTION_BYTES; at += SUBSCRIPTION_BYTES) {
       const [type, subject] = [bytes[at + 8]!, memory.u32(at + 16)];
-      const available = type === FD_READ && subject === 0 ? this.sources.inputBytes() : 1;
+      const available = type === FD_READ && subject === 0 ? this.host.unreadBytes() : 1;
       if (available === 0) continue;
       if (type === CLOCK) {
         const timeout = Math.ceil(memory.u64(at + 24) / NS_PER_US);
@@ -86,7 +85,7 @@ export class TimeCalls {
       memory.setU64(event + 24, 0);
     }
     memory.setU32(result, ready);
-    if (ready > 0 || this.sources.isInterrupted()) return true;
+    if (ready > 0 || this.isInterrupted()) return true;
     this.setAlarm(earliest, now);
     return false;
   }

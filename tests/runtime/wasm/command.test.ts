@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, utimesSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { runScenario, withSettings } from '../../../harness/index.js';
@@ -50,6 +50,14 @@ describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
     });
     const { status, stdout } = await command('maelstrom -w broadcast --bin b.wasm --time-limit 2 --nemesis partition');
     expect([status, stdout]).toEqual([0, expect.stringMatching(/not checked +goroutine schedules/)]);
+    expect(stdout).not.toMatch(/blocked goroutines|unsupported calls/);
+
+    // Renaming the section of function names has the effect of stripping the module.
+    const bytes = readFileSync(place.path('b.wasm'));
+    bytes.write('none', bytes.lastIndexOf('\u0004name') + 1);
+    writeFileSync(place.path('stripped.wasm'), bytes);
+    const stripped = await command('maelstrom -w broadcast --bin stripped.wasm --time-limit 1 --node-count 1');
+    expect(stripped.stdout).toMatch(/unsupported calls[^]*blocked goroutines/);
   });
 
   it("runs the guide's scenario, with JavaScript between two Go nodes", async () => {

@@ -3,7 +3,17 @@ import { basename, join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { nativeExecutable } from '../../../runtime/wasm/wasm-program.js';
 import { folderWith, printed } from '../programs.js';
-import { answersOfSeeds, BUILD_MS, GO_NODE, lacksGo, lacksRust, lineThat, probe, RUST_NODE } from './probes.js';
+import {
+  answersOfSeeds,
+  BUILD_MS,
+  GO_NODE,
+  lacksGo,
+  lacksRust,
+  lineThat,
+  notChecked,
+  probe,
+  RUST_NODE,
+} from './probes.js';
 
 const crash = (scope: string) => ({ faults: [{ do: 'crash', target: 'n1', scope, at: '2s', for: '1s' }] });
 const times = (count: number, name: string) => Array<string>(count).fill(name);
@@ -103,6 +113,14 @@ describe.skipIf(lacksGo)('goroutines', () => {
   it('may poll, and may wait for signals', async () => {
     const { answers } = await probe(GO_NODE, ['signal', 'poll', 'timeout'], { choices: { missing: 'dull' } });
     expect(answers).toEqual(['listening', 'done', 2]);
+  });
+
+  it('are not notified of a shutdown, and the result says so', async () => {
+    const limits = async (input: object) => notChecked((await probe(GO_NODE, ['signal'], {}, input)).run());
+    expect(await limits({ faults: [{ do: 'shutdown', target: 'n1', at: '2s', for: '1s' }] })).toContain(
+      'signal handlers',
+    );
+    expect(await limits(crash('process'))).not.toContain('signal handlers');
   });
 
   it('see a jump on the wall clock only', async () => {

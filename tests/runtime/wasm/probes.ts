@@ -1,7 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { defineScenario, runScenario, type RunOptions, type ScenarioInput } from '../../../harness/index.js';
+import {
+  defineScenario,
+  runScenario,
+  type RunOptions,
+  type ScenarioInput,
+  type ScenarioRun,
+} from '../../../harness/index.js';
 import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 
 export const GO_NODE = fileURLToPath(new URL('go-node', import.meta.url));
@@ -58,4 +64,9 @@ export async function answersOfSeeds(count: number, program: string, names: stri
 export function lineThat(does: string, file: string) {
   const lines = readFileSync(file, 'utf8').split('\n');
   return { file, line: lines.findIndex((text) => text.endsWith(`// ${does}`)) + 1 };
+}
+
+/** Returns the limits that the programs of a run have reported. */
+export function notChecked({ result }: ScenarioRun): string[] {
+  return (result.reportedNotChecked ?? []).map(({ check }) => check);
 }

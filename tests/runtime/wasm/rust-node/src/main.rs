@@ -34,6 +34,9 @@ fn probe(name: &str) -> String {
         "allocate" => loop {
             std::mem::forget(Vec::<u8>::with_capacity(64 << 20)); // allocates
         },
+        "hang" => loop {
+            std::thread::sleep(Duration::from_secs(60)); // hangs
+        },
         "pid" => std::process::id().to_string(),
         "exit" => std::process::exit(3),
         "socket" => std::net::TcpListener::bind("127.0.0.1:0").is_ok().to_string(), // listens

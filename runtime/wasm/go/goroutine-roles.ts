@@ -1,0 +1,117 @@
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { countBefore } from '../../system/count-before.js';
+import type { GuestHost, GuestRequest } from '../guest.js';
+import type { Goroutine, GoroutineTable } from './goroutine-table.js';
+import type { CallSite } from './line-table.js';
+
+/** A node that is never idle is taken to have started a request's handler after this time, which is two preemptions. */
+const DISPATCH_MAX: Micros = 100 * US_PER_MS;
+
+/** A request without an answer. If it has a goroutine of its own, that goroutine's id is in [firstId, endId). */
+export interface OpenRequest extends GuestRequest {
+  readonly since: Micros;
+  readonly firstId: number;
+  endId: number;
+}
+
+/**
+ * Collects evidence about the purpose of goroutines. A stack cannot tell it: a handler that hangs and a worker that is
+ * idle may both be receiving from a channel.
+ */
+export class GoroutineRoles {
+  /** The open requests by id, oldest first. */
+  readonly requests = new Map<string, OpenRequest>();
+  /** The origins of goroutines that have written an answer. */
+  readonly answeringOrigins = new Set<number>();
+  /** The origins of goroutines that have returned, as handlers do and workers do not. */
+  readonly finishingOrigins = new Set<number>();
+  /** The goroutine that last tried to read stdin, and the time of that attempt. */
+  readonly reader = { id: 0, since: 0 };
+  /** The first id after the node's setup, and the time at which the setup ended. */
+  readonly serving = { firstId: Infinity, since: 0 };
+  private readonly dispatching: OpenRequest[] = [];
+  /** For each step that has started goroutines, its time and the next id after it. */
+  private readonly births: { readonly time: Micros; readonly endId: number }[] = [];
+  /** By address, the id of the last goroutine there that wrote an answer, and the time of the last preemption point. */
+  private readonly answerers = new Map<number, number>();
+  private readonly lastPoints = new Map<number, Micros>();
+  /** By id, the stacks that a goroutine has had while the node had nothing to do. */
+  private readonly idleStacks = new Map<number, (readonly CallSite[])[]>();
+  private idleSteps = 0;
+
+  constructor(
+    private readonly host: GuestHost,
+    readonly table: GoroutineTable,
+  ) {}
+
+  get now(): Micros {
+    return this.host.process.host.cluster.now();
+  }
+
+  onRequest({ id, name }: GuestRequest): void {
+    const request = { id, name, since: this.now, firstId: this.table.nextId, endId: Infinity };
+    this.requests.set(id, request);
+    this.dispatching.push(request);
+  }
+
+  onAnswer(id: string, address: number): void {
+    if (!this.requests.delete(id)) return;
+    this.answerers.set(address, this.table.idAt(address));
+    this.answeringOrigins.add(this.table.originAt(address));
+  }
+
+  onRead(address: number): void {
+    this.reader.id = this.table.idAt(address);
+    this.reader.since = this.now;
+  }
+
+  onPoint(address: number): void {
+    this.lastPoints.set(address, this.now);
+  }
+
+  /** @param isSettled true if no goroutine is preempted or syncing */
+  endStep(isSettled: boolean): void {
+    const { now, host, births, serving } = this;
+    const endId = this.table.nextId;
+    if (endId !== births.at(-1)?.endId && isSampled(births.push({ time: now, endId }))) this.noteFinished();
+    if (host.unreadBytes() > 0) return;
+    while (this.dispatching.length > 0 && (isSettled || now - this.dispatching[0]!.since > DISPATCH_MAX))
+      this.dispatching.shift()!.endId = endId;
+    if (host.isStarting()) return;
+    if (serving.firstId === Infinity) Object.assign(serving, { firstId: endId, since: now });
+    if (isSettled && this.requests.size === 0 && isSampled(++this.idleSteps)) this.noteIdle();
+  }
+
+  noteFinished(): void {
+    for (const origin of this.table.finishedOrigins()) this.finishingOrigins.add(origin);
+  }
+
+  hasAnswered({ address, id }: Goroutine): boolean {
+    return this.answerers.get(address) === id;
+  }
+
+  /** True if the goroutine has been seen idle, but never where it is now. */
+  isBusyWorker({ id, calls }: Goroutine): boolean {
+    return this.idleStacks.get(id)?.every((idle) => idle.some((call, i) => call !== calls[i])) === true;
+  }
+
+  startOf({ id }: Goroutine): Micros {
+    return this.births[countBefore(this.births, ({ endId }) => endId <= id)]?.time ?? this.now;
+  }
+
+  /** Returns the last time at which the goroutine is known to have run. */
+  lastRunOf(goroutine: Goroutine): Micros {
+    return Math.max(this.startOf(goroutine), this.lastPoints.get(goroutine.address) ?? 0);
+  }
+
+  private noteIdle(): void {
+    this.noteFinished();
+    for (const { id, calls, kind } of this.table.parked())
+      if (kind !== 'delay') this.idleStacks.set(id, [...(this.idleStacks.get(id) ?? []), calls]);
+  }
+}
+
+/** Reading every goroutine is too slow for every step, so it is done at powers of two. */
+function isSampled(count: number): boolean {
+  return (count & (count - 1)) === 0;
+}

@@ -28,6 +28,8 @@ interface Message {
   /** The last read that contains it, and the last that began after `knownAt` and lacks it. */
   present?: Operation;
   missed?: Operation;
+  /** The earliest end of a read that contains it, among those that began after `missed`. */
+  seenAt: Micros;
   /** The first read that contains it twice. */
   repeated?: Operation;
 }
@@ -62,20 +64,17 @@ export const pipeline: Workload<PipelineOptions> = {
     const messagesOf = ({ key = null }: Operation): ValueMap<Message> => getOrInsert(byKey, key, () => new ValueMap());
     const sends = operations.filter(({ f, outcome }) => f !== 'read' && outcome !== 'failed');
     const messages = sends.map((send) => {
-      const message = { send, knownAt: send.returnedAt ?? Infinity };
+      const message = { send, knownAt: send.returnedAt ?? Infinity, seenAt: Infinity };
       if (messagesOf(send).add(send.input, message)) return message;
       throw badOperation(send, `${showValue(send.input)} is sent a second time`, 'a new value in each send');
     });
     const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-    const { lagUsMax, settledAtUs = Infinity } = options;
-    if (lagUsMax !== undefined && reads.every(({ invokedAt }) => invokedAt >= settledAtUs))
-      findings.comparedNothing('the lag was not measured, because no read succeeded before the final reads');
-    if (reads.every((read) => noteRead(read, messagesOf(read), findings)))
-      checkMessages(
-        messages.filter(({ knownAt }) => knownAt < Infinity),
-        options,
-        findings,
-      );
+    if (reads.every((read) => noteRead(read, messagesOf(read), findings))) {
+      const known = messages.filter(({ knownAt }) => knownAt < Infinity);
+      const doubt = whyLagUnknown(known, operations, options);
+      if (doubt !== null) findings.comparedNothing(doubt);
+      checkMessages(known, options, findings);
+    }
     return { ...findings.result('pipeline', operations.length), measured: findings.notes };
   },
 };
@@ -98,11 +97,39 @@ function noteRead(read: Operation, messages: ValueMap<Message>, findings: Worklo
     }
     if (message.present === read) message.repeated ??= read;
     message.present = read;
+    message.seenAt = Math.min(message.seenAt, read.returnedAt!);
     if (message.send.outcome !== 'ok') message.knownAt = Math.min(message.knownAt, read.returnedAt!);
   }
   for (const message of messages.values())
-    if (message.present !== read && read.invokedAt > message.knownAt) message.missed = read;
+    if (message.present !== read && read.invokedAt > message.knownAt) {
+      message.missed = read;
+      message.seenAt = Infinity;
+    }
   return true;
+}
+
+/**
+ * A read that misses a message can show that the limit is exceeded, but only one that returns the message in time shows
+ * that it holds. Messages whose limit ends after the workload are exempt, because no client was left to read them.
+ */
+function whyLagUnknown(
+  messages: readonly Message[],
+  operations: readonly Operation[],
+  { lagUsMax, mayLose = false, settledAtUs = Infinity }: PipelineOptions & WorkloadOptions,
+): string | null {
+  if (lagUsMax === undefined) return null;
+  const workload = operations.filter(({ invokedAt }) => invokedAt < settledAtUs);
+  if (!workload.some(({ f, outcome }) => f === 'read' && outcome === 'ok'))
+    return 'the lag was not measured, because no read succeeded before the final reads';
+  const unseen = messages.filter(
+    ({ knownAt, seenAt }) => seenAt - knownAt > lagUsMax && !(mayLose && seenAt === Infinity),
+  );
+  const due = unseen.filter(({ knownAt }) => knownAt + lagUsMax < workload.at(-1)!.invokedAt);
+  if (due.length === 0) return null;
+  return (
+    `the lag of ${counted(due.length, 'message')} may exceed ${formatSeconds(lagUsMax)}, because no read returned them ` +
+    `in time (the first was sent at ${formatSeconds(due[0]!.send.invokedAt)}); each key needs more successful reads`
+  );
 }
 
 function checkMessages(
@@ -111,8 +138,8 @@ function checkMessages(
   findings: WorkloadFindings,
 ): void {
   const lags: Micros[] = [];
-  let [duplicated, lost, pending] = [0, 0, 0];
-  for (const { send, knownAt, present, missed, repeated } of messages) {
+  let [duplicated, lost, pending, lagBound] = [0, 0, 0, 0];
+  for (const { send, knownAt, seenAt, present, missed, repeated } of messages) {
     const report = (anomaly: string, read: Operation, what: string): void => {
       const ofKey = send.key === undefined ? '' : ` of key ${showValue(send.key)}`;
       findings.add(
@@ -133,13 +160,15 @@ function checkMessages(
     }
     const lag = missed === undefined ? 0 : missed.invokedAt - knownAt;
     const hasArrived = present !== undefined && present.call > (missed?.call ?? -1);
-    if (hasArrived) lags.push(lag);
-    else pending++;
+    if (hasArrived) {
+      lags.push(lag);
+      lagBound = Math.max(lagBound, seenAt - knownAt);
+    } else pending++;
     if (lag > lagUsMax && (hasArrived || !mayLose))
       report('late', missed!, `was still missing ${formatSeconds(lag)} after it was ${known}`);
   }
   findings.notes.push(
-    `${counted(messages.length, 'message')}: ${duplicated} duplicated, ${lost} lost${describeLags(lags)}`,
+    `${counted(messages.length, 'message')}: ${duplicated} duplicated, ${lost} lost${describeLags(lags, lagBound)}`,
   );
   if (lags.length === 0) findings.comparedNothing('no message was read');
   else if (pending > 0 && !mayLose) {
@@ -148,8 +177,11 @@ function checkMessages(
   }
 }
 
-function describeLags(lags: readonly Micros[]): string {
+/** @param lags the lower bound of each message's lag */
+function describeLags(lags: readonly Micros[], upperBound: Micros): string {
   const sorted = lags.toSorted((a, b) => a - b);
   const quantile = (q: number): string => formatSeconds(sorted[Math.ceil(q * sorted.length) - 1]!);
-  return lags.length === 0 ? '' : `; lag: median ${quantile(0.5)}, maximum ${quantile(1)}`;
+  return lags.length === 0
+    ? ''
+    : `; lag: median at least ${quantile(0.5)}, maximum ${quantile(1)} to ${formatSeconds(upperBound)}`;
 }

@@ -27,12 +27,15 @@ it.each([
   ['pipeline', 'undecided', [send(1), send(2, 'ok', 'y'), read(1)]],
   ['pipeline:at-least-once', 'ok', [send(1), read(1, 1)]],
   ['pipeline:at-least-once', 'lost', [send(1), read()]],
-  ['pipeline:at-most-once,1ms', 'ok', [send(1), send(2), read(2), read(2)]],
+  ['pipeline:at-most-once,1s', 'ok', [send(1), send(2), read(2), read(2)]],
   ['pipeline:1ms', 'undecided', [send(1), read(1)]],
   ['pipeline:1ms', 'lost', [send(1), read()]],
   ['pipeline:at-most-once', 'duplicated', [send(1), read(1, 1)]],
   ['pipeline:at-most-once', 'undecided', [send(1), read()]],
   ['pipeline:2s', 'ok', [send(1), read(), read(), read(1)]],
+  ['pipeline:2s', 'ok', [send(1), read(), read(1), read(1), read(1)]],
+  ['pipeline:1500ms', 'undecided', [send(1), read(), read(1), read(1)]],
+  ['pipeline:1s', 'undecided', [send(1), { ...read(), type: 'info' as const }, read(1), read(1)]],
   ['pipeline:1999ms', 'late', [send(1), read(), read(), read(1)]],
 ])('%s gives %s (case %#)', (name, expected, steps) => {
   const { counts, verdict } = check(name, steps);
@@ -46,7 +49,7 @@ it('does not take a message on its way for a lost one', () => {
 it('counts the anomalies that it allows, and measures the lag', () => {
   const steps = [send(1), send(2), send(3), send(4), read(), read(1, 2, 2, 3)];
   expect(check('pipeline:at-least-once,at-most-once', steps).notes).toEqual([
-    '4 messages: 1 duplicated, 1 lost; lag: median 3.000 s, maximum 4.000 s',
+    '4 messages: 1 duplicated, 1 lost; lag: median at least 3.000 s, maximum 4.000 s to 5.000 s',
   ]);
 });
 

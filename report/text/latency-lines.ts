@@ -18,6 +18,7 @@ export function latencyPicture({ window, windows }: RunReport['latencies'], term
   const groups = inColumns(times, COLUMNS_MAX);
   const columns = groups.map((group) => Math.max(...group));
   const answered = columns.filter((time) => time > 0);
+  if (answered.length === 0) return [];
   const [least, most] = [Math.min(...answered), Math.max(...answered)];
   const step = formatLongDuration(window * groups[0]!.length);
   const range = least === most ? durationText(most) : `${durationText(least)} to ${durationText(most)}`;

@@ -101,12 +101,13 @@ export class MessageReceiver {
     const { cpus, pending, nodes, types, queue, boundaries, now } = this.kernel;
     if (!cpus!.has(to) || pending.epochOf(entry) <= ON_CPU) return false;
     if (!types.text(pending.subjectOf(entry)).startsWith(REQUEST_PREFIX)) return false;
-    const doneAt = cpus!.admit(to, pending.body[entry] as AnyRequest, now);
-    boundaries!.reachedCpu(to, doneAt);
-    if (doneAt === null) this.drop(entry, 'CPU queue is full');
+    const request = pending.body[entry] as AnyRequest;
+    const work = cpus!.admit(to, request, now);
+    boundaries!.reachedCpu(to, request.ref, work);
+    if (work === null) this.drop(entry, 'CPU queue is full');
     else {
       pending.setEpoch(entry, ON_CPU - nodes.incarnation[to]!);
-      queue.push(doneAt, entry);
+      queue.push(work.doneAt, entry);
       boundaries!.measureQueue(to);
     }
     return true;

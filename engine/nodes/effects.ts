@@ -38,6 +38,7 @@ export interface CallRoute {
   /** The node that receives the first attempt, or `NONE` if the engine chooses it. */
   readonly target: Endpoint;
   readonly timeout: Micros;
+  readonly isHealthCheck: boolean;
 }
 
 /**

@@ -167,7 +167,7 @@ export class StepEffects {
         : kind === EFFECT.redirect
           ? { ref, to: body }
           : { ref, reason: body };
-    if (kind === EFFECT.reply) kernel.boundaries?.replied(node);
+    if (kind === EFFECT.reply) kernel.boundaries?.replied(node, ref);
     kernel.digest.text(ref);
     const bytes = effects.bytes[i]! + ref.length;
     this.send(node, caller, kernel.types.index(REPLY_TYPES[kind]!), content, NONE, bytes, event, waits);

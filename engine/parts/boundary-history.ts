@@ -13,6 +13,7 @@ export interface BoundaryCall {
   readonly args: Plain;
   readonly session: Session | null;
   readonly startedAt: Micros;
+  readonly isHealthCheck?: boolean;
 }
 
 /** The start of a call, or its end if there is an outcome. */

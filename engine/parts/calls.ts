@@ -87,7 +87,7 @@ export class Calls implements CallHooks {
     options: CallOptions,
   ): CallRoute {
     const { nodes } = this.kernel;
-    const { to, timeout = DEFAULT_TIMEOUT } = options;
+    const { to, timeout = DEFAULT_TIMEOUT, isHealthCheck = request === 'health' } = options;
     const mistake = (text: string): ProtocolFault =>
       new ProtocolFault('known-backends', `${nodes.ids[node]} calls ${request} on the port ${port} ${text}`);
     if (!(timeout >= 0 && timeout <= Number.MAX_SAFE_INTEGER))
@@ -107,7 +107,7 @@ export class Calls implements CallHooks {
     const missing = missingArgument(kindsOf(nodes.runtimes[nodes.index(backend.nodes[0]!)]!.protocol, request), args);
     if (missing !== undefined)
       throw mistake(`with ${formatPlain(args)}, but ${backend.name} needs the argument ${missing}`);
-    return { port, group: groupOf(backend), target, timeout: Math.round(timeout) };
+    return { port, group: groupOf(backend), target, timeout: Math.round(timeout), isHealthCheck };
   }
 
   begin(node: Endpoint, route: CallRoute, content: CallContent, bytes: number, cause: EventId): OutgoingRequest {
@@ -120,6 +120,7 @@ export class Calls implements CallHooks {
       args: content.args,
       session: content.session,
       startedAt: kernel.now,
+      isHealthCheck: route.isHealthCheck,
       node,
       sequence,
       port: route.port,
@@ -181,7 +182,9 @@ export class Calls implements CallHooks {
     const leader = followsLeader ? (this.callers[call.node]!.leaders.get(call.group) ?? NONE) : NONE;
     call.asked = target !== NONE ? target : leader !== NONE ? leader : this.randomNode(call);
     call.isWaiting = true;
-    const body = { ref: formatRef(call.caller, call.sequence, ++call.attempt), name, args, session } as Plain;
+    const ref = formatRef(call.caller, call.sequence, ++call.attempt);
+    const body = { ref, name, args, session } as Plain;
+    if (call.isHealthCheck) this.boundaries.sentHealthCheck(ref);
     return {
       to: call.asked,
       type: kernel.types.prefixed(REQUEST_PREFIX, name),

@@ -16,6 +16,11 @@ interface CpuModel {
   readonly rules: readonly (CostRule & { readonly sampler: Sampler })[];
 }
 
+export interface CpuWork {
+  readonly cost: Micros;
+  readonly doneAt: Micros;
+}
+
 /** The work that one incarnation of a node has accepted. */
 interface Schedule {
   readonly incarnation: number;
@@ -47,8 +52,8 @@ export class Cpus {
     return this.models[this.nodes.groups.of(node)] !== undefined;
   }
 
-  /** Accepts a request. Returns the time at which its handler may run, or null if the queue is full. */
-  admit(node: Endpoint, request: AnyRequest, now: Micros): Micros | null {
+  /** Accepts a request. Returns its cost and the time at which its handler may run, or null if the queue is full. */
+  admit(node: Endpoint, request: AnyRequest, now: Micros): CpuWork | null {
     const { nodes, choices } = this;
     const { cores, queueMax, rules } = this.models[nodes.groups.of(node)]!;
     const incarnation = nodes.incarnation[node]!;
@@ -63,7 +68,8 @@ export class Cpus {
     }
     const { sampler } = rules.find((rule) => matches(rule, request, now))!;
     const cost = sampler.sample(choices.draw(choices.sharedStream('cpu.cost', nodes.ids[node]!, sampler.dull)));
-    return (freeAt[core] = start + cost);
+    freeAt[core] = start + cost;
+    return { cost, doneAt: start + cost };
   }
 
   /** Returns the time at which the running nodes have finished all the work that they have accepted so far. */

@@ -41,6 +41,7 @@ export function layOut(configs: PartConfigs): SystemLayout<AnyProtocol> {
     const configured = {
       ...protocol,
       options: options === undefined ? defaults : Object.assign({}, defaults, options),
+      ...(protocol.formerOptions && { formerOptions: { ...protocol.formerOptions, ...options } }),
     };
     return {
       name,

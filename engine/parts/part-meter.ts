@@ -67,8 +67,17 @@ export class PartMeter {
   private time: Micros = 0;
   private queue = 0;
   private inFlight = 0;
+  private total: PartFigures | null = null;
 
-  constructor(private readonly window: Micros) {}
+  /** @param until the end of the workload. The total omits the rest of the run, which is mostly idle. */
+  constructor(
+    private readonly window: Micros,
+    private readonly until: Micros,
+  ) {}
+
+  get wasCalled(): boolean {
+    return this.earlier.calls + this.current.calls > 0;
+  }
 
   began(now: Micros): void {
     this.retried(now);
@@ -100,11 +109,23 @@ export class PartMeter {
   /** Returns the figures of a run that ends at `now`. In the total, calls that are still open count as unknown. */
   finish(now: Micros): { readonly windows: readonly PartFigures[]; readonly total: PartFigures } {
     this.advanceTo(now);
+    const total = this.total ?? this.totalSoFar();
     if (now > this.current.from) this.closeWindow();
-    return { windows: [...this.windows], total: this.earlier.figures(now, this.inFlight) };
+    return { windows: [...this.windows], total };
+  }
+
+  private totalSoFar(): PartFigures {
+    const whole = new Period(0);
+    whole.add(this.earlier);
+    whole.add(this.current);
+    return Object.freeze(whole.figures(this.time, this.inFlight));
   }
 
   private advanceTo(now: Micros): void {
+    if (now > this.until && this.total === null) {
+      this.advanceTo(this.until);
+      this.total = this.totalSoFar();
+    }
     while (now > this.current.from + this.window) {
       this.integrate(this.current.from + this.window);
       this.closeWindow();

@@ -4,6 +4,7 @@
  * - In version 1, acknowledgements are never lost, a write of up to 64 KiB is one packet, a pause stops the kernel too,
  *   and a process handles its events in their order of arrival.
  * - Up to version 2, a commit in PostgreSQL is visible at once.
+ * - Up to version 2, protocols have their `formerOptions`.
  */
 export type RuntimeVersion = 1 | 2 | 3;
 

@@ -50,6 +50,8 @@ export interface CallOptions {
    * request's own for `forward`.
    */
   readonly session?: Session | null;
+  /** Reports the call separately from the backend's load. Default: true if the request is named `health`. */
+  readonly isHealthCheck?: boolean;
 }
 
 /** The outcome of a request: it took effect, it definitely had no effect, or it may take effect at any time. */

@@ -219,8 +219,11 @@ interface ProtocolCore<P> {
   readonly addedRequests?: readonly string[];
   /** Handles the requests that `onRequest` does not list, and that the backends of a forwarding port handle. */
   onAnyRequest?(node: Node<P>, request: AnyRequest): Nothing;
-  /** Returns the number of requests that are waiting at a running node, for the reports of a composed system. */
-  queueLength?(node: NodeView<P>): number;
+  /**
+   * Returns the number of requests that are waiting at a running node, for the reports and the `recovery` check of a
+   * composed system. Null means that there is a queue whose length the node cannot tell.
+   */
+  queueLength?(node: NodeView<P>): number | null;
   /** Called each time the node starts, including after a crash. */
   onStart?(node: Node<P>, start: Start): Nothing;
   /** Define this to control disk syncs explicitly with `node.sync`. */
@@ -279,6 +282,12 @@ interface ProtocolCore<P> {
    * heartbeatMs: [25, 40] }]`.
    */
   readonly optionsToTry?: readonly OptionsToTry<OptionsOf<P>>[];
+  /**
+   * The defaults that differed before runtime version 3. Repros and traces of that time replay with them.
+   *
+   * @internal
+   */
+  readonly formerOptions?: object;
   /**
    * The valid values of each option. Any other value is rejected before the run starts. For example: `{ acks:
    * ['leader', 'all'], minInSync: { min: 1, integer: true }, heartbeatMs: { above: 0 } }`.

@@ -205,6 +205,8 @@ export interface PartLoad {
   readonly name: string;
   readonly windows: readonly PartFigures[];
   readonly total: PartFigures;
+  /** The total of the health checks, which the other figures omit. */
+  readonly healthChecks?: PartFigures | undefined;
 }
 
 /** A check that did not verify anything in a run, because it was disabled or had nothing to compare. */

@@ -1,11 +1,13 @@
+import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { RUNTIME_VERSION, type RuntimeVersion } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
 
-/** Returns the field with which a run, a repro or a trace records its runtime version. Only programs have one. */
+/** Returns the field with which a run, a repro or a trace records its runtime version, if the run depends on it. */
 export function runtimeVersionOf(
   { protocol }: Pick<Scenario, 'protocol'>,
   runtimeVersion: RuntimeVersion = RUNTIME_VERSION,
 ): { readonly runtimeVersion?: RuntimeVersion } {
-  return nodeKindOf(protocol).boot === undefined ? {} : { runtimeVersion };
+  const hasNewDefaults = protocolsOf(protocol).some(({ formerOptions }) => formerOptions !== undefined);
+  return hasNewDefaults || nodeKindOf(protocol).boot !== undefined ? { runtimeVersion } : {};
 }

@@ -38,7 +38,12 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
 /** Returns the footer record for this run's trace file. */
 export function traceFooter(run: ScenarioRun): TraceFooter {
   const notChecked = notCheckedIn(run.coverage);
-  const parts = run.result.parts?.map(({ name, windows, total }) => ({ name, windows, total }));
+  const parts = run.result.parts?.map(({ name, windows, total, healthChecks }) => ({
+    name,
+    windows,
+    total,
+    ...(healthChecks && { healthChecks }),
+  }));
   return {
     digest: run.result.digest,
     events: run.result.events,

@@ -138,7 +138,7 @@ export function onStarted(node: Controller, index: number): void {
   const { id, version } = node.durable.instances[index]!;
   const { healthRequest } = node.options;
   if (node.backends(version)[0]!.requests.includes(healthRequest))
-    node.call(version, healthRequest, {}, index, { to: id, timeout: PROBE_TIME });
+    node.call(version, healthRequest, {}, index, { to: id, timeout: PROBE_TIME, isHealthCheck: true });
   else onProbed(node, index, { outcome: 'ok', value: null });
 }
 

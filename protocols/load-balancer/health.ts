@@ -18,7 +18,7 @@ export function probe(node: Proxy): void {
   const backends = node.backends('backends');
   for (const [index, { id, backend }] of node.volatile.servers.entries()) {
     if (backends[backend]!.requests.includes(healthRequest))
-      node.call('backends', healthRequest, {}, index, { to: id, timeout: ms(healthTimeoutMs) });
+      node.call('backends', healthRequest, {}, index, { to: id, timeout: ms(healthTimeoutMs), isHealthCheck: true });
   }
   scheduleProbes(node);
 }

@@ -32,10 +32,13 @@ export function onPoll(
 
 /**
  * Returns a node's part of the consumer lag: the committed records that a leader has not sent yet, or those that a
- * consumer has not finished. A leader cannot count a partition before its first poll.
+ * consumer has not finished. A leader cannot count a partition before its first poll, and does not track polls unless
+ * the consumers have a backend.
  */
-export function unprocessedRecords({ volatile: { hasBackend, replicas, consumer } }: NodeView<PartitionedLog>): number {
-  if (!hasBackend) return 0;
+export function unprocessedRecords({
+  volatile: { hasBackend, replicas, consumer },
+}: NodeView<PartitionedLog>): number | null {
+  if (!hasBackend) return null;
   let count = consumer.task === null ? 0 : 1;
   for (const { records } of consumer.assigned.values()) count += records.length;
   for (const { role, highWatermark, polled = highWatermark } of replicas)

@@ -52,7 +52,8 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     lagMs: 400,
     fetchMs: 100,
     recordsPerFetchMax: 50,
-    retainedMax: 200,
+    // Kafka keeps records for seven days, which is this many at one per second.
+    retainedMax: 604_800,
     producersMax: 1_000,
     delivery: 'effectively-once',
     workMs: 10,
@@ -66,6 +67,7 @@ export const partitionedLog = defineProtocol<PartitionedLog>({
     stallMsMax: 0,
     ...CONSUMER_CALL_OPTIONS,
   },
+  formerOptions: { retainedMax: 200 },
   validOptions: {
     brokers: COUNT,
     partitions: COUNT,

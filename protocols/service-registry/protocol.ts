@@ -148,7 +148,8 @@ function probeAll(node: Registry): void {
   const timeout = ms(node.options.probeTimeoutMs);
   for (const backend of node.backends('instances')) {
     const { name, args } = probeOf(node.options, backend);
-    for (const to of backend.nodes) node.call('instances', name, args, backend.part, { to, timeout });
+    for (const to of backend.nodes)
+      node.call('instances', name, args, backend.part, { to, timeout, isHealthCheck: true });
   }
   node.setTimer('probe', ms(node.options.probeMs));
 }

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Stretch } from '../exports/stretch.js';
-import { partSummary, TOTALS_HEADINGS, totalsRow, type MeasuredPart } from '../model/parts.js';
+import { partSummary, TOTALS_HEADINGS, totalsRows, type MeasuredPart } from '../model/parts.js';
 import { partPlots, type FaultPeriod } from './part-plots.js';
 import { Plot, PlotLegend, type PlotProps } from './plot.js';
 import { Table, tableRow } from './table.js';
@@ -25,7 +25,7 @@ export function PartsSection({ parts, period, faults }: PartsSectionProps): JSX.
         Offered load counts every call to a part, including retries. Throughput counts its successful replies, and
         goodput counts only those that reached a caller that was still waiting.
       </p>
-      <Table columns={TOTALS_HEADINGS}>{parts.map((part) => tableRow(totalsRow(part)))}</Table>
+      <Table columns={TOTALS_HEADINGS}>{parts.flatMap(totalsRows).map((row) => tableRow(row))}</Table>
       {parts.map((part) => {
         const { load, queue, latency } = partPlots(part, period, faults);
         return (

@@ -60,6 +60,7 @@ const part = z.object({
   uses: z.record(z.string(), strings).describe('The parts behind each connected port'),
   windows: listOf(partFigures).describe('Calls are counted as their callers saw them, when they ended'),
   total: partFigures,
+  healthChecks: partFigures.optional().describe('The total of the health checks, which the other figures omit'),
 });
 
 const storyLine = z.object({

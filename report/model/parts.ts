@@ -8,7 +8,9 @@ export type MeasuredPart = TracePart & PartLoad;
 export function measuredParts(layout: TraceLayout | undefined, loads: readonly PartLoad[] = []): MeasuredPart[] {
   return (layout?.parts ?? []).flatMap((part) => {
     const load = loads.find(({ name }) => name === part.name);
-    return load === undefined ? [] : [{ ...part, windows: load.windows, total: load.total }];
+    if (load === undefined) return [];
+    const { windows, total, healthChecks } = load;
+    return [{ ...part, windows, total, ...(healthChecks && { healthChecks }) }];
   });
 }
 
@@ -24,7 +26,7 @@ export function partSummary(part: TracePart): string {
   return `${part.protocol}, ${size} ${size === '1' ? 'node' : 'nodes'}`;
 }
 
-/** The headings of the table whose rows `totalsRow` returns. */
+/** The headings of the table whose rows `totalsRows` returns. */
 export const TOTALS_HEADINGS = [
   'part',
   'protocol',
@@ -37,11 +39,18 @@ export const TOTALS_HEADINGS = [
   'p99',
 ];
 
-/** Formats the measurements of a part over the whole run. */
-export function totalsRow(part: MeasuredPart): string[] {
-  const { offered, throughput, goodput, queueMax, p50, p99 } = part.total;
-  const amounts = [offered, throughput, goodput, queueMax].map(amountText);
-  return [part.name, part.protocol, sizeText(part), ...amounts, ...[p50, p99].map(latencyText)];
+/** Formats the measurements of a part over the whole run. Its health checks get a second row. */
+export function totalsRows(part: MeasuredPart): string[][] {
+  const { name, protocol, total, healthChecks } = part;
+  const cells = ({ offered, throughput, goodput, p50, p99 }: PartFigures, queue: string): string[] => [
+    ...[offered, throughput, goodput].map(amountText),
+    queue,
+    ...[p50, p99].map(latencyText),
+  ];
+  return [
+    [name, protocol, sizeText(part), ...cells(total, amountText(total.queueMax))],
+    ...(healthChecks === undefined ? [] : [['', 'health checks', '', ...cells(healthChecks, '')]]),
+  ];
 }
 
 /** Formats a percentile, which is null if no call succeeded. */

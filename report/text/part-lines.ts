@@ -1,7 +1,7 @@
 import type { PartFigures } from '../../engine/index.js';
 import { formatLongDuration } from '../../engine/time.js';
 import type { PartReport } from '../json/reports.js';
-import { plottedWindows, TOTALS_HEADINGS, totalsRow } from '../model/parts.js';
+import { plottedWindows, TOTALS_HEADINGS, totalsRows } from '../model/parts.js';
 import { aligned, indentedTable, label, proseWidth } from './layout.js';
 import { inColumns, logSparkline, sparkline } from './sparkline.js';
 import type { Terminal } from './terminal.js';
@@ -15,7 +15,7 @@ export function partLines(parts: readonly PartReport[] | undefined, terminal: Te
   if (parts === undefined) return [];
   return [
     label('parts', terminal.paint('dim', 'goodput counts the replies that arrived in time'), terminal),
-    ...indentedTable(aligned([TOTALS_HEADINGS, ...parts.map(totalsRow)], [true, true], GAP), terminal),
+    ...indentedTable(aligned([TOTALS_HEADINGS, ...parts.flatMap(totalsRows)], [true, true], GAP), terminal),
     ...overTime(parts, terminal),
   ];
 }

@@ -36,6 +36,7 @@ export const leaderCrash: ScenarioInput = {
   teaches:
     'The new leader has every committed record. With acks=all only committed records are acknowledged, so no ' +
     'acknowledged record is lost.',
+  options: { ...scriptedSetup.options, retainedMax: 200 },
   until: '4s',
   clients: { ...producers, stop: '3500ms' },
   faults: [{ do: 'crash', target: 'leader', at: '1s', for: '1s' }],
@@ -50,7 +51,7 @@ export const leaderAcknowledges: ScenarioInput = {
   teaches:
     'A record that only the leader has is lost when the leader fails, even though it was acknowledged to its ' +
     'producer. Kafka calls this setting acks=1.',
-  options: { ...scriptedSetup.options, acks: 'leader' },
+  options: { ...leaderCrash.options, acks: 'leader' },
   clients: { ...producers, count: 8, think: { exponential: { mean: '4ms' } }, stop: '3500ms' },
   expects: { violation: 'Acknowledged Records Survive' },
 };

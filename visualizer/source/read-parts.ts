@@ -19,7 +19,7 @@ export function areLoads(value: unknown): value is readonly PartLoad[] {
     (load): load is PartLoad =>
       isObject(load) &&
       Array.isArray(load['windows']) &&
-      [load['total'], ...(load['windows'] as unknown[])].every(areFigures),
+      [load['total'], load['healthChecks'] ?? load['total'], ...(load['windows'] as unknown[])].every(areFigures),
   );
 }
 

@@ -1,7 +1,8 @@
-import type { History, Violation } from '../../engine/index.js';
+import { formatDuration, type History, type Violation } from '../../engine/index.js';
 import { warmUpEnd } from '../../engine/clients/client-phase.js';
 import { counted } from '../../checkers/values.js';
 import type { Scenario } from '../schema/scenario.js';
+import { cutOffFrom, sampleOf } from './service-sample.js';
 
 /**
  * Checks that at least the required fraction of the completed operations succeeded. As in Maelstrom, every `fail` and
@@ -19,4 +20,22 @@ export function checkAvailability({ availability: required, clients }: Scenario,
     `availability: ${ok} of ${counted(completed.length, 'operation')} succeeded, ` +
     `but ${Number((100 * required).toFixed(6))} % must; the first to fail was a ${first.f}: ${first.error}`;
   return [{ property: 'availability', message, time: first.time }];
+}
+
+/** Explains why the completed operations do not show that `availability` holds, or returns null. */
+export function whyAvailabilityUnchecked(
+  { availability = 0, clients, until }: Scenario,
+  history: History,
+): string | null {
+  const from = warmUpEnd(clients);
+  const completed = history.filter(({ type, time }) => type !== 'invoke' && time >= from);
+  if (completed.length === 0) return 'no operation completed';
+  const ok = completed.filter(({ type }) => type === 'ok').length;
+  const to = cutOffFrom(history, until);
+  const { open } = sampleOf(history, { from, to });
+  if (ok / completed.length < availability || ok / (completed.length + open) >= availability) return null;
+  return (
+    `${counted(ok, 'operation')} succeeded, but ${open} had been waiting for more than ${formatDuration(until - to)} ` +
+    'when the run ended; lower clients.timeout or raise until'
+  );
 }

@@ -1,9 +1,13 @@
 import { formatDuration, type Micros, type RunResult } from '../../engine/index.js';
 import { entryOf, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
-import { starvedCount, succeedsAfterCpu } from './cpu-load.js';
+import { busyFraction, starvedCount, succeedsAfterCpu } from './cpu-load.js';
 import { calls, dispensableParts, type SystemPart } from './part-graph.js';
+import { openCounts, QueueTrend } from './queue-trend.js';
 import { sampleOf, servedText, type Period, type ServiceSample } from './service-sample.js';
+
+/** A backend holds up its callers if, on average, this fraction of their greatest number are waiting for it. */
+const OCCUPIED = 0.6;
 
 /** The calls to one copy of a part. */
 interface Hop {
@@ -65,6 +69,35 @@ export function bottleneckOf(
     ...(queue > 0 ? [`up to ${queue} waited in the queues of ${part.name}`] : []),
   ];
   return { part: part.name, text: clauses.join('; ') };
+}
+
+/**
+ * Follows a queue to the part that limits its rate. For example, a log's backlog leads to the database if the only
+ * consumer has a call open there most of the time. The path ends at a part whose own CPU is never idle.
+ */
+export function awaitedPart(
+  scenario: Scenario,
+  { parts: results }: RunResult,
+  start: string,
+  { from, to }: Period,
+): string {
+  const parts = partsOf(scenario);
+  const late = { from: (from + to) / 2, to };
+  const isAwaited = (part: SystemPart): boolean => {
+    const events = [...results![parts.indexOf(part)]!.histories('separate').values()].flat();
+    const work = events.sort((a, b) => a.time - b.time);
+    return [...new Set(work.map(({ f }) => f))].some((request) => {
+      const { means, max } = new QueueTrend(openCounts(work.filter(({ f }) => f === request)), late);
+      return means.reduce((sum, mean) => sum + mean) / means.length > OCCUPIED * max;
+    });
+  };
+  const path = parts.filter(({ name }) => name === start);
+  for (const caller of path) {
+    if (busyFraction(results![parts.indexOf(caller)]!, late) > 0.99) break;
+    const next = parts.find((part) => calls(caller, part) && !path.includes(part) && isAwaited(part));
+    if (next !== undefined) path.push(next);
+  }
+  return path.at(-1)!.name;
 }
 
 function explains(copies: readonly Hop[], caller: Hop): boolean {

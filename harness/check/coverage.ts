@@ -1,6 +1,7 @@
 import type { Judgement } from '../../checkers/index.js';
 import type { History, NotChecked, RunResult } from '../../engine/index.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
+import { whyAvailabilityUnchecked } from './availability.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { finalReadsCoverage } from './final-reads-coverage.js';
 import { whyCold } from './goodput.js';
@@ -87,10 +88,12 @@ function scenarioChecks(
     if (checked === undefined) return optional(name ?? property, 'the events of the run were not collected');
     return required(checked.property, checked.verdict === 'undecided' ? (checked.says ?? 'undecided') : null);
   });
-  const hasOutcome = (): boolean => result.history.some(({ type }) => type !== 'invoke');
-  if (scenario.availability !== undefined)
-    own.push(required('availability', hasOutcome() ? null : 'no operation completed'));
-  if (recovery !== null) own.push(required('recovery', recovery.unjudged));
+  if (scenario.availability !== undefined) {
+    const { history, virtualTime } = beforeFinalReads(result);
+    const until = result.ending === 'finished' ? scenario.until : virtualTime;
+    own.push(required('availability', whyAvailabilityUnchecked({ ...scenario, until }, history)));
+  }
+  if (recovery !== null) own.push(required('recovery', recovery.unjudged), ...unmeasuredLoad(scenario, result));
   if (progress === null) return [...level, ...own];
   // The progress check applies to the period after the last fault. It is disabled if faults last until the end of the
   // run, as they do in a replayed failure trace.
@@ -100,6 +103,20 @@ function scenarioChecks(
     ...own,
     isDisabled ? optional('progress', FAULTS_TO_THE_END) : required('progress', progress.unjudged),
   ];
+}
+
+/** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */
+function unmeasuredLoad({ protocol, parts: declared = {} }: Scenario, { parts }: RunResult): CheckCoverage[] {
+  if (parts === undefined)
+    return protocol.queueLength === undefined
+      ? []
+      : [optional('queues inside nodes', 'they are measured only in a scenario with parts')];
+  return parts.flatMap(({ name, isQueueKnown, total, cpuRequests }) => [
+    ...(isQueueKnown ? [] : [optional(`queue of ${name}`, 'its nodes cannot tell the length in this configuration')]),
+    ...(declared[name]?.cpu !== undefined && total.goodput > 0 && cpuRequests().length === 0
+      ? [optional(`CPU load of ${name}`, 'the traffic on sockets costs no CPU time')]
+      : []),
+  ]);
 }
 
 type Checks = Pick<

@@ -1,5 +1,5 @@
 import { isServed } from '../../engine/clients/is-served.js';
-import type { History, HistoryEvent, Micros } from '../../engine/index.js';
+import { seconds, type History, type HistoryEvent, type Micros } from '../../engine/index.js';
 
 export interface Period {
   readonly from: Micros;
@@ -10,6 +10,8 @@ export interface Period {
 export interface ServiceSample {
   readonly count: number;
   readonly served: number;
+  /** The number of operations that never ended. */
+  readonly open: number;
   /** The most frequent failure, such as `read: timed out`. */
   readonly failure: string | undefined;
   /** The durations of the operations that were served. */
@@ -40,7 +42,21 @@ export function sampleOf(history: History, { from, to }: Period): ServiceSample 
   }
   open.forEach(fail);
   const failure = [...failures].sort((a, b) => b[1] - a[1])[0]?.[0];
-  return { count, served: latencies.length, failure, latencies, timeout };
+  return { count, served: latencies.length, open: open.size, failure, latencies, timeout };
+}
+
+/** Returns the median of some durations, or 0 if there are none. */
+export function medianOf(durations: readonly Micros[]): Micros {
+  return durations.toSorted((a, b) => a - b)[durations.length >> 1] ?? 0;
+}
+
+/**
+ * Returns the time from which on an operation that is still open was merely cut off by the end of the run. An earlier
+ * one has waited for more than four times the median latency, and for a second or a quarter of the run.
+ */
+export function cutOffFrom(history: History, until: Micros): Micros {
+  const usual = medianOf(sampleOf(history, { from: 0, to: until }).latencies);
+  return until - Math.max(Math.min(seconds(1), Math.floor(until / 4)), 4 * usual);
 }
 
 /** Returns a clause such as `3 of 90 calls were served (read: timed out)`. */

@@ -1,21 +1,22 @@
+import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { isServed } from '../../engine/clients/is-served.js';
 import { kindOf } from '../../engine/faults/fault.js';
 import { Simulation, UsageError, type RunResult } from '../../engine/index.js';
 import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
-import { bottleneckOf } from '../check/bottleneck.js';
-import { lastCompleteStart, OPERATIONS_MIN, recoveredPeriod, SERVED, whyCold } from '../check/goodput.js';
+import { checkStability, lastCompleteStart, recoveredPeriod, whyCold } from '../check/goodput.js';
 import { loadChangesOf } from '../check/load-changes.js';
-import { sampleOf, type Period } from '../check/service-sample.js';
+import type { Period } from '../check/service-sample.js';
 import { simulationConfig, type RunOptions } from '../run/run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings } from '../schema/settings.js';
 
 /** The service that clients got once the time for recovery had passed. */
 export interface LateService {
-  /** Operations served per second. */
+  /** Operations served per second, counted when they end. */
   readonly goodput: number;
-  /** Whether enough operations were served; null if there were too few to tell. */
+  /** Whether the system was stable; null if the run was too short to tell. */
   readonly isEnough: boolean | null;
-  /** The part to which the failures lead, if too few were served. */
+  /** The part to which the failures or the growing queues lead. */
   readonly part: string | null;
 }
 
@@ -51,14 +52,18 @@ export function loadTrial(scenario: Scenario, options: Pick<RunOptions, 'seed' |
   if (faulty.struckFaults.length + changes.length === 0)
     throw unfit('has nothing to recover from', 'add a fault, or a spike in clients.load, before the end of the run');
   const quiet = Math.max(faulty.quietSince, ...changes);
-  const period = recoveredPeriod(scenario, quiet + (recovery?.within ?? (lastCompleteStart(scenario) - quiet) / 2));
-  if (period.to <= period.from)
+  const lastStart = Math.max(
+    lastCompleteStart(scenario),
+    Math.min(scenario.clients?.stop ?? Infinity, scenario.until - DEFAULT_TIMEOUT),
+  );
+  const period = recoveredPeriod(scenario, quiet + (recovery?.within ?? (lastStart - quiet) / 2));
+  if (lastStart <= period.from)
     throw unfit(
       `ends too soon after its last fault at ${formatDuration(quiet)}`,
-      'raise until, and clients.stop if it is set, to leave more than recovery.within plus clients.timeout',
+      'raise until, and clients.stop if it is set, to leave more than recovery.within plus one second',
     );
-  const [withFault, withoutFault] = [faulty, run(undisturbed(scenario))].map((one) => serviceIn(scenario, one, period));
-  return { rate, withFault: withFault!, withoutFault: withoutFault! };
+  const calm = undisturbed(scenario);
+  return { rate, withFault: serviceIn(scenario, faulty, period), withoutFault: serviceIn(calm, run(calm), period) };
 }
 
 function undisturbed(scenario: Scenario): Scenario {
@@ -72,9 +77,11 @@ function undisturbed(scenario: Scenario): Scenario {
 }
 
 function serviceIn(scenario: Scenario, result: RunResult, period: Period): LateService {
-  const sample = sampleOf(result.history, period);
-  const { count, served } = sample;
-  const isEnough = count < OPERATIONS_MIN ? null : served / count >= (scenario.recovery?.served ?? SERVED);
-  const part = isEnough === false ? (bottleneckOf(scenario, result, period, sample)?.part ?? null) : null;
-  return { goodput: (served * US_PER_SECOND) / (period.to - period.from), isEnough, part };
+  const served = result.history.filter(
+    (event) => isServed(event) && event.time > period.from && event.time <= period.to,
+  );
+  const goodput = (served.length * US_PER_SECOND) / (period.to - period.from);
+  const stability = checkStability(scenario, result, period);
+  if (stability.unjudged !== null) return { goodput, isEnough: null, part: null };
+  return { goodput, isEnough: stability.broken === null, part: stability.broken?.part ?? null };
 }

@@ -4,6 +4,8 @@ import type { GoodputCurve } from '../../report/json/capacity-report.js';
 const SIDES = ['withFault', 'withoutFault'] as const;
 /** A search ends when a rate that fails is within this factor of one that passes. */
 const PRECISION = 1.05;
+/** As long as no rate passes, the undecided rates are filled in until they are within this factor of each other. */
+const COARSE = 1.3;
 /** By default, a search stays within this factor of the scenario's own rate. */
 const RANGE = 16;
 
@@ -28,9 +30,16 @@ export class LoadSearch {
     const [floor, ceiling] = [rates[0]! / RANGE, this.rateMax ?? rates[0]! * RANGE];
     const next = SIDES.flatMap((side) => {
       const { holdsAt, failsAt } = this.curve(side);
-      if (failsAt === null) return Math.min(ceiling, 2 * Math.max(...rates));
-      if (holdsAt === null) return Math.max(floor, Math.min(...rates) / 2);
-      return failsAt <= holdsAt * PRECISION ? [] : (holdsAt + failsAt) / 2;
+      if (failsAt === null && Math.max(...rates) < roundRate(ceiling)) return Math.min(ceiling, 2 * Math.max(...rates));
+      // Between the two limits there may be rates whose runs were too short to tell, so each limit has its own gap.
+      const open = rates
+        .filter((rate) => rate >= (holdsAt ?? 0) && rate <= (failsAt ?? Infinity))
+        .sort((a, b) => a - b);
+      const middle = (i: number, precision = PRECISION): number[] =>
+        open[i + 1]! > open[i]! * precision ? [(open[i]! + open[i + 1]!) / 2] : [];
+      if (holdsAt !== null) return [...middle(0), ...(failsAt === null ? [] : middle(open.length - 2))];
+      if (failsAt === null) return [];
+      return open[0]! > roundRate(floor) ? Math.max(floor, open[0]! / 2) : open.flatMap((_, i) => middle(i, COARSE));
     });
     return [...new Set(next.map(roundRate))].filter((rate) => !this.trials.has(rate));
   }

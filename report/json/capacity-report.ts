@@ -11,8 +11,8 @@ const curve = z.object({
     goodput: z.number().describe('Operations served per second after the time for recovery, as the mean of the seeds'),
     goodputMin: z.number(),
     goodputMax: z.number(),
-    passed: z.int().min(0).describe('The number of seeds in which enough operations were served'),
-    failed: z.int().min(0).describe('The number in which too few were. The others had too few operations to tell'),
+    passed: z.int().min(0).describe('The number of seeds in which the system was stable'),
+    failed: z.int().min(0).describe('The number in which it was not. The other runs were too short to tell'),
   }),
 });
 

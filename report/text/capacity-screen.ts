@@ -12,17 +12,31 @@ export function capacityScreen({ seeds, configurations }: CapacityReport, termin
     const { seed, failsAt } = withFault;
     const failing = { ...settings, 'clients.rate': String(failsAt) };
     const command = seed === null ? [] : [`    reproduce: ${commandLine('run', scenario, seed, failing)}`];
-    return [`${terminal.paint('bold', label)}: ${limitText(withFault)}`, ...table, ...command, ''];
+    return [
+      `${terminal.paint('bold', label)}: ${limitText(withFault)}`,
+      ...table,
+      ...undecidedLines(withFault),
+      ...command,
+      '',
+    ];
   });
   const note = `Rates are operations per second. Each was run with ${counted(seeds.length, 'seed')}, and holds if all passed.`;
   return [...sections, terminal.paint('dim', note)].join('\n');
 }
 
 /** Describes the result of the search with the fault. */
-export function limitText({ holdsAt, failsAt }: GoodputCurve): string {
-  if (holdsAt === null)
-    return failsAt === null ? 'too few operations to tell' : `does not recover even at ${failsAt}/s`;
-  return failsAt === null ? `still recovers at ${holdsAt}/s, the highest rate tried` : `recovers up to ${holdsAt}/s`;
+export function limitText({ holdsAt, failsAt, points }: GoodputCurve): string {
+  if (holdsAt === points.at(-1)?.rate) return `still recovers at ${holdsAt}/s, the highest rate tried`;
+  if (holdsAt !== null) return `recovers up to ${holdsAt}/s`;
+  if (failsAt === null) return 'too few operations to tell';
+  return `does not recover ${failsAt === points[0]!.rate ? 'even ' : ''}at ${failsAt}/s`;
+}
+
+function undecidedLines({ holdsAt, failsAt, points }: GoodputCurve): string[] {
+  const rates = points.map(({ rate }) => rate).filter((rate) => rate > (holdsAt ?? 0) && rate < (failsAt ?? Infinity));
+  if (rates.length === 0) return [];
+  const range = rates.length === 1 ? `at ${rates[0]}` : `from ${rates[0]} to ${rates.at(-1)}`;
+  return [`    undecided ${range}/s: the runs are too short to tell; raise until`];
 }
 
 function rowOf(name: string, { holdsAt, failsAt, seed, part, points }: GoodputCurve): string[] {

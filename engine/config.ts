@@ -247,6 +247,12 @@ export interface HostServices {
    * @internal
    */
   codeReporter?(event: number): ((frame: StackFrame) => void) | undefined;
+  /**
+   * See `Cluster.locatedWaits`.
+   *
+   * @internal
+   */
+  readonly locatedWaits?: ReadonlySet<string>;
   /** Called when a program, in the step of `event`, gets the data of several packets from one read of a socket. */
   onJoinedRead?(event: number, packets: number): void;
   /**

@@ -87,8 +87,7 @@ export interface RunResult {
 export function detachedCopy(result: RunResult, { kernel }: System): RunResult {
   const names = [...kernel.nodes.ids, ...kernel.clientNames];
   const { trace, choices } = result;
-  return {
-    ...result,
+  return withFields(result, {
     violations: [...result.violations],
     marks: new Map(result.marks),
     statistics: { ...result.statistics },
@@ -98,7 +97,13 @@ export function detachedCopy(result: RunResult, { kernel }: System): RunResult {
     operations: [...result.operations],
     trace: trace === null ? null : trace.copy((index) => names[index]!, kernel.types.copy()),
     choices: choices === null ? null : copyChoiceLog(choices),
-  };
+  });
+}
+
+/** Copies a result and replaces some of its fields. Spreading it would compute its latencies. */
+export function withFields(result: RunResult, fields: Partial<RunResult>): RunResult {
+  const descriptors = { ...Object.getOwnPropertyDescriptors(result), ...Object.getOwnPropertyDescriptors(fields) };
+  return Object.defineProperties({}, descriptors) as RunResult;
 }
 
 function copyChoiceLog({ streams, which, values }: ChoiceLog): ChoiceLog {

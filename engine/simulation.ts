@@ -1,6 +1,7 @@
 import { nodeKindOf } from './protocol/node-kind.js';
 import { checkAction } from './config-check.js';
 import type { SimulationInput } from './config.js';
+import { Aftermath } from './control/aftermath.js';
 import { Driver } from './control/driver.js';
 import type { HandAction, Intervention } from './control/intervention.js';
 import {
@@ -90,6 +91,21 @@ export class Simulation {
     this.to({ events: Infinity, time: Infinity });
     if (this.travel !== null) return this.travel.undoing(() => detachedCopy(this.finish(isComplete), this.system));
     return (this.result ??= this.finish(isComplete));
+  }
+
+  /**
+   * Like `runToEnd`, but keeps the processes of programs while `examine` runs. A live run cannot be continued.
+   *
+   * @internal
+   */
+  runAndExamine<T>(isComplete: boolean, examine: (aftermath: Aftermath) => T): T {
+    this.driver.keepsProcesses = true;
+    try {
+      return examine(new Aftermath(this.system, this.driver, this.runToEnd(isComplete)));
+    } finally {
+      this.driver.keepsProcesses = false;
+      this.system.os?.close();
+    }
   }
 
   /**

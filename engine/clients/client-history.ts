@@ -12,11 +12,13 @@ import { GrowingList } from '../trace/growing-list.js';
 import { NONE } from '../trace/log.js';
 import { latenciesOf, LatencyRecord, defaultWindow, type Latencies } from './latencies.js';
 import type { OpenOperation } from './open-operation.js';
+import { OperationLedger } from './operation-ledger.js';
 
 /** Records the invocations and completions of client operations in the form that the checkers read. */
 export class ClientHistory {
   /** Every issued operation except the final reads, in the form of a script entry. */
   readonly asked: ScriptedOperation[] = [];
+  readonly ledger: OperationLedger;
   private readonly window: Micros;
   private readonly noted = new GrowingList<HistoryEvent>();
   private count = 0;
@@ -28,6 +30,7 @@ export class ClientHistory {
 
   constructor(private readonly kernel: Kernel) {
     const { until, latencyWindow } = kernel.config;
+    this.ledger = new OperationLedger(kernel);
     this.window = latencyWindow ?? defaultWindow(until);
     this.measured = isHistoryKept(kernel.config) ? null : new LatencyRecord(this.window);
   }

@@ -5,10 +5,12 @@ import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
 import type { RequestOutcome } from '../protocol/ports.js';
 import type { Plain, Session } from '../protocol/shape.js';
+import type { StackFrame } from '../stack-frames.js';
 import { NONE } from '../trace/log.js';
 import type { ClientHistory } from './client-history.js';
 import type { ClientPool } from './client-pool.js';
 import type { Client, Completion, OpenOperation } from './open-operation.js';
+import { NOT_TAKEN, TIMED_OUT } from './operation-ledger.js';
 import { completionOf, isRecord, keyOf, valueOf } from './operation-value.js';
 import type { Route } from './script-route.js';
 import type { Operation, RequestGenerator } from './workload.js';
@@ -36,6 +38,7 @@ export class ClientOperations {
       value: valueOf(args),
       key: keyOf(args),
       sequence: ++client.sequence,
+      startedAt: this.kernel.now,
       deadline: this.kernel.now + this.pool.phase.timeout,
       route,
       group: route.group === NONE ? this.kernel.nodes.groups.ofClient(index) : route.group,
@@ -45,6 +48,8 @@ export class ClientOperations {
       unknownAttempts: 0,
       waiting: false,
       asked: NONE,
+      askedAt: this.kernel.now,
+      givenUpIn: 0,
       result: undefined,
     };
     client.open.set(open.sequence, open);
@@ -98,16 +103,17 @@ export class ClientOperations {
   /** Handles the timeout of an operation. */
   expire(open: OpenOperation, event: EventId): void {
     if (!this.isOpen(open)) return;
-    if (open.waiting || open.unknownAttempts > 0) this.giveUp(open, 'timed out', event);
-    else this.close(open, 'fail', open.value, NONE, event, 'no node took it');
+    if (open.waiting || open.unknownAttempts > 0) this.giveUp(open, TIMED_OUT, event);
+    else this.close(open, 'fail', open.value, NONE, event, NOT_TAKEN);
   }
 
   /** Completes the operation with an unknown outcome and retires its process. */
-  giveUp(open: OpenOperation, error: string, event: EventId): void {
+  giveUp(open: OpenOperation, error: string, event: EventId, stack?: readonly StackFrame[]): void {
     const client = this.pool.clients[open.client]!;
     if (client.process === open.process) client.process = this.pool.newProcess();
     client.leader = NONE;
     this.close(open, 'info', open.value, NONE, event, error);
+    this.seen.ledger.gaveUp(open, error, this.kernel.events, stack);
   }
 
   close(

@@ -1,5 +1,5 @@
 import { withArgumentErrors } from '../argument-errors.js';
-import type { ClientsConfig } from '../config.js';
+import { isHistoryKept, type ClientsConfig } from '../config.js';
 import { CALL } from '../kernel/events.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { ClientIndex, Endpoint, EventId } from '../kernel/numbers.js';
@@ -49,6 +49,7 @@ export class ClientRequests {
     const { kernel } = this;
     open.attempt++;
     open.waiting = true;
+    open.askedAt = kernel.now;
     const { targets } = open.route;
     open.asked =
       targets.length === 0 ? this.target(open, client.leader) : targets[Math.min(open.attempt, targets.length) - 1]!;
@@ -80,6 +81,7 @@ export class ClientRequests {
         if (!this.operations.isOpen(open) || open.attempt !== attempt || !open.waiting) return;
         open.waiting = false;
         open.unknownAttempts++;
+        this.seen.ledger.unanswered(open);
         client.leader = NONE;
         kernel.boundaries?.retried(open.group);
         this.ask(open, event);
@@ -94,6 +96,8 @@ export class ClientRequests {
     const [sequence, attempt] = parseRef(ref);
     const open = client.open.get(sequence);
     if (open === undefined) return;
+    if (type !== 'reply:unknown')
+      this.seen.ledger.answered(open, attempt === open.attempt || from === NONE ? open.asked : from);
     if (type === 'reply:ok') {
       client.leader = from;
       this.operations.succeed(open, (body as { readonly result: Plain }).result, from, event);
@@ -106,6 +110,7 @@ export class ClientRequests {
         else this.operations.close(open, 'fail', null, from, event, reason);
       } else if (type === 'reply:unknown') {
         open.unknownAttempts++;
+        this.seen.ledger.unanswered(open);
         if (this.config.retry === true) this.pauseThenAsk(open, event, true);
         else this.operations.giveUp(open, (body as { readonly reason: string }).reason, event);
       } else {
@@ -120,12 +125,14 @@ export class ClientRequests {
   private completeLater(open: OpenOperation, ref: string, outcome: CallOutcome): void {
     const { kernel } = this;
     this.pool.later(kernel.now, kernel.os!.cause, CALL.systemActs, open.client, (event) => {
+      if (open.givenUpIn > 0 && isHistoryKept(kernel.config))
+        this.seen.ledger.settledAt.set(open.givenUpIn, kernel.now);
       // The engine cannot tell a reply from the server's other packets, so count it when the client has received it.
       if (outcome.type === 'ok') kernel.boundaries?.replied(open.asked);
       if (outcome.type === 'ok') this.receive(open.client, 'reply:ok', { ref, result: outcome.result }, NONE, event);
       else if (outcome.type === 'fail')
         this.receive(open.client, 'reply:fail', { ref, reason: outcome.error }, NONE, event);
-      else if (this.operations.isOpen(open)) this.operations.giveUp(open, outcome.error, event);
+      else if (this.operations.isOpen(open)) this.operations.giveUp(open, outcome.error, event, outcome.stack);
     });
   }
 

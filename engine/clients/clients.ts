@@ -16,6 +16,7 @@ import { ClientScheduler } from './client-scheduler.js';
 import { ClientTargets } from './client-targets.js';
 import type { FinalPhaseConfig } from './final-reads-config.js';
 import type { Client, Completion } from './open-operation.js';
+import { Probes } from './probes.js';
 import type { Reader, ReadTask } from './read-round.js';
 import { BY_POLICY, routeOf } from './script-route.js';
 import { WarmUp } from './warm-up.js';
@@ -81,6 +82,25 @@ export class Clients {
   /** Ends the workload and the script. Open operations continue. */
   stop(): void {
     this.scheduler.isStopped = true;
+  }
+
+  /** Replaces the workload and the script with probes, which are off at first. */
+  startProbes(): Probes {
+    const probes = new Probes(this.kernel, this.pool, this.workload, this.requests);
+    this.stop();
+    this.onCompletion = (completion) => probes.afterCompletion(completion);
+    return probes;
+  }
+
+  /** Lists the operations that have not ended. */
+  openOperations(): { readonly request: string; readonly node: string; readonly startedAt: Micros }[] {
+    return this.clients.flatMap(({ open }) =>
+      Array.from(open.values(), ({ operation: { request }, asked, startedAt }) => ({
+        request,
+        node: this.kernel.endpointName(asked),
+        startedAt,
+      })),
+    );
   }
 
   /** Returns the clients that make the final reads of a group of nodes, each with a node to read from. */

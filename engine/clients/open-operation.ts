@@ -17,6 +17,7 @@ export interface OpenOperation {
   readonly key: Value | undefined;
   /** The client's sequence number for this operation. Together with the client name, it forms the idempotency key. */
   readonly sequence: number;
+  readonly startedAt: Micros;
   readonly deadline: Micros;
   route: Route;
   /** The group of nodes that receives the operation. */
@@ -31,6 +32,9 @@ export interface OpenOperation {
   /** True while the current attempt is waiting for a reply. */
   waiting: boolean;
   asked: number;
+  askedAt: Micros;
+  /** The event in which the operation got an unknown outcome, or 0. */
+  givenUpIn: EventId;
   /** The result that the node returned, once it has replied. */
   result: Plain;
 }

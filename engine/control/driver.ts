@@ -19,6 +19,8 @@ export class Driver {
   /** The number of planned interventions applied so far. */
   made = 0;
   readonly unused: UnusedIntervention[] = [];
+  /** True if the caller closes the operating system, instead of the end of the run. */
+  keepsProcesses = false;
   private readonly hand: ManualActions;
 
   constructor(private readonly system: System) {
@@ -39,7 +41,7 @@ export class Driver {
     try {
       return (isRunning = this.loop.ending === null && os.around(() => this.advanceTo(aim, planned)));
     } finally {
-      if (!isRunning) os.close();
+      if (!isRunning && !this.keepsProcesses) os.close();
     }
   }
 
@@ -88,7 +90,7 @@ export class Driver {
    * Runs `body` and records any violation from protocol code that runs outside a handler, such as `role` or a state
    * initializer.
    */
-  private guarded(body: () => boolean): boolean {
+  guarded(body: () => boolean): boolean {
     try {
       return body();
     } catch (error) {

@@ -18,6 +18,7 @@ export class RunLoop {
   message = '';
   private instantEvents = 0;
   private popped = 0;
+  private isReopened = false;
   /** The remaining real time in milliseconds. Infinite unless the budget sets a limit and the host provides a clock. */
   private wallLeft: number;
 
@@ -45,21 +46,21 @@ export class RunLoop {
     const { queue, pending, recorder } = kernel;
     const { budget } = config;
     // A final phase ends the run itself.
-    const until = config.finalPhase === undefined ? config.until : Infinity;
-    const eventsMax = budget?.events ?? EVENTS_MAX;
+    const until = config.finalPhase === undefined && !this.isReopened ? config.until : Infinity;
+    const eventsMax = this.isReopened ? Infinity : (budget?.events ?? EVENTS_MAX);
     const queueMax = budget?.queue ?? QUEUE_MAX;
     // With synchronized clocks, a large system can legitimately have many events at one instant.
     const perInstantMax = budget?.eventsPerInstant ?? Math.max(PER_INSTANT_MAX, PER_INSTANT_AND_NODE_MAX * nodes.count);
     while (!recorder.stopping) {
       if (recorder.events >= eventsWanted) return true;
-      if (timeWanted < until && queue.peekTime() > timeWanted) return true;
-      const entry = queue.pop();
-      if (entry < 0) return this.end('finished');
-      const time = queue.time;
+      const time = queue.peekTime();
+      if (timeWanted < until && time > timeWanted) return true;
+      if (time === Infinity) return this.end('finished');
       if (time > until) {
         kernel.rest(until);
         return this.end('finished');
       }
+      const entry = queue.pop();
       if (time !== kernel.now) {
         kernel.advance(time);
         this.instantEvents = 0;
@@ -81,6 +82,13 @@ export class RunLoop {
     return this.stopped();
   }
 
+  /** Lets a run that has ended advance further. The caller must limit its time and its events. */
+  reopen(): void {
+    this.ending = null;
+    this.message = '';
+    this.isReopened = true;
+  }
+
   /** Ends the run. Returns false so that `advance` can return the result directly. */
   end(ending: Ending, message = ''): false {
     this.ending = ending;
@@ -90,7 +98,7 @@ export class RunLoop {
 
   private stopped(): false {
     const { kernel, finalPhase } = this.system;
-    if (finalPhase?.result?.isOver === true)
+    if (finalPhase?.result?.isOver === true && !this.isReopened)
       return finalPhase.isEarly ? this.end('stopped', 'ended early') : this.end('finished');
     if (!kernel.recorder.stopped) return this.end('violation');
     return this.end('stopped', `stopped by an observer at ${formatDuration(kernel.now)}`);

@@ -13,6 +13,7 @@ import type { FaultNote } from '../trace/fault-note.js';
 import { NONE } from '../trace/log.js';
 import { FaultLayers, type FaultControls } from './fault-controls.js';
 import type { NetworkFaultKind, NodeFaultKind, PreparedFault } from './fault-kind.js';
+import { FaultPeriods } from './fault-periods.js';
 import { isEndless, kindOf, type Fault, type FaultDetails, type Trigger } from './fault.js';
 import { MissingRoles, type IdleFault } from './idle-fault.js';
 import { selectorOf, type NodeSelector } from './node-selector.js';
@@ -69,13 +70,14 @@ export class FaultDriver {
    * a trigger, which names the system call.
    */
   readonly injectedFaults: Fault[] = [];
+  readonly periods = new FaultPeriods();
   private readonly missing = new MissingRoles();
   /** The number of things that each prolonged injection waits for before it ends, by its id. */
   private readonly prolonged = new Map<number, number>();
   private lastChange: Micros = 0;
   /** True from the interruption of a step until the fault that has caused it is injected. */
   isInterrupting = false;
-  /** The functions with which `heal` ends the active injections, by id. Only a run with a final phase keeps them. */
+  /** The functions with which `heal` ends the active injections, by id. */
   private readonly healers = new Map<number, () => void>();
   private healedAt: Micros = Infinity;
 
@@ -119,10 +121,15 @@ export class FaultDriver {
     return this.prolonged.size > 0;
   }
 
-  /** Ends every fault that can end, even one without a duration, and injects no more. */
-  heal(): void {
+  /** Injects no more faults. Those that are active end as planned. */
+  stop(): void {
     this.healedAt = this.kernel.now;
     this.triggers.disarm();
+  }
+
+  /** Ends every fault that can end, even one without a duration, and injects no more. */
+  heal(): void {
+    this.stop();
     for (const end of [...this.healers.values()].reverse()) end();
     this.healers.clear();
   }
@@ -199,6 +206,7 @@ export class FaultDriver {
   recordManualAction(manual: string, endpoints: readonly Endpoint[]): void {
     const note = { fault: ++this.injections, family: 'link', nodes: this.names(ascending(endpoints)), manual };
     this.lastChange = this.kernel.now;
+    this.periods.end(note.fault, this.kernel.now);
     this.kernel.recorder.recordFault('begin', 0, `by hand: ${manual}`, note);
   }
 
@@ -252,6 +260,7 @@ export class FaultDriver {
     const release = (): void => {
       if (waitFor(-1) > 0) return;
       const ended = this.record('end', injection, prepared, event);
+      this.periods.end(id, kernel.now);
       end?.(ended);
       onEnd?.();
     };
@@ -259,7 +268,9 @@ export class FaultDriver {
       kernel.call(kernel.now + delay, event, CALL.faultEnds, NONE, action);
     const end = prepared.begin(event, this.controls, () => (waitFor(1), () => later(0, release)));
     const isActive = fault.for !== undefined || (end !== null && isEndless(fault));
-    const isHealed = isActive && kind.repairs !== true && kernel.config.finalPhase !== undefined;
+    this.periods.begin(id, fault, prepared.endpoints, kernel.now);
+    if (fault.for === undefined && !isEndless(fault) && !prolonged.has(id)) this.periods.end(id, kernel.now);
+    const isHealed = isActive && kind.repairs !== true;
     if (isHealed) this.healers.set(id, release);
     if (fault.for !== undefined) {
       if (prolonged.has(id)) waitFor(1);

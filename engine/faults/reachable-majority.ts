@@ -40,7 +40,7 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
  * True if no fault is keeping the node from running. A node that halted itself despite having a healthy disk also
  * counts, because it was the protocol, not a fault, that made the node unavailable.
  */
-function isSparedByFaults({ nodes }: Kernel, node: Endpoint): boolean {
+export function isSparedByFaults({ nodes }: Kernel, node: Endpoint): boolean {
   const disk = nodes.disks[node]?.disk;
   if (disk?.full === true || nodes.isPaused(node)) return false;
   return nodes.isUp(node) || (nodes.haltedItself[node] === 1 && disk?.isDamaged !== true);

@@ -61,8 +61,9 @@ export class Recorder {
   stopping = false;
   /** True if the run is ending because an observer returned `'stop'`. */
   stopped = false;
+  isReopened = false;
   private readonly compare: boolean;
-  private readonly observer: SimulationConfig['observer'];
+  private observer: SimulationConfig['observer'];
   private watcher: EventWatcher | null = null;
   /** True if there is a watcher or an observer, or if digests are stored for comparison. */
   private hasListeners: boolean;
@@ -84,6 +85,13 @@ export class Recorder {
   watch(watcher: EventWatcher): void {
     this.watcher = watcher;
     this.hasListeners = true;
+  }
+
+  /** Allows events after the end of the run, and hides them from the observer. */
+  reopen(): void {
+    this.stopping = this.stopped = false;
+    this.observer = undefined;
+    this.isReopened = true;
   }
 
   // Node lifecycle.

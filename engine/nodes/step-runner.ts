@@ -89,6 +89,7 @@ export class StepRunner {
   }
 
   private intercepted(handler: AnyHandler, node: number, event: number, name: number): AnyHandler {
+    if (this.kernel.recorder.isReopened) return handler;
     return this.kernel.config.host!.intercept!(event, handler, () => this.handlers.nameOf(node, name));
   }
 

@@ -5,6 +5,7 @@ import type { Micros } from '../time.js';
 import type { DecodedMessage } from '../trace/decoded-message.js';
 import type { ProgramEffects } from '../trace/program-effects.js';
 import type { SystemCall } from './system-calls.js';
+import type { ProgramTrouble } from './wait.js';
 
 /** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
 export const ANY_MESSAGE = '*';
@@ -46,7 +47,7 @@ export type WaitingEvent = { readonly id: number } & (
 /** The outcome of a client operation, named as in the history. */
 export type CallOutcome =
   | { readonly type: 'ok'; readonly result: Plain }
-  | { readonly type: 'fail' | 'info'; readonly error: string };
+  | { readonly type: 'fail' | 'info'; readonly error: string; readonly stack?: readonly StackFrame[] };
 
 /** One attempt of a client operation. */
 export interface ClientCall {
@@ -125,6 +126,8 @@ export interface Cluster {
   readonly isTraced: boolean;
   readonly disk: DiskConfig | undefined;
   readonly runtimeVersion: number;
+  /** The ids of the waits whose code this run must locate, which is too slow to do for all. */
+  readonly locatedWaits: ReadonlySet<string> | undefined;
   /** True if `codeReporter` may return a function. */
   readonly tracksCode: boolean;
   /** Returns the function that receives positions in the program's code during the current step, if there is one. */
@@ -163,6 +166,8 @@ export interface OperatingSystem {
     /** Removes the event that the node handles next, and returns its id. A crash removes all events. */
     take(node: Machine): number;
   };
+  /** Called between steps, after the run has ended. */
+  trouble?(): ProgramTrouble;
   crashed(node: Machine, scope: CrashScope): void;
   wiped?(node: Machine): void;
   /** Damages a file, or the one that `file` names. Returns the damaged location, or null if there is no such file. */

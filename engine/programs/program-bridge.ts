@@ -22,6 +22,7 @@ import {
 import { RUNTIME_VERSION } from './runtime-version.js';
 import type { OsHooks } from './os-hooks.js';
 import { programStepName } from './step-name.js';
+import type { ProgramTrouble } from './wait.js';
 
 /** Connects the engine to the operating system that `NodeKind.boot` creates. */
 export class ProgramBridge implements OsHooks, MachineContext {
@@ -77,6 +78,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
     this.booted = null;
     this.variables = null;
     this.machines.length = 0;
+  }
+
+  trouble(): ProgramTrouble | undefined {
+    return this.booted?.trouble?.();
   }
 
   runsOn(endpoint: Endpoint): boolean {
@@ -212,6 +217,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
       runtimeVersion: this.runtimeVersion,
       isTraced: kernel.trace !== null,
       disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,
+      locatedWaits: kernel.config.host?.locatedWaits,
       tracksCode: kernel.config.host?.codeReporter !== undefined,
       codeReporter: () => kernel.config.host?.codeReporter?.(this.cause),
       reportJoinedRead: (packets) => kernel.config.host?.onJoinedRead?.(this.cause, packets),

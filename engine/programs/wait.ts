@@ -18,3 +18,21 @@ export interface Wait {
   /** The code that waits, innermost frame first. It is absent if only a run with `locatedWaits` can find it. */
   readonly stack?: readonly StackFrame[] | undefined;
 }
+
+/** An assertion that failed in a client's function, or in a function that serves a request. */
+export interface FailedAssertion {
+  readonly node: string;
+  readonly message: string;
+  readonly stack: readonly StackFrame[];
+  /** The time at which the function was called. */
+  readonly calledAt: Micros;
+  readonly time: Micros;
+}
+
+/** The trouble that an operating system has seen in its programs. */
+export interface ProgramTrouble {
+  readonly waits: readonly Wait[];
+  readonly assertions: readonly FailedAssertion[];
+  /** The times at which a program met the late effect of a fault, such as a dead connection, or lost a packet. */
+  readonly faultEffects: readonly Micros[];
+}

@@ -102,7 +102,7 @@ function streamName(label: string, scope: string): string {
 export class Choices {
   readonly log: ChoiceLog | null;
   readonly rarely: number;
-  private readonly replaying: ChoiceLog | null;
+  private replaying: ChoiceLog | null;
   private readonly overrides: ReadonlyMap<string, number | 'dull'> | null;
   private readonly defaultsMissing: boolean;
   private readonly revise: ChoicesOptions['revise'];
@@ -190,6 +190,13 @@ export class Choices {
     this.isForked = true;
     this.seed = `${lengthPrefixed(this.seed)}fork${lengthPrefixed(seed)}`;
     this.generation++;
+  }
+
+  /** Makes the choices after the end of a run random, and independent of how the run's own choices were given. */
+  release(): void {
+    this.replaying = null;
+    this.seed = '';
+    this.fork('continuation');
   }
 
   /** Returns the override keys that matched no choice, which can happen after a repro is edited. */

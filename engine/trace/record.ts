@@ -231,6 +231,10 @@ export interface Violation {
   readonly evidence?: unknown;
   /** If protocol code threw, its stack frames, innermost first. The frames of the engine are omitted. */
   readonly stack?: readonly StackFrame[];
+  /** For a liveness violation: what is stuck and why, or when service resumed. */
+  readonly diagnosis?: string;
+  /** Equal for violations of one property that have the same cause. Without it, their messages are compared. */
+  readonly cause?: string;
 }
 
 /** Why a run ended. This is independent of the checkers' verdict. */
@@ -257,6 +261,8 @@ export interface TraceFooter {
   readonly notChecked?: readonly NotChecked[];
   /** For a run that passed, a description of each request or part that did not recover. Omitted if there are none. */
   readonly stalls?: readonly string[];
+  /** For a run that passed, the message of each warning. Omitted if there are none. */
+  readonly warnings?: readonly string[];
   /** Present if the scenario has `parts`. */
   readonly parts?: readonly PartLoad[];
 }

@@ -1,0 +1,123 @@
+import { isHistoryKept } from '../config.js';
+import type { Immutable } from '../control/memento.js';
+import type { Kernel } from '../kernel/kernel.js';
+import type { Endpoint, EventId } from '../kernel/numbers.js';
+import type { StackFrame } from '../stack-frames.js';
+import type { Micros } from '../time.js';
+import type { OpenOperation } from './open-operation.js';
+
+/** The error of an operation whose client stopped waiting for the reply. */
+export const TIMED_OUT = 'timed out';
+/** The error of an operation that was only ever redirected. */
+export const NOT_TAKEN = 'no node took it';
+
+/** An operation that neither succeeded nor was definitely refused. */
+export interface UnknownOutcome {
+  readonly request: string;
+  readonly client: string;
+  /** The node that received the last attempt. */
+  readonly node: string;
+  readonly startedAt: Micros;
+  readonly endedAt: Micros;
+  readonly event: EventId;
+  readonly error: string;
+  /** Present if a client program threw the error. */
+  readonly stack: readonly StackFrame[] | undefined;
+  /** The latest time at which this request is known to have worked, both for this client and at this node, or -1. */
+  readonly workedAt: Micros;
+}
+
+/** A node that has not answered the latest attempts of one request, or a client whose latest attempts got no answer. */
+export interface Silence {
+  readonly request: string;
+  readonly party: string;
+  readonly isClient: boolean;
+  readonly hasAnswered: boolean;
+  readonly attempts: number;
+  /** The times at which the first and the last of these attempts were made. */
+  readonly since: Micros;
+  readonly lastAskedAt: Micros;
+}
+
+interface PartyRecord {
+  /** The time of the latest attempt that was answered, or -1. */
+  workedAt: Micros;
+  attempts: number;
+  since: Micros;
+  lastAskedAt: Micros;
+}
+
+/** Records the facts about unanswered operations that a history lacks. It only observes, and is not in the digest. */
+export class OperationLedger {
+  static readonly immutable: Immutable = { unknown: 'items' };
+  /** Empty if the history is not kept. */
+  readonly unknown: UnknownOutcome[] = [];
+  /** For a client program's call that outlived its timeout, the time at which it settled, by the timeout's event. */
+  readonly settledAt = new Map<EventId, Micros>();
+  private readonly parties = new Map<string, Map<Endpoint, PartyRecord>>();
+
+  constructor(private readonly kernel: Kernel) {}
+
+  /** Notes a success, a refusal or a redirect from a node. */
+  answered(open: OpenOperation, node: Endpoint): void {
+    const { askedAt } = open;
+    for (const party of this.partiesOf(open, node)) {
+      party.workedAt = Math.max(party.workedAt, askedAt);
+      party.attempts = 0;
+    }
+  }
+
+  /** Notes that the current attempt has an unknown outcome. */
+  unanswered(open: OpenOperation): void {
+    const { askedAt } = open;
+    for (const party of this.partiesOf(open, open.asked)) {
+      if (party.workedAt > askedAt) continue;
+      if (party.attempts++ === 0) party.since = askedAt;
+      party.lastAskedAt = Math.max(party.lastAskedAt, askedAt);
+    }
+  }
+
+  /** Notes that the whole operation has an unknown outcome. */
+  gaveUp(open: OpenOperation, error: string, event: EventId, stack: UnknownOutcome['stack']): void {
+    const { kernel } = this;
+    if (open.waiting) this.unanswered(open);
+    open.givenUpIn = event;
+    if (!isHistoryKept(kernel.config)) return;
+    this.unknown.push({
+      request: open.operation.request,
+      client: kernel.clientNames[open.client]!,
+      node: kernel.endpointName(open.asked),
+      startedAt: open.startedAt,
+      endedAt: kernel.now,
+      workedAt: Math.min(...this.partiesOf(open, open.asked).map(({ workedAt }) => workedAt)),
+      ...{ event, error, stack },
+    });
+  }
+
+  /** @param counts decides whether a node is expected to answer */
+  silences(counts: (node: Endpoint) => boolean): Silence[] {
+    const { kernel } = this;
+    const silences: Silence[] = [];
+    for (const [request, parties] of this.parties) {
+      for (const [endpoint, { workedAt, attempts, since, lastAskedAt }] of parties) {
+        const isClient = endpoint >= kernel.nodes.count;
+        if (attempts === 0 || !(isClient || counts(endpoint))) continue;
+        const party = kernel.endpointName(endpoint);
+        silences.push({ request, party, isClient, hasAnswered: workedAt >= 0, attempts, since, lastAskedAt });
+      }
+    }
+    return silences;
+  }
+
+  private partiesOf({ operation: { request }, client }: OpenOperation, node: Endpoint): PartyRecord[] {
+    let parties = this.parties.get(request);
+    if (parties === undefined) this.parties.set(request, (parties = new Map<Endpoint, PartyRecord>()));
+    return [recordIn(parties, node), recordIn(parties, this.kernel.nodes.count + client)];
+  }
+}
+
+function recordIn(parties: Map<Endpoint, PartyRecord>, endpoint: Endpoint): PartyRecord {
+  let party = parties.get(endpoint);
+  if (party === undefined) parties.set(endpoint, (party = { workedAt: -1, attempts: 0, since: 0, lastAskedAt: 0 }));
+  return party;
+}

@@ -1,0 +1,111 @@
+import type { Clients } from '../clients/clients.js';
+import type { Silence, UnknownOutcome } from '../clients/operation-ledger.js';
+import type { Probes } from '../clients/probes.js';
+import { UsageError } from '../errors.js';
+import type { FaultPeriod } from '../faults/fault-periods.js';
+import { isSparedByFaults } from '../faults/reachable-majority.js';
+import type { EventId } from '../kernel/numbers.js';
+import type { ProgramTrouble } from '../programs/wait.js';
+import { detachedCopy, type RunResult } from '../run-result.js';
+import type { System } from '../system.js';
+import { US_PER_MS, US_PER_SECOND, type Micros } from '../time.js';
+import type { Violation } from '../trace/record.js';
+import type { Driver } from './driver.js';
+
+/** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
+const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
+/** A continuation may have this many events, or as many as its run. */
+const EVENTS_MAX = 50_000;
+const POLL_INTERVAL_MIN: Micros = 10 * US_PER_MS;
+const NO_TROUBLE: ProgramTrouble = { waits: [], assertions: [], faultEffects: [] };
+
+/** Everything that has gone wrong or is unfinished at one moment, whether or not a fault explains it. */
+export interface Trouble extends ProgramTrouble {
+  readonly now: Micros;
+  readonly faults: readonly FaultPeriod[];
+  readonly unknown: readonly UnknownOutcome[];
+  readonly settledAt: ReadonlyMap<EventId, Micros>;
+  readonly silences: readonly Silence[];
+  readonly open: ReturnType<Clients['openOperations']>;
+}
+
+export type ProbeResults = Readonly<Pick<Probes, 'completed' | 'servedAt'>>;
+
+/** Decides whether a continuation proceeds with probes, proceeds without them, or ends. */
+export type Steering = (trouble: Trouble, probes: ProbeResults) => 'probe' | 'wait' | 'end';
+
+export interface Continuation {
+  readonly trouble: Trouble;
+  readonly probes: ProbeResults;
+  /** The violation that ended the continuation, if any. */
+  readonly violation?: Violation | undefined;
+  /** Any other reason why it could not proceed, apart from its limits. */
+  readonly obstacle?: string | undefined;
+}
+
+/** A run that has ended, but whose nodes still exist, so that it can be continued to tell late from never. */
+export class Aftermath {
+  constructor(
+    private readonly system: System,
+    private readonly driver: Driver,
+    /** A continuation replaces this with a copy, because the original shares the engine's lists. */
+    public result: RunResult,
+  ) {}
+
+  trouble(): Trouble {
+    const { kernel, clients, faults, os } = this.system;
+    const { ledger } = clients.seen;
+    return {
+      ...(os?.trouble() ?? NO_TROUBLE),
+      now: kernel.now,
+      faults: faults.periods.list(),
+      unknown: ledger.unknown,
+      settledAt: ledger.settledAt,
+      silences: ledger.silences((node) => isSparedByFaults(kernel, node)),
+      open: clients.openOperations(),
+    };
+  }
+
+  /**
+   * Continues without new faults until `steer` or a limit ends it. Neither the result nor an observer sees the events.
+   * @param heals whether to end the active faults, even the permanent ones
+   */
+  continue(heals: boolean, steer: Steering): Continuation {
+    const { system, driver } = this;
+    const { kernel, faults, os } = system;
+    this.result = detachedCopy(this.result, system);
+    kernel.recorder.reopen();
+    kernel.choices.release();
+    driver.loop.reopen();
+    const probes = system.clients.startProbes();
+    const [from, eventsMax] = [kernel.now, kernel.events + Math.max(EVENTS_MAX, kernel.events)];
+    const known = kernel.recorder.violations.length;
+    const run = (): boolean => {
+      if (heals) faults.heal();
+      else faults.stop();
+      while (kernel.now < from + DURATION_MAX && kernel.events < eventsMax) {
+        const next = steer(this.trouble(), probes);
+        if (next === 'end') break;
+        probes.switch(next === 'probe');
+        const interval = Math.max(POLL_INTERVAL_MIN, Math.floor((kernel.now - from) / 4));
+        const time = Math.min(from + DURATION_MAX, kernel.now + interval);
+        if (!driver.loop.advance(eventsMax, time)) break;
+        if (kernel.events < eventsMax) kernel.rest(time);
+      }
+      return true;
+    };
+    let obstacle: string | undefined;
+    try {
+      driver.guarded(os === null ? run : () => os.around(run));
+      obstacle = driver.loop.message || undefined;
+    } catch (error) {
+      // For example, a timer of ten minutes starts something that cannot be simulated. The run itself is still valid.
+      if (!(error instanceof UsageError)) throw error;
+      obstacle = error.message;
+    }
+    const trouble = this.trouble();
+    // A repetition of the run may follow, and needs the same real servers.
+    os?.close();
+    return { trouble, probes, violation: kernel.recorder.violations[known], obstacle };
+  }
+}

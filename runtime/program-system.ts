@@ -13,6 +13,7 @@ import type {
   Packet,
   WaitingEvent,
 } from '../engine/programs/operating-system.js';
+import type { ProgramTrouble } from '../engine/programs/wait.js';
 import { WIRE_FORMATS } from './services/all-services.js';
 import { FileSystem } from './system/fs/file-system.js';
 import { asAddressSpaceError } from './system/address-space.js';
@@ -23,7 +24,8 @@ import { Host, type Device, type DeviceClass } from './system/host.js';
 import { TcpStack } from './system/net/tcp-stack.js';
 import { UdpStack } from './system/net/udp-stack.js';
 import type { ReadyEvent } from './javascript/process/backlog.js';
-import { callClient } from './javascript/process/client-calls.js';
+import { AwaitTracker } from './javascript/process/await-tracker.js';
+import { callClient, watchCall } from './javascript/process/client-calls.js';
 import { createCodeTracker } from './javascript/process/code-tracker.js';
 import { exposedState, exposers } from './javascript/process/hooks.js';
 import { endIfIdle } from './javascript/process/natural-end.js';
@@ -56,10 +58,12 @@ export class ProgramSystem implements OperatingSystem {
   private readonly devices: Record<string, DeviceClass> = { tcp: TcpStack, udp: UdpStack };
   private readonly codeTracker: AsyncHook | null;
   private readonly world = new SimulatedWorld();
+  private readonly stopAwaitTracking: (() => void) | undefined;
   private restoreWorld: (() => void) | null = null;
 
   constructor(private readonly cluster: Cluster) {
     this.codeTracker = cluster.tracksCode ? createCodeTracker() : null;
+    this.stopAwaitTracking = cluster.locatedWaits && AwaitTracker.install();
   }
 
   /** The system whose run is processing events. A protocol is shared by all its runs, so its handlers start here. */
@@ -83,7 +87,16 @@ export class ProgramSystem implements OperatingSystem {
     this.restoreWorld!();
   }
 
+  trouble(): ProgramTrouble {
+    return {
+      waits: this.processes.flatMap((process) => (process?.end === null ? process.waits() : [])),
+      assertions: this.hosts.flatMap(({ trouble }) => trouble.assertions),
+      faultEffects: this.hosts.flatMap(({ trouble }) => trouble.faultEffects),
+    };
+  }
+
   close(): void {
+    this.stopAwaitTracking?.();
     for (const process of this.processes.splice(0)) process?.dispose();
     for (const host of this.hosts.splice(0)) for (const device of host?.devices ?? []) device.release?.();
   }
@@ -134,7 +147,10 @@ export class ProgramSystem implements OperatingSystem {
     this.clientStep(client, (process) => {
       const loaded = process.local(clientExports);
       if (!loaded.has(program)) loaded.set(program, load(process, program));
-      callClient(process, loaded.get(program)!, call).catch((error: unknown) => process.uncaught(error));
+      const run = (): Promise<void> => callClient(process, loaded.get(program)!, call);
+      // A built-in client leaves timeouts to the engine, so its calls need not settle.
+      const settling = program.file === undefined ? run() : watchCall(process, call, run);
+      settling.catch((error: unknown) => process.uncaught(error));
     });
   }
 
@@ -162,6 +178,8 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   dropped(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void {
+    // A program may have exited by itself, and a crash has its own period.
+    if (!isReceiverDown) this.hostOf(from).trouble.noteFaultEffect();
     this.deviceFor(packet, this.hostOf(from)).dropped?.(packet, this.hostOf(to), isReceiverDown);
   }
 

@@ -1,6 +1,7 @@
 import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs/operating-system.js';
 import type { WireFormat } from './labels/wire-format.js';
 import type { Loopback } from './net/loopback.js';
+import { TroubleLog } from './trouble-log.js';
 
 /** A packet that the kernel has received. */
 export interface Arrival {
@@ -59,6 +60,7 @@ export class Host {
   readonly devices: Device[] = [];
   /** The formats that the scenario of the host's program gives for certain ports. */
   decoders: ReadonlyMap<number, WireFormat> = new Map();
+  readonly trouble: TroubleLog = new TroubleLog(this);
   private readonly byClass = new Map<DeviceClass, Device>();
   private readonly resolved = new Map<string, Host>();
 

@@ -75,6 +75,16 @@ export abstract class Process {
     return (this.generator ??= alea((this.seed = `${name} ${starts} ${machine.draw('process.seed')}`)))();
   }
 
+  waits(): Wait[] {
+    const own = [...this.waitSources].flatMap((source) => source());
+    return own.map((wait) => ({ ...wait, id: this.waitId(wait.id), node: this.host.name }));
+  }
+
+  /** Makes the id of one of this process's waits unique in the run. */
+  waitId(id: string): string {
+    return `${this.host.name} ${this.host.starts} ${id}`;
+  }
+
   /** Returns this process's instance of something, which `create` makes on first use. */
   local<T>(create: (process: this) => T): T {
     let value = this.locals.get(create) as T | undefined;

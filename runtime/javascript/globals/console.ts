@@ -1,5 +1,6 @@
 import { Console } from 'node:console';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { programFrames } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { outputOf, type OutputDescriptor } from './standard-streams.js';
 
@@ -21,6 +22,15 @@ export function consoleObject(process: SimulatedProcess): Console {
       };
     }
   }
+  const { assert } = methods;
+  if (process.host.machine.isClient)
+    methods['assert'] = (holds, ...args) => {
+      assert!(holds, ...args);
+      if (holds) return;
+      const { trouble, cluster } = process.host;
+      const message = typeof args[0] === 'string' ? args[0] : 'console.assert';
+      trouble.noteAssertion({ message, stack: programFrames(true), calledAt: cluster.now() });
+    };
   const ignore = (): void => {};
   const others = { Console, clear: ignore, profile: ignore, profileEnd: ignore, timeStamp: ignore };
   // Loggers such as winston write to these two streams directly.

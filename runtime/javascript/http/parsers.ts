@@ -1,8 +1,11 @@
+import type { IncomingMessage } from 'node:http';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { patchFunction, patchGetter, type Patch } from '../globals/patch.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { polled } from '../net/socket-handle.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { openTasks } from '../process/open-tasks.js';
+import { RequestTask } from './request-task.js';
 
 /** The default of `http.setMaxIdleHTTPParsers`. */
 const IDLE_PARSERS_MAX = 1000;
@@ -11,6 +14,7 @@ const IDLE_PARSERS_MAX = 1000;
 interface Parser {
   [callback: number]: ((...args: unknown[]) => unknown) | null;
   readonly socket: unknown;
+  readonly incoming: IncomingMessage | null;
   initialize(type: number, resource: object, headerBytesMax: number, leniency: number, list?: object): void;
   close(): void;
 }
@@ -68,7 +72,16 @@ class ParserPool {
       if (!Object.hasOwn(list, 'all')) this.takeOver(list);
       parser[kOnMessageBegin] = () => update({ requestStart: this.process.uptime(), hasHeaders: false });
     };
-    parser[kOnHeadersComplete] = (...args) => (update({ hasHeaders: true }), onHeaders!.apply(parser, args));
+    parser[kOnHeadersComplete] = (...args) => {
+      if (!this.connections.has(parser)) return onHeaders!.apply(parser, args);
+      update({ hasHeaders: true });
+      const task = new RequestTask();
+      try {
+        return this.process.local(openTasks).start(task, () => onHeaders!.apply(parser, args));
+      } finally {
+        task.attach(parser.incoming);
+      }
+    };
     parser[kOnBody] = (...args) => (onBody!.apply(parser, args), this.runTicksAfterBody(parser));
     parser[kOnMessageComplete] = () => (update({ requestStart: null }), onComplete!.call(parser));
     this.process.onDispose(() => parser.close());

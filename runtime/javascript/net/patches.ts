@@ -5,6 +5,7 @@ import type * as Net from 'node:net';
 import realProcess from 'node:process';
 import { patchFunction, refuseFunction, type Patch, type PatchedCall } from '../globals/patch.js';
 import { realModule } from '../built-ins/built-in-module.js';
+import { programFrames } from '../process/call-site.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 import { canonical } from '../../system/net/addresses.js';
 import { DatagramHandle } from './datagram-handle.js';
@@ -12,7 +13,7 @@ import { datagramState } from './dgram.js';
 import { dnsModule } from './dns.js';
 import { familySelection } from './family-selection.js';
 import { hiddenKey } from './hidden-key.js';
-import { ServerHandle } from './server-handle.js';
+import { listenSites, ServerHandle } from './server-handle.js';
 import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
 import { listenError } from './system-errors.js';
 
@@ -146,5 +147,6 @@ function listen(
   const code = handle.open({ address: canonical(address), port, ipv6Only: (flags & IPV6_ONLY) !== 0 });
   if (code !== null) return realProcess.nextTick(() => self.emit('error', listenError(code, address, port)));
   self._handle = handle;
+  if (process.host.cluster.locatedWaits !== undefined) listenSites.set(self, programFrames(true));
   original.call(self, address, port, given ? addressType : 6, backlog, fd, flags);
 }

@@ -7,6 +7,10 @@ import { createSocketFile, removeSocketFile } from './socket-files.js';
 import { SocketHandle } from './socket-handle.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack, type Listener } from '../../system/net/tcp-stack.js';
+import type { StackFrame } from '../../../engine/stack-frames.js';
+
+/** The code that made each server listen. It is recorded only in a run that locates waits. */
+export const listenSites = new WeakMap<object, readonly StackFrame[]>();
 
 /** libuv's `UV_READABLE` and `UV_WRITABLE`. */
 const READABLE = 1;

@@ -1,6 +1,7 @@
 import type { Buffer } from 'node:buffer';
 import type { AddressInfo, Socket } from 'node:net';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { programFrames } from '../process/call-site.js';
 import { running, type SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope, Referenced } from '../process/timers.js';
 import { addressInfo, canonical, destinationOf, isIpv6, UNIX_PORT } from '../../system/net/addresses.js';
@@ -9,6 +10,7 @@ import { findSocketFile } from './socket-files.js';
 import { errnoOf, systemError } from './system-errors.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack } from '../../system/net/tcp-stack.js';
+import { connectionWaits, type OpenSocket } from '../../system/net/connection-waits.js';
 
 const READ_BYTES_MAX = 64 * 1024;
 /** Linux's `tcp_keepalive_time`. */
@@ -57,11 +59,25 @@ export class SocketHandle extends Referenced {
   #hasEnded = false;
   #isClosed = false;
   #isPollQueued = false;
+  readonly #openedBy: OpenSocket['stack'];
 
   constructor(process: SimulatedProcess) {
     super();
     this.#process = process;
     process.handles.add(this);
+    process.local(SocketHandle.#listWaits);
+    this.#openedBy = process.host.cluster.locatedWaits && programFrames(true);
+  }
+
+  static #listWaits(this: void, process: SimulatedProcess): object {
+    const socketOf = (handle: object): OpenSocket | [] => {
+      if (!(#connection in handle) || handle.#connection === null) return [];
+      const isRead = handle.keepsAlive() && ['data', 'readable'].some((name) => handle.#owner.listenerCount(name) > 0);
+      return { connection: handle.#connection, isRead, stack: handle.#openedBy };
+    };
+    return process.main.waitSources.add(() =>
+      process.end === null ? connectionWaits([...process.handles].flatMap(socketOf)) : [],
+    );
   }
 
   /** As in libuv, a pending connect or write counts even after `unref`, and a socket that is not read does not. */

@@ -1,7 +1,7 @@
 import { relative, sep } from 'node:path';
 import realProcess from 'node:process';
 import { fileURLToPath } from 'node:url';
-import type { StackFrame } from '../../../engine/stack-frames.js';
+import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
 
 const FRAMES_MAX = 100;
 
@@ -32,14 +32,13 @@ export function stackSites(limit: number, callee: (...args: never[]) => unknown)
 
 /** Returns the path of a frame's file, if the frame is in a program or in one of its packages. */
 export function programFileOf(site: NodeJS.CallSite): string | undefined {
-  const name = site.getFileName() ?? '';
-  const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  const file = pathOf(site.getFileName() ?? '');
   return programFiles.has(file) ? file : undefined;
 }
 
 /** Returns the frames of program code on the current stack, innermost first. */
-function programFrames(includesAwaiting: boolean): StackFrame[] {
-  return stackSites(FRAMES_MAX, programFrames).flatMap((site) => {
+export function programFrames(includesAwaiting: boolean, sites = stackSites(FRAMES_MAX, programFrames)): StackFrame[] {
+  return sites.flatMap((site) => {
     const file = programFileOf(site);
     if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];
     // The code that the loader puts in front of a module's first line has no column.
@@ -53,6 +52,17 @@ function programFrames(includesAwaiting: boolean): StackFrame[] {
       },
     ];
   });
+}
+
+/** Returns the frames of program code in the stack of a thrown value. */
+export function thrownFrames(error: unknown): StackFrame[] {
+  return framesOf(error)
+    .map((frame) => ({ ...frame, file: pathOf(frame.file) }))
+    .filter(({ file }) => programFiles.has(file));
+}
+
+function pathOf(name: string): string {
+  return name.startsWith('file:') ? fileURLToPath(name) : name;
 }
 
 function isOwn({ file }: StackFrame): boolean {

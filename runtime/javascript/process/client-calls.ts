@@ -2,8 +2,12 @@ import { NOT_IMPLEMENTED } from '../../../engine/clients/final-reads-config.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { CallOutcome, ClientCall } from '../../../engine/programs/operating-system.js';
 import type { ClientContext } from '../../program.js';
+import { thrownFrames } from './call-site.js';
+import { openTasks } from './open-tasks.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
+
+const CAUSES_MAX = 3;
 
 type ClientFunction = (args: unknown, context: ClientContext) => unknown;
 
@@ -37,6 +41,7 @@ export async function runFunction(
   client: string,
 ): Promise<void> {
   const { request, args, target, session } = call;
+  const calledAt = process.host.cluster.now();
   let outcome: CallOutcome;
   try {
     const context = { host: target, client, ...(session !== null && { session: { ...session } }) };
@@ -51,9 +56,34 @@ export async function runFunction(
     // No network failure raises this error. As an unknown outcome, a typo in the function would go unnoticed.
     if (error instanceof ReferenceError || process.abortIfFatal(error)) throw error;
     const isDefinite = (error as { readonly definite?: unknown } | null)?.definite === true;
-    outcome = { type: isDefinite ? 'fail' : 'info', error: errorText(error) };
+    outcome = {
+      type: isDefinite ? 'fail' : 'info',
+      error: errorText(error),
+      stack: isDefinite ? [] : thrownFrames(error),
+    };
+    const assertion = assertionIn(error);
+    if (assertion !== undefined && process.end === null)
+      process.host.trouble.noteAssertion({ message: assertion.message, stack: thrownFrames(assertion), calledAt });
   }
   if (process.beginCall('send', `to ${client}`)) call.complete(outcome);
+}
+
+/** Starts a call as a task, so that it is reported if it never settles. */
+export function watchCall(process: SimulatedProcess, { request }: ClientCall, run: () => Promise<void>): Promise<void> {
+  let state: 'open' | 'finished' = 'open';
+  const settling = process.local(openTasks).start({ subject: () => `the call of ${request}`, state: () => state }, run);
+  const finish = (): void => void (state = 'finished');
+  settling.then(finish, finish);
+  return settling;
+}
+
+/** Finds the error of `node:assert`, chai, vitest or Jest's `expect`, even if it is the cause of another. */
+function assertionIn(error: unknown, depth = 0): Error | undefined {
+  if (typeof error !== 'object' || error === null || depth > CAUSES_MAX) return undefined;
+  const { name, cause, errors } = error as Partial<AggregateError>;
+  if (/^Assert/.test(String(name)) || 'matcherResult' in error) return error as Error;
+  const inner: unknown[] = Array.isArray(errors) ? errors : [cause];
+  return inner.map((one) => assertionIn(one, depth + 1)).find((one) => one !== undefined);
 }
 
 export function functionsOf(exported: unknown): string[] {

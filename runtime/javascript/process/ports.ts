@@ -14,7 +14,7 @@ import { US_PER_MS } from '../../../engine/time.js';
 import type { CallError, ProgramCallOptions } from '../program-hooks.js';
 import { termination } from '../globals/process-exit.js';
 import { callSite } from './call-site.js';
-import { functionsOf, runFunction } from './client-calls.js';
+import { functionsOf, runFunction, watchCall } from './client-calls.js';
 import type { SimulatedProcess } from './simulated-process.js';
 import { toPlain } from './to-plain.js';
 
@@ -99,8 +99,8 @@ class Ports {
       return relay({ outcome: 'failed', reason: `${process.host.name} has not called splitbrain.serve` });
     const complete = (outcome: CallOutcome): void => relay(outcomeOf(outcome));
     const call = { request, args, session, target: process.host.name, complete };
-    runFunction(process, functions, call, ref.slice(0, ref.indexOf('#'))).catch((error: unknown) =>
-      process.uncaught(error),
+    watchCall(process, call, () => runFunction(process, functions, call, ref.slice(0, ref.indexOf('#')))).catch(
+      (error: unknown) => process.uncaught(error),
     );
   }
 

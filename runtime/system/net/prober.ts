@@ -25,7 +25,7 @@ export interface Probed {
  */
 export class Prober {
   /** The idle time before the first keep-alive probe, or null if there are none. */
-  private idleTime: Micros | null = null;
+  idleTime: Micros | null = null;
   private lastHeardAt: Micros = 0;
   /** True if the other end no longer exists, and no packet that says so is on its way. */
   private isPeerGone = false;

@@ -4,6 +4,7 @@ import type { Host } from '../host.js';
 import { ConnectionLabeller } from '../labels/label-stream.js';
 import type { SocketAddress } from './addresses.js';
 import { ByteQueue } from './byte-queue.js';
+import { ConnectionUse } from './connection-use.js';
 import { fromPayload, toPayload } from './payload.js';
 import { isLost, Prober, type Probed } from './prober.js';
 import { Retransmitter, type Segment, type Sender } from './retransmitter.js';
@@ -47,8 +48,9 @@ export class TcpConnection implements Sender, Probed {
   hasPeerEnded = false;
   readonly retransmitter: Retransmitter;
   readonly prober: Prober;
+  readonly use: ConnectionUse;
   private labeller: ConnectionLabeller | null = null;
-  private direction: 'request' | 'response' = 'request';
+  direction: 'request' | 'response' = 'request';
 
   private readonly unsent = new ByteQueue();
   private sentBytes = 0;
@@ -75,6 +77,7 @@ export class TcpConnection implements Sender, Probed {
   ) {
     this.retransmitter = new Retransmitter(stack.host, this);
     this.prober = new Prober(stack.host, this);
+    this.use = new ConnectionUse(stack.host.cluster.now());
   }
 
   get isClosed(): boolean {
@@ -96,6 +99,11 @@ export class TcpConnection implements Sender, Probed {
   /** The probability that the network loses a packet from this end. */
   private get loss(): number {
     return this.stack.host.machine.lossTo(this.remoteHost.machine);
+  }
+
+  /** True if the other end has gone without a word, with its machine or after a timeout. */
+  get isPeerLost(): boolean {
+    return (this.peer?.use.lostAt ?? null) !== null;
   }
 
   get isOrphan(): boolean {
@@ -137,7 +145,10 @@ export class TcpConnection implements Sender, Probed {
   /** Queues bytes, which the caller must not change afterwards. */
   write(bytes: Buffer): void {
     if (bytes.length === 0) return;
-    this.unsent.push(bytes, this.labeller!.label(this.direction, bytes));
+    const label = this.labeller!.label(this.direction, bytes);
+    this.unsent.push(bytes, label);
+    this.use.noteWrite(this.stack.host.cluster.now(), label);
+    if (this.isPeerLost || this.retransmitter.isBackingOff) this.stack.host.trouble.noteFaultEffect();
     this.updateWindow();
     this.prober.watch();
   }
@@ -148,6 +159,7 @@ export class TcpConnection implements Sender, Probed {
     const bytes = this.unread.take(bytesMax);
     if (this.unread.chunksTaken > 1) this.stack.host.cluster.reportJoinedRead(this.unread.chunksTaken);
     this.readBytes += bytes.length;
+    this.use.noteRead(this.stack.host.cluster.now());
     const peer = this.peer!;
     const isWorthAnUpdate = peer.excessBytes > 0 && peer.windowEnd - this.readBytes <= RECEIVE_BUFFER_BYTES / 2;
     if (isWorthAnUpdate && !peer.isWindowUpdateComing && this.state === 'open') {
@@ -276,6 +288,7 @@ export class TcpConnection implements Sender, Probed {
     if (this.state === 'closed') return false;
     if (seq === undefined && segment.type === 'RST') {
       this.error = this.resetError();
+      if (this.isPeerLost) this.stack.host.trouble.noteFaultEffect();
       this.vanish();
       return true;
     }
@@ -338,8 +351,15 @@ export class TcpConnection implements Sender, Probed {
 
   timeOut(): void {
     this.error = 'ETIMEDOUT';
-    this.vanish();
+    this.stack.host.trouble.noteFaultEffect();
+    this.lose();
     this.notify?.();
+  }
+
+  /** Like `vanish`, for a connection that a fault has destroyed. */
+  lose(): void {
+    this.use.lostAt = this.stack.host.cluster.now();
+    this.vanish();
   }
 
   /** Forgets the connection without a word to the peer, as a lost machine does. */

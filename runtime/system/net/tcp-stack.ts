@@ -159,7 +159,7 @@ export class TcpStack implements Device, ConnectionStack {
     for (const connection of this.locals) connection.vanish();
     for (const connection of this.connections.values()) {
       if (scope === 'process') connection.close();
-      else connection.vanish();
+      else connection.lose();
     }
     this.flush();
   }

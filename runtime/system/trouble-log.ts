@@ -1,0 +1,25 @@
+import type { Cluster } from '../../engine/programs/operating-system.js';
+import type { FailedAssertion } from '../../engine/programs/wait.js';
+import { US_PER_MS, type Micros } from '../../engine/time.js';
+
+const ASSERTIONS_MAX = 1000;
+const EFFECT_INTERVAL_MIN: Micros = 10 * US_PER_MS;
+
+/** Keeps the parts of `ProgramTrouble` that must outlive the processes of a host. */
+export class TroubleLog {
+  readonly assertions: FailedAssertion[] = [];
+  readonly faultEffects: Micros[] = [];
+
+  constructor(private readonly host: { readonly name: string; readonly cluster: Cluster }) {}
+
+  noteAssertion(assertion: Omit<FailedAssertion, 'node' | 'time'>): void {
+    const { name, cluster } = this.host;
+    if (this.assertions.length < ASSERTIONS_MAX)
+      this.assertions.push({ ...assertion, node: name, time: cluster.now() });
+  }
+
+  noteFaultEffect(): void {
+    const now = this.host.cluster.now();
+    if (now - (this.faultEffects.at(-1) ?? -Infinity) >= EFFECT_INTERVAL_MIN) this.faultEffects.push(now);
+  }
+}

@@ -104,9 +104,9 @@ export async function expectHoldsAsync(
 /** @param called the function that the test has called, for the "visualize" hint */
 function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, called: string): void {
   const repro = reproOfRun(scenario, run);
-  const result = runRepro(scenario, repro, { evidence: false });
+  const result = runRepro(scenario, repro, { evidence: false, warnings: true });
   if (!fails(result, repro)) {
-    if (result.stalls[0] !== undefined) console.warn(`! ${scenario.name}: ${result.stalls[0].message}`);
+    if (result.warnings[0] !== undefined) console.warn(`! ${scenario.name}: ${result.warnings[0].message}`);
     return expectCoverage(scenario, result);
   }
   const look = page ?? `${called}(scenario, { … }, { page: 'run.html' })`;

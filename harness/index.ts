@@ -1,4 +1,5 @@
 // Defining and running scenarios.
+export type { Warning, WarningKind } from './warnings/warning.js';
 export type { Stall } from './check/stalls.js';
 export type { BoundaryJudgement } from './check/boundaries.js';
 export {
@@ -13,7 +14,8 @@ export type { RunPlan, ScenarioData, ScenarioInput } from './schema/schema.js';
 export { readYamlScenario, ScenarioFileError } from './schema/yaml.js';
 export type { Problem } from './schema/problems.js';
 export { withSettings, type Settings } from './schema/settings.js';
-export { runScenario, type RunOptions, type RunVerdict, type ScenarioRun } from './run/run.js';
+export { runScenario } from './run/run.js';
+export type { RunOptions, RunVerdict, ScenarioRun } from './run/scenario-run.js';
 export type { Added } from './run/added.js';
 export type { JudgedProperty } from './check/properties.js';
 export type { Progress } from './check/progress.js';

@@ -40,13 +40,13 @@ const SHRINK_MS = 10_000;
  * Runs seeds in this thread until one fails.
  *
  * @returns the first failing seed or, if none fails, the first undecided seed. If all seeds pass, returns the coverage
- *   of each check, and the runs that stalled.
+ *   of each check, and the runs that had warnings.
  */
 export async function findFailure(
   runs: readonly SeedRun[],
   bug: string | undefined,
-): Promise<FoundFailure | { readonly checks: readonly CheckTotal[]; readonly stalled: readonly SeedOutcome[] }> {
-  const stalled: SeedOutcome[] = [];
+): Promise<FoundFailure | { readonly checks: readonly CheckTotal[]; readonly warned: readonly SeedOutcome[] }> {
+  const warned: SeedOutcome[] = [];
   let checks: readonly CheckTotal[] = [];
   let undecided: FoundFailure | null = null;
   for (const run of runs) {
@@ -58,10 +58,10 @@ export async function findFailure(
     if (outcome.verdict === 'violation' && !isExpected(scenario, outcome.property))
       return { run, outcome, small: await shrunk(scenario, outcome.repro!) };
     if (outcome.verdict === 'undecided') undecided ??= { run, outcome, small: null };
-    if (outcome.stall !== undefined) stalled.push(outcome);
+    if (outcome.warnings !== undefined) warned.push(outcome);
     checks = addedTotals(checks, outcome.checks ?? []);
   }
-  return undecided ?? { checks, stalled };
+  return undecided ?? { checks, warned };
 }
 
 function isExpected({ expects }: Scenario, property: string | null): boolean {

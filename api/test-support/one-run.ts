@@ -5,6 +5,7 @@ import type { Scenario, ScenarioRun } from '../../harness/index.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { REPRO_FORMAT, REPRO_VERSION, reproSchema, type ReproInput } from '../../harness/schema/repro-schema.js';
+import { warningKindOf } from '../../harness/warnings/warning.js';
 
 /** One run of a scenario, in the format of a repro: a seed and, optionally, an explicit plan and overridden choices. */
 export type OneRun = Omit<ReproInput, 'format' | 'version' | 'scenario' | 'file' | 'settings' | 'digest'>;
@@ -33,5 +34,6 @@ export function fails(run: ScenarioRun, repro: Repro): boolean {
   if (run.verdict === 'undecided') return true;
   const [first] = run.violations;
   if (first?.evidence !== undefined && run.result.finalPhase?.isOver === true) return true;
+  if (warningKindOf(first?.property) !== undefined) return true;
   return first !== undefined && (first.property === repro.property || !outcomeOf(run).isMissing);
 }

@@ -54,10 +54,10 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   const runs = runsOf(scenario, options, file);
   const found = await findFailure(runs, bug);
   if ('checks' in found) {
-    const [first] = found.stalled;
+    const [first] = found.warned;
     if (first !== undefined)
       console.warn(
-        `! ${scenario.name}: ${found.stalled.length} of ${runs.length} runs stalled; seed ${first.seed}: ${first.stall}`,
+        `! ${scenario.name}: ${found.warned.length} of ${runs.length} runs had warnings; seed ${first.seed}: ${first.warnings![0]!.message}`,
       );
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object')

@@ -12,7 +12,7 @@ import { label } from '../../report/text/layout.js';
 import { runawayScreen } from '../../report/text/runaway-screen.js';
 import { type CommandContext, type TaskFlags, taskOptions, withPool } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { rememberFailure } from '../latest-failure.js';
+import { rememberFailure, rememberRun } from '../latest-failure.js';
 import {
   BUG_HELP,
   COMMON_OPTIONS,
@@ -27,6 +27,7 @@ import {
 } from '../options.js';
 import { briefExplanation, printRepro } from '../print-failure.js';
 import { printInputError } from '../print-input-error.js';
+import type { Repro } from '../../search/index.js';
 
 interface FuzzFlags extends TaskFlags<Omit<FuzzOptions, 'timeMs' | 'onFailure'>> {
   readonly time?: number;
@@ -130,6 +131,7 @@ async function runFuzz(
   const [first] = report.failures;
   const saved = first?.small?.repro ?? (first?.unwritten === undefined ? first?.repro : undefined);
   if (saved !== undefined) rememberFailure(saved);
+  else if (report.warnings !== undefined) await rememberRun(report.warnings[0]!.repro as unknown as Repro);
   if (json === true) terminal.out(JSON.stringify(report, null, 2));
   else await print(report, workers, context);
   const isWritten = junit === undefined || (await writeJunit(junit, report, flags, context));

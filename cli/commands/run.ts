@@ -198,22 +198,31 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
 }
 
 function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
-  const { seed, verdict, property, message, digest, events, stall } = outcome;
-  return { seed, verdict, property, message, digest, events, ...(stall !== undefined && { stall }) };
+  const { seed, verdict, property, message, digest, events, stall, warnings } = outcome;
+  return {
+    seed,
+    verdict,
+    property,
+    message,
+    digest,
+    events,
+    ...(stall !== undefined && { stall }),
+    ...(warnings && { warning: warnings[0]!.message }),
+  };
 }
 
 function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: CommandContext): string {
   const { scenario, failures, undecided, runs, outcomes } = legibleReport(report);
-  const stalled = outcomes.filter(({ stall }) => stall !== undefined);
+  const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
-  const good = runs - failures.length - undecided - stalled.length;
-  const passMark = stalled.length > 0 ? paint('yellow', '!') : paint('green', '✓');
+  const good = runs - failures.length - undecided - warned.length;
+  const passMark = warned.length > 0 ? paint('yellow', '!') : paint('green', '✓');
   const mark = failures.length > 0 ? paint('red', '✗') : undecided > 0 ? paint('magenta', '?') : passMark;
   const parts = [
     `${good} as expected`,
     `${failures.length} failed`,
     ...(undecided === 0 ? [] : [`${undecided} undecided`]),
-    ...(stalled.length === 0 ? [] : [`${stalled.length} stalled`]),
+    ...(warned.length === 0 ? [] : [`${warned.length} with warnings`]),
   ];
   const bug = report.bug === undefined ? '' : `   bug ${report.bug}`;
   const lines = [`${mark} ${paint('bold', scenario)}${bug}   ${counted(runs, 'seed')}: ${parts.join(', ')}`];
@@ -221,7 +230,7 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
     lines.push(`    seed ${seed}   ${property === null ? '' : `${property}: `}${message ?? ''}`);
   }
   if (failures.length > SHOWN_MAX) lines.push(`    and ${failures.length - SHOWN_MAX} more`);
-  for (const { seed, stall } of stalled.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${stall}`);
+  for (const { seed, warning } of warned.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${warning}`);
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
   if (first !== undefined) {

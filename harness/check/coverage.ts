@@ -46,7 +46,8 @@ export function coverageOf(scenario: Scenario, results: CheckResults): CheckCove
   const invariants = (scenario.protocol.invariants ?? []).map(({ name, isRequired }) =>
     (isRequired ? required : optional)(name, idle.get(name) ?? null),
   );
-  const requests = requestCoverage(scenario, beforeFinalReads(results.result).history);
+  const requests =
+    results.result.ending === 'violation' ? [] : requestCoverage(scenario, beforeFinalReads(results.result).history);
   const finalReads = finalReadsCoverage(scenario, results.result);
   const reportedNotChecked = (results.result.reportedNotChecked ?? []).map(({ check, reason }) =>
     optional(check, reason),

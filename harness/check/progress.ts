@@ -10,6 +10,7 @@ import {
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Scenario } from '../schema/scenario.js';
 import { loadChangesOf } from './load-changes.js';
+import { strictProperty } from '../warnings/warning.js';
 
 /**
  * The result of the `progress` check. If the check could not be performed, `unjudged` gives the reason. Otherwise
@@ -135,7 +136,13 @@ function endlessFaults(faults: readonly Fault[], { strikes }: RunResult): string
   return named.length === 0 ? '' : `; still active because "for" is not set: ${named.join(', ')}`;
 }
 
+const SERVICE_PROPERTIES: ReadonlySet<string | undefined> = new Set([
+  'progress',
+  'recovery',
+  ...(['stall', 'late', 'queue'] as const).map(strictProperty),
+]);
+
 /** True for the properties that are violated when clients keep asking and are not served. */
 export function isAboutService(property: string | undefined): boolean {
-  return property === 'progress' || property === 'recovery';
+  return SERVICE_PROPERTIES.has(property);
 }

@@ -16,7 +16,7 @@ import {
 } from '../../checkers/index.js';
 import { definedFields } from '../../checkers/maps.js';
 import { atomicCommitment } from '../../checkers/properties/atomic-commitment.js';
-import type { Micros, ObservedEvent } from '../../engine/index.js';
+import type { Micros, ObservedEvent, Plain } from '../../engine/index.js';
 import { missingInput } from './property-input.js';
 import type { Condition, Property } from '../schema/property-schema.js';
 import {
@@ -32,6 +32,8 @@ import {
   type Broadcast,
   type Called,
 } from './property-events.js';
+import { formatPlain } from '../../engine/content/format-plain.js';
+import { errorKey, oneLine } from '../warnings/warning-text.js';
 
 /** The facts about a run that properties are checked against. */
 export interface Observation {
@@ -57,6 +59,8 @@ export interface JudgedProperty {
   readonly says?: string;
   /** The time of the last event in the counterexample, in microseconds. */
   readonly time?: Micros;
+  /** Equal for violations by marks whose details differ only in names and numbers. */
+  readonly cause?: string;
   /** The budget that ran out, if that is why the result is undecided. */
   readonly exhausted?: Exhausted;
 }
@@ -64,13 +68,13 @@ export interface JudgedProperty {
 /** Checks a scenario's `properties`. */
 export function checkProperties(properties: readonly Property[], observation: Observation): JudgedProperty[] {
   return properties.map((property) => {
-    const { found, at } = checkProperty(property, observation);
+    const { found, at, cause } = checkProperty(property, observation);
     const name = property.name ?? property.property;
     const reason = whyNotChecked(property, found.verdict, observation);
     if (reason !== null) return { property: name, verdict: 'undecided', says: reason };
     const shown = found.events.map(at).reduce<Micros | undefined>((last, time) => Math.max(last ?? 0, time), undefined);
     const { verdict, says, exhausted } = found;
-    return { property: name, verdict, ...definedFields({ says, time: shown, exhausted }) };
+    return { property: name, verdict, ...definedFields({ says, time: shown, exhausted, cause }) };
   });
 }
 
@@ -96,6 +100,7 @@ function whyNotChecked(
 
 interface Found {
   readonly found: PropertyVerdict;
+  readonly cause?: string;
   /** Maps an event index in the verdict to the time of that event. */
   readonly at: (position: number) => Micros;
 }
@@ -193,7 +198,24 @@ function temporal(property: Temporal, { events, quietSince: from, end }: Observa
     const eventual = property.property === 'eventually' ? eventually : eventuallyAlways;
     return eventual(trace, holds(property.holds), window);
   };
-  return { found: judged(), at: (position) => states[position]!.time };
+  const [found, at] = [judged(), (position: number): Micros => states[position]!.time];
+  const culprit = property.property === 'always' ? events[Math.floor((found.events[0]! - 1) / 2)] : undefined;
+  const detail = culprit && detailOf(culprit);
+  if (detail === undefined) return { found, at };
+  const says = `${found.says}: ${culprit!.node} ${detail.what} ${oneLine(formatPlain(detail.value))}`;
+  return { found: { ...found, says }, at, cause: `${detail.what} ${sentencesIn(detail.value).map(errorKey).join()}` };
+}
+
+function detailOf({ kind, name, body }: ObservedEvent): { readonly what: string; readonly value: Plain } | undefined {
+  if (kind === 'mark') return body === undefined ? undefined : { what: `marked ${name} with`, value: body };
+  const { error } = kind === 'fail' || kind === 'info' ? (body as { readonly error?: string }) : {};
+  return error === undefined ? undefined : { what: 'got the error', value: error };
+}
+
+/** Returns the error messages and codes in a value. Its other strings are usually keys and names, which vary. */
+function sentencesIn(value: Plain): string[] {
+  if (typeof value === 'string') return /\s|^[A-Z_]{4,}$|Error$/.test(value) ? [value.replaceAll('"', '')] : [];
+  return typeof value === 'object' && value !== null ? (Object.values(value) as Plain[]).flatMap(sentencesIn) : [];
 }
 
 /** Converts the relevant events to the entries that a property's checker takes. */

@@ -3,6 +3,7 @@ import { isServed } from '../../engine/clients/is-served.js';
 import type { History, HistoryEvent } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Scenario } from '../schema/scenario.js';
+import { NOT_TAKEN } from '../../engine/clients/operation-ledger.js';
 
 const PREFIX = 'request ';
 /** A request is considered broken, rather than unlucky, once this many operations have ended without a success. */
@@ -19,30 +20,45 @@ interface RequestCoverage {
  * Reports whether each request of a workload of programs ever succeeded. An error in a client function only makes the
  * outcome unknown, which no check objects to, so a server on the wrong port would otherwise pass every check.
  */
-export function requestCoverage({ protocol, clients }: Scenario, history: History): RequestCoverage[] {
-  if (clients === undefined || clients.operations.length === 0) return [];
-  if (nodeKindOf(protocol).hasUserHandlers) return anyRequestCoverage(history);
+export function requestCoverage(scenario: Scenario, history: History): RequestCoverage[] {
+  const { protocol, clients } = scenario;
+  if (clients === undefined || isScripted(scenario) || nodeKindOf(protocol).hasUserHandlers)
+    return anyRequestCoverage(scenario, history);
   const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);
   const servesAny = history.some(isServed);
   return [...new Set(requests)].flatMap((request): RequestCoverage[] => {
     const check = PREFIX + request;
     const ended = history.filter(({ f, type }) => f === request && type !== 'invoke');
-    if (ended.length === 0) return [];
+    if (ended.length === 0 && (servesAny || !history.some(({ f }) => f === request))) return [];
     if (ended.some(isServed)) return [{ check, reason: null, isRequired: false }];
     // A working system may reject every request of one kind, such as each withdrawal from an empty account.
-    const suspect = ended.filter(({ type }) => type === 'info' || !servesAny);
+    const suspect = ended.filter(({ type }) => type === 'info');
     const reason = `never succeeded (${commonestError(ended)})`;
-    return [{ check, reason, isRequired: suspect.length >= ATTEMPTS_MIN }];
+    return [{ check, reason, isRequired: !servesAny || suspect.length >= ATTEMPTS_MIN }];
   });
 }
 
-/** A protocol may refuse one kind of request by design, but a run in which it served nothing has tested nothing. */
-function anyRequestCoverage(history: History): RequestCoverage[] {
+/** A system may refuse one kind of request by design, but a run in which it served nothing has tested nothing. */
+function anyRequestCoverage(scenario: Scenario, history: History): RequestCoverage[] {
   const check = `${PREFIX}of any kind`;
   if (history.some(isServed)) return [{ check, reason: null, isRequired: false }];
   const ended = history.filter(({ type }) => type !== 'invoke');
-  if (ended.length < ATTEMPTS_MIN) return [];
-  return [{ check, reason: `never succeeded (${commonestError(ended)})`, isRequired: true }];
+  const refused = ended.filter(({ type, error }) => type === 'fail' && error !== NOT_TAKEN);
+  // A script may consist of requests that must be refused.
+  if (history.length === (isScripted(scenario) ? 2 * refused.length : 0)) return [];
+  return [{ check, reason: `never succeeded (${commonestError(ended)})`, isRequired: !mayServeNothing(scenario) }];
+}
+
+function isScripted({ clients }: Scenario): boolean {
+  return (clients?.operations.length ?? 0) === 0;
+}
+
+/** A script may interrupt its only request with a fault, to test the invariants of a protocol. */
+function mayServeNothing(scenario: Scenario): boolean {
+  const { protocol, faults = [], check } = scenario;
+  const testsInvariants =
+    nodeKindOf(protocol).hasUserHandlers && faults.length > 0 && protocol.invariants !== undefined;
+  return isScripted(scenario) && (testsInvariants || check?.requireInput === false);
 }
 
 /** True for the entries of `requestCoverage`. They are preconditions, so reports list them only if they do not hold. */
@@ -52,5 +68,5 @@ export function isRequestCoverage({ check }: Pick<RequestCoverage, 'check'>): bo
 
 function commonestError(ended: readonly HistoryEvent[]): string {
   const counts = countEach(ended.map(({ error = 'no answer' }) => error));
-  return [...counts].reduce((best, next) => (next[1] > best[1] ? next : best))[0];
+  return [...counts].reduce((best, next) => (next[1] > best[1] ? next : best), ['no answer', 0])[0];
 }

@@ -19,6 +19,10 @@ export interface Stall {
 const PATIENCE = seconds(2);
 const PATIENCE_MIN = ms(250);
 
+export function patienceOf({ progress = PATIENCE }: Scenario): Micros {
+  return progress;
+}
+
 interface Service {
   readonly part?: SystemPart;
   readonly copy?: string;
@@ -42,7 +46,7 @@ export function findStalls(scenario: Scenario, result: RunResult, from: Micros):
     faultsFrom: result.struckFaults.reduce((first, { at = 0 }) => Math.min(first, at), firstChange),
     from,
     end: scenario.until,
-    patience: scenario.progress ?? PATIENCE,
+    patience: patienceOf(scenario),
   };
   const isHurried = result.parts !== undefined && scenario.progress === undefined;
   const stalls = servicesOf(scenario, result).flatMap(({ part, copy, request, record }): Stall[] => {

@@ -3,6 +3,7 @@ import { isRecord } from '../../engine/clients/operation-value.js';
 import type { Micros, Plain, RunResult } from '../../engine/index.js';
 import { RUNTIME_VERSION } from '../../engine/programs/runtime-version.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { withFields } from '../../engine/run-result.js';
 import { US_PER_MS, US_PER_SECOND } from '../../engine/time.js';
 import { divergenceOf, hasConverged, isEndToEnd, settleOf, type HistoryCheck } from '../check/history-check.js';
 import { readNamesOf } from '../check/read-names.js';
@@ -79,7 +80,5 @@ export function beforeFinalReads(result: RunResult): RunResult {
   if (result.finalPhase === undefined) return result;
   const { from, quietSince, hasMajority } = result.finalPhase;
   const history = result.history.filter(({ time }) => time <= from);
-  const fields = { history, quietSince: Math.min(quietSince, from), hasMajority, virtualTime: from };
-  // Spreading the result would compute its latencies.
-  return Object.create(result, Object.getOwnPropertyDescriptors(fields)) as RunResult;
+  return withFields(result, { history, quietSince: Math.min(quietSince, from), hasMajority, virtualTime: from });
 }

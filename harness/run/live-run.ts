@@ -1,7 +1,8 @@
-import { Simulation, type ObservedEvent, type TraceLog } from '../../engine/index.js';
+import { Simulation, type ObservedEvent, type RunResult, type TraceLog } from '../../engine/index.js';
 import { OBSERVED_KINDS } from '../../engine/trace/record.js';
 import { checkExplored } from '../check/explored-run.js';
-import { judge, simulationConfig, type RunOptions, type ScenarioRun } from './run.js';
+import { finishRun, simulationConfig } from './run.js';
+import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 
 /** An interactive run of a scenario. It can be paused at any event, inspected, modified and rewound. */
@@ -30,9 +31,9 @@ export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' |
       // This check must see every step from the beginning, so it gets a run of its own.
       const again = (): Simulation => new Simulation(simulationConfig(scenario, { ...options, interventions }));
       const explored = options.explored && checkExplored(again(), options.explored);
-      const result = simulation.runToEnd(!explored?.cutShort);
-      const seen = { events: observed(result.trace), findings: () => null };
-      return judge(scenario, { ...options, interventions }, result, seen, explored);
+      const all = { ...options, interventions, live: true, online: false };
+      const watchOf = (result: RunResult) => ({ events: observed(result.trace), findings: () => null });
+      return finishRun(simulation, scenario, all, watchOf, explored);
     },
   };
 }

@@ -2,7 +2,7 @@ import { formatDuration, type Fault, type ScriptedOperation } from '../../engine
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { unansweredRequests } from '../check/progress.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
-import type { ScenarioRun } from './run.js';
+import type { ScenarioRun } from './scenario-run.js';
 import type { ScenarioInput } from '../schema/schema.js';
 
 const SHOWN_MAX = 3;

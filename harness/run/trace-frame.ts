@@ -4,7 +4,8 @@ import { notCheckedIn } from '../check/coverage.js';
 import { nodesOf } from '../schema/scenario.js';
 import type { Settings } from '../schema/settings.js';
 import { VERSION } from '../version.js';
-import { clientsOf, type ScenarioRun } from './run.js';
+import { clientsOf } from './run.js';
+import type { ScenarioRun } from './scenario-run.js';
 import { traceLayout } from './trace-layout.js';
 
 /** Returns the header record for this run's trace file. */
@@ -54,6 +55,7 @@ export function traceFooter(run: ScenarioRun): TraceFooter {
     marks: Object.fromEntries(run.result.marks),
     ...(notChecked.length === 0 ? {} : { notChecked }),
     ...(run.verdict === 'ok' && run.stalls.length > 0 && { stalls: run.stalls.map(({ message }) => message) }),
+    ...(run.verdict === 'ok' && run.warnings.length > 0 && { warnings: run.warnings.map(({ message }) => message) }),
     ...(parts !== undefined && { parts }),
   };
 }

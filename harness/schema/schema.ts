@@ -24,6 +24,7 @@ import { propertySchema } from './property-schema.js';
 import { published } from './published-schema.js';
 import { count, distribution, duration, name, nodeCount, plain, probability, signedDuration } from './schema-parts.js';
 import { swarm } from './swarm-schema.js';
+import { WARNING_KINDS } from '../warnings/warning.js';
 
 /*
  * The scenario schema, used for both TypeScript and YAML. Durations are strings such as `'150ms'` or integer
@@ -258,6 +259,13 @@ export const scenarioSchema = z.strictObject({
     ),
   availability: probability.optional().describe('Requires at least this fraction of the operations to succeed'),
   recovery: recovery.optional().describe('Requires most operations to be served again after the last fault or spike'),
+  strict: z
+    .union(
+      [z.boolean(), z.array(z.enum(WARNING_KINDS))],
+      `expected true, false or a list of: ${WARNING_KINDS.join(', ')}`,
+    )
+    .optional()
+    .describe('Turns all warnings, or those of the listed kinds, into violations. Default: false'),
   expects: expectation.optional().describe('The expected outcome. Default: ok'),
   swarm: swarm.optional().describe('The faults and other variations that fuzzing may add. Default: none'),
 });

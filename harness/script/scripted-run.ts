@@ -14,7 +14,7 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { openRun, type LiveRun } from '../run/live-run.js';
 import { withPlan } from '../run/plan.js';
-import type { RunOptions, ScenarioRun } from '../run/run.js';
+import type { RunOptions, ScenarioRun } from '../run/scenario-run.js';
 import { nodesOf, type Scenario } from '../schema/scenario.js';
 
 /** A latency much longer than the run, so that no message arrives unless the script delivers it. */

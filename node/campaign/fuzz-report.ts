@@ -30,6 +30,7 @@ export function fuzzReport(
     verdict: failures.length > 0 ? 'violation' : undecided > 0 || isUnchecked ? 'undecided' : 'ok',
     ...{ runs, undecided, undecidedFor: tally.undecided, events, failed },
     ...(tally.stalled && { stalled: tally.stalled }),
+    ...(tally.warnings && { warnings: tally.warnings.map((some) => ({ ...some, repro: { ...some.repro } })) }),
     failures: failures.map((failure) => {
       const { seed, property, message, stack, file, unwritten, digest, repro } = failure;
       const added = addedReport(repro ?? {});

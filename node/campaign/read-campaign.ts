@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../engine/errors.js';
-import { stack, stalledRuns } from '../../report/json/fields.js';
+import { stack, stalledRuns, storedRepro, warnedRuns } from '../../report/json/fields.js';
 import { parseWith } from '../../harness/schema/problems.js';
 import { readText } from '../files/files.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
@@ -24,6 +24,7 @@ export const failureShape = z.object({
   property: z.string().nullable(),
   message: z.string().nullable(),
   stall: z.string().optional(),
+  cause: z.string().optional(),
   stack: stack.optional(),
   digest: z.string().nullable(),
   events: count,
@@ -31,8 +32,7 @@ export const failureShape = z.object({
   marks,
   missed: missed.optional(),
   checks: checks.optional(),
-  // The repro is fully validated when it is replayed.
-  repro: z.looseObject({ format: z.string(), scenario: z.string(), seed: z.string() }),
+  repro: storedRepro,
 });
 
 const campaign = z.object({
@@ -56,6 +56,7 @@ const campaign = z.object({
     events: count,
     undecided: z.array(z.object({ reason: z.string(), runs: count, first: z.string() })),
     stalled: stalledRuns,
+    warnings: warnedRuns,
     failures: z.array(failureShape),
     alike: z.record(z.string(), count).optional(),
     marks,

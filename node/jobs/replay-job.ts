@@ -36,6 +36,7 @@ import { executionModeNote, silently } from './execution-mode-note.js';
 import { drawableOutputs, forPage, reportOf, type Outputs } from './run-job.js';
 import { isScript, scenarioOfScript } from '../files/script-file.js';
 import { linesOf, TextPieces } from '../files/text-pieces.js';
+import { warningKindOf } from '../../harness/warnings/warning.js';
 
 type ReplayJob = Extract<Job, { kind: 'replay' }>;
 
@@ -95,6 +96,7 @@ async function replayTrace(
   const scenario = header.plan === undefined ? known : scenarioOf(known, { plan: header.plan as RunPlan });
   const common = {
     seed: header.seed,
+    sought: warningKindOf(footer.violations[0]?.property),
     runtimeVersion: header.runtimeVersion ?? 1,
     host,
     ...(header.bug === undefined ? {} : { bug: header.bug }),

@@ -98,6 +98,11 @@ export async function executeRun(
   const notes =
     level === 'states' ? executionModeNote(run, () => runScenario(scenario, { ...given, evidence: false })) : [];
   const report = await inMacrotask(() => reportOf(run, job.settings, level, { ...outputs, notes }, lines));
+  const [warning] = run.warnings;
+  if (job.withRepro === true && warning !== undefined && run.verdict !== 'violation') {
+    const { reproOfWarning } = await import('../../search/fuzz/warned-runs.js');
+    return { ...report, repro: reproOfWarning(run, warning, job.settings) };
+  }
   if (job.withRepro !== true || run.expected || run.verdict !== 'violation') return report;
   const { makeRepro } = await import('../../search/index.js');
   return { ...report, repro: makeRepro(run, job.settings) };

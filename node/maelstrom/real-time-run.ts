@@ -4,7 +4,7 @@ import type { NodeLauncher } from '../../runtime/services/maelstrom/maelstrom-no
 import { NodeSession, SETUP_TIMEOUT } from '../../runtime/services/maelstrom/node-session.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
-import { judge, simulationConfig } from '../../harness/run/run.js';
+import { finishRun, simulationConfig } from '../../harness/run/run.js';
 import { compiledSourceAt } from '../../runtime/wasm/compiled-source.js';
 import { nativeExecutable } from '../../runtime/wasm/wasm-program.js';
 import { shown } from '../files/files.js';
@@ -70,14 +70,14 @@ export class RealTimeRun {
       process.off('exit', this.stopChildren);
       this.signal.removeEventListener('abort', this.stopChildren);
     }
-    const result = await inMacrotask(() => simulation.run());
-    onTick(result.trace!, 1);
+    const run = await inMacrotask(() => finishRun(simulation, this.scenario, options));
+    onTick(run.result.trace!, 1);
     // The engine says which callback a violation occurred in, which for a child process is always that of `inject`.
-    const violations = result.violations.map((one) => ({
+    const violations = run.violations.map((one) => ({
       ...one,
       message: one.message.replace(/ \(in [^()]*\)$/, ''),
     }));
-    return judge(this.scenario, options, { ...result, violations });
+    return { ...run, violations };
   }
 
   /** Sends `init`, and stops the clock until the nodes respond, so that a slow start does not use up the time limit. */

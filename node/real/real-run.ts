@@ -4,7 +4,7 @@ import { Simulation, type Micros, type Observer } from '../../engine/index.js';
 import type { Cluster, Machine } from '../../engine/programs/operating-system.js';
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunOptions, Scenario, ScenarioRun } from '../../harness/index.js';
-import { judge, watched } from '../../harness/run/run.js';
+import { finishRun, watched } from '../../harness/run/run.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import type { SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../runtime/startable-program.js';
@@ -75,7 +75,7 @@ export class RealRun implements RunContext {
       await this.loadPrograms();
       await this.followClock(simulation, onTick);
       this.workspace.kill();
-      const run = judge(scenario, options, await inMacrotask(() => simulation.run()), watch);
+      const run = await inMacrotask(() => finishRun(simulation, scenario, options, () => watch));
       return { run, failures: this.standIns.flatMap((standIn) => failureOf(standIn) ?? []), skipped: this.skipped };
     } finally {
       this.signal.removeEventListener('abort', this.workspace.kill);

@@ -1,5 +1,6 @@
 import { kindOf, type Fault } from '../../engine/faults/fault.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
+import { warningKindOf } from '../../harness/warnings/warning.js';
 import type { Rehearsal } from './rehearsal.js';
 
 /** Something that the simulation did and a real run does not, and the reason. */
@@ -7,6 +8,8 @@ export type Omission = readonly [what: string, why: string];
 
 /** The kinds of fault that have their effect on a real process. A kind that applies to links always has. */
 const APPLIED: ReadonlySet<string> = new Set('clock crash pause restart resume shutdown start stop upgrade'.split(' '));
+/** The kinds of warning that the outcomes of operations can show. */
+const OF_HISTORY: ReadonlySet<string> = new Set(['error', 'timeout', 'queue']);
 /** The random choices inside a process and its file system. Only `process.seed` is applied. */
 const INTERNAL_CHOICE = /^(?!process\.seed )((?:process|fs)\.\S+) (\S+)$/;
 
@@ -32,6 +35,9 @@ export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = []
     omissions.push([`the loss of unsynced writes on ${node}`, 'a killed process keeps what it has written']);
   if (run.runtimeVersion === 1)
     omissions.push(['runtimeVersion 1', 'the proxy follows the latest model of TCP, so fuzz again']);
+  const warning = warningKindOf(run.violations[0]?.property);
+  if (warning !== undefined && !OF_HISTORY.has(warning))
+    omissions.push([`the warning "${warning}"`, 'only simulated processes can be inspected and continued']);
   if (disk?.syncLatency !== undefined) omissions.push(['disk.syncLatency', 'the disk is real']);
   if ((protocol.invariants ?? []).length > 0)
     for (const { program, host } of real)

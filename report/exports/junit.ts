@@ -3,6 +3,7 @@ import { formatFrame } from '../../engine/stack-frames.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import { fileLines } from '../reproduce.js';
 import { counted } from '../text/layout.js';
+import { campaignWarnings } from '../text/fuzz-screen.js';
 
 /** The element that says why a test case did not pass. */
 interface JunitProblem {
@@ -25,8 +26,8 @@ export function junitReport(report: FuzzReport, name: string): string {
   const totals = { tests: 1, failures: countOf('failure'), errors: countOf('error') };
   const summary = [
     `${counted(report.runs, 'run')}, ${report.failed} failed, ${report.undecided} undecided`,
-    ...(report.stalled ?? []).map(
-      ({ reason, runs, first }) => `stalled in ${counted(runs, 'run')}, first seed ${first}: ${reason}`,
+    ...campaignWarnings(report).map(
+      ({ kind, message, runs, first }) => `${kind} in ${counted(runs, 'run')}, first seed ${first}: ${message}`,
     ),
     ...report.checked.map(({ check, runs }) => `checked: ${check}, in ${counted(runs, 'run')}`),
     ...notCheckedLines(report),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, marks, notChecked, objects, stack, stalledRuns, strings } from './fields.js';
+import { count, marks, notChecked, objects, stack, stalledRuns, strings, warnedRuns } from './fields.js';
 import { added, small } from './reports.js';
 
 export const fuzzShape = z.object({
@@ -54,6 +54,7 @@ export const fuzzShape = z.object({
     runs: count.describe('The number of runs in which the check had data to examine'),
   }),
   stalled: stalledRuns,
+  warnings: warnedRuns,
   notChecked: notChecked.describe('Checks that were disabled or had no data to examine in any run'),
   marks,
   missed: z

@@ -2,15 +2,25 @@ import { levelCoverage, notCheckedIn } from '../../harness/check/coverage.js';
 import { isRequestCoverage } from '../../harness/check/request-coverage.js';
 import type { ScenarioRun } from '../../harness/index.js';
 import type { RunReport } from './reports.js';
+import { groupBy } from '../../checkers/maps.js';
+import { TIMED_OUT } from '../../engine/clients/operation-ledger.js';
+import { errorKey, oneLine } from '../../harness/warnings/warning-text.js';
+
+const ERRORS_MAX = 3;
 
 /**
  * Builds the part of a run's report that lists which checks were performed, which were not, and what the online checks
  * found.
  */
-export function checksReport(run: ScenarioRun): Pick<RunReport, 'checked' | 'notChecked' | 'stalls' | 'online'> {
+export function checksReport(
+  run: ScenarioRun,
+): Pick<RunReport, 'checked' | 'notChecked' | 'warnings' | 'errors' | 'stalls' | 'online'> {
+  const errors = commonErrors(run);
   return {
     checked: checkedBy(run),
     notChecked: notCheckedIn(run.coverage),
+    ...(run.warnings.length > 0 && { warnings: run.warnings }),
+    ...(errors.length > 0 && { errors }),
     ...(run.stalls.length > 0 && { stalls: run.stalls }),
     online: onlineReport(run),
   };
@@ -28,6 +38,19 @@ function checkedBy({ scenario, coverage, judgement, properties }: ScenarioRun): 
     .flatMap((one) =>
       one === level ? judgement!.judged : violated.has(one.check) ? `${one.check} (violation)` : one.check,
     );
+}
+
+/** Errors that a fault excuses are listed too, because the fault may not be their real cause. Timeouts say nothing. */
+function commonErrors({ result }: ScenarioRun): NonNullable<RunReport['errors']> {
+  const errors = result.history.flatMap(({ type, error = TIMED_OUT }) =>
+    type === 'info' && error !== TIMED_OUT ? error : [],
+  );
+  return Array.from(groupBy(errors, errorKey).values(), (alike) => ({
+    error: oneLine(alike[0]!),
+    operations: alike.length,
+  }))
+    .sort((a, b) => b.operations - a.operations)
+    .slice(0, ERRORS_MAX);
 }
 
 function onlineReport({ online, scenario, coverage }: ScenarioRun): RunReport['online'] {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { WARNING_KINDS } from '../../harness/warnings/warning.js';
 
 /* Fields that several reports share. */
 
@@ -38,7 +39,34 @@ export const violation = z.object({
   event: count.optional().describe('The trace event at which the violation was detected'),
   evidence: z.unknown().optional(),
   stack: stack.optional(),
+  diagnosis: z.string().optional().describe('For a liveness violation: what is stuck, or when service resumed'),
+  cause: z.string().optional().describe('Equal for violations of one property that have the same cause'),
 });
+
+const warning = {
+  kind: z.enum(WARNING_KINDS),
+  message: z.string(),
+  cause: z.string().describe('Equal for warnings that have the same cause'),
+};
+
+export const warnings = objects({
+  ...warning,
+  ...violation.pick({ node: true, part: true, time: true, stack: true }).shape,
+})
+  .optional()
+  .describe('Everything that went wrong without a fault to excuse it. Absent if there is nothing');
+
+/** A repro is fully validated when it is replayed. */
+export const storedRepro = z.looseObject({ format: z.string(), scenario: z.string(), seed: z.string() });
+
+export const warnedRuns = objects({
+  ...warning,
+  runs: count,
+  first: z.string().describe('The seed of the first such run'),
+  repro: storedRepro.describe('A repro of that run, in which the warning is a violation'),
+})
+  .optional()
+  .describe('The warnings of the runs that passed, by cause. Absent if there are none');
 
 export const stalledRuns = objects({
   reason: z.string(),

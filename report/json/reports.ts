@@ -1,6 +1,18 @@
 import { z } from 'zod';
 import { chartShape } from './chart-shape.js';
-import { count, digest, listOf, marks, micros, notChecked, objects, strings, verdict, violation } from './fields.js';
+import {
+  count,
+  digest,
+  listOf,
+  marks,
+  micros,
+  notChecked,
+  objects,
+  strings,
+  verdict,
+  violation,
+  warnings,
+} from './fields.js';
 import { publishedShape } from './published-report.js';
 
 /*
@@ -120,6 +132,10 @@ export const runShape = z.object({
   marks,
   checked: strings,
   notChecked,
+  warnings,
+  errors: objects({ error: z.string(), operations: count })
+    .optional()
+    .describe('The most common errors of the operations with an unknown outcome. Absent if there are none'),
   stalls: objects({ part: z.string().optional(), request: z.string().optional(), message: z.string() })
     .optional()
     .describe('The requests and parts that did not recover, with the likely cause first. Absent if there are none'),
@@ -280,6 +296,7 @@ const outcome = z.object({
   message: z.string().nullable(),
   digest: z.string().nullable(),
   events: count,
+  warning: z.string().optional().describe('The first warning of a run that passed'),
   stall: z.string().optional().describe('The first stall of a run that passed'),
 });
 

@@ -20,8 +20,8 @@ export function resultCaption(model: RunModel, at: number): Draft | null {
 
 function conclusionOf(model: RunModel): string {
   const { record, operations, roles, nodes, parts } = model;
-  const [stall] = record.footer.stalls ?? [];
-  if (stall !== undefined) return `The run ends with no violation, but ${stall}`;
+  const [warning] = record.footer.warnings ?? [];
+  if (warning !== undefined) return `The run ends with no violation, but ${warning}`;
   const images = model.states.at(model.events.length - 1);
   const isPaused = [...images.values()].some(({ status }) => status === 'paused');
   const own =

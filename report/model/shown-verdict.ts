@@ -1,11 +1,11 @@
 import type { TraceFooter } from '../../engine/index.js';
 import { MARKS } from '../html/verdict-marks.js';
 
-/** A verdict as it is shown. A run that passes with a stall must not look like a success. */
-export type ShownVerdict = TraceFooter['verdict'] | 'stalled';
+/** A verdict as it is shown. A run that passes with a warning must not look like a success. */
+export type ShownVerdict = TraceFooter['verdict'] | 'warning';
 
-export const VERDICT_SIGNS: Readonly<Record<ShownVerdict, string>> = { ...MARKS, stalled: '!' };
+export const VERDICT_SIGNS: Readonly<Record<ShownVerdict, string>> = { ...MARKS, warning: '!' };
 
-export function shownVerdict({ verdict, stalls = [] }: Pick<TraceFooter, 'verdict' | 'stalls'>): ShownVerdict {
-  return verdict === 'ok' && stalls.length > 0 ? 'stalled' : verdict;
+export function shownVerdict({ verdict, warnings = [] }: Pick<TraceFooter, 'verdict' | 'warnings'>): ShownVerdict {
+  return verdict === 'ok' && warnings.length > 0 ? 'warning' : verdict;
 }

@@ -20,3 +20,11 @@ export function coverageLines(
     ),
   ];
 }
+
+export function warningAdvice(terminal: Terminal): string[] {
+  return prose(
+    'next',
+    '`npx splitbrain explain` explains the first warning; `strict: true` makes warnings fail',
+    terminal,
+  );
+}

@@ -1,10 +1,11 @@
 import { legible } from '../../checkers/report/legible.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import { partsText } from '../../search/explain/explanation.js';
+import type { WarnedRuns } from '../../search/index.js';
 import type { FuzzReport } from '../json/campaign-reports.js';
 import { shellWord } from '../reproduce.js';
 import type { Terminal } from './terminal.js';
-import { coverageLines } from './coverage-lines.js';
+import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { counted, dimParagraph, grouped, label, many, prose, spanText, tallies, wrapped } from './layout.js';
 import { legibleReport } from './legible-report.js';
 
@@ -29,18 +30,19 @@ export function shrunkLine(
 export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Terminal, shown = 0): string {
   const { paint } = terminal;
   const report = legibleReport(campaign);
-  const { runs, failed, failures, undecided, interrupted, seconds, stalled = [] } = report;
+  const { runs, failed, failures, undecided, interrupted, seconds, stalled = [], warnings = [] } = report;
   const mark =
     failures.length > 0
       ? paint('red', '✗')
       : report.verdict === 'undecided' || interrupted
         ? paint('magenta', '?')
-        : stalled.length > 0
+        : stalled.length + warnings.length > 0
           ? paint('yellow', '!')
           : paint('green', '✓');
   const parts = [many(failed, 'failure')];
   if (undecided > 0) parts.push(`${undecided} undecided`);
   if (stalled.length > 0) parts.push(`${stalled.reduce((sum, some) => sum + some.runs, 0)} stalled`);
+  if (warnings.length > 0) parts.push(many(warnings.length, 'warning'));
   const isUnchecked = report.verdict === 'undecided' && undecided === 0;
   if (isUnchecked) parts.push('undecided: a check had no input');
   if (interrupted) parts.push('interrupted');
@@ -58,8 +60,9 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
     lines.push(
       ...prose('undecided', `${many(some, 'run')} (first seed: ${first}): ${shorten(reason, MESSAGE_MAX)}`, terminal),
     );
-  for (const { reason, runs: some, first } of stalled.slice(0, CAUSES_SHOWN_MAX))
-    lines.push(...prose('stalled', `${many(some, 'run')} (first seed: ${first}): ${reason}`, terminal));
+  for (const { kind, message, runs: some, first } of campaignWarnings(report).slice(0, CAUSES_SHOWN_MAX))
+    lines.push(...prose(kind, `${many(some, 'run')} (first seed: ${first}): ${message}`, terminal));
+  if (warnings.length > 0 && failures.length === 0) lines.push(...warningAdvice(terminal));
   if (runs === 0) return lines.join('\n');
   if (failures.length === 0) lines.push(...checkLines(report, terminal));
   const marks = tallies(report.marks);
@@ -70,6 +73,14 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (failures.length === 0)
     lines.push(...missedLines(report, terminal), ...(isUnchecked ? [] : failureBoundLines(report, terminal)));
   return lines.join('\n');
+}
+
+/** Returns the warnings of a campaign. One that was saved by an earlier release has only its stalls. */
+export function campaignWarnings({
+  warnings,
+  stalled = [],
+}: Pick<FuzzReport, 'warnings' | 'stalled'>): readonly Omit<WarnedRuns, 'cause' | 'repro'>[] {
+  return warnings ?? stalled.map(({ reason, ...runs }) => ({ kind: 'stall', message: reason, ...runs }));
 }
 
 function checkLines({ runs, checked, notChecked }: Omit<FuzzReport, 'campaign'>, terminal: Terminal): string[] {
@@ -83,7 +94,7 @@ function causeLines({ causes }: Pick<FuzzReport, 'causes'>, terminal: Terminal):
     .flatMap(({ property, message, runs, repro }, i) => [
       ...prose(
         i === 0 ? 'causes' : '',
-        `${many(runs, 'seed')}: ${property}: ${shorten(message ?? '', MESSAGE_MAX)}`,
+        `${many(runs, 'seed')}: ${message?.startsWith(`${property}: `) ? '' : `${property}: `}${shorten(message ?? '', MESSAGE_MAX)}`,
         terminal,
       ),
       label('', terminal.paint('dim', repro), terminal),

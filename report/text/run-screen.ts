@@ -3,7 +3,7 @@ import { formatDuration, formatLongDuration, formatSeconds } from '../../engine/
 import type { Phase, RunReport, StoryLine } from '../json/reports.js';
 import type { Terminal } from './terminal.js';
 import { addedLines } from './added-lines.js';
-import { coverageLines } from './coverage-lines.js';
+import { coverageLines, warningAdvice } from './coverage-lines.js';
 import { eventLines } from './explain-screen.js';
 import {
   copyLines,
@@ -25,6 +25,7 @@ import { partLines } from './part-lines.js';
 import { storyLines } from './story-lines.js';
 
 const PHASES_MAX = 12;
+const WARNINGS_MAX = 8;
 /** A gap between responses is highlighted if it takes up more than this fraction of the phase in which it occurs. */
 const LONG_SILENCE = 0.15;
 
@@ -61,8 +62,9 @@ function headline(report: RunReport, terminal: Terminal): string {
   if (!report.expected)
     return `${paint('red', '✗')} ${about}   ${paint('red', `expected ${report.expects}, but it did not occur`)}`;
   const [stall] = report.stalls ?? [];
-  if (stall !== undefined)
-    return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${stall.part ?? stall.request} stalled`)}`;
+  const { length } = report.warnings ?? [];
+  const trouble = stall === undefined ? counted(length, 'warning') : `${stall.part ?? stall.request} stalled`;
+  if (length > 0) return `${paint('yellow', '!')} ${about}   ${paint('yellow', `no violation, but ${trouble}`)}`;
   return `${paint('green', '✓')} ${about}   ${paint('green', 'ok')}`;
 }
 
@@ -80,6 +82,7 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
   const lines = [headline(report, terminal)];
   if (report.published !== undefined) lines.push(...dimParagraph(report.summary, 2, terminal), '');
   for (const violation of report.violations) {
+    if (violation.diagnosis !== undefined) lines.push(...paragraph(violation.diagnosis, 4, terminal));
     const at = violation.time === undefined ? '' : paint('dim', `   at ${formatLongDuration(violation.time)}`);
     // The drawing replaces the message, unless the message also says at which boundary the violation first appears.
     const namesBoundary =
@@ -90,7 +93,7 @@ function failureScreen(report: RunReport, terminal: Terminal, logs: boolean): st
     }
     lines.push(...(violation.stack ?? []).map((frame) => `      ${formatFrame(frame)}`));
   }
-  lines.push(...stallLines(report, terminal));
+  lines.push(...warningLines(report, terminal));
   if (report.drawing !== null) lines.push(...evidence(report.drawing, report).map((line) => `  ${line}`.trimEnd()));
   const described = report.published === undefined && !logs ? beforeViolation(report) : report.story;
   const story = storyLines(described, report.published, terminal, logs);
@@ -140,8 +143,13 @@ function failureFigures(report: RunReport, terminal: Terminal): string {
   return `${figures}${wide ? '      ' : '\n  '}digest ${terminal.paint('bold', report.digest)}`;
 }
 
-function stallLines({ stalls = [] }: RunReport, terminal: Terminal): string[] {
-  return stalls.flatMap(({ message }) => paragraph(message, 4, terminal));
+function warningLines({ warnings = [], violations }: RunReport, terminal: Terminal): string[] {
+  const texts = warnings
+    .filter(({ message }) => message !== violations[0]?.diagnosis)
+    .map(({ kind, message }) => `${kind}: ${message}`);
+  if (texts.length > WARNINGS_MAX)
+    texts.splice(WARNINGS_MAX, Infinity, `and ${texts.length - WARNINGS_MAX} more; --json lists them`);
+  return texts.flatMap((text) => paragraph(text, 4, terminal));
 }
 
 /** Formats the root cause of a published outage and its source. */
@@ -160,7 +168,7 @@ function publishedLines({ published, teaches }: RunReport, terminal: Terminal): 
 function summaryScreen(report: RunReport, terminal: Terminal, logs: boolean): string[] {
   const lines = [
     headline(report, terminal),
-    ...stallLines(report, terminal),
+    ...warningLines(report, terminal),
     ...dimParagraph(report.summary, 2, terminal),
     '',
   ];
@@ -196,6 +204,8 @@ function clientLines(report: RunReport, terminal: Terminal): string[] {
   const rate = `${throughput >= 0.1 ? throughput.toFixed(1) : roundText(throughput)} ok/s`;
   const outcomes = `${counted(total, 'operation')}: ${ok} ok, ${failed} failed, ${unknown} unknown`;
   const lines = flowed('clients', `${outcomes}   ${rate}`, terminal);
+  for (const [i, { error, operations }] of (report.errors ?? []).entries())
+    lines.push(...prose(i === 0 ? 'errors' : '', `${operations} × ${error}`, terminal));
   if (report.latency !== null) {
     const { p50, p90, p99, max } = report.latency;
     const parts = Object.entries({ p50, p90, p99, max }).map(([name, us]) => `${name} ${durationText(us)}`);
@@ -263,5 +273,6 @@ function closing(report: RunReport, terminal: Terminal): string[] {
   const lines = addedLines(report.added, terminal);
   for (const file of report.files) lines.push(label('wrote', file, terminal));
   for (const note of report.notes) lines.push(...prose('note', note, terminal));
+  if ('repro' in report && report.verdict !== 'violation') lines.push(...warningAdvice(terminal));
   return [...lines, ...copyLines(report.reproduce, report.look, terminal)];
 }

@@ -23,6 +23,7 @@ import {
   type PlacedEvent,
   type NarratorOptions,
 } from './narrator.js';
+import { diagnosed } from '../../harness/warnings/warning-text.js';
 
 /** The events that led to a violation, in time order. */
 export interface CausalChain {
@@ -57,7 +58,7 @@ export async function chainOf(
   const trace = run.result.trace!;
   const outcome = outcomeOf(run);
   const { isMissing } = outcome;
-  const message = run.violations[0]?.message ?? '';
+  const message = run.violations[0] === undefined ? '' : diagnosed(run.violations[0]);
   if (nodeKindOf(planned.protocol).explainedBy === 'causes')
     return { ...programStory(planned, rest, run, options), message, mistake: null };
   const last = isMissing ? trace.length : (failingStep(run) ?? trace.length);

@@ -2,7 +2,8 @@ import { addedTotals, type CheckTotal } from './check-tally.js';
 import { FaultTally, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { missedByBoth, type Missed } from './missed.js';
-import { causeIn } from '../shrink/cause.js';
+import { campaignCause, causeIn } from '../shrink/cause.js';
+import { addWarnedRuns, type WarnedRuns } from './warned-runs.js';
 
 /**
  * The accumulated results of a campaign. A tally is plain data, so it can be saved to a file, used to resume a
@@ -15,6 +16,8 @@ export interface CampaignTally {
   readonly undecided: readonly UndecidedRuns[];
   /** The runs that passed but stalled, grouped like the undecided runs. Absent if there are none. */
   readonly stalled?: readonly UndecidedRuns[];
+  /** The warnings of the runs that passed, by cause. Absent if there are none. */
+  readonly warnings?: readonly WarnedRuns[];
   /** The first 100 failures. After those, a failure is stored only if it has a cause that has not been seen before. */
   readonly failures: readonly SeedOutcome[];
   /**
@@ -67,6 +70,7 @@ export class TallySum {
   private events = 0;
   private readonly undecided = new Map<string, UndecidedRuns>();
   private readonly stalled = new Map<string, UndecidedRuns>();
+  private readonly warnings = new Map<string, WarnedRuns>();
   private readonly failures: SeedOutcome[] = [];
   /** Maps each cause to the seed of its first failure. */
   private readonly firsts = new Map<string, string>();
@@ -90,7 +94,7 @@ export class TallySum {
       undecided: verdict === 'undecided' ? [{ reason: message ?? '', runs: 1, first: seed }] : [],
       stalled: outcome.stall === undefined ? [] : [{ reason: outcome.stall, runs: 1, first: seed }],
       failures: isKept ? [outcome] : [],
-      alike: failed && !isKept ? { [this.firsts.get(causeOf(outcome)) ?? OTHER_CAUSES]: 1 } : {},
+      alike: failed && !isKept ? { [this.firsts.get(campaignCause(outcome)) ?? OTHER_CAUSES]: 1 } : {},
       missed,
     });
   }
@@ -98,7 +102,7 @@ export class TallySum {
   /** True if this failure would be stored in the tally, rather than just counted. */
   keeps(failure: SeedOutcome): boolean {
     const kept = this.failures.length;
-    return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(causeOf(failure)));
+    return kept < FAILURES_KEPT || (kept < CAUSES_KEPT && !this.firsts.has(campaignCause(failure)));
   }
 
   add(tally: CampaignTally): void {
@@ -107,10 +111,11 @@ export class TallySum {
     this.events += events;
     addByReason(this.undecided, undecided);
     addByReason(this.stalled, stalled);
+    addWarnedRuns(this.warnings, tally.warnings ?? []);
     this.failed += failedIn({ failures, alike });
     for (const failure of failures) {
       this.failures.push(failure);
-      const cause = causeOf(failure);
+      const cause = campaignCause(failure);
       if (!this.firsts.has(cause)) this.firsts.set(cause, failure.seed);
     }
     for (const [first, count] of Object.entries(alike)) this.alike.set(first, (this.alike.get(first) ?? 0) + count);
@@ -126,6 +131,7 @@ export class TallySum {
       events: this.events,
       undecided: [...this.undecided.values()],
       ...(this.stalled.size > 0 && { stalled: [...this.stalled.values()] }),
+      ...(this.warnings.size > 0 && { warnings: [...this.warnings.values()] }),
       failures: [...this.failures],
       alike: Object.fromEntries(this.alike),
       marks: Object.fromEntries([...this.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
@@ -149,10 +155,6 @@ export function failedIn({ failures, alike = {} }: Pick<CampaignTally, 'failures
   return Object.values(alike).reduce((sum, count) => sum + count, failures.length);
 }
 
-function causeOf({ property, message }: SeedOutcome): string {
-  return causeIn(property ?? '', message ?? '');
-}
-
 /**
  * Merges the tallies of shards, as if one machine had run all their seeds.
  *
@@ -162,7 +164,7 @@ export function mergedTally(shards: readonly CampaignTally[], place: (seed: stri
   const inOrder = <Part>(parts: readonly Part[], seedOf: (part: Part) => string): Part[] =>
     [...parts].sort((a, b) => place(seedOf(a)) - place(seedOf(b)));
   const sum = new TallySum();
-  for (const shard of shards) sum.add({ ...shard, undecided: [], stalled: [], failures: [] });
+  for (const shard of shards) sum.add({ ...shard, undecided: [], stalled: [], warnings: [], failures: [] });
   sum.add({
     ...NO_RUNS,
     undecided: inOrder(
@@ -171,6 +173,10 @@ export function mergedTally(shards: readonly CampaignTally[], place: (seed: stri
     ),
     stalled: inOrder(
       shards.flatMap(({ stalled = [] }) => stalled),
+      ({ first }) => first,
+    ),
+    warnings: inOrder(
+      shards.flatMap(({ warnings = [] }) => warnings),
       ({ first }) => first,
     ),
     failures: inOrder(

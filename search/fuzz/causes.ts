@@ -1,13 +1,13 @@
 import { groupBy } from '../../checkers/maps.js';
 import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
-import { causeIn } from '../shrink/cause.js';
+import { campaignCause, type GroupedFailure } from '../shrink/cause.js';
 
 /** Groups failures by cause, in the order in which the causes were first found. */
-export function byCause<Failure extends Pick<SeedOutcome, 'property' | 'message'>>(
+export function byCause<Failure extends GroupedFailure>(
   failures: readonly Failure[],
 ): (readonly [Failure, ...Failure[]])[] {
-  const causes = groupBy(failures, ({ property, message }) => causeIn(property ?? '', message ?? ''));
+  const causes = groupBy(failures, campaignCause);
   return [...causes.values()] as [Failure, ...Failure[]][];
 }
 

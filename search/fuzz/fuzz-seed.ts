@@ -13,6 +13,8 @@ import { faultOutcome, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { spreadCalls, violatesSafety } from './spread-calls.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
+import { diagnosed } from '../../harness/warnings/warning-text.js';
+import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -27,6 +29,10 @@ export interface SeedOutcome {
   readonly message: string | null;
   /** The first stall of a run that passed, if it has one. */
   readonly stall?: string;
+  /** The warnings of a run that passed, if it has any. */
+  readonly warnings?: readonly WarnedRuns[];
+  /** See `Violation.cause`. */
+  readonly cause?: string;
   /** If protocol code threw, its stack frames. */
   readonly stack?: readonly StackFrame[];
   /** The digest of the run, or null if a handler hung. */
@@ -101,7 +107,7 @@ function firstRun(
     [endAtCrash(run, swarm), violatesHistoryCheck],
   ] as const;
   for (const [plan, isUnsafe] of variants) {
-    const again = plan && runOnce(scenario, seed, plan, options, 'direct', online);
+    const again = plan && runOnce(scenario, seed, plan, { ...options, warnings: false }, 'direct', online);
     if (plan && again && isUnsafe(again)) return [plan, again];
   }
   return [swarm, run];
@@ -149,7 +155,7 @@ function runOnce(
   scenario: Scenario,
   seed: string,
   swarm: Swarm,
-  options: Pick<FuzzOptions, 'bug' | 'host'>,
+  options: Pick<FuzzOptions, 'bug' | 'host'> & { readonly warnings?: boolean },
   speed: 'direct' | 'recorded',
   online: boolean,
 ): ScenarioRun {
@@ -163,6 +169,7 @@ function runOnce(
     // to examine.
     requireChecks: false,
     online,
+    warnings: options.warnings ?? true,
     ...(endOnRecoveryFrom === undefined ? {} : { endOnRecoveryFrom }),
     ...(options.bug === undefined ? {} : { bug: options.bug }),
     ...(options.host === undefined ? {} : { host: options.host }),
@@ -191,9 +198,10 @@ function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: Hand
     seed: run.seed,
     verdict: run.verdict,
     property: first?.property ?? null,
-    message: first?.message ?? run.undecided,
+    message: first === undefined ? run.undecided : diagnosed(first),
+    ...(first?.cause !== undefined && { cause: first.cause }),
     ...(first?.stack !== undefined && { stack: first.stack }),
-    ...(run.verdict === 'ok' && run.stalls[0] !== undefined && { stall: run.stalls[0].message }),
+    ...warningsOfSeed(run, settings),
     digest: run.result.digest,
     events: run.result.events,
     faults: faultOutcome(run.scenario, swarm, run.result),

@@ -1,5 +1,8 @@
 import { isAboutService } from '../../harness/check/progress.js';
 import type { ScenarioRun } from '../../harness/index.js';
+import { withoutNames } from '../../harness/without-names.js';
+import { atLine } from '../../harness/warnings/warning-text.js';
+import type { Violation } from '../../engine/index.js';
 
 /**
  * Returns a key that identifies why a run failed, or null if there is no violation. Runs that fail for the same reason
@@ -9,7 +12,21 @@ import type { ScenarioRun } from '../../harness/index.js';
  */
 export function causeOf({ verdict, violations }: ScenarioRun): string | null {
   const [first] = violations;
-  return verdict !== 'violation' || first === undefined ? null : causeIn(first.property, first.message);
+  if (verdict !== 'violation' || first === undefined) return null;
+  const { property, message, cause, diagnosis } = first;
+  // A diagnosis needs a continuation, which the shrinker's runs do not have.
+  return cause === undefined || diagnosis !== undefined ? causeIn(property, message) : `${property}: ${cause}`;
+}
+
+/** Returns the key by which a campaign groups its failures. It also tells errors apart by their lines. */
+export function campaignCause({ property, message, cause, stack }: GroupedFailure): string {
+  if (cause !== undefined) return `${property}: ${cause}`;
+  return `${causeIn(property ?? '', message ?? '')}${atLine(stack)}`;
+}
+
+export interface GroupedFailure extends Pick<Violation, 'cause' | 'stack'> {
+  readonly property: string | null;
+  readonly message: string | null;
 }
 
 /** Returns the cause key of a violation: its property, and its message with names and numbers masked. */
@@ -26,13 +43,4 @@ export function causeIn(property: string, message: string): string {
  */
 export function beginningOf(cause: string): string {
   return /^[^#]*#\W*\w+/.exec(cause)?.[0] ?? cause;
-}
-
-/** The names `db2-1` and `db2` become `db-1` and `db` when a part loses its other copies, so all are masked whole. */
-function withoutNames(message: string): string {
-  return message
-    .replaceAll(/(?<=boundary of )[\w-]+|\b[A-Za-z][\w-]*-\d+\b/g, '#')
-    .replaceAll(/"[^"]*"|\[[^\]]*\]|\b(?:null|true|false|[a-z])\b|\d+(?:\.\d+)?/g, '#')
-    .replaceAll(/[\w#]*#[\w#]*/g, '#')
-    .replaceAll(/#(?:[\s,;:|{}[\]()→=]+#)+/g, '#');
 }

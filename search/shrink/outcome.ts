@@ -1,11 +1,9 @@
 import type { Micros, Violation } from '../../engine/index.js';
 import type { ScenarioRun } from '../../harness/index.js';
-import { exploredProperties } from '../../harness/check/explored-run.js';
-import { divergenceOf, settleOf } from '../../harness/check/history-check.js';
+import { settleOf } from '../../harness/check/history-check.js';
 import { loadChangesOf } from '../../harness/check/load-changes.js';
-import { OnlineProperties } from '../../harness/check/online-properties.js';
+import { isLivenessViolation } from '../../harness/check/liveness.js';
 import { isAboutService } from '../../harness/check/progress.js';
-import { nodesOf } from '../../harness/schema/scenario.js';
 import { beginningOf, causeOf } from './cause.js';
 import type { TimedChoices } from './timed-choices.js';
 
@@ -39,7 +37,7 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   const [first] = run.violations;
   const { marks, events, virtualTime } = run.result;
   const counted = { cause: causeOf(run), marks: [...marks.keys()], events };
-  if (first !== undefined && isMissing(run, first)) {
+  if (first !== undefined && isLivenessViolation(run, first)) {
     // Treat all convergence failures of a property as one cause, whatever values the replicas hold.
     const cause = counted.cause && (first.evidence === undefined ? beginningOf(counted.cause) : first.property);
     return { ...counted, cause, isMissing: true, ...recoveryPeriod(run, first) };
@@ -51,25 +49,6 @@ export function outcomeOf(run: ScenarioRun): ShrinkOutcome {
   return { ...counted, isMissing: false, at, peaceFrom: at };
 }
 
-function isMissing({ scenario, weaker, added, result }: ScenarioRun, { property, node }: Violation): boolean {
-  const { protocol, check, properties = [] } = scenario;
-  const invariant = protocol.invariants?.find(({ name }) => name === property);
-  // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
-  // run counts as a liveness failure.
-  if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
-  if (added.explored !== undefined && exploredProperties(protocol).includes(property)) return true;
-  const own = properties.filter((one) => (one.name ?? one.property) === property);
-  // A property that can be violated by a single event is a safety property. Any other property might still be satisfied
-  // if the run continued, so it counts as a liveness property.
-  if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
-  if (isAboutService(property)) return true;
-  // Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads
-  // cannot be undone, so they are a safety failure.
-  const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
-  const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergenceOf(check);
-  return (isAfterFinalReads || settleOf(check) !== undefined) && pattern === 'Diverged';
-}
-
 /**
  * Returns the period during which the system was expected to recover before a liveness failure was reported. If the
  * scenario sets a time limit for recovery, the period has that length and ends at the violation. Otherwise, the period
@@ -79,7 +58,7 @@ function recoveryPeriod(
   { scenario, result }: ScenarioRun,
   { property, time, evidence }: Violation,
 ): Pick<ShrinkOutcome, 'peaceFrom' | 'at'> {
-  if (property === 'recovery')
+  if (isAboutService(property) && property !== 'progress')
     return { peaceFrom: Math.max(result.quietSince, ...loadChangesOf(scenario)), at: scenario.until };
   const settle = evidence === undefined ? undefined : settleOf(scenario.check);
   const allowed = property === 'progress' ? scenario.progress : settle;

@@ -33,7 +33,7 @@ function runCandidate(scenario: Scenario, repro: Candidate, options: Host): Shri
   // If the check allows replicas some time to converge, the checker's evidence is needed in order to identify the reads
   // that happened after that time had passed.
   const evidence = settleOf(scenario.check) !== undefined;
-  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence }));
+  const outcome = outcomeOf(runRepro(scenario, repro, { ...options, choices, evidence, warnings: false }));
   return like === undefined || outcome.cause === null ? outcome : { ...outcome, choices: nonDefaultStreams(made) };
 }
 

@@ -92,7 +92,11 @@ describe('a consistency check', () => {
   });
   it('does not make the run undecided with requireInput: false', () => {
     const more = { check: { ...check, requireInput: false }, options: { answers: false } };
-    expect(outcome(more)).toEqual(['ok', expect.stringMatching(/^linearizable: /)]);
+    expect(outcome(more)).toEqual([
+      'ok',
+      expect.stringMatching(/^linearizable: /),
+      'request of any kind: never succeeded (timed out)',
+    ]);
   });
   it('rejects a store that answers every read with undefined', () => {
     const onRequest = {

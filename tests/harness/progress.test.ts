@@ -92,8 +92,9 @@ describe('the progress check', () => {
     expect(judged.undecided).toBe(`progress was not checked: ${why}`);
   });
   it('does not make the run undecided if the faults last until the end of the run', () => {
-    const { verdict, coverage } = run(pause({ for: '3s' }));
+    const { verdict, coverage } = run({ ...pause({ for: '3s' }), options: { answersUntilMs: 500 } });
     expect([verdict, coverage[0]?.reason]).toEqual(['ok', 'the faults last until the run ends']);
+    expect(run(pause({ for: '3s' })).undecided).toMatch(/^request of any kind was not checked/);
   });
   it('is not listed as checked if it was skipped', () => {
     const afterwards = (more: object): unknown =>

@@ -75,7 +75,9 @@ describe('a kind of request', () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     await expectNoFailure(bare(['ping', 'put']), { seeds: 1 });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('1 of 1 runs stalled; seed 1: put was not served')]]);
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('1 of 1 runs had warnings; seed 1: put was not served')],
+    ]);
   });
 
   it('counts as answered without the name of a node, as for a client program', () => {

@@ -40,9 +40,9 @@ export function App(props: AppProps): JSX.Element {
   }, [record]);
   const missing = useMemo(() => (address === null ? [] : openAddress(view, address.view)), [address]);
   const isStage = view.viewMode.value === 'stage';
-  // The Stage and lessons reveal a stall only in their last caption.
-  const stalls = isStage || lesson !== undefined ? [] : (record.footer.stalls ?? []).slice(0, 1);
-  const notices = [...stalls, ...missing, ...props.notices, ...(record.narration?.problems ?? [])];
+  // The Stage and lessons reveal a warning only in their last caption.
+  const warnings = isStage || lesson !== undefined ? [] : (record.footer.warnings ?? []).slice(0, 1);
+  const notices = [...warnings, ...missing, ...props.notices, ...(record.narration?.problems ?? [])];
   const isExplained = view.viewMode.value === 'explain' && debuggingView(record) === 'explain';
   // Another branch of a failing run may pass.
   useLayoutEffect(() => {

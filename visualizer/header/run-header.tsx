@@ -131,8 +131,8 @@ function VerdictBadge(): JSX.Element {
   );
 }
 
-function verdictSuffix({ verdict, ending, notChecked = [], stalls }: TraceFooter): string {
-  if (stalls !== undefined) return ', but no violation';
+function verdictSuffix({ verdict, ending, notChecked = [], warnings }: TraceFooter): string {
+  if (warnings !== undefined) return ', but no violation';
   if (ending !== 'finished' && ending !== 'violation') return ` (${ending.replaceAll('-', ' ')})`;
   return verdict === 'ok' && notChecked.length === 0 ? ': every property held' : '';
 }

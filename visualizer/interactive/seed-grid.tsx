@@ -40,7 +40,7 @@ export function SeedGrid(): JSX.Element | null {
           {verdicts.value.map(({ seed, shown: verdict, expected, says }) => (
             <li key={seed}>
               <a
-                class={expected && verdict !== 'stalled' ? 'ok' : verdict}
+                class={expected && verdict !== 'warning' ? 'ok' : verdict}
                 href={addressOf(model.record.repro!, seed)}
                 aria-current={seed === model.record.header.seed ? 'true' : undefined}
                 aria-label={`seed ${seed}: ${verdict}${says === null ? '' : `, ${says}`}`}

@@ -62,7 +62,7 @@ export interface SeedVerdict {
   readonly verdict: 'ok' | 'violation' | 'undecided';
   readonly shown: ShownVerdict;
   readonly expected: boolean;
-  /** The first violation, the reason for an undecided verdict, or the first stall, if any. */
+  /** The first violation, the reason for an undecided verdict, or the first warning, if any. */
   readonly says: string | null;
 }
 
@@ -218,8 +218,8 @@ export class LiveEngine {
   checkSeed(text: string, seed: string, evidence = false): SeedVerdict {
     const { scenario, repro } = this.readRun(text);
     const run = runScenario(scenario, { ...runOptionsOf({ ...repro, seed }), evidence });
-    const { verdict, expected, violations, undecided, stalls } = run;
-    const says = violations[0] ? describeViolation(violations[0]) : (undecided ?? stalls[0]?.message ?? null);
+    const { verdict, expected, violations, undecided, warnings } = run;
+    const says = violations[0] ? describeViolation(violations[0]) : (undecided ?? warnings[0]?.message ?? null);
     return { seed, verdict, shown: shownVerdict(traceFooter(run)), expected, says };
   }
 

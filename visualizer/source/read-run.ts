@@ -276,7 +276,9 @@ function readFooter(footer: unknown, events: readonly TraceEvent[], notices: str
     violations,
     marks: isObject(given['marks']) ? (given['marks'] as TraceFooter['marks']) : {},
     ...(Array.isArray(given['notChecked']) ? { notChecked: given['notChecked'].filter(isNotChecked) } : {}),
-    ...(isStrings(given['stalls']) ? { stalls: given['stalls'] } : {}),
+    // In older traces, stalls are the only warnings.
+    ...(isStrings(given['stalls']) ? { stalls: given['stalls'], warnings: given['stalls'] } : {}),
+    ...(isStrings(given['warnings']) ? { warnings: given['warnings'] } : {}),
     ...(areLoads(given['parts']) ? { parts: given['parts'] } : {}),
   };
 }

@@ -15,6 +15,7 @@ import { missingEffect } from './missing-effect.js';
 import { isRoutine, isSocketPacket, isTcpPacket } from './packet-in-words.js';
 import { relevanceOf } from './relevance.js';
 import { Statements } from './statements.js';
+import { stuckStep } from './stuck-step.js';
 
 const KEY_STEPS_MAX = 12;
 /** The number of key steps that faults may take, unless the other steps leave more room. */
@@ -104,10 +105,14 @@ export function programStory(
     .filter(({ event }) => isFault(event) && !isFirstStart(event))
     .sort((a, b) => rank(a) - rank(b))
     .slice(-Math.max(FAULTS_MAX, KEY_STEPS_MAX - steps.length));
+  const stuck = stuckStep(run);
+  const chosen = [...faults, ...steps]
+    .filter(({ event }) => event !== stuck[0]?.event)
+    .slice(0, KEY_STEPS_MAX - stuck.length);
   return {
     events: last,
     links,
-    keySteps: overloadSteps(run) ?? [...faults, ...steps].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event),
+    keySteps: overloadSteps(run) ?? [...chosen, ...stuck].sort((a, b) => a.event - b.event),
   };
 }
 

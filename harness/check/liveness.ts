@@ -1,0 +1,32 @@
+import type { Violation } from '../../engine/index.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import { nodesOf } from '../schema/scenario.js';
+import { warningKindOf } from '../warnings/warning.js';
+import { exploredProperties } from './explored-run.js';
+import { divergenceOf, settleOf } from './history-check.js';
+import { OnlineProperties } from './online-properties.js';
+import { isAboutService } from './progress.js';
+
+/** True if the violation is that something had not happened by the end of the run. */
+export function isLivenessViolation(
+  { scenario, weaker, added, result }: JudgedRun,
+  { property, node }: Violation,
+): boolean {
+  const { protocol, check, properties = [] } = scenario;
+  const invariant = protocol.invariants?.find(({ name }) => name === property);
+  // An invariant with an `atEnd` check can also fail earlier, during a node's step. Only a failure at the end of the
+  // run counts as a liveness failure.
+  if (invariant !== undefined) return invariant.atEnd !== undefined && node === undefined;
+  if (added.explored !== undefined && exploredProperties(protocol).includes(property)) return true;
+  const own = properties.filter((one) => (one.name ?? one.property) === property);
+  // A property that can be violated by a single event is a safety property. Any other property might still be satisfied
+  // if the run continued, so it counts as a liveness property.
+  if (own.length > 0) return !new OnlineProperties(own, nodesOf(scenario)).names.includes(property);
+  if (isAboutService(property)) return true;
+  if (warningKindOf(property) !== undefined) return false;
+  // Replicas that have diverged may still converge later, so divergence is a liveness failure. Contradictory reads
+  // cannot be undone, so they are a safety failure.
+  const pattern = weaker?.levels.find(({ level }) => level === property)?.evidence?.pattern ?? 'Diverged';
+  const isAfterFinalReads = result.finalPhase?.isOver === true && property === divergenceOf(check);
+  return (isAfterFinalReads || settleOf(check) !== undefined) && pattern === 'Diverged';
+}

@@ -1,0 +1,123 @@
+import type { ConsistencyResult, Judgement, LinearizabilityResult, TransactionsResult } from '../../checkers/index.js';
+import type {
+  ChoicesOptions,
+  HostServices,
+  Micros,
+  Observer,
+  RunResult,
+  TraceLevel,
+  Violation,
+} from '../../engine/index.js';
+import type { RuntimeVersion } from '../../engine/programs/runtime-version.js';
+import type { BoundaryJudgement } from '../check/boundaries.js';
+import type { CheckCoverage } from '../check/coverage.js';
+import type { Progress } from '../check/progress.js';
+import type { JudgedProperty } from '../check/properties.js';
+import type { Stall } from '../check/stalls.js';
+import type { OnlineFindings } from '../check/watch.js';
+import type { Scenario } from '../schema/scenario.js';
+import type { Warning, WarningKind } from '../warnings/warning.js';
+import type { Added } from './added.js';
+
+/** Options for one run of a scenario. */
+export interface RunOptions extends Added {
+  /** Determines all random choices. The same scenario and seed always give the same run. */
+  readonly seed: string;
+  /** A planted bug to enable, overriding the scenario's `bug`. */
+  readonly bug?: string;
+  /** Turns the planted bug off after the event with this number. Default: it stays on. */
+  readonly bugUntil?: number;
+  /** The version of the rules by which programs run. Default: the latest. */
+  readonly runtimeVersion?: RuntimeVersion;
+  /** The execution mode. Both modes give the same run. */
+  readonly speed?: 'direct' | 'recorded';
+  /** How much of the run to record in `result.trace`. */
+  readonly trace?: TraceLevel;
+  /** Passed to the engine; see `SimulationConfig.compare`. */
+  readonly compare?: boolean;
+  /** Overrides for individual random choices. */
+  readonly choices?: ChoicesOptions;
+  /** Switches to another seed after the event with this number. */
+  readonly fork?: { readonly afterEvent: number; readonly seed: string };
+  /** Makes the run interactive, so it can be paused, modified and rewound. `openRun` sets this. */
+  readonly live?: boolean;
+  /** Services that the host environment provides to the engine. */
+  readonly host?: HostServices;
+  /** Receives marks, faults, node lifecycle events and client operations as they happen, even without a trace. */
+  readonly observer?: Observer;
+  /** Whether to search for a minimal counterexample if the history is inconsistent. Default: true. */
+  readonly evidence?: boolean;
+  /**
+   * Stops the run at the first event that violates its consistency check or a property. Default: the scenario's
+   * `check.online`, or false.
+   */
+  readonly online?: boolean;
+  /**
+   * If true, the run is `undecided` when it produced nothing for one of the scenario's checks to examine.
+   *
+   * The default is true, except for runs that add faults or interventions to the scenario or that follow a repro's
+   * plan. Such changes can leave a check with nothing to examine even in a well-designed scenario. If no majority of
+   * the nodes is reachable at the end of the run, the default is always true.
+   */
+  readonly requireChecks?: boolean;
+  /**
+   * Ends the run early, as soon as a few operations that began after this time have succeeded. No fault may be active
+   * after this time unless it is permanent. The checks that need a complete run are then reported as not checked.
+   */
+  readonly endOnRecoveryFrom?: Micros;
+  /** If false, the run is never continued, has no warnings and ignores `strict`. Default: true. */
+  readonly warnings?: boolean;
+  /** A kind of warning that is a violation in this run, whatever `warnings` and `strict` say. */
+  readonly sought?: WarningKind | undefined;
+}
+
+/** The outcome of a run. `undecided` means that a budget ran out or that a required check had no input. */
+export type RunVerdict = 'ok' | 'violation' | 'undecided';
+
+/** A finished run of a scenario, with the results of its checks. */
+export interface ScenarioRun {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  readonly bug: string | undefined;
+  readonly added: Added;
+  /** The version of the rules by which programs ran. It is absent if the scenario has no programs. */
+  readonly runtimeVersion?: RuntimeVersion;
+  readonly verdict: RunVerdict;
+  /** True if the outcome matches the scenario's `expects`. */
+  readonly expected: boolean;
+  readonly violations: readonly Violation[];
+  /** The reason for an `undecided` verdict; null for other verdicts. */
+  readonly undecided: string | null;
+  /** Everything that went wrong without a fault to excuse it, unless `strict` has made it a violation. */
+  readonly warnings: readonly Warning[];
+  /** The requests and parts that did not recover, with the likely cause first. Each is also a warning. */
+  readonly stalls: readonly Stall[];
+  /** Every check that the protocol or the scenario defines. Each check that was not performed comes with a reason. */
+  readonly coverage: readonly CheckCoverage[];
+  /** The result of checking the client history; null if the scenario has no `check` or the history is empty. */
+  readonly judgement: Judgement | null;
+  /** In a composed system, the result of each part's own `check`, for each of its copies. */
+  readonly boundaries?: readonly BoundaryJudgement[];
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `linearizability`. */
+  readonly consistency: LinearizabilityResult | null;
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `levels`. */
+  readonly weaker: ConsistencyResult | null;
+  /** @deprecated Use `judgement`, which contains this result when its `kind` is `transactions`. */
+  readonly isolation: TransactionsResult | null;
+  /** The results of the scenario's `properties`. */
+  readonly properties: readonly JudgedProperty[];
+  /** The result of the `progress` check; null if the scenario has no `progress` requirement. */
+  readonly progress: Progress | null;
+  /** The results of the checks made during the run; null if the run was not `online`. */
+  readonly online: OnlineFindings | null;
+  /** The engine's result, with the history, trace, digest and statistics. */
+  readonly result: RunResult;
+}
+
+/** A run whose checks are done, but whose operations have not been accounted for. */
+export type JudgedRun = Omit<ScenarioRun, 'warnings'>;
+
+export function asExpected({ expects }: Scenario, verdict: RunVerdict, violations: readonly Violation[]): boolean {
+  if (expects === undefined || expects === 'ok') return verdict === 'ok';
+  return violations.some(({ property }) => property === expects.violation);
+}

@@ -1,0 +1,119 @@
+import type { Aftermath, Continuation } from '../../engine/control/aftermath.js';
+import { seconds, type HostServices, type Violation } from '../../engine/index.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import type { CheckCoverage } from '../check/coverage.js';
+import { isLivenessViolation } from '../check/liveness.js';
+import { asExpected, type JudgedRun, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
+import { findWarnings, stallWarning, type Findings } from './find-warnings.js';
+import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
+import { roughly } from './warning-text.js';
+import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
+
+/** A continuation that reaches its limit of events sooner than this cannot tell late from never. */
+const CONCLUSIVE_MIN = seconds(5);
+const WARNINGS_MAX = 50;
+
+/** Runs the same run again, without a trace or an observer. */
+export type Repeat = <T>(host: Pick<HostServices, 'locatedWaits'>, examine: (aftermath: Aftermath) => T) => T;
+
+/**
+ * Accounts for every operation of a run that its checks have passed, and diagnoses a liveness violation. If anything is
+ * outstanding, the run is continued. If something then hangs, it is repeated to find the source line.
+ */
+export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermath, repeat: Repeat): ScenarioRun {
+  const [first] = run.violations;
+  const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
+  const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
+  if (!isWanted) return { ...run, warnings: [] };
+  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first))) return withStallWarnings(run, options);
+  const locate = options.host?.locate ?? ((frame) => frame);
+  const follow = (one: Aftermath): Findings => followUp(run, one, locate);
+  let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
+  const unlocated = findings.outstanding.waits(findings.trouble).filter(({ stack }) => stack === undefined);
+  if (findings.isConclusive && unlocated.length > 0) {
+    const locatedWaits = new Set(unlocated.map(({ id }) => id));
+    // A program that does not repeat its run keeps its warnings, without their lines.
+    findings = repeat({ locatedWaits }, (again) =>
+      again.result.digest === run.result.digest ? follow(again) : findings,
+    );
+  }
+  const warnings = inOrder(findWarnings(findings));
+  const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
+  const coverage = [...run.coverage, ...limitsOf(findings)];
+  return withWarnings({ ...run, result: aftermath.result, violations, coverage }, options, warnings);
+}
+
+/** Completes a run that cannot be continued. */
+export function withStallWarnings(run: JudgedRun, options: RunOptions): ScenarioRun {
+  return withWarnings(run, options, run.stalls.map(stallWarning));
+}
+
+/** The processes of a live run are gone once it has reached its end, so only a repetition can show their waits. */
+function mayContinue(run: JudgedRun, aftermath: Aftermath): boolean {
+  const trouble = aftermath.trouble();
+  return (
+    !nodeKindOf(run.scenario.protocol).canCopyState || new Outstanding(run, trouble).steer(trouble, NO_PROBES) !== 'end'
+  );
+}
+
+function followUp(run: JudgedRun, aftermath: Aftermath, locate: Findings['locate']): Findings {
+  const atEnd: Continuation = { trouble: aftermath.trouble(), probes: NO_PROBES };
+  const outstanding = new Outstanding(run, atEnd.trouble);
+  const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
+  const impossible =
+    nodeKindOf(run.scenario.protocol).isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
+  const later = isSettled(atEnd) ? atEnd : (impossible ?? aftermath.continue(outstanding.heals, outstanding.steer));
+  const isCutShort =
+    (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
+  return { ...later, run, outstanding, locate, isConclusive: !isCutShort || isSettled(later) };
+}
+
+function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle }: Findings): CheckCoverage[] {
+  const limits: CheckCoverage[] = [];
+  if (!isConclusive) {
+    const why = violation?.message ?? obstacle ?? 'it reached its limit of events';
+    const reason = `work was still outstanding when the continuation ended after ${roughly(trouble.now - outstanding.end)}: ${why}`;
+    limits.push({ check: 'hangs', reason, isRequired: false });
+  }
+  if (run.scenario.history === 'measured' && run.result.latencies.all.unknown > 0)
+    limits.push({ check: 'causes of unknown outcomes', reason: 'history is "measured"', isRequired: false });
+  return limits;
+}
+
+function inOrder(warnings: readonly Warning[]): Warning[] {
+  return WARNING_KINDS.flatMap((kind) => warnings.filter((one) => one.kind === kind).slice(0, WARNINGS_MAX));
+}
+
+/** Adds what is stuck to a liveness violation or, if nothing is, the time at which service resumed. */
+function withDiagnosis(violation: Violation, warnings: readonly Warning[], { run, probes }: Findings): Violation {
+  const resumed = violation.property === 'progress' ? resumedAt(run, probes) : undefined;
+  if (resumed !== undefined)
+    return { ...violation, diagnosis: `service is late, not stuck: it resumed at ${roughly(resumed)}`, cause: 'late' };
+  const stuck = warnings.find(({ kind }) => kind === 'hang' || (kind === 'stall' && violation.property === 'progress'));
+  if (stuck === undefined) return violation;
+  return {
+    ...violation,
+    diagnosis: stuck.message,
+    cause: stuck.kind === 'hang' ? stuck.cause : (stuck.part ?? 'stuck'),
+  };
+}
+
+/** Turns the warnings that the scenario forbids into violations, unless the run has already failed. */
+function withWarnings(
+  run: JudgedRun,
+  { sought, warnings: areWanted }: RunOptions,
+  all: readonly Warning[],
+): ScenarioRun {
+  const { strict = false } = areWanted === false ? {} : run.scenario;
+  const kinds = WARNING_KINDS.filter(
+    (kind) => kind !== sought && (typeof strict === 'boolean' ? strict : strict.includes(kind)),
+  );
+  const forbidden = [sought, ...kinds].flatMap((kind) => all.filter((one) => one.kind === kind));
+  if (forbidden.length === 0 || run.verdict === 'violation') return { ...run, warnings: all };
+  const violations = forbidden.map(({ kind, ...fields }) => ({ property: strictProperty(kind), ...fields }));
+  const [expected, warnings] = [
+    asExpected(run.scenario, 'violation', violations),
+    all.filter((one) => !forbidden.includes(one)),
+  ];
+  return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
+}

@@ -1,0 +1,173 @@
+import { groupBy } from '../../checkers/maps.js';
+import { TIMED_OUT, type Silence, type UnknownOutcome } from '../../engine/clients/operation-ledger.js';
+import type { Continuation } from '../../engine/control/aftermath.js';
+import type { StackFrame } from '../../engine/index.js';
+import type { Wait } from '../../engine/programs/wait.js';
+import { FRAMES_MAX } from '../../engine/stack-frames.js';
+import { withoutNames } from '../without-names.js';
+import type { Stall } from '../check/stalls.js';
+import type { JudgedRun } from '../run/scenario-run.js';
+import { Excuses } from './excuses.js';
+import type { Outstanding } from './outstanding.js';
+import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
+import type { Warning } from './warning.js';
+
+const NAMES_MAX = 4;
+
+/** A run, and its state at the end of its continuation. A run with nothing outstanding is its own continuation. */
+export interface Findings extends Continuation {
+  readonly run: JudgedRun;
+  readonly outstanding: Outstanding;
+  /** False if the continuation was cut too short to tell late from never. */
+  readonly isConclusive: boolean;
+  readonly locate: (frame: StackFrame) => StackFrame;
+}
+
+export function findWarnings(findings: Findings): Warning[] {
+  const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings)] : [];
+  return [
+    ...assertions(findings),
+    ...stalls(findings),
+    ...stopped,
+    ...unknownOutcomes(findings),
+    ...lateViolation(findings),
+  ];
+}
+
+export function stallWarning({ part, request, message }: Stall): Warning {
+  return { kind: 'stall', message, cause: `${part ?? request} stalled`, ...(part !== undefined && { part }) };
+}
+
+function assertions(findings: Findings): Warning[] {
+  const { trouble, outstanding } = findings;
+  const ofRun = trouble.assertions
+    .filter(({ calledAt }) => calledAt <= outstanding.end)
+    .sort((a, b) => a.time - b.time);
+  const groups = groupBy(ofRun, ({ stack, message }) => atLine(stack) || errorKey(message));
+  return Array.from(groups, ([cause, all]): Warning => {
+    const { node, message, time, stack: frames } = all[0]!;
+    const { at, ...stack } = located(frames, findings);
+    const text = `an assertion failed in ${node}${all.length > 1 ? ` (${all.length} times in all)` : ''}${at}: ${oneLine(message)}`;
+    return { kind: 'assertion', message: text, cause, node, time, ...stack };
+  });
+}
+
+function waits(findings: Findings): Warning[] {
+  const { trouble, outstanding } = findings;
+  const all = outstanding.waits(trouble);
+  // Calls that hang also keep their connections, and that is no leak of its own.
+  const hangs = all.filter(({ kind }) => kind === 'hang');
+  const isLocated = all.some(({ stack }) => stack !== undefined);
+  const shown = (hangs.length > 0 ? hangs : all).filter(({ stack }) => stack !== undefined || !isLocated);
+  const causeOf = ({ stack, subject }: Wait): string => atLine(stack?.slice(0, 1)) || withoutNames(subject);
+  const found = Array.from(groupBy(shown, causeOf), ([cause, alike]): Warning => {
+    const { kind, node, subject, since, reason, stack: frames } = alike[0]!;
+    const { at, ...stack } = located(frames, findings);
+    const state = kind === 'hang' ? `is still waiting after ${roughly(trouble.now - since)}` : 'have built up';
+    const others = alike.length > 1 ? ` (and ${alike.length - 1} more like it)` : '';
+    const message = `${node}: ${subject} ${state}${at}${reason === undefined ? '' : `: ${reason}`}${others}`;
+    return { kind, message, cause, node, ...stack };
+  });
+  // An operation stays open only if its client's timeout is longer than the continuation.
+  const open = hangs.length > 0 ? [] : outstanding.overdue(trouble).slice(0, 1);
+  return found.concat(
+    open.map(({ node, request, startedAt }) => {
+      const message = `${node}: the request ${request} is still unanswered after ${roughly(trouble.now - startedAt)}`;
+      return { kind: 'hang', message, cause: request, node };
+    }),
+  );
+}
+
+function stalls({ run, trouble, probes, outstanding }: Findings): Warning[] {
+  const probed = outstanding.stalledRequests();
+  return run.stalls.map((stall): Warning => {
+    const warning = stallWarning(stall);
+    if (stall.part !== undefined || !probed.includes(stall.request!)) return warning;
+    const resumed = probes.servedAt.get(stall.request!);
+    if (resumed === undefined)
+      return {
+        ...warning,
+        message: `${stall.message}; still not served ${roughly(trouble.now - outstanding.end)} after the run`,
+      };
+    // Probes are a light load, and one of them may succeed although most requests fail.
+    if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;
+    const healed = outstanding.heals && outstanding.hasActiveFault ? ', once the faults had healed' : '';
+    return { ...warning, kind: 'late', message: `${stall.message}; it resumed at ${roughly(resumed)}${healed}` };
+  });
+}
+
+/** Reports the nodes that answered none of the probes either or, if there are none, the clients that got no answer. */
+function silences({ run, trouble, probes, outstanding }: Findings): Warning[] {
+  const isReported = ({ request }: Silence): boolean =>
+    !probes.servedAt.has(request) && run.stalls.some((stall) => stall.request === request);
+  const all = outstanding.silences(trouble).filter((one) => one.lastAskedAt > outstanding.end && !isReported(one));
+  const ofNodes = all.filter(({ isClient }) => !isClient);
+  const shown = (ofNodes.length > 0 ? ofNodes : all).sort((a, b) => a.since - b.since);
+  if (shown.length === 0) return [];
+  const { party, request, since, isClient } = shown[0]!;
+  const error = trouble.unknown.findLast(
+    (one) => one.request === request && [one.node, one.client].includes(party),
+  )?.error;
+  const cause = isClient ? 'stopped getting results of' : 'stopped serving';
+  const message =
+    `${names(shown.map((one) => one.party))} ${cause} ${names(shown.map((one) => one.request))} at ${roughly(since)}, ` +
+    `and had not resumed after ${roughly(trouble.now - since)} (${oneLine(error ?? TIMED_OUT)})`;
+  return [{ kind: 'stall', message, cause, node: party }];
+}
+
+function unknownOutcomes(findings: Findings): Warning[] {
+  const { run, trouble, outstanding } = findings;
+  if (trouble.unknown.length === 0) return [];
+  const excuses = new Excuses(run, trouble);
+  const silent = groupBy(outstanding.silences(trouble), ({ party }) => party);
+  const hasRecovered = ({ request, node, client, endedAt }: UnknownOutcome): boolean =>
+    ![node, client].some((party) => silent.get(party)?.some((one) => one.request === request && one.since <= endedAt));
+  const asserted = new Set(trouble.assertions.map(({ node, time }) => `${node} ${time}`));
+  const unexplained = trouble.unknown.filter(
+    (one) =>
+      one.startedAt <= outstanding.end &&
+      !asserted.has(`${one.client} ${one.endedAt}`) &&
+      !excuses.excuses(one, hasRecovered(one)),
+  );
+  const groups = groupBy(unexplained, ({ error, stack }) => errorKey(error) + atLine(stack?.slice(0, 1)));
+  return Array.from(groups, ([cause, all]): Warning => {
+    const { error, node, endedAt: time, startedAt, event, stack: frames } = all[0]!;
+    const { at, ...stack } = located(frames, findings);
+    const requests = names(all.map(({ request }) => request));
+    const often = `${all.length === 1 ? 'once' : `${all.length} times`} with no fault to explain it`;
+    if (error !== TIMED_OUT || frames !== undefined)
+      return {
+        kind: 'error',
+        message: `${requests} failed ${often}${at}: ${oneLine(error)}`,
+        cause,
+        node,
+        time,
+        ...stack,
+      };
+    const settled = trouble.settledAt.get(event);
+    const first = `the first was sent to ${node} at ${roughly(startedAt)}${settled === undefined ? '' : `, and settled at ${roughly(settled)}`}`;
+    return { kind: 'timeout', message: `${requests} timed out ${often}; ${first}`, cause, node, time };
+  });
+}
+
+/** A node that the scenario had left down for good need not be able to restart, so its failure does not count. */
+function lateViolation({ violation, outstanding, trouble }: Findings): Warning[] {
+  if (violation === undefined || (outstanding.heals && outstanding.hasActiveFault)) return [];
+  const { property, message, stack } = violation;
+  const text = `${property} is violated ${roughly(trouble.now - outstanding.end)} after the run${atLine(stack)}: ${oneLine(message)}`;
+  return [{ kind: 'error', message: text, cause: errorKey(message), ...(stack && { stack }) }];
+}
+
+function located(
+  frames: Warning['stack'] = [],
+  { locate }: Findings,
+): Pick<Warning, 'stack'> & { readonly at: string } {
+  const stack = frames.map(locate);
+  return { at: atLine(stack), ...(stack.length > 0 && { stack: stack.slice(0, FRAMES_MAX) }) };
+}
+
+function names(all: readonly string[]): string {
+  const distinct = [...new Set(all)];
+  const more = distinct.length > NAMES_MAX ? ` and ${distinct.length - NAMES_MAX} more` : '';
+  return distinct.slice(0, NAMES_MAX).join(', ') + more;
+}

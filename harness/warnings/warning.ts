@@ -1,0 +1,32 @@
+import type { Micros, StackFrame } from '../../engine/index.js';
+
+/** The kinds of warning. A run lists its warnings in this order, in which causes usually precede their symptoms. */
+export const WARNING_KINDS = ['assertion', 'hang', 'stall', 'queue', 'leak', 'late', 'error', 'timeout'] as const;
+
+/** A kind of warning. The page "Warnings" of the reference defines each. */
+export type WarningKind = (typeof WARNING_KINDS)[number];
+
+/** Something that went wrong in a run, which no check forbids and no fault excuses. */
+export interface Warning {
+  readonly kind: WarningKind;
+  /** A sentence with the cause and, for programs, the source line. The wording may change between releases. */
+  readonly message: string;
+  /** Equal for warnings that have the same cause, also in different runs. */
+  readonly cause: string;
+  readonly node?: string;
+  readonly part?: string;
+  /** The time of the first error or failed assertion. */
+  readonly time?: Micros;
+  /** The code that failed or waits, innermost frame first. */
+  readonly stack?: readonly StackFrame[];
+}
+
+/** Returns the property that a warning violates in a strict scenario. */
+export function strictProperty(kind: WarningKind): string {
+  return `strict/${kind}`;
+}
+
+/** The inverse of `strictProperty`. Returns undefined for any other property. */
+export function warningKindOf(property: string | undefined): WarningKind | undefined {
+  return WARNING_KINDS.find((kind) => strictProperty(kind) === property);
+}

@@ -1,0 +1,45 @@
+import type { ScenarioRun, Settings, Warning } from '../../harness/index.js';
+import { strictProperty } from '../../harness/warnings/warning.js';
+import { reproOf, type Repro } from '../repro/repro.js';
+
+/** The runs of a campaign that had a warning with one cause. The message and the repro are those of the first. */
+export interface WarnedRuns extends Pick<Warning, 'kind' | 'message' | 'cause'> {
+  readonly runs: number;
+  /** The seed of the first of these runs. */
+  readonly first: string;
+  readonly repro: Repro;
+}
+
+/** Returns a repro in which a warning of the run is a violation, so that it can be shrunk and explained. */
+export function reproOfWarning(run: ScenarioRun, { kind }: Warning, settings: Settings): Repro {
+  const { scenario, seed, bug, runtimeVersion, result, added } = run;
+  // A repro runs at full length.
+  const digest = result.ending === 'finished' ? result.digest : null;
+  return reproOf({ scenario, seed, bug, runtimeVersion, property: strictProperty(kind), digest }, settings, added);
+}
+
+/** Returns the fields of a seed's outcome that describe its warnings. */
+export function warningsOfSeed(run: ScenarioRun, settings: Settings): { stall?: string; warnings?: WarnedRuns[] } {
+  if (run.verdict !== 'ok' || run.warnings.length === 0) return {};
+  const distinct = run.warnings.filter((one, i, all) => all.findIndex((other) => keyOf(other) === keyOf(one)) === i);
+  const warnings = distinct.map((warning) => {
+    const { kind, message, cause } = warning;
+    return { kind, message, cause, runs: 1, first: run.seed, repro: reproOfWarning(run, warning, settings) };
+  });
+  return { ...(run.stalls[0] !== undefined && { stall: run.stalls[0].message }), warnings };
+}
+
+/** A campaign keeps this many causes, in case the errors of a program vary without end. */
+const CAUSES_KEPT = 100;
+
+export function addWarnedRuns(groups: Map<string, WarnedRuns>, added: readonly WarnedRuns[]): void {
+  for (const some of added) {
+    const known = groups.get(keyOf(some));
+    if (known !== undefined) groups.set(keyOf(some), { ...known, runs: known.runs + some.runs });
+    else if (groups.size < CAUSES_KEPT) groups.set(keyOf(some), some);
+  }
+}
+
+function keyOf({ kind, cause }: Pick<Warning, 'kind' | 'cause'>): string {
+  return `${kind} ${cause}`;
+}

@@ -21,7 +21,7 @@ import { checkProperties, type JudgedProperty } from '../check/properties.js';
 import { findStalls, type Stall } from '../check/stalls.js';
 import { whyUnchecked, whyUnfinished } from '../check/undecided.js';
 import { nodesOf, NO_BUG, type Scenario } from '../schema/scenario.js';
-import { Watch, type OnlineFindings } from '../check/watch.js';
+import type { OnlineFindings, Watch } from '../check/watch.js';
 import { asExpected, type JudgedRun, type RunOptions } from './scenario-run.js';
 
 /** Combines the results of a run's invariants and of its scenario's checks into a verdict. */

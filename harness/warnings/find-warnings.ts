@@ -5,7 +5,10 @@ import type { StackFrame } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { FRAMES_MAX } from '../../engine/stack-frames.js';
 import { withoutNames } from '../without-names.js';
+import { growingQueues } from '../check/growing-queues.js';
+import { recoveryStart } from '../check/recovery.js';
 import type { Stall } from '../check/stalls.js';
+import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
 import type { Outstanding } from './outstanding.js';
@@ -29,6 +32,7 @@ export function findWarnings(findings: Findings): Warning[] {
     ...assertions(findings),
     ...stalls(findings),
     ...stopped,
+    ...queues(findings.run),
     ...unknownOutcomes(findings),
     ...lateViolation(findings),
   ];
@@ -36,6 +40,14 @@ export function findWarnings(findings: Findings): Warning[] {
 
 export function stallWarning({ part, request, message }: Stall): Warning {
   return { kind: 'stall', message, cause: `${part ?? request} stalled`, ...(part !== undefined && { part }) };
+}
+
+function queues({ scenario, result, added, violations }: JudgedRun): Warning[] {
+  if (violations[0]?.property === 'recovery') return [];
+  const workload = beforeFinalReads(result);
+  return growingQueues(scenario, workload, recoveryStart(workload.quietSince, scenario, added)).map(
+    ({ part, request, message }) => ({ kind: 'queue', message, cause: part ?? request!, ...(part && { part }) }),
+  );
 }
 
 function assertions(findings: Findings): Warning[] {

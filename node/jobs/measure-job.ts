@@ -75,6 +75,7 @@ function measureScenario(scenario: Scenario, { seed, timers: rules }: MeasureJob
     seed,
     host,
     speed: 'direct',
+    warnings: scenario.strict !== undefined,
     // The availability phases come from the trace, whose size grows with the run. `history: measured` does without.
     trace: scenario.history === 'measured' ? 'off' : 'events',
     ...(timers.length > 0 && { observer: (event) => timers.forEach((timer) => timer.see(event)) }),

@@ -105,15 +105,14 @@ export function programStory(
     .filter(({ event }) => isFault(event) && !isFirstStart(event))
     .sort((a, b) => rank(a) - rank(b))
     .slice(-Math.max(FAULTS_MAX, KEY_STEPS_MAX - steps.length));
+  return { events: last, links, keySteps: overloadSteps(run) ?? keyStepsAmong([...faults, ...steps], run) };
+}
+
+/** @param ranked the candidates, with the most important first */
+function keyStepsAmong(ranked: readonly ChainLink[], run: ScenarioRun): ChainLink[] {
   const stuck = stuckStep(run);
-  const chosen = [...faults, ...steps]
-    .filter(({ event }) => event !== stuck[0]?.event)
-    .slice(0, KEY_STEPS_MAX - stuck.length);
-  return {
-    events: last,
-    links,
-    keySteps: overloadSteps(run) ?? [...chosen, ...stuck].sort((a, b) => a.event - b.event),
-  };
+  const others = ranked.filter(({ event }) => event !== stuck[0]?.event);
+  return [...stuck, ...others].slice(0, KEY_STEPS_MAX).sort((a, b) => a.event - b.event);
 }
 
 /** A merged link has the id of its last event. This gives it the highest score among all of its events. */

@@ -23,6 +23,7 @@ const join = (name) => pool.query('UPDATE doctors SET on_call = true WHERE name 
 
 createServer(async (request, response) => {
   const change = request.method === 'DELETE' ? leave : join;
-  await change(request.url.split('/').at(-1)).catch(() => (response.statusCode = 500));
+  // 40001 is a serialization failure, after which the transaction has been rolled back.
+  await change(request.url.split('/').at(-1)).catch(({ code }) => (response.statusCode = code === '40001' ? 409 : 500));
   response.end();
 }).listen(3000);

@@ -6,7 +6,8 @@ import { formatDuration, US_PER_SECOND } from '../../engine/time.js';
 import { checkStability, lastCompleteStart, recoveredPeriod, whyCold } from '../check/goodput.js';
 import { loadChangesOf } from '../check/load-changes.js';
 import type { Period } from '../check/service-sample.js';
-import { simulationConfig, type RunOptions } from '../run/run.js';
+import { simulationConfig } from '../run/run.js';
+import type { RunOptions } from '../run/scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
 import { withSettings } from '../schema/settings.js';
 

@@ -13,6 +13,8 @@ import { fails, reproOfRun, type OneRun } from './test-support/one-run.js';
 import { withCallerStack, callersOf, ScenarioFailure } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 import { simulate } from './test-support/simulate.js';
+import { testConsole } from './realms/realm-bridge.js';
+import { warnOfLimits } from './test-support/warn-of-limits.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';
 export type { ExplorationOptions } from './test-support/exploration-test.js';
@@ -106,7 +108,8 @@ function checkRun(scenario: Scenario, run: OneRun, page: string | undefined, cal
   const repro = reproOfRun(scenario, run);
   const result = runRepro(scenario, repro, { evidence: false, warnings: true });
   if (!fails(result, repro)) {
-    if (result.warnings[0] !== undefined) console.warn(`! ${scenario.name}: ${result.warnings[0].message}`);
+    if (result.warnings[0] !== undefined) testConsole().warn(`! ${scenario.name}: ${result.warnings[0].message}`);
+    warnOfLimits(scenario, result.result.reportedNotChecked ?? []);
     return expectCoverage(scenario, result);
   }
   const look = page ?? `${called}(scenario, { … }, { page: 'run.html' })`;

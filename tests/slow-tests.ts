@@ -25,6 +25,7 @@ const NEED_A_BROWSER = [
 const LONG_RUNNING = [
   'tests/api/fast-check.test.ts',
   'tests/api/in-vitest.test.ts',
+  'tests/api/other-realms.test.ts',
   'tests/api/testing.test.ts',
   'tests/bench/conformance.test.ts',
   'tests/bench/explore.test.ts',

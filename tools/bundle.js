@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { rolldown } from 'rolldown';
 import { licenceNotices } from './licences.js';
+import { writeNodeEntries } from './node-entries.js';
 import { startUpChunks } from './start-up-chunks.js';
 import { styleSheets } from './style-sheets.js';
 
@@ -25,6 +26,9 @@ function packageEntries() {
     ...samePaths([...api, ...protocols, 'cli/main.ts']),
     // Scenario files get this module in place of `splitbrain/scenarios`, if it is all that they use.
     'harness/define-scenario': 'harness/schema/scenario.ts',
+    'realms/from-main-realm': 'api/realms/from-main-realm.ts',
+    'realms/realm-bridge': 'api/realms/realm-bridge.ts',
+    'realms/test-bodies': 'api/realms/test-bodies.ts',
     'workers/worker': 'node/pool/job-worker.ts',
     'workers/check-worker': 'node/pool/check-worker.ts',
     'workers/search-worker': 'node/explore/search-worker.ts',
@@ -51,7 +55,7 @@ function filesIn(/** @type {string} */ folder) {
 /** Removes the output of the previous build, whose sources may no longer exist. The visualizer has its own build. */
 function removeScripts() {
   const isOld = (/** @type {string} */ file) =>
-    /^(?!visualizer).*\.js(\.map(\.gz)?)?$/.test(file) && file.startsWith('bench') === bench;
+    /^(?!visualizer).*\.c?js(\.map(\.gz)?)?$/.test(file) && file.startsWith('bench') === bench;
   for (const file of filesIn('dist').filter(isOld)) rmSync(`${root}dist/${file}`);
 }
 
@@ -105,6 +109,7 @@ const { output } = await bundler.write({
 await bundler.close();
 if (!bench) {
   copyFileSync(sqliteBinary, `${root}dist/chunks/sqlite3.wasm`);
+  await writeNodeEntries(output, root);
   writeLicences(output);
   writePublishedMaps(output);
 }

@@ -17,6 +17,9 @@ import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js'
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
+import { testConsole } from '../realms/realm-bridge.js';
+import { warnOfLimits } from './warn-of-limits.js';
+import { notCheckedIn } from '../../harness/check/coverage.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -56,12 +59,13 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   if ('checks' in found) {
     const [first] = found.warned;
     if (first !== undefined)
-      console.warn(
+      testConsole().warn(
         `! ${scenario.name}: ${found.warned.length} of ${runs.length} runs had warnings; seed ${first.seed}: ${first.warnings![0]!.message}`,
       );
     // An explicit list of seeds is used to reproduce earlier failures, so it need not exercise every check.
     if (typeof options.seeds !== 'object')
       expectChecked(scenario, new Set(runs.map(({ seed }) => seed)).size, found.checks);
+    warnOfLimits(scenario, notCheckedIn(found.checks.filter((total) => total.runs === 0)));
     return;
   }
   const { seed, property, verdict } = found.outcome;

@@ -7,6 +7,7 @@ import { isOutlived, OUTLIVED, ProtocolFault, RUNTIME_ADVICE } from '../errors.j
 import { keyCacheAt } from './known-key.js';
 import type { Plain } from '../protocol/shape.js';
 import type { ContentTape } from '../trace/content-tape.js';
+import { isObjectPrototype } from './object-prototype.js';
 
 /**
  * Copying, hashing, comparison and serialization of plain data. Every message must be both copied and hashed, so one
@@ -261,7 +262,7 @@ export class ContentWalker {
 
 function hasPlainPrototype(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
+  return prototype === null || isObjectPrototype(prototype);
 }
 
 /**
@@ -338,8 +339,7 @@ function pathOfProblem(root: unknown): string | undefined {
       if (Array.isArray(value)) return first(value.entries(), (i) => `${path}[${String(i)}]`);
       if (value instanceof Set) return first(value.entries(), () => path);
       if (value instanceof Map) return first(value.entries(), (key) => `${path}.get(${String(key)})`);
-      const prototype: unknown = Object.getPrototypeOf(value);
-      if (prototype !== Object.prototype && prototype !== null) return path;
+      if (!hasPlainPrototype(value)) return path;
       return first(Object.entries(value), (key) => (path === '' ? String(key) : `${path}.${String(key)}`));
     } finally {
       open.delete(value);

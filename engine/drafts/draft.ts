@@ -3,6 +3,7 @@ import { DraftMap, DraftSet, MapDraft, SetDraft } from './collections.js';
 import { FieldsDraft } from './fields.js';
 import { ListDraft } from './list.js';
 import { partOf, PRINTED, printed, type AnyContainerDraft, type DraftScope } from './container-draft.js';
+import { isObjectPrototype } from '../content/object-prototype.js';
 
 /*
  * Copy-on-write drafts: a handler mutates its state in place, while the state from before the step stays intact. They
@@ -58,9 +59,9 @@ function draftOf(value: object, parent: AnyContainerDraft | null, step: DraftSco
   if (value instanceof Map) return new DraftMap(new MapDraft(value, parent, step));
   if (value instanceof Set) return new DraftSet(new SetDraft(value, parent, step));
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype) return new Proxy(RECORD, new FieldsDraft(value, parent, step));
+  if (isObjectPrototype(prototype)) return new Proxy(RECORD, new FieldsDraft(value, parent, step));
   // `Object.prototype` also has a null prototype, and is reachable as `record.__proto__`, but must not be drafted.
-  if (prototype === null && value !== Object.prototype) return new Proxy(BARE, new FieldsDraft(value, parent, step));
+  if (prototype === null && !isObjectPrototype(value)) return new Proxy(BARE, new FieldsDraft(value, parent, step));
   if (isBytes(value) && parent !== null) {
     const copy = copyBytes(value);
     (step.byteCopies ??= new Map()).set(copy, { original: value, parent });

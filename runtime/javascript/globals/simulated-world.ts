@@ -18,6 +18,7 @@ import { schedulingPatches } from './scheduling.js';
 import { noChanges, sharedObjects } from './shared-objects.js';
 import { watchGlobals } from './shared-roots.js';
 import { stackTracePatches } from './stack-traces.js';
+import { verifyGlobals } from './verify-globals.js';
 import { webAssemblyPatches } from './web-assembly.js';
 
 let prepared: readonly Patch[] | undefined;
@@ -49,6 +50,11 @@ function prepare(): Patch[] {
 export class SimulatedWorld {
   private readonly changes = noChanges();
   private readonly replacedGlobals = new Set<string>();
+
+  /** @throws UsageError if the replaced globals would not reach the programs */
+  constructor() {
+    verifyGlobals();
+  }
 
   /**
    * Replaces everything through which a program could reach real time, randomness or I/O.

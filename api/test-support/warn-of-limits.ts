@@ -1,0 +1,20 @@
+import type { NotChecked } from '../../engine/index.js';
+import { namesOfChecks } from '../../harness/check/coverage.js';
+import type { Scenario } from '../../harness/index.js';
+import { testConsole } from '../realms/realm-bridge.js';
+
+const omitted = new WeakMap<Scenario, Set<string>>();
+
+/**
+ * Prints the limits of a passing test, each once for its scenario. The scenario's own invariants and checks are left
+ * out: a required one fails the test if it has no input, and the others are often idle by design.
+ */
+export function warnOfLimits(scenario: Scenario, notChecked: readonly NotChecked[]): void {
+  const { invariants = [] } = scenario.protocol;
+  const known = omitted.get(scenario) ?? new Set([...invariants.map(({ name }) => name), ...namesOfChecks(scenario)]);
+  omitted.set(scenario, known);
+  for (const { check, reason } of notChecked) {
+    if (!known.has(check)) testConsole().warn(`${scenario.name}: not checked: ${check}: ${reason}`);
+    known.add(check);
+  }
+}

@@ -6,8 +6,10 @@ const { reference } = require('./reference.json');
 
 module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testing }) => {
   const check = async (name) => testing.expectNoFailure(await node.loadScenario(`${name}.yaml`), { seeds: 1 });
-  const run = (scenario, options) => runtime.inMacrotask(() => scenarios.runScenario(scenario, { seed: '1', ...options }));
-  const scenarioOf = (protocol) => scenarios.defineScenario({ protocol, name: 'a', summary: 'A.', nodes: 2, until: '1s' });
+  const run = (scenario, options) =>
+    runtime.inMacrotask(() => scenarios.runScenario(scenario, { seed: '1', ...options }));
+  const scenarioOf = (protocol) =>
+    scenarios.defineScenario({ protocol, name: 'a', summary: 'A.', nodes: 2, until: '1s' });
 
   test('a program that outlives its lease fails', async () => {
     const error = await check('lease').catch((thrown) => thrown);

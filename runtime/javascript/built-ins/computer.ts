@@ -2,6 +2,7 @@ import { COMPUTER, hostUptime } from '../globals/process-globals.js';
 import type { BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { moduleCopy, refusedMembers } from './module-copy.js';
+import { constantUsage } from '../process/limits.js';
 
 const LOOPBACK_MAC = '00:00:00:00:00:00';
 const IPV6_LOOPBACK = {
@@ -29,7 +30,7 @@ function osModule(process: SimulatedProcess): object {
     EOL: '\n',
     devNull: '/dev/null',
     uptime: () => hostUptime(process) / 1_000_000,
-    loadavg: () => [0, 0, 0],
+    loadavg: constantUsage(process, () => [0, 0, 0]),
     cpus: () => [{ model: 'Simulated CPU', speed: 3000, times: { ...times } }],
     userInfo: () => ({ ...user }),
     setPriority() {},
@@ -53,13 +54,13 @@ function v8Module(process: SimulatedProcess): object {
     'takeCoverage stopCoverage startCpuProfile';
   const advice = 'skip profiling in simulations: all simulated processes share one heap';
   return moduleCopy('v8', {
-    getHeapStatistics: () => ({
+    getHeapStatistics: constantUsage(process, () => ({
       ...{ total_heap_size: heapTotal, total_heap_size_executable: 0, total_physical_size: heapTotal },
       ...{ total_available_size: COMPUTER.freeBytes - heapUsed, used_heap_size: heapUsed },
       ...{ heap_size_limit: COMPUTER.freeBytes, malloced_memory: 0, peak_malloced_memory: 0, does_zap_garbage: 0 },
       ...{ number_of_native_contexts: 1, number_of_detached_contexts: 0, external_memory: external },
       ...{ total_global_handles_size: 0, used_global_handles_size: 0 },
-    }),
+    })),
     getHeapSpaceStatistics: () => [
       {
         ...{ space_name: 'old_space', space_size: heapTotal, space_used_size: heapUsed },

@@ -1,9 +1,10 @@
 import { toDescriptor, toInteger, toMode, toOptions, toPath, toTimeMs, UINT32_MAX } from './arguments.js';
 import type { Descriptors } from './descriptors.js';
-import type { Inode } from '../../system/fs/inodes.js';
+import { USER_IDS, type Inode } from '../../system/fs/inodes.js';
 import { BLOCK_BYTES, statsOf } from './stats.js';
 import { systemCall } from '../../system/fs/system-error.js';
 import type { Task } from './task.js';
+import { noteLimit } from '../process/limits.js';
 
 // The operations of `node:fs` on the attributes of files. Changes to attributes are durable at once.
 
@@ -46,6 +47,7 @@ function assign(fields: Partial<Inode>): ReturnType<Action> {
   return (inode, files) => {
     const { paths, process } = files;
     if (!files.beginCall('setattr', inode)) return;
+    if (fields.uid !== undefined && fields.uid !== USER_IDS.uid) noteLimit(process, 'file owners');
     Object.assign(inode, fields, { ctimeMs: process.wallMs() });
     paths.tree.watches.changed(inode);
   };

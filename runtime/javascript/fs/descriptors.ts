@@ -6,6 +6,7 @@ import { CharacterDevice, Directory, Symlink, type Inode } from '../../system/fs
 import { PathCalls } from './path-calls.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
+import { trackAccess } from './file-races.js';
 
 const MEGABYTE = 1024 * 1024;
 /** Files are held in memory, so each host's files are limited to this total. */
@@ -102,6 +103,7 @@ export class Descriptors {
     if ((open.flags & ACCESS_MODE) === O_WRONLY) throw new Errno('EBADF');
     if (inode instanceof CharacterDevice) return this.readDevice(inode, length);
     if (!(inode instanceof RegularFile)) throw new Errno('EISDIR');
+    trackAccess(this.process, inode, 'read');
     const bytes = inode.read(position ?? open.position, length);
     if (position === null) open.position += bytes.length;
     return bytes;
@@ -116,6 +118,7 @@ export class Descriptors {
     if (inode instanceof CharacterDevice && (inode.name === 'stdout' || inode.name === 'stderr'))
       outputOf(process.main.end === null ? process.main : process, inode.name === 'stdout' ? 1 : 2).write(bytes);
     if (!(inode instanceof RegularFile)) return;
+    trackAccess(process, inode, flags & constants.O_APPEND ? 'append' : 'write');
     // On Linux, a file in append mode ignores the position.
     const start = flags & constants.O_APPEND ? inode.size : (position ?? open.position);
     if (start + bytes.length > inode.storedBytes && process.host.machine.isDiskFull()) throw new Errno('ENOSPC');
@@ -160,6 +163,7 @@ export class Descriptors {
 
   private resize(file: RegularFile, size: number): void {
     if (!this.beginCall('truncate', file)) return;
+    trackAccess(this.process, file, 'write');
     this.prepareChange(file, 0);
     file.truncate(size, this.process.host.cluster.now());
   }

@@ -5,7 +5,7 @@ import { cp } from './copy-tree.js';
 import { Descriptors } from './descriptors.js';
 import { DIRECTORY_OPERATIONS } from './directory-operations.js';
 import { FILE_OPERATIONS, FILE_VARIANTS, type Transfer } from './file-operations.js';
-import { runLater, runNow, type Task, type Wait } from './task.js';
+import { noteInstantSync, runLater, runNow, type Task, type Wait } from './task.js';
 
 const SHOWN_LENGTH_MAX = 30;
 const LATE_SERIES_CALLS = 100;
@@ -41,7 +41,7 @@ export function descriptors(process: SimulatedProcess): Descriptors {
 
 /** Runs the synchronous form of an operation. */
 export function perform(process: SimulatedProcess, name: string, args: readonly unknown[]): unknown {
-  const result = runNow(FORMS.sync[name]!(process.local(descriptors), ...args));
+  const result = runNow(FORMS.sync[name]!(process.local(descriptors), ...args), () => noteInstantSync(process));
   unwindIfEnded(process);
   return name in TRANSFERS ? (result as Transfer)[0] : result;
 }

@@ -10,6 +10,7 @@ import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
+import { trackAccess } from './file-races.js';
 
 /** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
 export class PathCalls {
@@ -28,7 +29,9 @@ export class PathCalls {
   locate(path: string, followsLast: boolean): Location {
     if (path === '') throw new Errno('ENOENT');
     const absolute = path.startsWith('/') ? path : `${this.process.local(workingDirectory).path}/${path}`;
-    return this.tree.locate(absolute, followsLast);
+    const location = this.tree.locate(absolute, followsLast);
+    trackAccess(this.process, location.path, 'read');
+    return location;
   }
 
   /** Looks up a path that must exist. */
@@ -135,6 +138,7 @@ export class PathCalls {
   private change(call: SystemCall, description: string, ...updates: EntryUpdate[]): void {
     const { process } = this;
     for (const [{ parent }] of updates) parent.requireAccess(constants.W_OK);
+    for (const [{ path }] of updates) trackAccess(process, path, 'write');
     const names = updates.map(([{ name }]) => name).reverse();
     if (process.beginCall(call, names.join(' → ')))
       this.tree.change(description, updates, process.host.cluster.now(), process.wallMs());

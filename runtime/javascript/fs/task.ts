@@ -2,6 +2,8 @@ import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { nodeError } from '../globals/node-error.js';
 import { captureScope } from '../process/timers.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { noteLimit } from '../process/limits.js';
+import { callSite } from '../process/call-site.js';
 
 /** The time of a system call on the thread pool, and of a sync unless the scenario or a fault sets one. */
 const CALL_TIME = { min: 50, spread: 200 };
@@ -17,9 +19,18 @@ export type Wait = 'open' | 'read' | 'write' | 'fsync' | 'other' | 'device';
  */
 export type Task<T = void> = Generator<Wait | Promise<unknown>, T, void>;
 
-export function runNow<T>(task: Task<T>): T {
+/** Notes that a sync takes no time although the scenario says otherwise. A built-in service has no call site. */
+export function noteInstantSync(process: SimulatedProcess): void {
+  if (process.host.cluster.disk?.syncLatency === undefined) return;
+  if (process.local(isInProgram)) noteLimit(process, 'blocking syncs');
+}
+
+const isInProgram = (): boolean => callSite() !== undefined;
+
+export function runNow<T>(task: Task<T>, onSync?: () => void): T {
   for (let next = task.next(); ; next = task.next()) {
     if (next.done === true) return next.value;
+    if (next.value === 'fsync') onSync?.();
     if (typeof next.value !== 'string')
       throw nodeError(TypeError, 'ERR_INVALID_RETURN_VALUE', 'Expected a synchronous callback, but got a promise');
   }

@@ -1,6 +1,8 @@
 import { addAbortListener } from 'node:events';
 import { requireFunction } from './node-error.js';
 import { patchFunction, patchGetter, type Patch } from './patch.js';
+import { noteOwnUse } from '../process/limits.js';
+import { running } from '../process/simulated-process.js';
 
 // The timing of garbage collection cannot be replayed. To a program, nothing is ever collected, which the language
 // allows. The memory is still freed when the process ends.
@@ -10,6 +12,7 @@ export class WeakRef {
 
   constructor(target: WeakKey) {
     if (Object(target) !== target && typeof target !== 'symbol') throw new TypeError('WeakRef: invalid target');
+    noteOwnUse(running.process, 'garbage collection', WeakRef);
     this.#target = target;
   }
 
@@ -23,6 +26,7 @@ export class FinalizationRegistry {
 
   constructor(cleanup: unknown) {
     requireFunction(cleanup, 'cleanup');
+    noteOwnUse(running.process, 'garbage collection', FinalizationRegistry);
   }
 
   register(_target: WeakKey, _held: unknown, token?: WeakKey): void {

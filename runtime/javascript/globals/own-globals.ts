@@ -20,6 +20,9 @@ export const NODE_GLOBALS = [
 
 const ownGlobals = (): Own => Object.create(null) as Own;
 
+/** The symbols under which a process has defined a global more than once. */
+export const replacedSymbols = (): Set<symbol> => new Set();
+
 /** The names of the real globals that a process of the entered run has replaced. */
 let shadowedNames = new Set<string>();
 const unshadows: (() => void)[] = [];
@@ -41,6 +44,7 @@ export function globalObject(process: SimulatedProcess): typeof globalThis {
     return { value: Reflect.get(realGlobal, key), writable: true, enumerable, configurable: true };
   };
   const define = (key: PropertyKey, descriptor: PropertyDescriptor): boolean => {
+    if (typeof key === 'symbol' && key in own) process.local(replacedSymbols).add(key);
     const real = key in own ? undefined : describeReal(key);
     if (real !== undefined) Reflect.defineProperty(own, key, real);
     if (real !== undefined && typeof key === 'string' && !shadowedNames.has(key)) shadow(key);

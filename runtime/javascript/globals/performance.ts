@@ -3,6 +3,7 @@ import { US_PER_MS } from '../../../engine/time.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { timeNetwork } from './network-timing.js';
 import { requireFunction } from './node-error.js';
+import { noteLimit } from '../process/limits.js';
 
 const ENTRY_TYPES = ['function', 'http', 'mark', 'measure', 'net'] as const;
 const NS_PER_MS = 1_000_000;
@@ -31,6 +32,7 @@ export function performanceModule(process: SimulatedProcess) {
   const now = (): number => performanceNow(process);
   const timeOrigin = process.wallMs() - Math.floor(now());
   const eventLoopUtilization = (later?: { idle: number }, earlier?: { idle: number }) => {
+    noteLimit(process, 'resource usage');
     const idle = earlier ? later!.idle - earlier.idle : now() - (later?.idle ?? 0);
     return { idle, active: 0, utilization: 0 };
   };
@@ -58,7 +60,10 @@ export function performanceModule(process: SimulatedProcess) {
     return true;
   };
   const PerformanceObserver = observerClass(process, observers, () => process.local(networkTiming));
-  const monitorEventLoopDelay = ({ resolution = 10 } = {}) => delayHistogram(resolution);
+  const monitorEventLoopDelay = ({ resolution = 10 } = {}) => {
+    noteLimit(process, 'resource usage');
+    return delayHistogram(resolution);
+  };
   return { performance, PerformanceObserver, eventLoopUtilization, timerify, monitorEventLoopDelay };
 }
 

@@ -5,6 +5,7 @@ import { USER_IDS } from '../../system/fs/inodes.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exitMembers } from './process-exit.js';
 import { outputOf, standardInput } from './standard-streams.js';
+import { constantUsage } from '../process/limits.js';
 
 const MIB = 1024 * 1024;
 
@@ -117,11 +118,14 @@ function resources(process: SimulatedProcess) {
     return elapsed[1] < 0 ? [elapsed[0] - 1, elapsed[1] + 1e9] : [...elapsed];
   };
   const { memoryUsage } = COMPUTER;
-  const cpuUsage = (): NodeJS.CpuUsage => ({ user: 0, system: 0 });
+  const cpuUsage = constantUsage(process, (): NodeJS.CpuUsage => ({ user: 0, system: 0 }));
   return {
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(Math.floor(hostUptime(process))) * 1000n }),
     uptime: () => process.uptime() / US_PER_SECOND,
-    memoryUsage: Object.assign(() => ({ ...memoryUsage }), { rss: () => memoryUsage.rss }),
+    memoryUsage: Object.assign(
+      constantUsage(process, () => ({ ...memoryUsage })),
+      { rss: constantUsage(process, () => memoryUsage.rss) },
+    ),
     constrainedMemory: () => 0,
     availableMemory: () => COMPUTER.freeBytes,
     cpuUsage,

@@ -2,6 +2,8 @@ import type { IncomingMessage } from 'node:http';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { bodyStream } from './fetch-body.js';
 import { exchange, type Hop } from './fetch-exchange.js';
+import { noteLimit } from '../process/limits.js';
+import { replacedSymbols } from '../globals/own-globals.js';
 
 // Node's own fetch has one connection pool and one timer wheel per thread, and loading a copy of it for each process
 // would take 20 ms. This one follows the Fetch Standard over node:http, with Node's Request, Response and Headers.
@@ -11,6 +13,8 @@ const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const NULL_BODY_STATUSES = [204, 205, 304];
 const BODY_HEADERS = ['content-encoding', 'content-language', 'content-location', 'content-type', 'content-length'];
 const CREDENTIAL_HEADERS = ['authorization', 'proxy-authorization', 'cookie'];
+/** The undici package defines this global when it loads, and again in `setGlobalDispatcher`. */
+const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.1');
 
 /** The global `fetch` of a simulated process. */
 export async function simulatedFetch(
@@ -21,6 +25,9 @@ export async function simulatedFetch(
   // A Request follows the caller's signal only until it is garbage-collected, so use the original.
   const request = new Request(input, init?.signal ? { ...init, signal: null } : init);
   const signal = init?.signal ?? (input instanceof Request ? input.signal : null);
+  if (init?.dispatcher || process.local(replacedSymbols).has(GLOBAL_DISPATCHER))
+    noteLimit(process, 'fetch dispatchers');
+  if (request.integrity !== '') noteLimit(process, 'fetch integrity');
   try {
     let hop = await firstHop(request, init?.body);
     for (let redirects = 0; ; redirects++) {

@@ -1,7 +1,8 @@
 import net from 'node:net';
 import type * as Tls from 'node:tls';
 import { realModule } from '../built-ins/built-in-module.js';
-import type { SimulatedProcess } from '../process/simulated-process.js';
+import { running, type SimulatedProcess } from '../process/simulated-process.js';
+import { noteLimit } from '../process/limits.js';
 
 // TLS is a plaintext stand-in. There is no handshake and no certificate is read, so every peer is authorized.
 
@@ -35,6 +36,7 @@ const SECURE_MEMBERS = {
 
 /** Turns a socket into a `TLSSocket` in place. It selects HTTP/2 only if no other protocol is offered. */
 export function secure(socket: net.Socket, { ALPNProtocols: offered, servername }: Options): net.Socket {
+  if (socket instanceof net.Socket) noteLimit(running.process!, 'TLS');
   const protocols = Array.isArray(offered) ? offered.map(String) : [];
   const alpnProtocol = protocols.find((name) => name !== 'h2') ?? protocols[0] ?? false;
   return Object.assign(socket, SECURE_MEMBERS, { alpnProtocol, servername: servername ?? false });

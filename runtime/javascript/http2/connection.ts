@@ -72,7 +72,7 @@ export class Connection {
 
   /** @param onFlushed is called whenever everything that could be sent has been written */
   constructor(
-    private readonly process: SimulatedProcess,
+    readonly process: SimulatedProcess,
     readonly isServer: boolean,
     readonly options: SessionOptions,
     private readonly onFlushed: () => void,

@@ -9,6 +9,7 @@ import type { Connection } from './connection.js';
 import { http2Error, violationError } from './errors.js';
 import { acceptedFields, expectedBodyBytes, type MessageKind } from './message-rules.js';
 import { applySettings, INITIAL_SETTINGS, SETTING_BYTES } from './settings.js';
+import { FloodMeter } from './flood-meter.js';
 
 /** Node's defaults for the options of a session. */
 const DEFAULTS = {
@@ -53,11 +54,13 @@ export class Receiver {
   /** The highest identifier that the peer has used, even if the stream was refused. */
   private lastPeerId = 0;
   private invalidFrames = 0;
+  private readonly flood: FloodMeter;
 
   constructor(
     private readonly connection: Connection,
     private readonly listener: SessionListener,
   ) {
+    this.flood = new FloodMeter(connection.process);
     this.awaited = connection.isServer ? 'preface' : 'settings';
   }
 
@@ -173,6 +176,7 @@ export class Receiver {
     );
     const isRefused = connection.countOpen(false) >= maxConcurrentStreams;
     const channel = Object.assign(connection.addChannel(streamId), { phase: 'open' });
+    this.flood.countRequest(isRefused);
     if (isRefused) return connection.reset(channel, ErrorCode.REFUSED_STREAM);
     connection.lastAcceptedId = streamId;
     const fields = this.accept(channel, block, 'request');
@@ -264,6 +268,7 @@ export class Receiver {
   }
 
   private onReset(frame: Frame): void {
+    if (this.connection.isServer) this.flood.countReset();
     const channel = this.channelOf(frame);
     if (channel !== undefined) this.connection.closeChannel(channel, frame.payload.readUInt32BE(0));
   }

@@ -15,6 +15,7 @@ import type { ServerHttp2Stream } from './server-stream.js';
 import type { Environment } from './session-link.js';
 import type { Transport } from './session.js';
 import { packSettings, UINT32_MAX } from './settings.js';
+import { LIMITS, noteLimit } from '../process/limits.js';
 
 const UNKNOWN_PROTOCOL_TIMEOUT_MS = 10_000;
 const UNKNOWN_PROTOCOL_RESPONSE =
@@ -81,8 +82,22 @@ function serverOptions(given: unknown): ServerOptions {
 
 /** Adds the members and events of an HTTP/2 server. Returns the function that starts a session on a socket. */
 function addHttp2(environment: Environment, base: Net.Server, options: ServerOptions, onRequest: unknown) {
+  const { process } = environment;
+  const sessions = new Set<ServerHttp2Session>();
+  const close = base.close.bind(base);
+  const noteOpenSessions = (): void => {
+    if ([...sessions].every(({ closed, destroyed }) => closed || destroyed)) return;
+    noteLimit(process, 'HTTP/2 shutdown');
+    // The difference can also cause a failure, whose report shows the output, but not what was checked.
+    process.host.machine.print(`note: ${LIMITS['HTTP/2 shutdown']}\n`);
+  };
   const server: Server = Object.assign(base, {
     timeout: 0,
+    close(callback?: (error?: Error) => void): Net.Server {
+      // Many programs go on to close the sessions themselves.
+      if (sessions.size > 0) process.soon(noteOpenSessions);
+      return close(callback);
+    },
     setTimeout(ms: number, callback?: unknown): Server {
       server.timeout = ms;
       return callback === undefined ? server : server.on('timeout', requireFunction(callback));
@@ -103,6 +118,7 @@ function addHttp2(environment: Environment, base: Net.Server, options: ServerOpt
   if (typeof onRequest === 'function') server.on('request', onRequest as () => void);
   return (socket: Transport): void => {
     const session = new ServerHttp2Session(environment, options, socket, server);
+    sessions.add(session.once('close', () => sessions.delete(session)));
     session.on('stream', (...args: StreamArguments) => server.emit('stream', ...args));
     session.on('priority', (...args: unknown[]) => server.emit('priority', ...args));
     session.on('error', (error: Error) => server.emit('sessionError', error, session));

@@ -16,12 +16,15 @@ import {
 } from '../../system/net/addresses.js';
 import { errnoOf } from './system-errors.js';
 import { UdpStack, type UdpSocket } from '../../system/net/udp-stack.js';
+import { noteLimit } from '../process/limits.js';
 
 /** An IP packet holds 65,535 bytes, including the UDP header and, in IPv4, the IP header. */
 const IPV4_BYTES_MAX = 65_507;
 const IPV6_BYTES_MAX = 65_527;
 /** Linux's `net.core.rmem_default` and `wmem_default`. */
 const BUFFER_BYTES_DEFAULT = 212_992;
+/** Roughly the memory that Linux charges to a socket's buffer for each datagram, apart from the payload. */
+const OVERHEAD_BYTES = 768;
 const TTL_MAX = 255;
 /** The flags of libuv's `uv_udp_bind`: `UV_UDP_IPV6ONLY`, and `UV_UDP_REUSEADDR` or `UV_UDP_REUSEPORT`. */
 const IPV6_ONLY = 1;
@@ -40,6 +43,8 @@ export class DatagramHandle extends Referenced {
   readonly #isIpv6: boolean;
   readonly #scope = captureScope();
   readonly #bufferBytes = { receive: BUFFER_BYTES_DEFAULT, send: BUFFER_BYTES_DEFAULT };
+  /** The datagrams that have arrived at one instant, as they do after a pause. */
+  #burst = { at: -1, bytes: 0 };
   #isReceiving = false;
   #mayBroadcast = false;
   readonly #socket: UdpSocket = {
@@ -193,7 +198,15 @@ export class DatagramHandle extends Referenced {
     return 0;
   }
 
+  #measureBurst(size: number): void {
+    const at = this.#process.host.cluster.now();
+    if (at !== this.#burst.at) this.#burst = { at, bytes: 0 };
+    if (this.#burst.bytes > this.#bufferBytes.receive) noteLimit(this.#process, 'UDP overflow');
+    this.#burst.bytes += size + OVERHEAD_BYTES;
+  }
+
   #report(size: number, bytes?: Buffer, source?: AddressInfo): void {
+    if (size >= 0) this.#measureBurst(size);
     this.#process.soon(() => {
       if (this.#isReceiving) this.#scope.runInAsyncScope(() => this.onmessage(size, this, bytes, source));
     });

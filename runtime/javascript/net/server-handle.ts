@@ -1,4 +1,5 @@
 import type { AddressInfo } from 'node:net';
+import { noteLimit } from '../process/limits.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope, Referenced } from '../process/timers.js';
 import type { Inode } from '../../system/fs/inodes.js';
@@ -15,6 +16,7 @@ export const listenSites = new WeakMap<object, readonly StackFrame[]>();
 /** libuv's `UV_READABLE` and `UV_WRITABLE`. */
 const READABLE = 1;
 const WRITABLE = 2;
+const BACKLOG_DEFAULT = 511;
 
 /** The `_handle` of a real `net.Server` in a simulated process. The names of its members are Node's. */
 export class ServerHandle extends Referenced {
@@ -57,8 +59,9 @@ export class ServerHandle extends Referenced {
     this.#process.handles.delete(this);
   }
 
-  /** Connections are accepted at once, so the backlog does not matter. */
-  listen(): number {
+  /** Connections are accepted at once, whatever the backlog is. */
+  listen(backlog: number): number {
+    if (backlog < BACKLOG_DEFAULT) noteLimit(this.#process, 'listen backlog');
     return 0;
   }
 

@@ -1,8 +1,10 @@
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { RESULT, SWITCH, type CApi } from './c-api.js';
+import { OPEN, RESULT, SWITCH, type CApi } from './c-api.js';
 import { sqliteLibrary, type SqliteLibrary } from './library.js';
 import { sqlText } from './statement-tracer.js';
 import { Statement } from './statement.js';
+import { noteLimit } from '../process/limits.js';
+import { substituteFor, withSharedCache } from './omitted-features.js';
 
 /** Creates the error that an API throws for one of SQLite's extended result codes. */
 export type ErrorFactory = (library: SqliteLibrary, code: number, message: string) => Error;
@@ -16,7 +18,7 @@ export interface ConnectionOptions {
 
 /** The errors for features that the native builds have, but the WebAssembly build lacks. */
 const MISSING_FEATURE =
-  /^no such (?:module: (fts3|fts4|fts4aux|fts3tokenize|geopoly)|function: (soundex|geopoly_\w+))$/i;
+  /^no such (?:module: (fts3|fts4|fts4aux|fts3tokenize|geopoly)|function: (soundex|geopoly_\w+)|table: (pragma_encoding))$/i;
 const DESERIALIZE = { freeOnClose: 1, resizeable: 2, readOnly: 4 };
 export const EXTENSION_ADVICE = 'native code cannot run in simulations: define the functions in JavaScript';
 
@@ -38,7 +40,9 @@ export class Connection {
     const library = process.local(sqliteLibrary);
     const { c, heap, output } = library;
     [this.library, this.c, this.toError] = [library, c, toError];
-    const code = library.withString(path, (name) => c.open_v2(name, output, flags, 0));
+    // Only `node:sqlite` passes this flag. The addon of better-sqlite3 has no shared cache either.
+    const target = flags & OPEN.uri ? withSharedCache(process, path) : path;
+    const code = library.withString(target, (name) => c.open_v2(name, output, flags, 0));
     this.handle = heap.int(output);
     if (code !== RESULT.ok) {
       const error = this.lastError();
@@ -126,7 +130,9 @@ export class Connection {
     const feature = MISSING_FEATURE.exec(message)?.slice(1).join('');
     if (feature !== undefined)
       return library.process.refuse(`SQLite's ${feature}`, 'skip it in simulations; FTS5 and R*Tree are available');
-    return this.toError(library, c.extended_errcode(this.handle), message);
+    const code = c.extended_errcode(this.handle);
+    if (code === RESULT.busy) noteLimit(library.process, 'SQLite busy timeout');
+    return this.toError(library, code, message);
   }
 
   /** Returns the error for a result code that has no message of its own. */
@@ -135,15 +141,19 @@ export class Connection {
   }
 
   private compile(sql: number): [statement: Statement | null, rest: number] {
-    const { c, heap, output } = this.library;
+    const { c, heap, output, process } = this.library;
     this.beforeStatement?.();
     if (c.prepare_v2(this.handle, sql, -1, output, output + 4) !== RESULT.ok) {
-      this.library.process.host.cluster.traceEffects?.({
+      process.host.cluster.traceEffects?.({
         statements: [{ text: sqlText(heap.string(sql)), result: `error: ${heap.string(c.errmsg(this.handle))}` }],
       });
       throw this.lastError();
     }
-    const handle = heap.int(output);
-    return [handle === 0 ? null : new Statement(this, handle), heap.int(output + 4)];
+    const [handle, rest] = [heap.int(output), heap.int(output + 4)];
+    if (handle === 0) return [null, rest];
+    const substitute = c.column_count(handle) > 0 ? undefined : substituteFor(process, heap.string(c.sql(handle)));
+    if (substitute === undefined) return [new Statement(this, handle), rest];
+    c.finalize(handle);
+    return [this.prepare(substitute)[0], rest];
   }
 }

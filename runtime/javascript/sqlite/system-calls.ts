@@ -5,6 +5,7 @@ import { descriptors } from '../fs/operations.js';
 import type { Descriptors } from '../fs/descriptors.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { HEAP_BYTES_MAX, type Heap } from './heap.js';
+import { noteInstantSync } from '../fs/task.js';
 
 // The WebAssembly build contains SQLite's ordinary VFS for Unix (os_unix.c), above Emscripten's C library. This file is
 // the kernel below them. SQLite itself therefore decides what to write and sync, and which errors to report.
@@ -114,7 +115,10 @@ function descriptorCalls(files: Descriptors, heap: Heap): Imports {
       files.get(fd).position = Number(offset);
       heap.bytes.writeBigInt64LE(offset, result);
     },
-    fd_sync: (fd: number) => files.beginSync(fd)(),
+    fd_sync(fd: number) {
+      noteInstantSync(files.process);
+      files.beginSync(fd)();
+    },
     fd_close(fd: number) {
       files.process.main.local(openFiles).delete(fd);
       files.close(fd);

@@ -6,6 +6,8 @@ import { endIfIdle } from '../process/natural-end.js';
 import { SimulatedProcess, type ProcessEnd, type Threads } from '../process/simulated-process.js';
 import type { Timeout } from '../process/timers.js';
 import { Microtasks } from './microtasks.js';
+import { noteLimitAtCrash } from '../process/limits.js';
+import { fileUses } from '../fs/file-races.js';
 
 const THREADS_MAX = 256;
 /** A blocked thread may hold up another thread this long, as the scheduler of a busy computer could. */
@@ -78,6 +80,7 @@ class ThreadGroup implements Threads {
       throw parent.refuse(`more than ${THREADS_MAX} worker threads`, 'use a smaller pool');
     const worker = new SimulatedProcess(main.host, main.program, env, { main, id: ++this.lastId });
     worker.threads = this;
+    main.local(fileUses).newestThread = worker.threadId;
     workers.set(worker, onEnd);
     return worker;
   }
@@ -195,6 +198,9 @@ class ThreadGroup implements Threads {
       this.nest(next.owner, () => next.timer!.fire());
     }
     this.waits.delete(thread);
+    const { cluster } = thread.host;
+    const endsAt = cluster.now() + this.now - stall.since;
+    noteLimitAtCrash(thread, 'crashes in Atomics.wait', () => cluster.now() < endsAt);
     return obstacle;
   }
 

@@ -7,6 +7,7 @@ import { invalidType, invalidValue, nodeError } from '../globals/node-error.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { MessagePort } from './messaging.js';
+import { noteLimit } from '../process/limits.js';
 
 /** The flags that would make a worker load other code. */
 const LOADING_FLAG = /^(-r|-C|--require|--import|--(experimental-)?loader|--conditions|--env-file)(=|$)/;
@@ -55,6 +56,7 @@ export function checkOptions(parent: SimulatedProcess, options: WorkerOptions): 
   if (env !== undefined && env !== SHARE_ENV && typeof env !== 'object')
     throw invalidType('options.env', 'of type object or one of undefined, null, or worker_threads.SHARE_ENV', env);
   if (name && typeof name !== 'string') throw invalidType('options.name', 'of type string', name);
+  if (Object.keys({ ...options.resourceLimits }).length > 0 || execArgv?.length) noteLimit(parent, 'worker options');
   const flag = (execArgv || []).find((one) => LOADING_FLAG.test(one));
   if (flag !== undefined)
     throw parent.refuse(

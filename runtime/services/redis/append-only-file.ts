@@ -7,6 +7,7 @@ import { FileSystem } from '../../system/fs/file-system.js';
 import type { Persistence } from './environment.js';
 import { encode } from './reply.js';
 import { RequestParser } from './request-parser.js';
+import { noteLimitAtCrash } from '../../javascript/process/limits.js';
 
 const DIRECTORY = '/data';
 const NAME = 'appendonly.aof';
@@ -24,6 +25,9 @@ export class AppendOnlyFile implements Persistence {
   private fd = -1;
   private unwritten = '';
   private isTickPending = false;
+  private runningSyncs = 0;
+  /** True after a write that Redis would still hold in memory, because a background sync is running. */
+  private wouldPostpone = false;
 
   constructor(
     private readonly process: SimulatedProcess,
@@ -31,6 +35,7 @@ export class AppendOnlyFile implements Persistence {
   ) {
     this.fs = builtIn(process, 'fs') as typeof Fs;
     process.host.device(FileSystem).lostByDefault.add(PATH);
+    noteLimitAtCrash(process, 'Redis everysec', (scope) => scope === 'process' && this.wouldPostpone);
   }
 
   load(replay: (record: string[]) => void): void {
@@ -62,6 +67,7 @@ export class AppendOnlyFile implements Persistence {
     if (this.unwritten === '') return done();
     this.write();
     if (this.policy === 'always') return this.syncThen(done);
+    this.wouldPostpone = this.runningSyncs > 0;
     this.scheduleTick();
     done();
   }
@@ -70,6 +76,7 @@ export class AppendOnlyFile implements Persistence {
   sync(): void {
     if (this.unwritten !== '') this.write();
     this.fs.fdatasyncSync(this.fd);
+    this.wouldPostpone = false;
   }
 
   rewrite(snapshot: string[]): void {
@@ -127,7 +134,12 @@ export class AppendOnlyFile implements Persistence {
     this.isTickPending = true;
     const tick = (): void => {
       this.isTickPending = false;
-      this.flush(() => this.syncThen(() => {}));
+      this.flush(() => {
+        this.runningSyncs++;
+        this.syncThen(() => {
+          if (--this.runningSyncs === 0) this.wouldPostpone = false;
+        });
+      });
     };
     this.process.after(INTERVAL, tick, 'fsync of the append-only file');
   }

@@ -45,6 +45,8 @@ export interface Environment {
   after(delayMs: number, purpose: string, callback: () => void): () => void;
   connect(host: string, port: number, receiver: Receiver): Link;
   log(line: string): void;
+  /** Lists a difference from Redis as not checked in the run's result. */
+  noteLimit(limit: 'Redis eviction' | 'Redis scans'): void;
   /** Returns the error to throw when a client uses a feature of Redis that this server lacks. */
   refuse(what: string, advice: string): Error;
 }

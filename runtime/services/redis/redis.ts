@@ -15,6 +15,7 @@ import { keyView } from './key-view.js';
 import { RESP } from './labels.js';
 import { realRedis } from './real-redis.js';
 import { RedisServer } from './server.js';
+import { noteLimit } from '../../javascript/process/limits.js';
 
 /** The argument of `redis`. */
 export interface RedisOptions {
@@ -126,6 +127,7 @@ function start(process: SimulatedProcess, settings: Settings): void {
     },
     connect: (name, port, receiver) => attach(net.connect(port, name), () => receiver),
     log: (line) => host.machine.print(`${line}\n`),
+    noteLimit: (limit) => noteLimit(process, limit),
     refuse: (what, advice) => process.refuse(what, advice),
   };
   const server = new RedisServer(env, settings, allCommands());

@@ -89,6 +89,7 @@ function checkParameter({ env, config }: RedisServer, name: string, value: strin
     return number >= 0 && number < 2 ** 31 ? value : reject('argument must be between 0 and 2147483647 inclusive');
   }
   // Without a memory limit, the eviction policy has no effect.
+  if (name === 'maxmemory-policy' && value.toLowerCase() !== 'noeviction') env.noteLimit('Redis eviction');
   if (['requirepass', 'masterauth', 'maxmemory-policy'].includes(name) || value === config.get(name)) return value;
   throw env.refuse(`the Redis command CONFIG SET ${name} ${value}`, 'leave this parameter at its default');
 }

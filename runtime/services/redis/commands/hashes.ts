@@ -54,6 +54,10 @@ export const HASH_COMMANDS: Definitions = {
     const [cursor, fields] = [parseCursor(text), fieldsOf(call, key)];
     if (fields.size === 0) return ['0', []];
     const valueFor = (field: string): string => fields.get(field)!;
-    return scan(cursor, rest, { names: [...fields.keys()], isCompact: fields.size <= COMPACT_MAX, valueFor });
+    return scan(call.server, cursor, rest, {
+      names: [...fields.keys()],
+      isCompact: fields.size <= COMPACT_MAX,
+      valueFor,
+    });
   }),
 };

@@ -128,8 +128,8 @@ export const KEY_COMMANDS: Definitions = {
   touch: exists,
   type: read(2, ({ db }, [key]) => status(db.find(key)?.type ?? 'none')),
   keys: read(2, ({ db }, [pattern]) => db.keys().filter((key) => matchesGlob(pattern, key))),
-  scan: read(-2, ({ db }, [cursor, ...rest]) =>
-    scan(parseCursor(cursor), rest, { names: db.keys(), typeOf: (key) => db.find(key)?.type }),
+  scan: read(-2, ({ db, server }, [cursor, ...rest]) =>
+    scan(server, parseCursor(cursor), rest, { names: db.keys(), typeOf: (key) => db.find(key)?.type }),
   ),
   randomkey: read(1, (call) => sample(call, call.db.keys(), 1)[0] ?? null),
   dbsize: read(1, ({ db }) => db.values.size),

@@ -54,7 +54,12 @@ export interface Scan {
  * Returns one page of a scan. Names are visited in the order of their hashes, and a cursor is the next hash. So an
  * element that exists throughout a scan is returned, whatever else is added or removed.
  */
-export function scan(cursor: number, args: readonly string[], { names, isCompact, valueFor, typeOf }: Scan): Reply {
+export function scan(
+  { env }: Call['server'],
+  cursor: number,
+  args: readonly string[],
+  { names, isCompact, valueFor, typeOf }: Scan,
+): Reply {
   const options = new Options(args);
   let [count, pattern, type] = [10, '*', ''];
   while (options.remaining > 0) {
@@ -65,6 +70,7 @@ export function scan(cursor: number, args: readonly string[], { names, isCompact
     if (count < 1) failSyntax();
   }
   const [next, page] = isCompact ? [0, names] : pageOf(names, cursor, count);
+  if (next !== 0) env.noteLimit('Redis scans');
   const matches = page.filter((name) => matchesGlob(pattern, name) && (type === '' || typeOf!(name) === type));
   return [String(next), valueFor ? matches.flatMap((name) => [name, valueFor(name)]) : matches];
 }

@@ -113,7 +113,7 @@ export const SET_COMMANDS: Definitions = {
   sintercard: read(-3, intersectionSize),
   sscan: read(-3, (call, [key, text, ...rest]) => {
     const [cursor, names] = [parseCursor(text), listed(membersOf(call, key))];
-    return names.length === 0 ? ['0', []] : scan(cursor, rest, { names, isCompact: isIntset(names) });
+    return names.length === 0 ? ['0', []] : scan(call.server, cursor, rest, { names, isCompact: isIntset(names) });
   }),
   ...algebra('union'),
   ...algebra('inter'),

@@ -201,11 +201,15 @@ function algebra(operation: SetOperation): Definitions {
   };
 }
 
-const scanMembers: Handler = ({ db }, [key, text, ...rest]) => {
+const scanMembers: Handler = ({ db, server }, [key, text, ...rest]) => {
   const [cursor, { order, scores }] = [parseCursor(text), db.view(key, 'zset')];
   if (order.length === 0) return ['0', []];
   const valueFor = (member: string): string => formatDouble(scores.get(member)!);
-  return scan(cursor, rest, { names: order.map(([name]) => name), isCompact: order.length <= COMPACT_MAX, valueFor });
+  return scan(server, cursor, rest, {
+    names: order.map(([name]) => name),
+    isCompact: order.length <= COMPACT_MAX,
+    valueFor,
+  });
 };
 
 export const SORTED_SET_COMMANDS: Definitions = {

@@ -18,6 +18,8 @@ test.for(CASES)('%s behaves as in Node on loopback', async (name, { skip }) => {
   const { stdout } = await promisify(execFile)(process.execPath, command);
   const run = await runPrograms(files);
   expect(run.violations).toEqual([]);
-  expect(printed(run)).toEqual(stdout.trimEnd().split('\n'));
-  expect(printed(run).at(-1)).toBe('done');
+  // This note is the simulator's own output.
+  const lines = printed(run).filter((line) => !line.startsWith('note: server.close() left'));
+  expect(lines).toEqual(stdout.trimEnd().split('\n'));
+  expect(lines.at(-1)).toBe('done');
 });

@@ -100,6 +100,7 @@ export class LocalServer {
         return linkTo(() => accepted);
       },
       log() {},
+      noteLimit() {},
       refuse: (what) => new Error(`refused: ${what}`),
     };
     const replicaOf = options.primary && { host: 'primary', port: 6379 };

@@ -106,6 +106,17 @@ show({
     copy.deserialize(source.serialize());
     return copy.prepare('SELECT * FROM s').all();
   },
+  encoding: () =>
+    ['pragma encoding', '/* c */ PRAGMA main."encoding";', "PRAGMA encoding = 'UTF-8'"].map((sql) =>
+      db.prepare(sql).get(),
+    ),
+  sharedCache: () =>
+    ['file:shop?mode=memory&cache=shared', 'file::memory:?cache=shared', 'file:shop?mode=memory'].map((path) => {
+      const [a, b] = [new DatabaseSync(path), new DatabaseSync(path)];
+      const tables = (one) => one.prepare('SELECT name FROM sqlite_schema').all().length;
+      a.exec('CREATE TABLE items (id)');
+      return [tables(b), b.location(), a.close(), b.close(), tables(new DatabaseSync(path))];
+    }),
   close() {
     const statement = db.prepare('SELECT 1');
     db.close();

@@ -10,6 +10,8 @@ import { formatMessage } from 'publint/utils';
 
 /** The package has only ES modules. */
 const UNSUPPORTED_RESOLUTIONS = ['node10', 'node16-cjs'];
+/** A `.node.cjs` entry point returns the namespace of an ES module, so that module's types are the right ones. */
+const REQUIRED_ES_MODULE = /\.node\.cjs$/;
 
 /** Returns the tarball, and extracts it into `package` in the folder. */
 function pack(/** @type {string} */ folder) {
@@ -22,7 +24,9 @@ function pack(/** @type {string} */ folder) {
 
 async function manifestProblems(/** @type {string} */ pkgDir) {
   const { messages, pkg } = await publint({ pkgDir, pack: false, level: 'warning', strict: true });
-  return messages.map((message) => formatMessage(message, pkg));
+  return messages
+    .filter(({ code, args }) => !(code === 'EXPORTS_TYPES_INVALID_FORMAT' && args.condition === 'require'))
+    .map((message) => formatMessage(message, pkg));
 }
 
 async function typeProblems(/** @type {Uint8Array} */ tarball) {
@@ -36,6 +40,7 @@ async function typeProblems(/** @type {Uint8Array} */ tarball) {
   if (analysis.types === false) return ['the package has no types'];
   return analysis.problems
     .filter((problem) => !('resolutionKind' in problem && UNSUPPORTED_RESOLUTIONS.includes(problem.resolutionKind)))
+    .filter((problem) => !(problem.kind === 'FalseESM' && REQUIRED_ES_MODULE.test(problem.implementationFileName)))
     .map((problem) => JSON.stringify({ ...problem, trace: undefined }));
 }
 

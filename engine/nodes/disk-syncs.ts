@@ -102,6 +102,10 @@ export class DiskSyncs {
     return sampler && sampler.sample(this.kernel.drawAt(node)('disk.sync', sampler.dull));
   }
 
+  hasSyncTime(node: Endpoint): boolean {
+    return this.slowSyncs.has(node) || this.syncLatency !== null;
+  }
+
   /** Completes the running sync and sends the messages that were waiting for it. */
   synced(node: Endpoint, incarnation: number, cause: EventId): void {
     const { nodes, kernel } = this;

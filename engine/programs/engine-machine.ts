@@ -182,6 +182,10 @@ export class EngineMachine implements Machine {
     return this.isClient ? null : this.context.parts.lifecycle.syncs.syncTime(this.index);
   }
 
+  hasSyncTime(): boolean {
+    return !this.isClient && this.context.parts.lifecycle.syncs.hasSyncTime(this.index);
+  }
+
   isDiskFull(): boolean {
     return this.kernel.nodes.disks[this.index]?.disk.full === true;
   }

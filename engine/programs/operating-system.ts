@@ -115,6 +115,8 @@ export interface Machine {
   isKilledBefore(call: SystemCall): boolean;
   /** Draws the duration of a disk sync, or returns null if neither the scenario nor a fault sets one. */
   syncTime(): Micros | null;
+  /** True if the scenario or a fault sets the duration of syncs. Unlike `syncTime`, it draws nothing. */
+  hasSyncTime(): boolean;
   isDiskFull(): boolean;
 }
 

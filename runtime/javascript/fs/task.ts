@@ -21,7 +21,7 @@ export type Task<T = void> = Generator<Wait | Promise<unknown>, T, void>;
 
 /** Notes that a sync takes no time although the scenario says otherwise. A built-in service has no call site. */
 export function noteInstantSync(process: SimulatedProcess): void {
-  if (process.host.cluster.disk?.syncLatency === undefined) return;
+  if (!process.host.machine.hasSyncTime()) return;
   if (process.local(isInProgram)) noteLimit(process, 'blocking syncs');
 }
 

@@ -62,6 +62,11 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
     { disk: { syncLatency: '1s' } },
   ],
   ['blocking syncs', `open(near ? 'a.db' : ':memory:').exec('CREATE TABLE t (x)')`, { disk: { syncLatency: '1s' } }],
+  [
+    'blocking syncs',
+    `setTimeout(() => fs.fsyncSync(fs.openSync('a', 'w')), near ? 1500 : 500)`,
+    { faults: [{ do: 'disk', how: 'slow', target: 'n1', at: '1s' }] },
+  ],
   ['garbage collection', `near ? new WeakRef({}) : require('housekeeper')`],
   ['resource usage', `near ? process.memoryUsage() : require('housekeeper')`],
   ['resource usage', `near ? performance.eventLoopUtilization() : performance.now()`],

@@ -47,14 +47,16 @@ describe.each(outages)('%s', (name) => {
 });
 
 describe('the overloads', () => {
+  it('dynamodb-2015 serves its clients if it fails open, but the metadata service stays overloaded', () => {
+    const settings = { 'parts.storage.options.onDependencyFailure': 'admit' };
+    const { violations } = runScenario(withSettings(named('outages/dynamodb-2015'), settings), { seed: '2' });
+    expect(violations).toMatchObject([{ message: expect.stringMatching(/^recovery: the queue of metadata grew/) }]);
+  });
+
   // Each setting removes one link of the published chain of causes.
   it.each([
     ['slack-2022', 'vitess', ['faults=[]', 'clients.rate=30', 'parts.vitess.options.readMode=replica']],
-    [
-      'dynamodb-2015',
-      'metadata',
-      ['faults=[]', 'parts.metadata.cpu.cost=20ms', 'parts.storage.options.onDependencyFailure=admit'],
-    ],
+    ['dynamodb-2015', 'metadata', ['faults=[]', 'parts.metadata.cpu.cost=20ms']],
     [
       'stack-exchange-2016',
       'web',

@@ -10,12 +10,14 @@ import type { AnyProtocol } from '../protocol/protocol.js';
 /**
  * Keeps a fault plan survivable: a majority of nodes must always be up, be connected and still have their synced data.
  * A node that loses data counts as unhealthy until the protocol's `recovered` hook returns true, or forever if there is
- * no such hook. In a diskless protocol whose nodes recover from each other, every crash counts as data loss.
+ * no such hook. With the hook, every restart counts as data loss, because the disk may hold only a part of the state.
  *
  * In a composed system, each copy of each part must keep its own majority.
  */
 export class Survival {
   private readonly lastingLosses = new Set<number>();
+  /** For each node that has restarted, the latest incarnation that is known to have recovered. */
+  private readonly recoveredIn = new Map<Endpoint, number>();
 
   constructor(
     private readonly kernel: Kernel,
@@ -33,7 +35,7 @@ export class Survival {
    * chosen first.
    */
   allowed(kind: NodeFaultKind, fault: object, nodes: readonly number[]): readonly number[] {
-    const losesState = kind.restarts === true && nodes.some((node) => this.isDiskless(node));
+    const losesState = kind.restarts === true && nodes.some((node) => this.hasHook(node));
     if (kind.disables?.(fault) !== true && !losesState) return nodes;
     const impaired = this.impaired();
     const clusters = this.clusters();
@@ -90,14 +92,19 @@ export class Survival {
     return !recovered;
   }
 
-  /** True if the node has no durable state by design, and recovers from its peers. */
-  private isDiskless(node: Endpoint): boolean {
-    const { durables, runtimes } = this.kernel.nodes;
-    return Object.keys(durables[node] ?? {}).length === 0 && runtimes[node]!.protocol.recovered !== undefined;
+  private hasHook(node: Endpoint): boolean {
+    return this.kernel.nodes.runtimes[node]!.protocol.recovered !== undefined;
   }
 
+  /** True if the node is still rebuilding its state. A node without durable state may have to do so at any time. */
   private recovers(node: Endpoint): boolean {
-    return this.isDiskless(node) && !this.saysRecovered(this.kernel.nodes.runtimes[node]!.protocol, node);
+    if (!this.hasHook(node)) return false;
+    const { durables, runtimes, incarnation } = this.kernel.nodes;
+    const isDiskless = Object.keys(durables[node]!).length === 0;
+    if (!isDiskless && incarnation[node] === (this.recoveredIn.get(node) ?? 0)) return false;
+    if (!this.saysRecovered(runtimes[node]!.protocol, node)) return true;
+    this.recoveredIn.set(node, incarnation[node]!);
+    return false;
   }
 
   private saysRecovered(protocol: AnyProtocol, node: Endpoint): boolean {

@@ -137,8 +137,17 @@ describe('a survivable plan', () => {
       expect(faultEvents([first, second], 3, { protocol: diskless }).at(-1)).toMatch(/^skipped/);
       expect(faultEvents([first, { ...second, at: ms(60) }], 3, { protocol: diskless }).at(-1)).toMatch(/^begin/);
     }
-    // With durable state, a crash does not count as data loss.
+    // This protocol has recovered as soon as it has read its disk.
     expect(faultEvents([first, restart], 3).at(-1)).toMatch(/^begin/);
+  });
+
+  it('counts a restarted node that stores only a part of its state until it has recovered', () => {
+    const protocol = { ...diskless, durable: () => ({ starts: 0 }) };
+    const first = crash('n1', 10, { for: ms(1) });
+    for (const second of [crash('n2', 30), { do: 'upgrade', whom: 'n2', at: ms(30) } as const]) {
+      expect(faultEvents([first, second], 3, { protocol }).at(-1)).toMatch(/^skipped/);
+      expect(faultEvents([first, { ...second, at: ms(60) }], 3, { protocol }).at(-1)).toMatch(/^begin/);
+    }
   });
 
   it('counts a node that lost writes which its disk had reported as synced', () => {

@@ -83,7 +83,9 @@ export class System {
     const hooks = new PostStepHooks(kernel);
     this.steps = new StepRunner(kernel, sender, timers, hooks);
     const dispatch = (entry: PendingIndex): void => this.dispatcher.dispatch(entry);
-    this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, dispatch, config.disk, config.network?.notice);
+    this.invariants = new Invariants(config.protocol, kernel);
+    const notice = config.network?.notice;
+    this.lifecycle = new Lifecycle(kernel, this.steps, sender, timers, this.invariants, dispatch, config.disk, notice);
     const { system } = config.protocol;
     const kind = nodeKindOf(config.protocol);
     const runStep = this.steps.run.bind(this.steps);
@@ -104,7 +106,6 @@ export class System {
       this.lifecycle.startAll(new Set(config.standby ?? []));
     });
     this.world = new TableWorld(this.nodes, () => kernel.now);
-    this.invariants = new Invariants(config.protocol, kernel);
     this.setClocks();
     this.clients = new Clients(kernel, sender, config.clients ?? NO_CLIENTS, config.script ?? [], config.until, zones);
     this.faults = new FaultDriver(kernel, this.lifecycle, sender, timers, this.world, {

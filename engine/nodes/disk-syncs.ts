@@ -4,6 +4,7 @@ import { compileDistribution, type Distribution, type Sampler } from '../random/
 import type { DiskConfig } from './disk.js';
 import { assert } from '../errors.js';
 import { CALL, PENDING } from '../kernel/events.js';
+import type { Invariants } from './invariants.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { MessageSender } from '../network/message-sender.js';
 import type { DiskState, NodeTable } from './nodes.js';
@@ -23,6 +24,7 @@ export class DiskSyncs {
     private readonly kernel: Kernel,
     private readonly steps: StepRunner,
     private readonly sender: MessageSender,
+    private readonly invariants: Invariants,
     private readonly disk: DiskConfig | undefined,
     private readonly halt: (node: Endpoint, cause: EventId, reason: string) => void,
   ) {
@@ -57,6 +59,7 @@ export class DiskSyncs {
         state.disk.beginSync(state.written - written);
         state.disk.endSync(false);
         state.synced = Math.max(state.synced, written);
+        this.checkSynced(node, true, at);
       }
       this.notifySync(node, 'synced', token, undefined, at);
     });
@@ -118,6 +121,7 @@ export class DiskSyncs {
     state.synced = state.covering;
     kernel.statistics.syncs++;
     const event = kernel.recorder.recordSync(node, cause);
+    this.checkSynced(node, state.coveredTokens.length > 0, event);
     const waiting = state.held.findIndex((outbox) => outbox.write > state.synced);
     const ready = state.held.splice(0, waiting < 0 ? state.held.length : waiting);
     if (ready.length > 0) {
@@ -130,6 +134,13 @@ export class DiskSyncs {
     for (const token of tokens) this.notifySync(node, 'synced', token, undefined, event);
     if (nodes.disks[node] !== state) return;
     if (state.held.length > 0 || state.tokens.length > 0 || this.owes(node, state)) this.needSync(node, event);
+  }
+
+  /** Checks the invariants after a sync, unless `onDisk.synced` runs at once. The sync is then a part of that step. */
+  private checkSynced(node: Endpoint, isRequested: boolean, event: EventId): void {
+    const { nodes } = this;
+    const stepFollows = isRequested && nodes.runtimes[node]!.drivesDisk && nodes.isFree(node);
+    if (!stepFollows) this.invariants.afterSync(node, event);
   }
 
   /** Calls the protocol's `onDisk` handler with the result of a sync. */

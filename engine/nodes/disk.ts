@@ -45,6 +45,8 @@ export class Disk {
   static readonly immutable: Immutable = { image: 'itself', writes: 'items', spoiled: 'items' };
   /** True if a crash lost writes that the disk had reported as synced. */
   lostSynced = false;
+  /** True if the last write that reached the disk was torn. */
+  isTorn = false;
   private writes: Durable[] = [];
   /**
    * True while a sync is running. This is separate from `covered`, because the protocol can request a sync when there
@@ -133,6 +135,7 @@ export class Disk {
     const lost = pending[survivors];
     if (lost !== undefined && config.torn !== undefined && draw('disk.torn', DEFAULT_CHOICE.last) < config.torn) {
       this.persist(this.tear(this.image, lost, draw));
+      this.isTorn = true;
     }
     return pending.length - survivors;
   }
@@ -150,12 +153,14 @@ export class Disk {
 
   wipe(fresh: Durable): void {
     this.image = fresh;
+    this.isTorn = false;
     this.spoiled = [];
   }
 
   /** Persists a write. */
   private persist(image: Durable): void {
     this.image = image;
+    this.isTorn = false;
     if (this.spoiled.length > 0) this.spoiled = this.spoiled.filter((one) => isThere(one, image));
   }
 

@@ -2,12 +2,27 @@ import type { Endpoint, EventId } from '../kernel/numbers.js';
 import { takeMemento, type Depth, type Restorable } from '../control/memento.js';
 import { asProtocolFault, ProtocolFault } from '../errors.js';
 import type { Kernel } from '../kernel/kernel.js';
-import type { World } from '../protocol/node.js';
+import { nodeKindOf } from '../protocol/node-kind.js';
+import type { NodeView, World } from '../protocol/node.js';
 import type { AnyProtocol, Invariant } from '../protocol/protocol.js';
 import type { ProtocolCode } from '../protocol/protocol-code.js';
 import { NONE } from '../trace/log.js';
 import type { NotChecked } from '../trace/record.js';
-import { TableWorld } from './nodes.js';
+import { READS, STATUS, TableWorld } from './nodes.js';
+import { tryWhileDown } from './try-while-down.js';
+
+/**
+ * The number of abandoned checks in a row after which an invariant is no longer tried on nodes that are down. Each try
+ * copies its memory, which may grow with the run.
+ */
+const ABANDONED_MAX = 3;
+
+/** The invariants that share a memory. They are always called together. */
+interface Family {
+  /** The `READS` flags of all calls so far. */
+  reads: number;
+  abandoned: number;
+}
 
 interface CheckedInvariant {
   readonly invariant: Invariant<object>;
@@ -20,6 +35,7 @@ interface CheckedInvariant {
   /** The invariant's name in messages, and its key for the watchdog thread. */
   readonly title: string;
   readonly key: number;
+  readonly family: Family;
   broken: boolean;
   /** If the protocol's options disable this invariant, the reason why. Otherwise null. */
   disabled: string | null;
@@ -28,6 +44,7 @@ interface CheckedInvariant {
 /** A group of nodes with its own invariants: an independent system, or one copy of a part. */
 interface Group {
   readonly world: World<object>;
+  readonly range: readonly [from: Endpoint, to: Endpoint];
   readonly part: string | undefined;
   /** Groups that run the same protocol share this list. */
   readonly checked: readonly CheckedInvariant[];
@@ -41,14 +58,17 @@ interface Group {
 }
 
 function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): CheckedInvariant[] {
-  const noting = new Set<unknown>();
+  const families = new Map<unknown, Family>();
   return invariants.map((invariant) => {
     const note: unknown = Reflect.get(invariant, 'note');
     const title = `the invariant "${invariant.name}"`;
-    const notes = note !== undefined && !noting.has(note);
-    if (notes) noting.add(note);
+    const notes = note !== undefined && !families.has(note);
+    const family = families.get(note) ?? { reads: 0, abandoned: 0 };
+    if (notes) families.set(note, family);
+    // Behind a condition on the time or the memory, the first read of `synced` may be due at a sync.
+    if (/\bsynced\b/.test([note, invariant.afterStep].join())) family.reads |= READS.synced;
     const key = code.keyOf(title);
-    return { invariant, afterStep: invariant.afterStep, title, key, broken: false, disabled: null, notes };
+    return { invariant, afterStep: invariant.afterStep, title, key, family, broken: false, disabled: null, notes };
   });
 }
 
@@ -64,7 +84,10 @@ function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode): unkno
   });
 }
 
-/** Checks a protocol's invariants during a run. Each invariant is reported at most once. */
+/**
+ * Checks a protocol's invariants whenever a `NodeView` changes: after a step, after a sync, and when a node goes down
+ * or changes while it is down. Each invariant is reported at most once.
+ */
 export class Invariants implements Restorable {
   /**
    * True if the run was rewound to a snapshot that omits the invariants' accumulated state. Invariants are not checked
@@ -74,6 +97,12 @@ export class Invariants implements Restorable {
   private readonly exist: boolean;
   private all: readonly CheckedInvariant[] = [];
   private groups: readonly Group[] = [];
+  /** The highest node that has taken a step. At first, nodes are up while they wait in order for their `onStart`. */
+  private lastStarted = NONE;
+  /** For a node, the other groups whose invariants have looked it up. */
+  private watchers = new Map<Endpoint, readonly number[]>();
+  /** For a node that is down, the reason why an invariant could not check the latest change of its disk. */
+  private unseen = new Map<Endpoint, string>();
 
   constructor(
     private readonly protocol: AnyProtocol,
@@ -99,8 +128,22 @@ export class Invariants implements Restorable {
     for (const { name, protocol: own, count } of parts ?? [{ name: undefined, protocol, count: nodes.groups.count }]) {
       const checked = checkedBy((own.invariants ?? []) as readonly Invariant<object>[], nodes.code);
       for (let i = 0; i < count; i++) {
-        const world = new TableWorld(nodes, () => this.kernel.now, nodes.groups.range(groups.length));
-        groups.push({ world, part: name, checked, memories: memoriesOf(checked, nodes.code), lastOptions: null });
+        const index = groups.length;
+        const range = nodes.groups.range(index);
+        const world = new TableWorld(
+          nodes,
+          () => this.kernel.now,
+          range,
+          (node) => this.watch(node, index),
+        );
+        groups.push({
+          world,
+          range,
+          part: name,
+          checked,
+          memories: memoriesOf(checked, nodes.code),
+          lastOptions: null,
+        });
       }
     }
     this.groups = groups;
@@ -119,31 +162,119 @@ export class Invariants implements Restorable {
     }
   }
 
+  private watch(node: Endpoint, group: number): void {
+    const known = this.watchers.get(node) ?? [];
+    if (!known.includes(group)) this.watchers.set(node, [...known, group]);
+  }
+
   afterStep(node: Endpoint, event: EventId): void {
-    // A node that halted during its step has no volatile state. Its durable changes are checked when it restarts.
+    if (node > this.lastStarted) this.lastStarted = node;
+    // `whileDown` has already checked a node that halted during its step.
+    if (!this.kernel.nodes.isUp(node)) return;
+    if (this.unseen.size > 0) this.unseen.delete(node);
+    this.check(node, event, 0);
+    if (this.watchers.size > 0) this.checkWatchers(node, event);
+  }
+
+  afterSync(node: Endpoint, event: EventId): void {
+    if (!this.any || this.kernel.recorder.stopping) return;
+    this.check(node, event, READS.synced);
+    this.checkWatchers(node, event);
+  }
+
+  /** Checks a node that has gone down, or has changed while it is down, and the running nodes that may depend on it. */
+  whileDown(node: Endpoint, event: EventId, syncedChanged: boolean): void {
+    const { nodes, recorder } = this.kernel;
+    const hasState = nodes.status[node] !== STATUS.unborn && nodes.durables[node] !== undefined;
+    if (!this.any || recorder.stopping || !hasState) return;
+    const group = this.groupOf(node);
+    for (const { invariant, family, notes } of group.checked) {
+      const isFirstOfFamily = notes || invariant.note === undefined;
+      const mayHaveWritten = nodes.haltedItself[node] === 1 || (syncedChanged && (family.reads & READS.synced) !== 0);
+      if (isFirstOfFamily && (mayHaveWritten || family.abandoned < ABANDONED_MAX))
+        this.checkDown(group, family, node, event, mayHaveWritten);
+    }
+    this.checkRunning(group, event);
+    this.checkWatchers(node, event);
+  }
+
+  private checkDown(group: Group, family: Family, node: Endpoint, event: EventId, mayHaveWritten: boolean): void {
     const { nodes } = this.kernel;
-    if (!nodes.isUp(node)) return;
-    const { code, groups } = nodes;
+    const members = group.checked.filter((checked) => checked.family === family);
+    const active = members.filter(({ broken, disabled }) => !broken && disabled === null);
+    const { invariant: owner, title } = members[0]!;
+    if (active.length === 0 || owner.whileDown === false) return;
+    if (owner.whileDown === true) return this.check(node, event, 0, family);
+    const memory = group.memories[group.checked.indexOf(members[0]!)];
+    const call = (view: NodeView<object>): unknown[] => {
+      owner.note?.(memory, view, group.world);
+      return active.map(({ invariant }) => invariant.afterStep(memory, view, group.world));
+    };
+    // Only `onStart` can repair or reject damaged data, so damage is not yet a violation.
+    const disk = nodes.disks[node]?.disk;
+    const isDamaged = disk !== undefined && (disk.isDamaged || disk.isTorn);
+    // The memories of programs' invariants may hold whole servers, and programs have no durable state to remember.
+    const { canCopyState } = nodeKindOf(nodes.runtimes[node]!.protocol);
+    let messages: unknown[] | undefined;
+    if (family.abandoned < ABANDONED_MAX) {
+      const undo = canCopyState ? takeMemento([[memory]], new Set([nodes]), 'whole') : null;
+      messages = nodes.code.call(title, () => tryWhileDown(nodes.view(node), call));
+      family.abandoned = messages === undefined ? family.abandoned + 1 : 0;
+      if (messages === undefined || isDamaged) undo?.();
+    }
+    messages?.forEach((message, i) => {
+      if (typeof message !== 'string') return;
+      if (isDamaged) this.unseen.set(node, `its disk is damaged, and ${active[i]!.title} would fail on it`);
+      else this.broke(active[i]!, node, event, message);
+    });
+    if (messages === undefined && mayHaveWritten && !isDamaged && Object.keys(nodes.durables[node]!).length > 0)
+      this.unseen.set(node, `${active[0]!.title} needs a running node`);
+  }
+
+  private checkWatchers(node: Endpoint, event: EventId): void {
+    for (const group of this.watchers.get(node) ?? []) this.checkRunning(this.groups[group]!, event);
+  }
+
+  /** Calls the invariants that read other nodes, for each running node of a group. */
+  private checkRunning({ checked, range: [from, to] }: Group, event: EventId): void {
+    if (checked.every(({ family }) => (family.reads & READS.world) === 0)) return;
+    const { nodes, recorder } = this.kernel;
+    for (let node = from; node < to && node <= this.lastStarted && !recorder.stopping; node++)
+      if (nodes.isUp(node)) this.check(node, event, READS.world);
+  }
+
+  /** Returns a node's group, after disabling the invariants that the node's options rule out. */
+  private groupOf(node: Endpoint): Group {
+    const { groups, options } = this.kernel.nodes;
     const group = this.groups[groups.of(node)]!;
-    const { checked: all, memories, world } = group;
-    const options = nodes.options[node]!;
-    if (options !== group.lastOptions) this.disableFor(group, options);
+    if (options[node] !== group.lastOptions) this.disableFor(group, options[node]!);
+    return group;
+  }
+
+  /** Calls the invariants that have all the `READS` flags in `reads`, optionally only those of one family. */
+  private check(node: Endpoint, event: EventId, reads: number, only?: Family): void {
+    const { nodes } = this.kernel;
+    const { code } = nodes;
+    const { checked: all, memories, world } = this.groupOf(node);
+    const view = nodes.view(node);
     const before = code.enter(0);
     for (let i = 0; i < all.length; i++) {
       const checked = all[i]!;
+      const { family } = checked;
+      if ((family.reads & reads) !== reads || (only !== undefined && family !== only)) continue;
       const isSkipped = checked.broken || checked.disabled !== null;
       if (isSkipped && !checked.notes) continue;
-      const view = nodes.view(node);
+      nodes.reads = 0;
       code.enter(checked.key);
       let message: string | null | undefined;
       try {
         if (checked.notes) checked.invariant.note!(memories[i], view, world);
-        if (isSkipped) continue;
-        message = checked.afterStep.call(checked.invariant, memories[i], view, world);
+        if (!isSkipped) message = checked.afterStep.call(checked.invariant, memories[i], view, world);
       } catch (error) {
-        this.threw(checked, node, event, error);
-        continue;
+        // The invariant may assume that the other nodes are up whenever its own node takes a step.
+        if (reads !== READS.world) this.threw(checked, node, event, error);
       }
+      family.reads |= nodes.reads;
       if (typeof message === 'string') this.broke(checked, node, event, message);
     }
     code.leave(before);
@@ -165,13 +296,19 @@ export class Invariants implements Restorable {
   }
 
   save(depth: Depth): () => void {
-    const { all, groups, exist, areStale } = this;
+    const { all, groups, exist, areStale, lastStarted } = this;
+    const [watchers, unseen] = [[...this.watchers], [...this.unseen]];
+    const families = all.map(({ family }) => ({ ...family }));
     const states = all.map(({ broken, disabled }) => ({ broken, disabled }));
     const remembers = exist && !areStale && depth === 'whole';
     const restoreMemories = remembers ? takeMemento([groups.map(({ memories }) => memories)], new Set(), depth) : null;
     return () => {
       this.all = all;
       this.groups = groups;
+      this.lastStarted = lastStarted;
+      this.watchers = new Map(watchers);
+      this.unseen = new Map(unseen);
+      all.forEach(({ family }, i) => Object.assign(family, families[i]));
       all.forEach((one, i) => Object.assign(one, states[i]));
       for (const group of groups) group.lastOptions = null;
       restoreMemories?.();
@@ -189,12 +326,25 @@ export class Invariants implements Restorable {
    * ended early.
    */
   notChecked(isFinished: boolean): NotChecked[] {
+    if (this.kernel.recorder.violations.length === 0) this.reportLimits();
     return this.all.flatMap((checked) => {
       if (checked.broken) return [];
       const isCutOff = !isFinished && checked.invariant.atEnd !== undefined;
       const reason = checked.disabled ?? (isCutOff ? 'the run stopped before its final check' : this.vacuity(checked));
       return reason === null ? [] : [{ check: checked.invariant.name, reason }];
     });
+  }
+
+  /** Reports the states that no invariant could check, and the invariants that came with an upgrade. */
+  private reportLimits(): void {
+    const { nodes, reportedNotChecked } = this.kernel;
+    for (const [node, why] of this.unseen)
+      reportedNotChecked.set('the disk of a node that stayed down', `${nodes.ids[node]} did not restart: ${why}`);
+    if (this.protocol.system !== undefined) return;
+    const known = new Set(this.protocol.invariants?.map(({ name }) => name));
+    for (const { protocol } of new Set(nodes.runtimes))
+      for (const { name } of protocol.invariants ?? [])
+        if (!known.has(name)) reportedNotChecked.set(name, "only the invariants of the scenario's first version run");
   }
 
   /**

@@ -4,6 +4,7 @@ import { DiskSyncs } from './disk-syncs.js';
 import type { DiskConfig, Durable } from './disk.js';
 import { Disk } from './disk.js';
 import { CALL, PENDING } from '../kernel/events.js';
+import type { Invariants } from './invariants.js';
 import type { Kernel } from '../kernel/kernel.js';
 import type { Connection } from '../network/connections.js';
 import type { MessageSender } from '../network/message-sender.js';
@@ -20,6 +21,7 @@ import { NONE } from '../trace/log.js';
 
 const NOTICE: Micros = US_PER_MS;
 const CRASH_REASONS = { process: 'process killed', machine: 'machine lost' } as const;
+const UPGRADE = 'upgrade';
 const FIRST: Start = { reason: 'first', damage: [] };
 
 /** Manages the lifecycle of nodes (start, crash, restart, pause, slowdown and stop), their disks and their connections. */
@@ -36,13 +38,16 @@ export class Lifecycle {
     private readonly steps: StepRunner,
     sender: MessageSender,
     private readonly timers: NodeTimers,
+    private readonly invariants: Invariants,
     /** Handles an event that waited in an inbox. */
     private readonly dispatch: (entry: PendingIndex) => void,
     private readonly disk: DiskConfig | undefined,
     private readonly notice: Micros = NOTICE,
   ) {
     this.nodes = kernel.nodes;
-    this.syncs = new DiskSyncs(kernel, steps, sender, disk, (node, cause, why) => this.crash(node, cause, 'halt', why));
+    this.syncs = new DiskSyncs(kernel, steps, sender, invariants, disk, (node, cause, why) =>
+      this.crash(node, cause, 'halt', why),
+    );
     this.shutdowns = new Shutdowns(kernel, steps, this);
     kernel.network.links.connections.supervisor = {
       up: (index) => this.isRunning(index),
@@ -126,6 +131,7 @@ export class Lifecycle {
     const scope = givenScope ?? (given === undefined ? os?.crashScope(node) : os && 'process') ?? 'machine';
     const why = given ?? (os === null ? undefined : CRASH_REASONS[scope]);
     const state = nodes.disks[node];
+    const synced = state?.disk.synced;
     let lost = 0;
     if (state !== undefined) {
       lost = state.disk.crash(scope === 'process' ? { loseUnsynced: false } : this.disk!, this.kernel.drawAt(node));
@@ -147,6 +153,8 @@ export class Lifecycle {
     kernel.calls?.crashed(node);
     kernel.boundaries?.measureQueue(node);
     this.connectionsChanged(event);
+    // An upgrade replaces a node within one event, so the invariants see the node after its `onStart`.
+    if (kind === 'halt' || given !== UPGRADE) this.invariants.whileDown(node, event, state?.disk.synced !== synced);
     this.shutdowns.ended(node, event, kind === 'halt');
   }
 
@@ -168,7 +176,7 @@ export class Lifecycle {
     nodes.durables[node] = fresh;
     nodes.disks[node]?.disk.wipe(fresh);
     this.osOn(node)?.wiped(node);
-    kernel.recorder.recordDisk(node, cause, 'wiped');
+    this.invariants.whileDown(node, kernel.recorder.recordDisk(node, cause, 'wiped'), true);
   }
 
   pause(node: Endpoint, cause: EventId): void {
@@ -200,12 +208,13 @@ export class Lifecycle {
   /** Restarts a node with new options or a new protocol version. */
   upgrade(node: Endpoint, runtime: Runtime | null, options: object | null, cause: EventId): void {
     const wasUp = this.nodes.isUp(node);
-    this.crash(node, cause, 'crash', 'upgrade');
+    this.crash(node, cause, 'crash', UPGRADE);
     if (runtime !== null) this.nodes.runtimes[node] = runtime;
     const { protocol } = this.nodes.runtimes[node]!;
     // Options that are new in this version take their default values.
     this.nodes.options[node] = { ...(protocol.options as object), ...this.nodes.options[node], ...options };
     if (wasUp) this.start(node, 'upgrade', cause);
+    else this.invariants.whileDown(node, cause, false);
   }
 
   /** Called after every step. Marks a slow node as busy for its processing time. */
@@ -238,8 +247,11 @@ export class Lifecycle {
     const os = this.osOn(node);
     const what =
       os === null ? state.disk.spoil(how, noticed, this.kernel.drawAt(node), field) : os.damage(node, how, field);
-    if (!this.nodes.isUp(node)) this.nodes.durables[node] = state.disk.content;
-    kernel.recorder.recordDisk(node, cause, how, what ?? 'nothing there to damage');
+    const event = kernel.recorder.recordDisk(node, cause, how, what ?? 'nothing there to damage');
+    if (!this.nodes.isUp(node)) {
+      this.nodes.durables[node] = state.disk.content;
+      this.invariants.whileDown(node, event, false);
+    }
     return what !== null;
   }
 

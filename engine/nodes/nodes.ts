@@ -14,6 +14,9 @@ export const STATUS = { unborn: 0, up: 1, down: 2, left: 3 } as const;
 /** Bit flags for the reasons why a node defers events: it is paused, or it is slow and still busy. */
 export const HELD_UP = { paused: 1, busy: 2 } as const;
 
+/** Bit flags for the reads that make an invariant depend on more than the steps of its node. */
+export const READS = { synced: 1, world: 2 } as const;
+
 /** The deferred events of a paused or busy node, as indices into the pending events. */
 export type Inbox = number[];
 
@@ -77,6 +80,8 @@ export class NodeTable {
   readonly members: (readonly NodeId[])[];
   readonly disks: (DiskState | undefined)[] = [];
   readonly inboxes: (Inbox | undefined)[] = [];
+  /** The `READS` flags that views and worlds have set since this field was last cleared. */
+  reads = 0;
   private readonly peers: (readonly NodeId[] | undefined)[] = [];
   private readonly views: (NodeView<object> | undefined)[] = [];
   private readonly indices = new Map<string, number>();
@@ -179,6 +184,7 @@ class TableView implements NodeView<object> {
     return this.table.durables[this.index]!;
   }
   get synced(): object {
+    this.table.reads |= READS.synced;
     return this.table.disks[this.index]?.disk.synced ?? this.durable;
   }
   get volatile(): object {
@@ -195,18 +201,23 @@ export class TableWorld implements World<object> {
     private readonly table: NodeTable,
     private readonly clock: () => Micros,
     private readonly range: readonly [from: Endpoint, to: Endpoint] = [0, table.count],
+    /** Called when a node outside `range` is looked up. */
+    private readonly onOutsider?: (node: Endpoint) => void,
   ) {}
   get now(): Micros {
     return this.clock();
   }
   get nodes(): readonly NodeView<object>[] {
+    this.table.reads |= READS.world;
     const views: NodeView<object>[] = [];
     const [from, to] = this.range;
     for (let i = from; i < to; i++) if (this.table.status[i] !== STATUS.unborn) views.push(this.table.view(i));
     return views;
   }
   node(id: NodeId): NodeView<object> | undefined {
+    this.table.reads |= READS.world;
     const index = this.table.index(id);
+    if (index >= 0 && (index < this.range[0] || index >= this.range[1])) this.onOutsider?.(index);
     return index < 0 || this.table.status[index] === STATUS.unborn ? undefined : this.table.view(index);
   }
 }

@@ -34,8 +34,8 @@ import type { ValidOptions } from './valid-options.js';
 export type Nothing = void | undefined;
 
 /**
- * A safety property that must hold after every step of every run. An invariant keeps its own ghost state between steps,
- * which is called its memory. Each check receives the node that just took a step, so its cost depends on what changed
+ * A safety property that must hold in every state of every run. An invariant keeps its own ghost state between checks,
+ * which is called its memory. Each check receives the node that just changed, so its cost depends on what changed
  * rather than on the size of the system.
  */
 export interface Invariant<P, Memory = unknown> {
@@ -48,16 +48,23 @@ export interface Invariant<P, Memory = unknown> {
   /** Creates the invariant's initial memory. It is called once per run, or once per group of nodes. */
   memory(): Memory;
   /**
-   * Updates the memory after a step, before `afterStep` is called. Invariants that use the same `note` function share
-   * one memory, and the function is called once per step for all of them.
+   * Updates the memory before each call of `afterStep`. Invariants that use the same `note` function share
+   * one memory, and the function is called once for all of them.
    */
   note?(memory: Memory, node: NodeView<P>, world: World<P>): void;
   /**
-   * Checks the invariant after a step, unless the node halted during that step.
+   * Checks the invariant after a node has changed: after a step, after a sync if the invariant reads `synced`, and as
+   * `whileDown` describes. When a node goes down, an invariant that reads `world` is also called for each running node.
    * @returns nothing if the invariant holds, or a message that names the offending nodes and values. The message is not
    *   part of the digest.
    */
   afterStep(memory: Memory, node: NodeView<P>, world: World<P>): string | null | undefined;
+  /**
+   * Whether `afterStep` is called for a node that has gone down, or whose disk or options change while it is down. By
+   * default it is, but the call has no effect if it reads `node.volatile` or throws, or if the disk is damaged. With
+   * true, every call counts, and `volatile` is empty. Of the invariants that share a `note`, the first one decides.
+   */
+  readonly whileDown?: boolean;
   /**
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
@@ -259,9 +266,9 @@ interface ProtocolCore<P> {
   /** The requests that the protocol always refuses. A port that needs one of them cannot be connected to it. */
   readonly refuses?: readonly string[];
   /**
-   * Returns true if a node that lost synced data (through a wiped or damaged disk) has recovered all of it from its
-   * peers. Without this hook, a run with `survivable: true` treats such a loss as permanent. If the protocol has no
-   * durable state, the hook should return true once a restarted node has rebuilt its state.
+   * Returns true if a node has rebuilt its state after a restart, including any synced data that it lost through a
+   * wiped or damaged disk. Until then, a run with `survivable: true` counts the node as failed. Without this hook, a
+   * node recovers from a crash by restarting, and a loss of synced data is permanent.
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
   /** The faults that the protocol is designed to tolerate. Fuzzing stays within them by default. */

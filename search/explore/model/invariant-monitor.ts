@@ -1,4 +1,5 @@
-import type { Invariant, NotChecked } from '../../../engine/index.js';
+import type { Invariant, NodeView, NotChecked } from '../../../engine/index.js';
+import { tryWhileDown } from '../../../engine/nodes/try-while-down.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
 import { NONE, type StatePart, type Read, type Refutation, type Update } from '../transition-system.js';
@@ -77,7 +78,7 @@ export class InvariantMonitor {
     );
   }
 
-  /** Returns the updates that check the invariants after a node has stepped to `state`. */
+  /** Returns the updates that check the invariants after a node has stepped or crashed to `state`. */
   checksAfter(node: number, state: StatePart): Update[] {
     if (this.slot === NONE) return [];
     const check = (memory: StatePart, read: Read): Verdict => this.afterStep(memory, node, state, read);
@@ -168,8 +169,7 @@ export class InvariantMonitor {
     const memories = this.combined.get(memory);
     for (const node of this.model.operations.nodeSlots) {
       const state = read(node);
-      const { status } = this.states.get(state);
-      if (status !== 'up' && status !== 'started') continue;
+      if (!hasStepped(this.states.get(state))) continue;
       const group = this.groups.find((one, i) => this.verdictOf(one, memories[i]!, node, state, read) !== memories[i]);
       if (group !== undefined)
         this.refutation ??= {
@@ -217,7 +217,9 @@ export class InvariantMonitor {
   private verdictOf(group: Group, memory: StatePart, node: number, state: StatePart, read: Read): Verdict {
     const known = this.results.find(memory, state, read);
     if (known !== MISSING) return known;
+    const isDown = this.states.get(state).status === 'down';
     const call = (other: Read): Verdict => {
+      if (isDown) return this.afterCrash(group, memory, node, (slot) => (slot === node ? state : other(slot)));
       this.world.show((slot) => (slot === node ? state : other(slot)), node);
       const copy = deepCopy(group.memories.get(memory));
       const violation = this.check(group, copy, node);
@@ -226,8 +228,37 @@ export class InvariantMonitor {
       return violation ?? group.memories.intern(copy);
     };
     const verdict = this.results.compute(memory, state, read, (other) => this.observed(group, other, call));
-    if (typeof verdict === 'number') this.noteStep(group, group.memories.get(verdict), node, state);
+    if (typeof verdict === 'number' && !isDown) this.noteStep(group, group.memories.get(verdict), node, state);
     return verdict;
+  }
+
+  /** Checks a node that has gone down, and then the running nodes, as `Invariants.whileDown` does on the engine. */
+  private afterCrash(group: Group, before: StatePart, node: number, read: Read): Verdict {
+    const world = this.world.show(read, node);
+    const { owner, checked, memories } = group;
+    let memory = memories.get(before);
+    const call = (view: NodeView<object>) => {
+      const copy = deepCopy(memory);
+      owner.note?.(copy, view, world);
+      const found = checked.map((one) => violationIn(one, one.afterStep(copy, view, world)));
+      return { copy, violation: together(found) };
+    };
+    let violation: ModelViolation | null = null;
+    if (owner.whileDown === true) violation = this.check(group, (memory = deepCopy(memory)), node);
+    const tried = owner.whileDown === undefined ? tryWhileDown(world.views[node]!, call) : undefined;
+    if (tried !== undefined) ({ copy: memory, violation } = tried);
+    for (const [other, view] of world.views.entries()) {
+      if (violation !== null) break;
+      if (!hasStepped(this.states.get(read(other)))) continue;
+      const { lookups } = world;
+      try {
+        const result = call(view);
+        if (world.lookups > lookups) ({ copy: memory, violation } = result);
+      } catch {
+        // The invariant may assume that the other nodes are up whenever its own node takes a step.
+      }
+    }
+    return violation ?? memories.intern(memory);
   }
 
   /** Returns the memory if the final checks pass. */
@@ -287,11 +318,18 @@ function sharesMemory(a: AnyInvariant, b: AnyInvariant): boolean {
   return a === b || (a.note !== undefined && Reflect.get(a, 'note') === Reflect.get(b, 'note'));
 }
 
-function attempt({ name }: AnyInvariant, hook: () => string | null | undefined): ModelViolation | null {
+function hasStepped({ status }: NodeState): boolean {
+  return status === 'up' || status === 'started';
+}
+
+function violationIn({ name }: AnyInvariant, message: unknown): ModelViolation | null {
+  return typeof message === 'string' ? { property: name, message } : null;
+}
+
+function attempt(invariant: AnyInvariant, hook: () => string | null | undefined): ModelViolation | null {
   try {
-    const message = hook();
-    return typeof message === 'string' ? { property: name, message } : null;
+    return violationIn(invariant, hook());
   } catch (error) {
-    return violationOf(error, `the invariant "${name}"`);
+    return violationOf(error, `the invariant "${invariant.name}"`);
   }
 }

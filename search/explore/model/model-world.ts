@@ -6,10 +6,12 @@ import type { Setup } from './setup.js';
 
 /** The `World` that invariants and goals see. It reads a node's slot only when they look at that node's state. */
 export class ModelWorld implements World<object> {
-  readonly nodes: readonly NodeView<object>[];
   readonly views: readonly NodeView<object>[];
   /** True once an invariant or a goal has read the time. */
   hasReadClock = false;
+  /** The number of times that `nodes` or `node` has been used. */
+  lookups = 0;
+  private readonly started: readonly NodeView<object>[];
   private read: Read = () => NONE;
   private clockOwner = 0;
 
@@ -19,7 +21,12 @@ export class ModelWorld implements World<object> {
     standby: ReadonlySet<string>,
   ) {
     this.views = setup.nodes.ids.map((_, i) => viewOf(setup, i, () => states.get(this.read(i))));
-    this.nodes = this.views.filter(({ id }) => !standby.has(id));
+    this.started = this.views.filter(({ id }) => !standby.has(id));
+  }
+
+  get nodes(): readonly NodeView<object>[] {
+    this.lookups++;
+    return this.started;
   }
 
   get now(): number {

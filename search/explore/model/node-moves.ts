@@ -245,7 +245,7 @@ export class NodeMoves {
     const status = isUp ? (action.kind === 'restart' ? 'restarts' : null) : 'stops';
     const messages = sent.filter(({ to }) => nodes.index(to) >= 0);
     const { updates, sends } = model.network.effectsOf({ node: state.id, messages, status });
-    const checks = isUp ? model.invariants.checksAfter(index, after) : [];
+    const checks = model.invariants.checksAfter(index, after);
     const effects = guards.concat(checks, model.invariants.recheck, updates);
     if (messages.length === sent.length) return [moveWith({ sends, updates: effects })];
     const replies = sent.filter((message) => !messages.includes(message));

@@ -152,7 +152,7 @@ describe('a crash', () => {
       ],
       choices: { overrides: new Map([['disk.survivors n1#1', 0]]) },
     });
-    expect(seen).toEqual([5]);
+    expect(new Set(seen)).toEqual(new Set([5]));
   });
 
   it('may tear the first lost write, leaving a blank last element that is reported as damage', () => {

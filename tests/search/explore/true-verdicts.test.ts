@@ -36,6 +36,31 @@ const puts = (more = {}) => ({
   clients: { count: 2, operations: [{ request: 'put', args: { id: '$unique' } }], ...more },
 });
 
+describe('a node that goes down', () => {
+  const twoNodes = { ...ONE_CRASH, nodes: 2 };
+
+  it('is checked after the step in which it halts', () => {
+    const protocol = {
+      durable: () => ({ isWrong: false }),
+      onStart: (node) => ((node.durable.isWrong = false), node.setTimer('wake', ms(10))),
+      onTimer: { wake: (node) => ((node.durable.isWrong = true), node.halt('done')) },
+      invariants: [never(({ durable }) => durable.isWrong)],
+    };
+    expect(explore(protocol, { nodes: 1 }).verdict).toBe('violation');
+  });
+
+  it('is seen from the running nodes', () => {
+    const isAlone = ({ volatile }, _, world) => volatile.seen && world.nodes.some(({ up }) => !up);
+    expect(explore({ invariants: [never(isAlone)] }, twoNodes).verdict).toBe('violation');
+  });
+
+  it('shows its empty volatile state only with whileDown', () => {
+    const isEmpty = never(({ volatile }) => volatile.seen === undefined);
+    expect(explore({ invariants: [isEmpty] }, twoNodes).verdict).toBe('ok');
+    expect(explore({ invariants: [{ ...isEmpty, whileDown: true }] }, twoNodes).verdict).toBe('violation');
+  });
+});
+
 describe('a message to oneself', () => {
   const jobs = (wrong: string) => ({
     onStart: greetsFirst,

@@ -136,7 +136,7 @@ describe('the key steps of a bug without a switch', () => {
     const { says } = await explained(
       defineScenario({
         ...base,
-        protocol: { ...register, invariants: [monotonic] },
+        protocol: { ...register, invariants: [{ ...monotonic, whileDown: false }] },
         script: [write('100ms', 'c1', 1)],
         disk: { syncLatency: '50ms' },
         faults: [{ do: 'crash', whom: 'n1', at: '120ms', for: '10ms' }],

@@ -4,7 +4,7 @@ import { OutageColumns, Outages, type OutageDetails } from './outages.js';
 import type { ReadOptions } from './read-options.js';
 import type { FailureRecord, ListedOutages } from './record.js';
 import { StateLog } from './state-log.js';
-import { copyOf } from './table/cells.js';
+import { copyOf, quoted } from './table/cells.js';
 import { InputLog, ROWS } from './table/input-log.js';
 import { checkHasRows, type TableTarget } from './table/open-table.js';
 import { combineReadings, type Reading } from './table/reading.js';
@@ -23,6 +23,8 @@ interface OpenOutage {
   readonly line: number;
   readonly details: OutageDetails | null;
   readonly latestEnd: number;
+  /** True for a row with an empty end, which may also mean that nobody recorded the end. */
+  readonly mayHaveEnded?: true;
 }
 
 /** State that a format keeps across the files of one trace. */
@@ -46,6 +48,8 @@ export class TraceBuilder implements TableTarget {
   private readonly outages = new OutageColumns();
   /** The index of each node's most recent entry in `outages`, or -1. */
   private readonly lastOutage: number[] = [];
+  /** The latest start of an outage of each node. */
+  private readonly lastStart: number[] = [];
   private readonly open: OpenOutage[] = [];
   private readonly states: StateLog;
   private readonly sharedStates = new Map<unknown, SharedState>();
@@ -82,6 +86,7 @@ export class TraceBuilder implements TableTarget {
     this.current = this.names.push(copy) - 1;
     this.indices.set(copy, this.current);
     this.lastOutage.push(-1);
+    this.lastStart.push(-Infinity);
     return this.current;
   }
 
@@ -132,6 +137,7 @@ export class TraceBuilder implements TableTarget {
     this.seen(from);
     this.seen(to);
     this.countListed(to - from);
+    if (from > this.lastStart[node]!) this.lastStart[node] = from;
     // Merging at once keeps memory proportional to the merged outages, if the input is sorted.
     const last = this.lastOutage[node]!;
     if (
@@ -172,6 +178,31 @@ export class TraceBuilder implements TableTarget {
     this.open.push({ node, from, line, details, latestEnd });
   }
 
+  /** Adds the outage of a row whose end is empty. */
+  outageWithoutEnd(node: number, from: number, line: number, details: OutageDetails | null): void {
+    if (this.options.lastsSeconds !== undefined) return this.openOutage(node, from, line, details);
+    this.seen(from);
+    if (from > this.lastStart[node]!) this.lastStart[node] = from;
+    this.open.push({ node, from, line, details, latestEnd: Infinity, mayHaveEnded: true });
+  }
+
+  /** A node that fails again has usually been repaired. Left open, the earlier outage would swallow all later ones. */
+  private staysOpen({ node, from, line, details, latestEnd, mayHaveEnded }: OpenOutage): boolean {
+    if (this.lastStart[node]! <= from || latestEnd < Infinity) return true;
+    if (mayHaveEnded !== true || (details?.share ?? 1) < 1) {
+      this.log.remark('never ends, although its node fails again; if the end is missing, pass --lasts', line);
+      return true;
+    }
+    if (this.options.skipBadRows !== true)
+      this.log.fail(
+        line,
+        `this outage has no end, but ${quoted(this.names[node]!)} fails again later`,
+        'pass --lasts 1h to give such outages a length, or --skip-bad-rows to omit them; if it is not over, enter the last time of the trace as its end',
+      );
+    this.log.remark('no end time, although its node fails again; omitted', line);
+    return false;
+  }
+
   /**
    * Records that a node is up or down from this time on.
    *
@@ -204,7 +235,10 @@ export class TraceBuilder implements TableTarget {
     const down = this.states
       .finish(this.to)
       .map(({ node, since, line }) => ({ node, from: since, line, details: null, latestEnd: Infinity }));
-    for (const { node, from, line, details, latestEnd } of [...down, ...this.open]) {
+    for (const { node, from, line, details, latestEnd } of [
+      ...down,
+      ...this.open.filter((one) => this.staysOpen(one)),
+    ]) {
       log.remark('not over when the data ends; counted until then', line);
       this.outage(node, from, Math.min(this.to, latestEnd), line, details);
     }

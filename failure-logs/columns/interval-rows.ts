@@ -91,7 +91,7 @@ export class IntervalRows implements RowParser {
     for (const column of this.roles.cause) cause ||= row.cell(column);
     const details = share === 1 && cause === '' ? null : { share, cause: cause === '' ? undefined : cause };
     if (to !== null) into.outage(node, from, to, line, details);
-    else if (this.roles.end.length + this.roles.duration.length > 0) into.openOutage(node, from, line, details);
+    else if (this.roles.end.length + this.roles.duration.length > 0) into.outageWithoutEnd(node, from, line, details);
     else into.failure(node, from, DEFAULT_LASTS_SECONDS, line, details);
   }
 

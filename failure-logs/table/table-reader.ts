@@ -11,6 +11,7 @@ import type { Reading } from './reading.js';
 import { rowFilter } from './row-filter.js';
 import { Row } from './row.js';
 import { columnNamed, type NamedColumns, type TableFormat } from './table.js';
+import { withWindows1252 } from './windows-1252.js';
 
 /** Options for reading a table from delimited text or JSON. */
 export interface TableOptions extends RowOptions {
@@ -90,7 +91,8 @@ export class TableReader<Into extends TableTarget> {
     private readonly linesBefore = 0,
   ) {}
 
-  take(piece: string): void {
+  take(text: string): void {
+    const piece = withWindows1252(text, this.into.log);
     if (this.rows !== undefined) this.rows.take(piece);
     else if (this.start.add(piece)) this.begin();
   }

@@ -11,13 +11,14 @@ const PIECE_BYTES = 1 << 20;
 
 /**
  * Streams a text file of any size in constant memory, decompressing gzip or xz if necessary. `-` means standard input.
+ * Bytes that are not valid UTF-8 are escaped (see `decodeWithStrayBytes`).
  *
  * @param checksum receives the bytes of the file as they are read, before decompression
- * @throws UsageError during iteration, if the file is missing or not valid text
+ * @throws UsageError during iteration, if the file is missing or damaged
  */
 export async function* textStream(file: string, checksum?: Hash): AsyncGenerator<string, void> {
   const name = file === '-' ? 'standard input' : file;
-  const decoding = new TextDecoding(name);
+  const decoding = new TextDecoding(name, 'escape');
   try {
     const source = file === '-' ? process.stdin : createReadStream(file, { highWaterMark: PIECE_BYTES });
     for await (const piece of decompress(name, hashed(source as AsyncIterable<Buffer>, checksum))) {

@@ -127,3 +127,18 @@ it('--nodes treats a number as a count, even if a node has that name', async () 
   await place.run(['import', 'some.avt', '--nodes', '7,', '--out', 'one.yaml']);
   expect(readFileSync(place.path('one.yaml'), 'utf8')).toMatch(/^# n1 is 7\nname/);
 });
+
+it('reads a table in Windows-1252, with a note', async () => {
+  const text = 'host,start,end,remark\nk\xf6ln\x80,0,60,fan \x93noisy\x94\nk\xe4ln\x9f,100,130,caf\xe9';
+  const record = await readRecordFile(place.path(place.write('ansi.csv', Buffer.from(text, 'latin1'))));
+  expect([record.nodes, record.outages.length]).toEqual([['köln€', 'kälnŸ'], 2]);
+  expect(record.remarks.join()).toContain('Windows-1252');
+});
+
+it('asks for the length of an outage without an end if its node fails again', async () => {
+  const file = place.path(place.write('open.csv', 'host,start,end\na,100,110\na,0,\nb,50,\n'));
+  await expect(readRecordFile(file)).rejects.toThrow(/:3: this outage has no end, but "a" fails again later/);
+  const ends = async (options: object) => Array.from((await readRecordFile(file, options)).outages, ({ to }) => to);
+  expect(await ends({ lastsSeconds: 5 })).toEqual([5, 55, 110]);
+  expect(await ends({ skipBadRows: true })).toEqual([110, 110]);
+});

@@ -151,8 +151,34 @@ function qualifications(facts: Omit<ExploreReport, 'verdict' | 'summary'>): stri
   return [
     caveats.length > 0 ? ` In this search, ${caveats.join('; ')}.` : '',
     skipped.length > 0 ? ` Not checked: ${skipped.join(', ')}.` : '',
-    missed.length > 0 ? ` The default bounds (${missed.join(', ')}) were not completed.` : '',
+    missed.length > 0
+      ? ` The default bounds (${missed.join(', ')}) were not completed, so no run had ${beyondBounds(facts)}.`
+      : '',
   ].join('');
+}
+
+/** For each bound, the events that need it to be at least 1, and at least 2. */
+const NEEDED_FOR: Readonly<Record<string, readonly [first: string, second: string]>> = {
+  timeouts: [
+    'a timeout (such as one that starts an election, a retry or a recovery)',
+    'a second timeout (such as one that starts a second election)',
+  ],
+  faults: ['a fault', 'a second fault'],
+  requests: ['a request', 'a second request (such as a conflicting write, or a read after a write)'],
+  attempts: ['a request', 'a retried or redirected request'],
+  ticks: ['a clock tick (which a lease needs to expire)', 'a second clock tick'],
+};
+
+/** Describes the events that the default bounds allow, but those of the completed search do not. */
+function beyondBounds({
+  bounds,
+  defaultsNotReached = {},
+}: Pick<ExploreReport, 'bounds' | 'defaultsNotReached'>): string {
+  const events = Object.keys(defaultsNotReached).map((name) => {
+    const reached = Reflect.get(bounds, name) as number;
+    return NEEDED_FOR[name]?.[reached] ?? `more than ${reached} ${name}`;
+  });
+  return events.join(', or ');
 }
 
 /** Lists the bounds that apply to a search. */

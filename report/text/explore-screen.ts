@@ -19,8 +19,14 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
   const { paint } = terminal;
   const report = legibleReport(explored);
   const { verdict, states, seconds, counterexample } = report;
-  const mark = { ok: paint('green', '✓'), violation: paint('red', '✗'), undecided: paint('magenta', '?') }[verdict];
-  const outcome = verdict === 'violation' ? `violation: ${counterexample!.property}` : verdict;
+  const isPartial = verdict === 'ok' && report.defaultsNotReached !== undefined;
+  const [mark, outcome] = {
+    ok: isPartial
+      ? [paint('yellow', '!'), paint('yellow', 'no violation, but below the default bounds')]
+      : [paint('green', '✓'), verdict],
+    violation: [paint('red', '✗'), `violation: ${counterexample?.property}`],
+    undecided: [paint('magenta', '?'), verdict],
+  }[verdict];
   return [
     `${mark} ${paint('bold', report.scenario)}   ${many(states, 'state')} in ${seconds.toFixed(1)} s   ${outcome}`,
     ...paragraph(report.summary, 2, terminal),

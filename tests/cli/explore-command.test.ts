@@ -77,6 +77,18 @@ describe('splitbrain explore', () => {
     const report = await explored(`${line} 400`, 0);
     expect(report).toMatchObject({ completedRequest: true, bounds: { nodes: 3, requests: 1 }, stopped: 'exhausted' });
     expect(report.summary).toMatch(/Not checked: .*AC4.* default bounds \(.*requests=2.*\) were not completed/);
+    expect(report.summary).toMatch(/so no run had .*a second request/);
+    const { stdout } = await place.run([
+      'explore',
+      report.scenario,
+      '--states',
+      '400',
+      '--workers',
+      '1',
+      '--out',
+      'text',
+    ]);
+    expect(stdout).toMatch(/^! .*no violation, but below the default bounds/);
     expect(report.unreached.handlers).toContain('onMessage.Forget');
     expect(report.unfinished).toMatchObject({ bounds: { requests: 2, faults: 1, timeouts: 2 }, stopped: 'states' });
     expect(report.unfinished!.notChecked.map(({ check }) => check)).toContain('every participant decides');

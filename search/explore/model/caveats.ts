@@ -37,6 +37,7 @@ export function caveatsOf(model: Model, scenario: Scenario, reached: Reached): s
     ),
     ...diskCaveats(model, scenario),
     setup.config.clocks?.resetOnRestart === true && nodes.runner.hasReadClock && 'a restart does not reset a clock',
+    ...faultCaveats(scenario),
     ...clientCaveats(model),
     ...(['requests', 'options'] as const).map((key) => Boolean(scenario.swarm?.[key]) && `swarm.${key} is not used`),
     setup.usesConnections && setup.bounds.faults > 0 && 'a broken connection loses all unhandled messages at once',
@@ -91,6 +92,25 @@ function diskCaveats({ setup, nodes }: Model, scenario: Scenario): string[] {
   if (!setup.losesWrites) return ['writes reach the disk within their step'];
   const { torn = 0, lyingSync = 0 } = setup.config.disk ?? {};
   return allowedFaults(scenario).torn || torn + lyingSync > 0 ? ['writes are not torn, and syncs do not lie'] : [];
+}
+
+/** Names the scenario's faults that are neither a kind of fault in the model nor a delay. */
+function faultCaveats(scenario: Scenario): (string | false)[] {
+  const { faults = [], network } = scenario;
+  const { families } = allowedFaults(scenario);
+  const harmsDisk = faults.some((one) =>
+    one.do === 'disk' ? one.how !== 'slow' : one.do === 'crash' && one.disk === 'wiped',
+  );
+  const rules = [
+    network,
+    ...(network?.links ?? []),
+    ...faults.map((one) => (one.do === 'link' ? one.rule : undefined)),
+  ];
+  return [
+    (harmsDisk || families.includes('disk')) && 'no disk is damaged, wiped or full',
+    faults.some((one) => 'version' in one || 'options' in one) && 'no node is upgraded',
+    rules.some((rule) => rule?.corruptionNoticed === false) && 'no message is corrupted',
+  ];
 }
 
 function clientCaveats({ setup: { config, bounds }, workload }: Model): (string | false)[] {

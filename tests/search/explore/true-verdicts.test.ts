@@ -36,6 +36,12 @@ const puts = (more = {}) => ({
   clients: { count: 2, operations: [{ request: 'put', args: { id: '$unique' } }], ...more },
 });
 
+it('names the faults of the scenario that the model lacks', () => {
+  const faults = [{ do: 'crash', target: 'n1', disk: 'wiped', at: '1ms' }];
+  expect(explore({}, { faults }).caveats).toContain('no disk is damaged, wiped or full');
+  expect(explore({}).caveats).toBe('');
+});
+
 describe('a node that goes down', () => {
   const twoNodes = { ...ONE_CRASH, nodes: 2 };
 

@@ -3,6 +3,8 @@ import type { Operation } from '../history/operation.js';
 import { describe, type AnyModel } from '../models/model.js';
 import { canonical, sameValue, showExactly, showValue } from '../values.js';
 
+const STATES_SHOWN_MAX = 4;
+
 export interface Stuck {
   readonly model: AnyModel;
   /** The operation that cannot be linearized. */
@@ -13,8 +15,8 @@ export interface Stuck {
   readonly all: readonly Operation[];
   /** The failed operations of this key. */
   readonly aborted: readonly Operation[];
-  /** The final states of the longest legal orders. */
-  readonly states: readonly string[];
+  /** Returns the result of `possibleStates`, formatted. */
+  readonly states: () => readonly string[];
 }
 
 /** Explains why the operation cannot be linearized, using the simplest reason that applies. */
@@ -105,11 +107,15 @@ function observedNewer({ model, failing, part, all }: Stuck, wanted: unknown): s
   return `was invoked after ${describe(model, last)} returned at ${moment(last.returnedAt, last.return, all)}`;
 }
 
-function noValidPosition({ states, failing }: Stuck): string {
+function noValidPosition(stuck: Stuck): string {
+  const [{ failing }, states] = [stuck, stuck.states()];
   const object = failing.key === undefined ? 'the state' : showValue(failing.key);
   if (states.length === 0) return 'cannot be linearized in any order of the other operations';
-  const others = states.length === 1 ? '' : `, or ${states.length - 1} other state${states.length === 2 ? '' : 's'},`;
-  const found = `${object} is ${states[0]}${others} at every point where it could take effect`;
+  const first = states.slice(0, Math.min(states.length, STATES_SHOWN_MAX) - 1);
+  const last =
+    states.length > STATES_SHOWN_MAX ? `one of ${states.length - first.length} other states` : states.at(-1)!;
+  const all = first.length === 0 ? last : `${first.join(', ')} or ${last}`;
+  const found = `${object} is ${all} at every point where it could take effect`;
   return failing.outcome === 'failed'
     ? `failed with ${showValue(failing.error ?? null)}, but ${found}`
     : `cannot be linearized: ${found}`;

@@ -4,6 +4,7 @@ import { stepwise } from '../models/steps.js';
 import { canonical, showValue } from '../values.js';
 import { MemoryShare, type BudgetMeter } from '../budget.js';
 import { calledBefore, claimOf, fitsNowhere, minimiseClaim, Trial, type Claim } from './minimise.js';
+import { possibleStates } from './possible-states.js';
 import { problemOf, PROBLEM_BYTES_PER_OPERATION } from './problem.js';
 import { LinearizationSearch, type PartialOrder } from './search.js';
 import type { Evidence, ShownOperation } from './verdict.js';
@@ -34,11 +35,12 @@ export function explain(violated: Violated): Evidence {
   const { claim, failing } = firstClaim(trial, violated);
   const cut = failing.return;
   const { part, free, minimal } = minimiseClaim(trial, claim, failing);
-  const longest = longestOrders(model, trial.asChecked({ part, free }, cut), cut, free.length > 0, meter);
+  const checked = trial.asChecked({ part, free }, cut);
+  const longest = longestOrders(model, checked, cut, free.length > 0, meter);
   const key = canonical(failing.key);
   const aborted = violated.failed.filter((operation) => canonical(operation.key) === key);
   const { show = showValue } = stepwise(model);
-  const states = longest.map((order) => show(order.state));
+  const states = (): string[] => [...new Set(possibleStates(model, checked, failing).map((state) => show(state)))];
   return {
     fitsNowhere: failing.id,
     why: describeViolation({ model, failing, part, all: operations, aborted, states }),

@@ -125,12 +125,15 @@ class OnlineObject {
   private reads: Pending[] = [];
   private tried = 0;
   private gaveUp = false;
+  /** Replaces the configurations, if one of the model's monitors works online. */
+  private readonly accepts: ((operation: Operation) => boolean) | undefined;
 
   constructor(
     private readonly model: AnyModel,
     key: Value | undefined,
     private readonly configurationsMax: number,
   ) {
+    this.accepts = model.monitors?.find((monitor) => monitor.online !== undefined)?.online!();
     const base = this.setOf([model.init(key)]);
     keep(this.configurations, { base, order: [], used: [], loose: false, states: base });
   }
@@ -146,12 +149,13 @@ class OnlineObject {
     const rule = this.model.rule(operation.f);
     // Leave invalid or multi-step operations to the offline check.
     if (rule === undefined || rule.begin !== undefined || rule.badInput?.(operation.input) !== undefined) this.giveUp();
-    else if (!this.gaveUp) (rule.pure === true ? this.reads : this.changes).push(pending);
+    else if (!this.gaveUp && this.accepts === undefined) (rule.pure === true ? this.reads : this.changes).push(pending);
     return pending;
   }
 
   end(pending: Pending, operation: Operation): OnlineAnswer {
     if (this.gaveUp) return 'gave-up';
+    if (this.accepts !== undefined) return operation.outcome !== 'ok' || this.accepts(operation) ? 'ok' : 'violation';
     pending.operation = operation;
     pending.phase = operation.outcome === 'unknown' ? 'lost' : 'returned';
     const happened = pending.phase === 'returned' && counts(this.model, operation);

@@ -298,5 +298,7 @@ export function answeredWithNull(model: AnyModel, history: History): readonly Op
   const [absent, unknown] = [modelWith(model, { nil: 'absent' }), modelWith(model, { nil: 'unknown' })];
   const seen = (one: AnyModel, operation: Operation): number =>
     accessesOf(one, operation).filter(({ sees }) => sees !== undefined).length;
-  return operationsOf(history).filter((one) => counts(absent, one) && seen(unknown, one) < seen(absent, one));
+  return operationsOf(history).filter(
+    (one) => counts(absent, one) && (!counts(unknown, one) || seen(unknown, one) < seen(absent, one)),
+  );
 }

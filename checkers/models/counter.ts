@@ -1,3 +1,4 @@
+import type { Value } from '../../engine/history.js';
 import type { Operation } from '../history/operation.js';
 import { counterMonitor, type CounterRole } from '../monitors/counter.js';
 import { showValue } from '../values.js';
@@ -26,8 +27,8 @@ function counterGiven(known: ModelOptions): Model<number> {
       read: {
         also: READ_NAMES,
         pure: true,
-        step: (state, { output }) => (output === undefined || output === state ? [state] : []),
-        reads: ({ output }) => output,
+        step: (state, { output }) => (output === undefined || (output ?? 0) === state ? [state] : []),
+        reads: ({ output }) => countIn(output),
         ...(known.nil === 'unknown' && { silent: ({ output }) => output === null }),
       },
     },
@@ -42,13 +43,17 @@ function counterGiven(known: ModelOptions): Model<number> {
 
 /**
  * An integer counter with `add` and `read`, starting at 0. Without an argument, `increment` adds 1 and `decrement`
- * subtracts 1.
+ * subtracts 1. An absent counter reads as 0 or as null.
  */
 export const counter = counterGiven({});
 
 function roleOf({ f, input, output }: Operation): CounterRole {
-  if (f === 'read' || READ_NAMES.includes(f)) return { read: output };
+  if (f === 'read' || READ_NAMES.includes(f)) return { read: countIn(output) };
   return { add: f === 'add' || ADD_NAMES.includes(f) ? amount(input) : -amount(input) };
+}
+
+function countIn(output: Value | undefined): Value | undefined {
+  return output === null ? 0 : output;
 }
 
 function amount(input: unknown): number {

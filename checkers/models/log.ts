@@ -29,7 +29,7 @@ export const log = defineModel<Entries>({
     length: {
       also: ['size'],
       pure: true,
-      step: (state, { output }) => (output === undefined || output === state.length ? [state] : []),
+      step: (state, { output }) => (output === undefined || (output ?? 0) === state.length ? [state] : []),
     },
   },
   foresee: (required) => whereOffsetsAreKnown(required),

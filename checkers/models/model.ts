@@ -206,6 +206,11 @@ export interface Monitor {
    * @returns undefined if the monitor cannot decide this history.
    */
   judge(model: AnyModel, operations: readonly Operation[], cut: number): MonitorVerdict | undefined;
+  /**
+   * Starts an online check of one object, for a monitor that needs neither invocations nor an order. The function
+   * receives each successful operation when it returns, and returns false at the first violation.
+   */
+  online?(): (operation: Operation) => boolean;
 }
 
 /**
@@ -322,7 +327,9 @@ export function describe(model: AnyModel | undefined, operation: Operation): str
   const words = [operation.f];
   if (operation.key !== undefined) words.push(showValue(operation.key));
   if (operation.input !== null) words.push(showValue(operation.input));
-  if (operation.output !== undefined && canonical(operation.output) !== canonical(operation.input)) {
+  // An update's completion usually repeats its input, but a read's result matters even if it is null.
+  const isRead = model !== undefined && isPure(model, operation);
+  if (operation.output !== undefined && (isRead || canonical(operation.output) !== canonical(operation.input))) {
     words.push(`→ ${showValue(operation.output)}`);
   }
   return words.join(' ');

@@ -44,9 +44,10 @@ export function counterMonitor(role: (operation: Operation) => CounterRole): Mon
       }
       const counted: Read[] = [];
       for (const operation of reads) {
-        const added = Number((role(operation) as { readonly read: unknown }).read) - first;
+        const { read } = role(operation) as { readonly read: unknown };
+        const added = Number(read) - first;
         const seen = added / (unit === 0 ? 1 : unit);
-        const isCount = typeof operation.output === 'number' && Number.isInteger(seen) && seen >= 0;
+        const isCount = typeof read === 'number' && Number.isInteger(seen) && seen >= 0;
         if (!isCount) return { verdict: 'violation', part: [operation] };
         counted.push({ operation, seen });
       }

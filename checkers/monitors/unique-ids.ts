@@ -15,4 +15,12 @@ export const uniqueIdsMonitor: Monitor = {
     }
     return { verdict: 'ok', order };
   },
+  online() {
+    const given = new ValueMap<true>();
+    return ({ output }) => {
+      const isNew = output === undefined || given.get(output) === undefined;
+      given.set(output, true);
+      return isNew;
+    };
+  },
 };

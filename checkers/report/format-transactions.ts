@@ -8,6 +8,7 @@ import type { Anomaly, CycleStep, ShownTransaction } from '../transactions/anoma
 import type { IsolationVerdict } from '../transactions/isolation-verdicts.js';
 import { isolationLevels, LEVELS, type AnomalyName } from '../transactions/levels.js';
 import { describePhenomena, PHENOMENA } from '../transactions/phenomena.js';
+import { MERGED_LISTS } from '../transactions/merged-lists.js';
 import { breaks, type TransactionsResult } from '../transactions/transactions.js';
 import type { WeakIsolationResult } from '../transactions/weak-isolation.js';
 
@@ -29,8 +30,9 @@ export function formatTransactions(result: TransactionsResult, options: FormatOp
   const paint = painter(options.colour === true);
   const columns = options.columnsMax ?? COLUMNS_MAX;
   const totals = paint.dim(`${counted(result.transactions, 'transaction')}, ${result.kind}`);
-  if (result.consistency === 'all') return lattice(result, paint, totals, columns).join('\n');
-  const lines = [`${head(result, paint)}   ${totals}`, ...openLevels(result, paint)];
+  if (result.consistency === 'all')
+    return [...lattice(result, paint, totals, columns), ...listNote(result, paint)].join('\n');
+  const lines = [`${head(result, paint)}   ${totals}`, ...openLevels(result, paint), ...listNote(result, paint)];
   // List the anomalies that violate the requested level first, followed by the other anomalies in the order in which
   // they were found.
   const rank = (anomaly: Anomaly): number => (breaks(anomaly, result.consistency) ? 0 : 1);
@@ -63,6 +65,14 @@ export function formatWeakIsolation(result: WeakIsolationResult, options: Format
   const head = verdict === 'ok' ? `${paint.good('✓')} ${level}` : `${paint.bad('✗')} not ${level}`;
   const found = result.anomalies.flatMap((one) => described(one, paint, options.columnsMax ?? COLUMNS_MAX));
   return [`${head}   ${totals}`, ...found].join('\n');
+}
+
+/** Says which definition of a list applies, if the verdict on `causal` depends on it. */
+function listNote({ consistency, assumptions, counts }: TransactionsResult, paint: Painter): string[] {
+  if (assumptions.includes(MERGED_LISTS)) return [paint.dim(`  assuming that ${MERGED_LISTS}`)];
+  if (!('incompatible-order' in counts) || (consistency !== 'all' && consistency !== 'causal')) return [];
+  const hint = consistency === 'all' ? '; --consistency causal allows replicas to merge appends' : '';
+  return [paint.dim(`  assuming that each list has one chain of versions${hint}`)];
 }
 
 function head(result: TransactionsResult, paint: Painter): string {

@@ -4,7 +4,8 @@ import type { ConsistencyOptions } from '../consistency/consistency-options.js';
 import { consistencyNamed } from '../consistency/levels.js';
 import { linearizable, type CheckOptions } from '../linearizability/linearizable.js';
 import type { AnyModel } from '../models/model.js';
-import { transactions, type TransactionOptions } from '../transactions/transactions.js';
+import { MERGED_LISTS, mergedListsAsRegisters } from '../transactions/merged-lists.js';
+import { transactions, type TransactionOptions, type TransactionsResult } from '../transactions/transactions.js';
 import type { Workload, WorkloadOptions } from '../workloads/workload.js';
 import type { Judgement } from './judgement.js';
 import { ofLevels } from './of-levels.js';
@@ -58,8 +59,19 @@ function checkLevel(history: History, model: AnyModel, level: string, options: O
  * @throws UnknownLevelError if the level is unknown.
  */
 export function checkTransactions(history: History, options: TransactionOptions): Judgement {
-  const judgement = ofTransactions(transactions(history, options));
+  const judgement = ofTransactions(withMergedLists(history, options));
   return unlessVacuous(judgement, options.consistency, () => whyTransactionsVacuous(history, options));
+}
+
+/** Like `transactions`, except that lists may diverge under causal consistency. */
+function withMergedLists(history: History, options: TransactionOptions): TransactionsResult {
+  const result = transactions(history, options);
+  const { consistency: level, counts, kind } = result;
+  const diverges = level === 'causal' && 'incompatible-order' in counts && !('duplicate-append' in counts);
+  const registers = diverges ? mergedListsAsRegisters(history) : null;
+  if (registers === null) return result;
+  const merged = transactions(registers, { ...options, kind: 'rw-register', initial: null, linearizableKeys: false });
+  return { ...merged, kind, assumptions: [MERGED_LISTS] };
 }
 
 /**

@@ -48,7 +48,9 @@ export const counterBounds: Workload = eachKey({
 
 /** Marks the check as vacuous if the counter stayed at 0 because no add succeeded. */
 export function requireAdd(operations: readonly Operation[], findings: WorkloadFindings): void {
-  const isObserved = operations.some(({ f, outcome, output }) => f === 'read' && outcome === 'ok' && output !== 0);
+  const isObserved = operations.some(
+    ({ f, outcome, output }) => f === 'read' && outcome === 'ok' && (output ?? 0) !== 0,
+  );
   findings.requireWrite(
     operations.filter(({ f }) => f === 'add'),
     isObserved,
@@ -67,7 +69,9 @@ export function amountOf(add: Operation): number {
   throw badOperation(add, `the amount added is ${showValue(add.input)}`, 'an integer');
 }
 
+/** Returns the result of a read. Null means that the counter is absent, which counts as 0. */
 export function numberRead(read: Operation): number {
+  if (read.output === null) return 0;
   if (typeof read.output === 'number') return read.output;
   throw badOperation(read, `the read returned ${showValue(read.output)}`, 'a number');
 }

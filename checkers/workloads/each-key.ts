@@ -85,6 +85,12 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
   const broken = results.filter(([, { verdict }]) => verdict === 'violation');
   const open = results.filter(([, { verdict }]) => verdict === 'undecided');
   const [first] = broken.length > 0 ? [] : open;
+  // Each limit is reported for one key only.
+  const limits = new Map(
+    results.flatMap(([key, { notChecked = [] }]) =>
+      notChecked.map(({ check, reason }) => [check, withKey(key, reason)] as const),
+    ),
+  );
   return {
     workload,
     verdict: broken.length > 0 ? 'violation' : open.length > 0 ? 'undecided' : 'ok',
@@ -94,6 +100,7 @@ function merged(workload: string, results: readonly (readonly [Value, WorkloadRe
       .flatMap(([key, { findings }]) => findings.map((one) => ({ ...one, says: withKey(key, one.says) }))),
     counts,
     notes: results.slice(0, KEYS_SHOWN).flatMap(([key, { notes }]) => notes.map((note) => withKey(key, note))),
+    ...(limits.size > 0 && { notChecked: Array.from(limits, ([check, reason]) => ({ check, reason })) }),
     steps: results.reduce((sum, [, { steps }]) => sum + steps, 0),
     memoryBytes: results.reduce((most, [, { memoryBytes }]) => Math.max(most, memoryBytes), 0),
     ...(first?.[1].open !== undefined && { open: withKey(first[0], first[1].open) }),

@@ -41,6 +41,7 @@ export const kafka: Workload = eachKey({
       for (const log of logs.values()) unseen += checkLog(log, withoutResult === 0, findings);
       for (const exchange of all) checkExchange(exchange, findings);
       checkClients(found, findings);
+      noteLimits(found, findings);
       // These messages might have been polled later, so the history ends too early for a verdict.
       if (unseen > 0) findings.open = `${unseen} unseen: acknowledged but not polled by the end of the history`;
       else if (messages === exchanges.size) findings.comparedNothing('nothing was sent or polled');
@@ -53,6 +54,16 @@ export const kafka: Workload = eachKey({
     return findings.result('kafka', exchanges.size);
   },
 });
+
+function noteLimits({ operations, exchanges }: KafkaHistory, { notChecked }: WorkloadFindings): void {
+  const all = [...exchanges.values()];
+  if (all.some(({ lacksResult }) => lacksResult))
+    notChecked.push({ check: 'lost-write', reason: 'the results of some polls are missing' });
+  if (operations.some(({ f, outcome }) => f === 'subscribe' && outcome !== 'failed'))
+    notChecked.push({ check: 'the order between polls', reason: 'after subscribe, a rebalance may move a consumer' });
+  if (all.filter(({ sent, polled }) => sent.length > 0 && sent.length + polled.length > 1).length > 1)
+    notChecked.push({ check: 'G0 and G1c', reason: 'this workload does not look for cycles between transactions' });
+}
 
 function isStep(step: Value, f: string): boolean {
   return Array.isArray(step) && step[0] === f;

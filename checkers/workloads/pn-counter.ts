@@ -40,6 +40,8 @@ export const pnCounter: Workload = eachKey({
         return `read ${read.id}, ${which} by process ${read.process}, returned ${shown}, expected ${sum}${unanswered}`;
       });
     }
+    if (final.length === 1 && new Set(operations.map(({ process }) => process)).size > 1)
+      findings.notChecked.push({ check: 'agreement between clients', reason: 'there is only one final read' });
     requireAdd(operations, findings);
     if (final.length === 0)
       findings.comparedNothing(

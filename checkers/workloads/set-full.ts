@@ -83,6 +83,8 @@ export const setFull = eachKey<SetFullOptions>({
     for (const element of all) checkElement(element, options, findings, tally);
     tally.latencies.sort((a, b) => a - b);
     findings.notes.push(...notesOf(tally));
+    if (tally.neverRead > 0)
+      findings.notChecked.push({ check: 'loss of the last elements', reason: 'no read began after they were added' });
     if (tally.latencies.length === 0) {
       findings.comparedNothing(reads.length === 0 ? 'the set was never read' : 'no element became stable');
     }

@@ -1,5 +1,6 @@
 import type { History, HistoryEvent, Value } from '../../engine/history.js';
 import type { Micros } from '../../engine/time.js';
+import type { NotChecked } from '../../engine/trace/record.js';
 import { BudgetMeter, DEFAULT_BUDGET, type Budget, type Exhausted, type Spent } from '../budget.js';
 import type { Operation } from '../history/operation.js';
 import { HistoryError } from '../history/well-formed.js';
@@ -75,6 +76,8 @@ export interface WorkloadResult extends Spent {
   readonly counts: Readonly<Record<string, number>>;
   /** Observations that are not violations, such as `3 recovered: never acknowledged, but read`. */
   readonly notes: readonly string[];
+  /** The limits of the check that this history came near. */
+  readonly notChecked?: readonly NotChecked[];
   /** The notes that the report of a run shows beside the number of operations. */
   readonly measured?: readonly string[];
   /** For `set-full` without keys: the time that each element took to appear in all later reads, in ascending order. */
@@ -98,6 +101,7 @@ const SHOWN_OF_EACH = 4;
 /** Collects the anomalies of one workload check and tracks its budget. */
 export class WorkloadFindings {
   readonly notes: string[] = [];
+  readonly notChecked: NotChecked[] = [];
   /** The reason for an undecided verdict. It is ignored if there is a violation. */
   open: string | undefined;
   private readonly findings: WorkloadFinding[] = [];
@@ -153,6 +157,7 @@ export class WorkloadFindings {
       findings,
       counts: Object.fromEntries(this.counts),
       notes,
+      ...(this.notChecked.length > 0 && { notChecked: this.notChecked }),
       ...this.meter.spent,
       ...(undecided && open !== undefined && { open }),
       ...(undecided && this.isVacuous && { comparedNothing: true }),

@@ -24,6 +24,7 @@ import {
   type Workload,
 } from '../../checkers/index.js';
 import { locateProblems } from '../../checkers/formats/read-history.js';
+import { MERGED_LISTS, mergedListsAsRegisters } from '../../checkers/transactions/merged-lists.js';
 import { checkSingleOperations, checkTransactions, checkWorkload } from '../../checkers/verdict/check.js';
 import { countsTime, LEVELS } from '../../checkers/transactions/levels.js';
 import { showValue } from '../../checkers/values.js';
@@ -31,6 +32,7 @@ import type { Micros, Value } from '../../engine/index.js';
 import { InternalError, UsageError } from '../../engine/errors.js';
 import { nearest } from '../nearest.js';
 import { checkTransactionsWithout, checkWithout, withAssumptions, type CheckedWith } from './history-prefixes.js';
+import { historyLimits } from './history-limits.js';
 
 /** A setting found in the results folder of a Jepsen or Maelstrom run. `source` says where it was found. */
 interface Recorded<T> {
@@ -46,7 +48,8 @@ export interface RecordedSettings {
   readonly model?: Recorded<string>;
   /** The initial value of registers; null if they start empty. */
   readonly initial?: Recorded<Exclude<ModelOptions['initial'], undefined>>;
-  readonly isolation?: Recorded<IsolationLevel>;
+  /** The strongest level that the test lists, and any `others` that this level does not imply. */
+  readonly isolation?: Recorded<IsolationLevel> & { readonly others?: readonly string[] };
   /** Notes about the run's files, to be shown with the verdict. */
   readonly notes?: readonly string[];
 }
@@ -94,7 +97,12 @@ export function checkHistory(read: ReadHistory, shown: string, asked: Asked): Ch
   const recorded = asked.model === undefined && takesLevel(model?.value, asked.consistency) ? model : undefined;
   const judged = located(read, shown, () => checkByModel(read, { ...asked, model: asked.model ?? recorded?.value }));
   const ofModel = recorded && `model ${recorded.value}, according to ${recorded.source}; --model overrides it`;
-  return withNotes(judged, [...notes, ofModel]);
+  const limits = historyLimits(judged.judgement, read.history, judged.model);
+  return withNotes(judged, [
+    ...notes,
+    ofModel,
+    ...limits.map(({ check, reason }) => `not checked: ${check} (${reason})`),
+  ]);
 }
 
 function checkByModel(read: ReadHistory, asked: Asked): CheckedHistory {
@@ -197,6 +205,7 @@ function checkAsTransactions({ history, hasTimes }: ReadHistory, asked: Asked): 
   return withNotes({ ...judged, model: undefined }, [
     recorded && initialNote(recorded),
     isolation && `level ${isolation.value}, according to ${isolation.source}; --consistency overrides it`,
+    isolation?.others && `not checked: ${isolation.others.join(', ')} (also listed in ${isolation.source})`,
   ]);
 }
 
@@ -258,7 +267,9 @@ function certified(judged: CheckedHistory, history: ReadHistory['history']): boo
   if (judgement.kind === 'linearizability' && model !== undefined)
     return certificateFault(history, model, judgement.result) ?? true;
   if (judgement.kind !== 'transactions' || judgement.verdict === 'violation') return false;
-  const { levels, consistency, kind } = judgement.result;
+  const { levels, consistency, kind, assumptions, certificate: order } = judgement.result;
+  if (assumptions.includes(MERGED_LISTS))
+    return commitOrderFault(mergedListsAsRegisters(history)!, 'causal', order!, { kind: 'rw-register' }) ?? true;
   const initial = 'initial' in judged ? judged.initial : undefined;
   const asked = levels.filter(({ level }) => consistency === ALL || level === consistency);
   for (const { level, certificate } of asked) {

@@ -151,11 +151,14 @@ function ednValue(text: string): Value | undefined {
  */
 function isolationIn(log: string): RecordedSettings['isolation'] {
   const listed = /^[{ ]:consistency-models\s+#?[([{]([^)\]}]*)/m.exec(log) ?? /--consistency-models[ =](\S+)/.exec(log);
-  const levels = (listed?.[1]?.match(/[\w-]+/g) ?? [])
-    .map((name) => (name === 'strong-serializable' ? 'strict-serializable' : name))
-    .filter((name): name is IsolationLevel => Object.hasOwn(isolationLevels, name));
-  if (levels.length === 0) return undefined;
-  return { value: levels.reduce((best, level) => (impliesLevel(level, best) ? level : best)), source: 'jepsen.log' };
+  const names = (listed?.[1]?.match(/[\w-]+/g) ?? []).map((name) =>
+    name === 'strong-serializable' ? 'strict-serializable' : name,
+  );
+  const isKnown = (name: string): name is IsolationLevel => Object.hasOwn(isolationLevels, name);
+  if (!names.some(isKnown)) return undefined;
+  const value = names.filter(isKnown).reduce((best, level) => (impliesLevel(level, best) ? level : best));
+  const others = names.filter((name) => !isKnown(name) || !impliesLevel(value, name));
+  return { value, source: 'jepsen.log', ...(others.length > 0 && { others }) };
 }
 
 /** Converts the options of Jepsen's bank test into workload parameters, such as `:100,overdraft`. */

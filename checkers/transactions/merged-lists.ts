@@ -56,15 +56,20 @@ export function mergedListsAsRegisters(history: History): History | null {
 }
 
 function itemsIn({ f, value }: MicroOperation): string[] {
-  return (f === 'r' ? listOf(value) : [value]).map((item) => canonical(item));
+  return (f === 'r' ? listOf(value) : [value]).map((item) => nameOf(item));
+}
+
+/** Unlike `showValue`, this never gives two values the same name. */
+function nameOf(value: Value): string {
+  return typeof value === 'string' && /^[\w-]+$/.test(value) ? `:${value}` : canonical(value);
 }
 
 function has(key: Value, item: string): string {
-  return `${canonical(key)} has ${item}`;
+  return `${nameOf(key)} has ${item}`;
 }
 
 function neighbours(key: Value, items: readonly string[]): { register: string; pair: readonly [string, string] }[] {
   return items
     .slice(1)
-    .map((item, i) => ({ register: `${canonical(key)} orders ${items[i]}, ${item}`, pair: [items[i]!, item] }));
+    .map((item, i) => ({ register: `${nameOf(key)} orders ${items[i]}, ${item}`, pair: [items[i]!, item] }));
 }

@@ -5,7 +5,12 @@ import { consistencyNamed } from '../consistency/levels.js';
 import { linearizable, type CheckOptions } from '../linearizability/linearizable.js';
 import type { AnyModel } from '../models/model.js';
 import { MERGED_LISTS, mergedListsAsRegisters } from '../transactions/merged-lists.js';
-import { transactions, type TransactionOptions, type TransactionsResult } from '../transactions/transactions.js';
+import {
+  breaks,
+  transactions,
+  type TransactionOptions,
+  type TransactionsResult,
+} from '../transactions/transactions.js';
 import type { Workload, WorkloadOptions } from '../workloads/workload.js';
 import type { Judgement } from './judgement.js';
 import { ofLevels } from './of-levels.js';
@@ -71,7 +76,17 @@ function withMergedLists(history: History, options: TransactionOptions): Transac
   const registers = diverges ? mergedListsAsRegisters(history) : null;
   if (registers === null) return result;
   const merged = transactions(registers, { ...options, kind: 'rw-register', initial: null, linearizableKeys: false });
-  return { ...merged, kind, assumptions: [MERGED_LISTS] };
+  // The translation is valid only for this level.
+  const anomalies = merged.anomalies.filter((one) => breaks(one, 'causal'));
+  return {
+    ...merged,
+    ...{ kind, anomalies, phenomena: result.phenomena, assumptions: [MERGED_LISTS] },
+    ...(merged.verdict === 'violation'
+      ? { strongest: result.strongest, not: result.not, notAlso: result.notAlso }
+      : { strongest: ['causal'], not: [], notAlso: [] }),
+    levels: merged.levels.filter((one) => one.level === 'causal'),
+    counts: Object.fromEntries(anomalies.map(({ name }) => [name, merged.counts[name]])),
+  };
 }
 
 /**

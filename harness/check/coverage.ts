@@ -9,6 +9,7 @@ import { levelOf } from './history-check.js';
 import type { Progress } from './progress.js';
 import type { JudgedProperty } from './properties.js';
 import { requestCoverage } from './request-coverage.js';
+import { runLimits } from './run-limits.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { Scenario } from '../schema/scenario.js';
 
@@ -59,6 +60,7 @@ export function coverageOf(scenario: Scenario, results: CheckResults): CheckCove
     ...requests,
     ...finalReads,
     ...reportedNotChecked,
+    ...runLimits(scenario, results).map(({ check, reason }) => optional(check, reason)),
   ]);
 }
 

@@ -1,0 +1,41 @@
+import type { Judgement } from '../../checkers/index.js';
+import type { NotChecked, RunResult } from '../../engine/index.js';
+import { isComposed } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { modelOf, type Scenario } from '../schema/scenario.js';
+import type { BoundaryJudgement } from './boundaries.js';
+import { historyLimits } from './history-limits.js';
+import { readNamesOf } from './read-names.js';
+
+interface RunResults {
+  readonly result: RunResult;
+  readonly judgement: Judgement | null;
+  readonly boundaries: readonly BoundaryJudgement[];
+}
+
+/** Returns the limits that a run came near, including those of its history's check. */
+export function runLimits(scenario: Scenario, { result, judgement, boundaries }: RunResults): NotChecked[] {
+  const limits = historyLimits(judgement, result.history, modelOf(scenario));
+  // A part counts as checked if one of its copies passed.
+  const passed = new Set(boundaries.filter((one) => one.judgement?.verdict === 'ok').map(({ part }) => part));
+  for (const { part, judgement: own } of boundaries)
+    if (own?.verdict === 'undecided' && own.isUnanswered !== true && passed.delete(part))
+      limits.push({ check: `some copies of ${part}`, reason: own.open! });
+  if (isComposed(scenario.protocol) && (scenario.network?.duplicate ?? 0) > 0)
+    limits.push({ check: 'duplicated calls', reason: 'the network never duplicates a call between parts' });
+  return [...limits, ...(judgement?.verdict === 'violation' ? [] : crashLimits(scenario, result))];
+}
+
+/** Only the scenario's own crashes count, because a campaign varies the disks and the times of the crashes that it adds. */
+function crashLimits({ protocol, faults = [], disk, check }: Scenario, result: RunResult): NotChecked[] {
+  const crashes = faults.flatMap((one) => (one.do === 'crash' || one.do === 'restart' ? (one.at ?? 0) : []));
+  if (crashes.length === 0 || result.ending !== 'finished' || nodeKindOf(protocol).hasFinalReads === true) return [];
+  const limits: NotChecked[] = [];
+  if (protocol.onDisk !== undefined && disk === undefined && result.statistics.syncs === 0)
+    limits.push({ check: 'missing syncs', reason: 'in a run without "disk", a crash keeps unsynced writes' });
+  const reads = check === undefined || result.finalPhase !== undefined ? [] : readNamesOf(check).names;
+  const lastRead = result.history.findLast(({ type, f }) => type === 'ok' && reads.includes(f))?.time ?? Infinity;
+  if (crashes.some((at) => at > lastRead && at <= result.virtualTime))
+    limits.push({ check: 'lost writes', reason: 'no read followed the last crash; set finalReads: true' });
+  return limits;
+}

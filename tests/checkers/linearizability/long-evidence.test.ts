@@ -89,7 +89,7 @@ describe('the evidence at the end of a long history with repeated values', () =>
       [0, 'enqueue', 1],
       empty,
     );
-    expect(texts(evidenceOf(queued, queue))).toEqual(['enqueue 1', 'dequeue']);
+    expect(texts(evidenceOf(queued, queue))).toEqual(['enqueue 1', 'dequeue → null']);
   });
   test('is small when operations overlap and time out', () => {
     const sizes: number[] = [];

@@ -8,6 +8,7 @@ import { addressInfo, canonical, destinationOf, isIpv6, UNIX_PORT } from '../../
 import { hiddenKey, hiddenValue } from './hidden-key.js';
 import { findSocketFile } from './socket-files.js';
 import { errnoOf, systemError } from './system-errors.js';
+import type { TcpTimeouts } from '../../system/net/prober.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack } from '../../system/net/tcp-stack.js';
 import { connectionWaits, type OpenSocket } from '../../system/net/connection-waits.js';
@@ -184,6 +185,13 @@ export class SocketHandle extends Referenced {
   setKeepAlive(isEnabled: boolean, delayS: number): number {
     this.#connection?.setKeepAlive(isEnabled ? (delayS > 0 ? delayS : KEEP_ALIVE_DEFAULT_S) * 1000 * US_PER_MS : null);
     return 0;
+  }
+
+  /** Sets the socket options that Node has no API for. Built-in services use it. */
+  setTimeouts(timeouts: TcpTimeouts): void {
+    if (this.#connection === null) return;
+    this.#connection.prober.setTimeouts(timeouts);
+    this.#connection.retransmitter.userTimeout = timeouts.userTimeout;
   }
 
   /** Nagle's algorithm is not simulated. */

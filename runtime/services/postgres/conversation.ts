@@ -2,13 +2,22 @@ import { assert } from '../../../engine/errors.js';
 import { isClockValue } from './sql/refusals.js';
 import { rewrite, type RewrittenSql, type Statement } from './sql/rewrite.js';
 import type { SessionSettings } from './sql/virtual-settings.js';
-import { bodyOf, message, parseBind, stringAt, withBindValues, type WireMessage } from './wire.js';
+import {
+  bodyOf,
+  errorFields,
+  message,
+  parameterTypes,
+  parseBind,
+  stringAt,
+  withBindValues,
+  type WireMessage,
+} from './wire.js';
 
 /** Sees what a client sends, and returns what the real server gets. Both methods may refuse it. */
 export interface StatementFilter {
   statement(statement: Statement): Statement;
-  /** It is called only for a value such as `now`. */
-  parameter(statement: Statement, index: number, value: string): string;
+  /** It is called only for a value such as `now`. The type is known if the client has asked for it. */
+  parameter(statement: Statement, index: number, value: string, type: number | undefined): string;
 }
 
 /** A reply that the server owes. */
@@ -16,6 +25,8 @@ interface Awaited {
   /** The letter of the request. Each statement of a Query has a `Q`, and a final `S` stands for its ReadyForQuery. */
   readonly type: string;
   readonly statement?: Statement | undefined;
+  /** The name of the prepared statement in a Describe. */
+  readonly described?: string;
 }
 
 /** The replies that complete each request. */
@@ -34,11 +45,14 @@ export class Conversation {
   isMidCycle = false;
   /** True once `synchronous_commit` has been off. */
   hasSeenAsynchronousCommit = false;
+  /** True once the backend has been told to exit, or has announced that it will. */
+  isEnding = false;
   private readonly queued: WireMessage[] = [];
   /** The number of queued messages that are known not to end a batch. */
   private examined = 0;
   private awaited: Awaited[] = [];
   private readonly prepared = new Map<string, Statement | undefined>();
+  private readonly parameterTypes = new Map<string, number[]>();
   private readonly portals = new Map<string, Statement | undefined>();
   private hasFailed = false;
   /** The request that started a COPY FROM STDIN, while the server waits for the data. */
@@ -59,6 +73,11 @@ export class Conversation {
   /** The statements that have been sent and have not completed. The server buffers replies, so some may have run. */
   get unanswered(): Statement[] {
     return this.awaited.flatMap(({ statement }) => statement ?? []);
+  }
+
+  /** The unanswered statements without those that are only being parsed. */
+  get executing(): Statement[] {
+    return this.awaited.flatMap(({ type, statement }) => (type === 'P' ? [] : (statement ?? [])));
   }
 
   queue(request: WireMessage): void {
@@ -87,6 +106,7 @@ export class Conversation {
 
   /** Makes the conversation incomplete until the backend exits. */
   expectExit(): void {
+    this.isEnding = true;
     this.copy = null;
     this.awaited.push({ type: 'S' });
   }
@@ -102,8 +122,11 @@ export class Conversation {
       this.copy = first?.type === 'E' ? 'E' : 'Q';
       // The server ignores a Sync that arrives during a copy.
       if (this.copy === 'E') this.awaited.length = 1;
+    } else if (type === 't' && first?.described !== undefined) {
+      this.parameterTypes.set(first.described, parameterTypes(body));
     } else if (type === 'E') {
       this.hasFailed = true;
+      this.isEnding ||= errorFields(body)['V'] === 'FATAL';
       const ready = this.awaited.findIndex((one) => one.type === 'S');
       this.awaited = ready < 0 ? [{ type: 'S' }] : this.awaited.slice(ready);
       // The server reports an error before it releases the transaction's locks. Only ReadyForQuery follows that.
@@ -125,6 +148,7 @@ export class Conversation {
 
   private expect(request: WireMessage): WireMessage {
     const { type, body } = request;
+    this.isEnding ||= type === 'X';
     if (type === 'Q') {
       const { sql, statements } = this.filtered(stringAt(body, 0)[0]);
       for (const statement of statements) this.awaited.push({ type, statement });
@@ -136,12 +160,14 @@ export class Conversation {
       const [text, end] = stringAt(body, next);
       const { sql, statements } = this.filtered(text);
       this.prepared.set(name, statements[0]);
+      this.parameterTypes.delete(name);
       this.awaited.push({ type, statement: statements[0] && { ...statements[0], effect: undefined } });
       return { type, body: bodyOf(name, sql, body.subarray(end)) };
     }
     if (type === 'B') return this.expectBind(request);
     if (type === 'E') this.awaited.push({ type, statement: this.portals.get(stringAt(body, 0)[0]) });
-    else if ('CD'.includes(type)) this.awaited.push({ type });
+    else if (type === 'D') this.awaited.push({ type, described: stringAt(body, 1)[0] });
+    else if (type === 'C') this.awaited.push({ type });
     // Terminate and unknown messages get no ReadyForQuery, but the backend exits.
     else if (!'Hdcf'.includes(type)) this.awaited.push({ type: 'S' });
     return request;
@@ -155,7 +181,10 @@ export class Conversation {
     this.portals.set(portal, statement);
     this.awaited.push({ type });
     if (statement === undefined || !values.some(isSuspect)) return request;
-    const sent = values.map((value, i) => (isSuspect(value) ? this.filter.parameter(statement, i, value) : value));
+    const types = this.parameterTypes.get(name);
+    const sent = values.map((value, i) =>
+      isSuspect(value) ? this.filter.parameter(statement, i, value, types?.[i]) : value,
+    );
     return { type, body: withBindValues(body, sent) };
   }
 

@@ -3,6 +3,8 @@ import { EPOCH_MS } from '../../system/process.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import { Inspector } from './inspector.js';
 import type { QueryChecks, RunQuery } from './invariants.js';
+import { LimitNotes } from './limits/limit-notes.js';
+import { readSchemaSummary, type SchemaSummary } from './limits/schema-summary.js';
 import { acquireCluster, releaseCluster } from './real/cluster-pool.js';
 import type { RealCluster } from './real/cluster.js';
 import type { Snapshot } from './real/data-directory.js';
@@ -22,9 +24,18 @@ const OBSERVER = {
   client_encoding: 'UTF8',
 };
 
+const DEFAULT_CONNECTIONS_MAX = 100;
+/** The monitor and the observer. */
+const OWN_CONNECTIONS = 2;
+/** The default of `superuser_reserved_connections`. */
+const RESERVED_CONNECTIONS = 3;
+const LISTEN = /\blisten\b/i;
+
 export interface DatabaseSetup {
   /** The state at the start of the run, and after the disk is wiped. */
   readonly initial: Snapshot;
+  readonly schema: SchemaSummary;
+  readonly maxConnections?: number | undefined;
   readonly checks?: QueryChecks;
   /** Receives the state at the end of the run. */
   readonly keep?: (snapshot: Snapshot) => void;
@@ -33,6 +44,9 @@ export interface DatabaseSetup {
 /** The real cluster of one node in one run. Its files outlive the node's processes. */
 export class Database implements Device {
   setup!: DatabaseSetup;
+  limits!: LimitNotes;
+  /** True if a routine may run LISTEN, so that any session may be a listener. */
+  hasListeningRoutine = false;
   /** The number of sessions that have been opened, in all incarnations. */
   sessionCount = 0;
   /** The name other than `postgres` by which programs know the database. */
@@ -43,12 +57,45 @@ export class Database implements Device {
 
   constructor(private readonly host: Host) {}
 
+  /** True in stored repros of runtime versions 1 and 2, which keep their rules. */
+  get hasOldRules(): boolean {
+    return this.host.cluster.runtimeVersion < 3;
+  }
+
+  install(setup: DatabaseSetup): void {
+    this.setup = setup;
+    // Another session would change the names of temporary schemas in a stored repro.
+    this.limits = new LimitNotes(this.host.machine, setup.schema, () =>
+      this.hasOldRules ? undefined : readSchemaSummary(this.observe().connection),
+    );
+    for (const code of setup.schema.routines.values()) this.noteDefinition(code);
+  }
+
+  noteDefinition(sql: string): void {
+    this.hasListeningRoutine ||= !this.hasOldRules && LISTEN.test(sql);
+  }
+
+  /** Opens the observer when the programs near their limit, so that they get exactly the remaining connections. */
+  reserveConnection(openSessions: number): void {
+    const { maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
+    if (!this.hasOldRules && openSessions >= maxConnections - RESERVED_CONNECTIONS) this.observe();
+  }
+
   /** Starts the real server, if it is not running. After a crash, that includes its recovery. */
   start(): RunningCluster {
-    this.cluster ??= acquireCluster(this.setup.initial);
+    const { hasOldRules } = this;
+    const { initial, schema, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
+    this.cluster ??= acquireCluster(initial);
     return (this.running ??= new RunningCluster(
       this.cluster,
       () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()),
+      {
+        // An init program must produce the same state for all runtime versions. A login trigger would commit before its
+        // backend is known.
+        hasGate: !hasOldRules && keep === undefined && schema.loginTriggers.size === 0,
+        hasFrozenClock: hasOldRules,
+        maxConnections: maxConnections + (hasOldRules ? 0 : OWN_CONNECTIONS),
+      },
     ));
   }
 
@@ -56,12 +103,22 @@ export class Database implements Device {
     this.end('stop');
   }
 
-  inspector(): Inspector {
-    return new Inspector(() => this.observe());
+  /** @param sender the session of the statements, if it can be asked about them */
+  inspector(sender?: RealSession): Inspector {
+    return new Inspector(
+      () => (this.hasOldRules ? undefined : sender) ?? this.observe(),
+      (value) => this.limits.passedClockValue(value),
+    );
   }
 
-  committed(): void {
-    this.setup.checks?.run('commit', this.query);
+  /** @param isCertain false if the transaction may have changed nothing */
+  committed(isCertain = false): void {
+    const { checks } = this.setup;
+    checks?.run('commit', this.query);
+    if (!isCertain) return;
+    for (const name of checks?.lockedOut ?? [])
+      this.limits.report(`"${name}" after every commit`, 'at some commits, a session had locked a table of its query');
+    if (this.host.machine.isDiskFull()) this.limits.report('a full disk under PostgreSQL', 'its commits still succeed');
   }
 
   crashed(): void {

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '../../../engine/errors.js';
+import { assert, UsageError } from '../../../engine/errors.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import { locationText, shownPath } from '../../javascript/process/call-site.js';
 import { EPOCH_MS } from '../../system/process.js';
 import { Inspector } from './inspector.js';
+import { readSchemaSummary, type SchemaSummary } from './limits/schema-summary.js';
 import { acquireCluster, releaseCluster } from './real/cluster-pool.js';
 import type { Snapshot } from './real/data-directory.js';
-import type { RealSession } from './real/real-session.js';
 import { RunningCluster } from './real/running-cluster.js';
 import { refusalError } from './refusal-error.js';
 import { rewrite } from './sql/rewrite.js';
@@ -18,6 +18,8 @@ const PROGRAM = /\.[cm]?[jt]s$/;
 const UNDO = /(^|[/._-])down\.sql$/;
 /** Recent versions of pg_dump write these commands of psql, which only restrict psql itself. */
 const RESTRICT = /^\\(un)?restrict \w+$/gm;
+
+const summaries = new WeakMap<Snapshot, SchemaSummary>();
 
 export function isProgramFile(file: string): boolean {
   return PROGRAM.test(file);
@@ -60,15 +62,29 @@ export function runSqlFiles(before: Snapshot, files: readonly string[], step: nu
   }
 }
 
+/** Reads the summary once for all runs, most of which then need no session of their own for it. */
+export function summaryOf(snapshot: Snapshot): SchemaSummary {
+  if (summaries.has(snapshot)) return summaries.get(snapshot)!;
+  const cluster = acquireCluster(snapshot);
+  const running = new RunningCluster(cluster, () => EPOCH_MS * US_PER_MS);
+  try {
+    const summary = readSchemaSummary(running.openOwn({ role: 'none' }).connection);
+    assert(summary !== undefined, 'the catalog cannot be read');
+    summaries.set(snapshot, summary);
+    return summary;
+  } finally {
+    running.end('discard');
+    releaseCluster(cluster);
+  }
+}
+
 function runSqlFile(cluster: RunningCluster, file: string, seed: number): void {
   const sql = readFileSync(file, 'latin1')
     .replace(/^\xef\xbb\xbf/, '')
     .replaceAll('\r\n', '\n')
     .replace(RESTRICT, '');
   const session = cluster.openOwn({ client_encoding: 'UTF8' }, seed);
-  // A failed probe would abort a transaction of the file, so the inspector needs another session.
-  let observer: RealSession | undefined;
-  const inspector = new Inspector(() => (observer ??= cluster.openOwn({ lock_timeout: '1' })));
+  const inspector = new Inspector(() => session);
   const position = (offset: number): string => locationText(file, sql.slice(0, offset).split('\n').length);
   for (const statement of rewrite(sql).statements) {
     const { start, text } = statement;

@@ -3,7 +3,7 @@ import { CLOCK_ELEMENTS, isClockValue, refusalOfValue, type Refusal } from './sq
 import type { Statement } from './sql/rewrite.js';
 import { literal, tokensOf } from './sql/tokens.js';
 import { Buffer } from 'node:buffer';
-import { errorFields, message, type ErrorFields } from './wire.js';
+import { errorFields, message, parameterTypes, valuesAt, type ErrorFields, type WireMessage } from './wire.js';
 
 /** The OIDs of date, time, timestamp, timestamptz and timetz, and of their arrays, ranges and multiranges. */
 const TIME_TYPES = [1082, 1083, 1114, 1184, 1266, 1115, 1182, 1183, 1185, 1270, 3908, 3910, 3912, 4533, 4534, 4535];
@@ -11,15 +11,24 @@ const INVALID_DATETIME_FORMAT = '22007';
 const INVALID_TEXT_REPRESENTATION = '22P02';
 /** The commands whose constants get their types when the statement is parsed. */
 const ANALYZED_COMMAND = /^(select|insert|update|delete|merge|with|values|declare|explain|call)$/;
+const PROBE = 'splitbrain_probe';
 
 /**
- * Asks the server questions about the statements of programs, on a session of its own.
+ * Asks the server questions about the statements of programs.
  *
  * The input functions of dates and times read the real clock for values such as `now`, and cannot be replaced. Where the
  * server would read such a value as a time, `now` is replaced with the virtual time, and the other words are refused.
  */
 export class Inspector {
-  constructor(private readonly session: () => RealSession) {}
+  /**
+   * @param session returns an idle session. Only the statement's own session has its search path, its temporary tables and
+   *   its uncommitted ones.
+   * @param passed is called with a value that is left as it is, although it may be a time
+   */
+  constructor(
+    private readonly session: () => RealSession,
+    private readonly passed?: (value: string) => void,
+  ) {}
 
   /** Returns the statement with its constants replaced, or with a refusal. */
   withVirtualConstants(statement: Statement, sender: RealSession): Statement {
@@ -39,8 +48,14 @@ export class Inspector {
   }
 
   /** Returns the value to send for a parameter, or a refusal. */
-  virtualParameter({ rewritten }: Statement, index: number, value: string, sender: RealSession): string | Refusal {
-    const type = this.describe(rewritten).types[index];
+  virtualParameter(
+    { rewritten }: Statement,
+    index: number,
+    value: string,
+    sender: RealSession,
+    knownType?: number,
+  ): string | Refusal {
+    const type = knownType ?? this.describe(rewritten).types[index];
     const isTime = type === undefined ? undefined : TIME_TYPES.includes(type);
     return this.replacementOf(value, isTime, sender) ?? refusalOfValue(value);
   }
@@ -63,11 +78,14 @@ export class Inspector {
   /** @param isTime undefined if the type is unknown, as in DDL. `now()` is then a time, and `today` is text. */
   private replacementOf(value: string, isTime: boolean | undefined, sender: RealSession): string | undefined {
     const isNow = value.match(CLOCK_ELEMENTS)!.every((word) => /now/i.test(word));
+    if (isTime === undefined && !isNow) this.passed?.(value);
     if (!(isTime ?? isNow)) return value;
     if (!isNow || !(isTime ?? value.includes('('))) return undefined;
-    const [time] = this.session().connection.rows(
-      `set local timezone = ${literal(sender.connection.timeZone)}; select to_json(splitbrain_time(${sender.transactionStart}))`,
-    )[0]!;
+    const replies = this.probe([
+      ...execution(`set local timezone = ${literal(sender.connection.timeZone)}`),
+      ...execution(`select to_json(splitbrain_time(${sender.transactionStart}))`),
+    ]);
+    const [time] = valuesAt(replies.get('D')!, 0);
     return value.replace(CLOCK_ELEMENTS, time!.slice(1, -1).replace('T', ' '));
   }
 
@@ -80,14 +98,34 @@ export class Inspector {
 
   /** Parses a statement without running it, and returns the types of its parameters, or the SQLSTATE of its error. */
   private describe(sql: string): { types: number[]; error: string | undefined } {
-    const { connection } = this.session();
-    const types: number[] = [];
-    let error: string | undefined;
-    connection.send(message('P', '', sql, Buffer.alloc(2)), message('D', 'S'), message('S'));
-    connection.readUntilReady('parse a statement', ({ type, body }) => {
-      if (type === 'E') error = errorFields(body)['C'];
-      if (type === 't') for (let offset = 2; offset < body.length; offset += 4) types.push(body.readUInt32BE(offset));
-    });
-    return { types, error };
+    const replies = this.probe([message('P', PROBE, sql, Buffer.alloc(2)), message('D', `S${PROBE}`)]);
+    const [types, error] = [replies.get('t'), replies.get('E')];
+    return { types: types === undefined ? [] : parameterTypes(types), error: error && errorFields(error)['C'] };
   }
+
+  /** Sends requests that neither wait nor leave a trace in the session, and returns the last reply of each type. */
+  private probe(requests: readonly WireMessage[]): Map<string, Buffer> {
+    const { connection } = this.session();
+    const [begin, ...end] =
+      connection.status === 'I'
+        ? ['begin isolation level read committed', 'rollback']
+        : [`savepoint ${PROBE}`, `rollback to ${PROBE}`, `release ${PROBE}`];
+    const replies = new Map<string, Buffer>();
+    connection.send(...execution(begin), ...execution('set local lock_timeout = 1'), ...requests, message('S'));
+    connection.readUntilReady('parse a statement', ({ type, body }) => replies.set(type, body));
+    connection.send(message('C', `S${PROBE}`), ...end.flatMap(execution), message('S'));
+    connection.readUntilReady('roll back', () => {});
+    return replies;
+  }
+}
+
+/** Returns the requests that run a statement. A simple query would destroy the client's unnamed statement and portal. */
+function execution(sql: string): WireMessage[] {
+  return [
+    message('P', PROBE, sql, Buffer.alloc(2)),
+    message('B', PROBE, PROBE, Buffer.alloc(6)),
+    message('E', PROBE, 0),
+    message('C', `P${PROBE}`),
+    message('C', `S${PROBE}`),
+  ];
 }

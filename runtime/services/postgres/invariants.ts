@@ -18,7 +18,7 @@ const TEMPORARY_ERROR = /^(42P01|3F000|42703|55P03)$/;
 export type RunQuery = (statement: Statement) => ReturnType<RunningCluster['runAlone']>;
 
 /** The outcome of the last attempt to check an invariant. */
-type Finding = { readonly violation: string | null } | { readonly obstacle: string };
+type Finding = { readonly violation: string | null } | { readonly obstacle: string; readonly isLocked: boolean };
 
 /** The SQL invariants of one node in one run. */
 export class QueryChecks {
@@ -38,6 +38,11 @@ export class QueryChecks {
       if ((invariant.when ?? 'commit') === when && !isViolated)
         this.findings.set(invariant, this.check(invariant, query));
     }
+  }
+
+  /** The names of the invariants whose last check was skipped because of a lock. */
+  get lockedOut(): string[] {
+    return [...this.findings].flatMap(([{ name }, last]) => ('obstacle' in last && last.isLocked ? name : []));
   }
 
   /** @param releaseLocks ends all sessions of the programs */
@@ -62,7 +67,8 @@ export class QueryChecks {
     const { error, rows } = result;
     if (error === undefined) return { violation: rows.length === 0 ? null : `${this.node} has ${rowsText(result)}` };
     const problem = readable(error['M']!);
-    if (TEMPORARY_ERROR.test(error['C'] ?? '')) return { obstacle: problem };
+    if (TEMPORARY_ERROR.test(error['C'] ?? ''))
+      return { obstacle: problem, isLocked: error['C'] === LOCK_NOT_AVAILABLE };
     throw new UsageError('postgres', `the query of the invariant "${name}" failed: ${problem}`, error['H']);
   }
 }

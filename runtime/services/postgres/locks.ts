@@ -21,9 +21,26 @@ const OTHER_WAITS: Readonly<Partial<Record<string, Refusal>>> = {
   BufferPin: { what: 'a VACUUM that waits for the page of another session', advice: 'skip VACUUM in simulations' },
 };
 
-/** Returns a refusal if the process is in a wait that `blockersOf` does not report. */
-export function refusalOfWait(monitor: RealConnection, pid: number): Refusal | undefined {
-  return OTHER_WAITS[monitor.rows(`select wait_event from pg_stat_get_activity(${pid})`)[0]?.[0] ?? ''];
+/** Returns a refusal for a wait that `blockersOf` does not report. */
+export function refusalOfWait({ event }: Activity): Refusal | undefined {
+  return OTHER_WAITS[event];
+}
+
+/** The state of a process. The fields are empty if they do not apply, and the transaction is read before the wait. */
+export interface Activity {
+  readonly transaction: string;
+  readonly eventType: string;
+  readonly event: string;
+}
+
+/** Returns a function that asks for the state of a process. It is called for each commit, so its query is prepared. */
+export function activityReader(monitor: RealConnection): (pid: number) => Activity {
+  monitor.rows(`set plan_cache_mode = force_generic_plan; prepare activity (int) as
+    select backend_xid, wait_event_type, wait_event from pg_stat_get_activity($1)`);
+  return (pid) => {
+    const [transaction, eventType, event] = monitor.rows(`execute activity (${pid})`)[0] ?? [];
+    return { transaction: transaction ?? '', eventType: eventType ?? '', event: event ?? '' };
+  };
 }
 
 /** A request for a lock that has not been granted. */

@@ -1,12 +1,20 @@
 import type { Machine } from '../../../engine/programs/operating-system.js';
+import type { Micros } from '../../../engine/time.js';
 import type { Backend } from './backend.js';
-import { blockersOf, cycleThrough, lockWaits, refusalOfWait } from './locks.js';
+import { activityReader, blockersOf, cycleThrough, lockWaits, refusalOfWait, type Activity } from './locks.js';
+import { GATE_EVENT } from './real/commit-gate.js';
 import type { RunningCluster } from './real/running-cluster.js';
 import { waitUntil } from './real/wait.js';
 
 /** Most statements finish sooner than this, so the monitor is not asked about them. */
 const FIRST_CHECK_MS = 0.5;
+const COMMIT_CHECK_MS = 0.05;
 const OTHER_WAITS_CHECK_MS = 50;
+/**
+ * The time between a transaction's last action and its visibility. Most commits are quick, but the slowest last as long as
+ * a round trip on the default network, so that statements which were sent together often overlap.
+ */
+const COMMIT_TIME = { instantFraction: 0.25, max: 10_000 } as const;
 
 /** A session, as the scheduler sees it. */
 export interface Scheduled {
@@ -16,19 +24,22 @@ export interface Scheduled {
 }
 
 /**
- * Runs the real backends one at a time, each until it is idle, blocked or sleeping. PostgreSQL's isolation tester uses
- * the same rule to get repeatable interleavings.
+ * Runs the real backends one at a time, each until it is idle, blocked, sleeping or committing. PostgreSQL's isolation
+ * tester uses a similar rule to get repeatable interleavings.
  */
 export class Lockstep {
   /** The open sessions, oldest first. */
   readonly sessions = new Set<Scheduled>();
+  private readonly activityOf: (pid: number) => Activity;
 
   /** @param committed is called whenever a transaction may have committed, before any other session runs */
   constructor(
     private readonly cluster: RunningCluster,
     private readonly machine: Machine,
-    private readonly committed: () => void,
-  ) {}
+    private readonly committed: (isCertain: boolean) => void,
+  ) {
+    this.activityOf = activityReader(cluster.monitor);
+  }
 
   /**
    * Starts a backend with `begin` and runs it. Then it runs every session whose lock has been granted, in an order that
@@ -38,16 +49,19 @@ export class Lockstep {
     const affected = new Set<Scheduled>();
     this.cluster.updateClock();
     begin();
-    for (let next: Scheduled | undefined = first; next !== undefined; next = this.resumeOne()) {
+    for (let next: Scheduled | undefined = first; next !== undefined; next = this.resumeAfter(next)) {
       const { backend } = next;
+      const wasCommitting = backend.isLeavingGate;
       this.runAlone(backend);
       affected.add(next);
       if (backend.state === 'ended') this.sessions.delete(next);
       // The reply to a commit is still in the server's buffer if a later statement of the batch has to wait.
-      if (!backend.mayHaveCommitted && backend.state !== 'blocked' && backend.state !== 'sleeping') continue;
+      const isWaiting = backend.state === 'blocked' || backend.state === 'sleeping';
+      const mayHideCommit = isWaiting && (backend.mayCommitTwice || this.cluster.options.hasGate !== true);
+      if (!wasCommitting && !backend.mayHaveCommitted && !mayHideCommit) continue;
       backend.mayHaveCommitted = false;
       for (const session of this.sessions) if (receivesNotifications(session.backend)) affected.add(session);
-      this.committed();
+      this.committed(wasCommitting);
     }
     for (const session of affected) session.settled();
   }
@@ -85,19 +99,59 @@ export class Lockstep {
   }
 
   private runAlone(backend: Backend): void {
-    let checkAtMs = FIRST_CHECK_MS;
+    let checkAtMs = backend.isAboutToCommit ? COMMIT_CHECK_MS : FIRST_CHECK_MS;
     waitUntil('finish a statement', (waitedMs) => {
       backend.poll();
-      if (backend.state === 'running' && waitedMs >= checkAtMs && this.sessions.size > 1 && !backend.isCancelling) {
+      if (backend.state === 'running' && waitedMs >= checkAtMs) {
         checkAtMs = 2 * waitedMs;
-        // An idle backend that processes a signal can block another for a moment, so a blocker must be seen twice.
-        const isBlocked = (): boolean => this.blockers(backend).length > 0;
-        if (isBlocked() && isBlocked()) backend.suspend();
-        else if (waitedMs >= OTHER_WAITS_CHECK_MS)
-          backend.refuseIf(refusalOfWait(this.cluster.monitor, pidOf(backend)));
+        this.examine(backend, waitedMs);
       }
       return backend.state !== 'running';
     });
+    backend.isLeavingGate = false;
+  }
+
+  /** Finds out whether a backend that has not answered is waiting. */
+  private examine(backend: Backend, waitedMs: number): void {
+    const activity = this.activityOf(pidOf(backend));
+    if (activity.event === GATE_EVENT) {
+      if (activity.transaction === backend.lastHeldTransaction) return;
+      // A procedure can end one transaction and reach the gate with the next while its state is being read.
+      const again = backend.mayCommitTwice || activity.transaction === '' ? this.activityOf(pidOf(backend)) : activity;
+      if (again.event !== GATE_EVENT || again.transaction !== activity.transaction) return;
+      backend.reachGate(activity.transaction);
+      if (backend.state === 'running') this.letExit();
+    } else if (!backend.isCancelling) {
+      // An idle backend that processes a signal can block another for a moment, so a blocker must be seen twice.
+      const isBlocked = (): boolean => this.blockers(backend).length > 0;
+      if (activity.eventType === 'Lock' && isBlocked() && isBlocked()) backend.suspend();
+      else if (waitedMs >= OTHER_WAITS_CHECK_MS) backend.refuseIf(refusalOfWait(activity));
+    }
+  }
+
+  /** Only an acknowledgement gets an exiting backend through the gate. It covers the others there, which must stay. */
+  private letExit(): void {
+    for (const other of this.backends()) if (other.state === 'committing') other.stop();
+    this.cluster.acknowledgeCommits();
+  }
+
+  /** Continues the session that has just run if its commit takes no time, or else one whose lock has been granted. */
+  private resumeAfter(last: Scheduled): Scheduled | undefined {
+    const { backend } = last;
+    if (this.cluster.lead() > 0) this.cluster.updateClock();
+    if (backend.state !== 'committing') return this.resumeOne();
+    const duration = this.commitTime(backend);
+    backend.waitEnd = this.machine.monotonic() + duration;
+    if (duration > 0) return this.resumeOne();
+    backend.resume();
+    return last;
+  }
+
+  private commitTime({ conversation }: Backend): Micros {
+    const { instantFraction, max } = COMMIT_TIME;
+    const slowness = Math.max(0, this.machine.draw('postgres.commit') - instantFraction) / (1 - instantFraction);
+    const syncTime = conversation.settings.current.synchronous_commit === 'off' ? null : this.machine.syncTime();
+    return Math.ceil(slowness * slowness * max) + (syncTime ?? 0);
   }
 
   private resumeOne(): Scheduled | undefined {

@@ -20,6 +20,8 @@ export interface PostgresOptions {
   readonly init?: string | readonly string[];
   /** The queries that must return no rows. */
   readonly invariants?: readonly SqlInvariant[];
+  /** The number of connections that programs can have open, from 5 to 1000. Default: 100. */
+  readonly maxConnections?: number;
   /** The port to listen on. Default 5432. */
   readonly port?: number;
 }
@@ -48,6 +50,12 @@ export const optionsSchema = z
       .optional()
       .describe('The SQL files, folders of SQL files or migration programs that create the initial state, in order'),
     invariants: z.array(invariant, 'expected a list').optional().describe('SQL queries that must return no rows'),
+    maxConnections: z
+      .int('expected an integer from 5 to 1000')
+      .min(5)
+      .max(1000)
+      .optional()
+      .describe('The number of connections that programs can have open. Default: 100'),
     port: z
       .int('expected an integer from 1 to 65535')
       .min(1)

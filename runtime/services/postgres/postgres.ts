@@ -5,7 +5,7 @@ import type { SimulatedProcess } from '../../javascript/process/simulated-proces
 import type { BoundProgram, Preparation } from '../../startable-program.js';
 import { defineService } from '../service.js';
 import { Database, type DatabaseSetup } from './database.js';
-import { initFiles, isProgramFile, runSqlFiles } from './init.js';
+import { initFiles, isProgramFile, runSqlFiles, summaryOf } from './init.js';
 import { engineInvariants, QueryChecks } from './invariants.js';
 import { POSTGRES_PROTOCOL } from './labels.js';
 import { optionsSchema, type PostgresOptions } from './options.js';
@@ -29,11 +29,11 @@ export const postgres = defineService<PostgresOptions>({
   name: 'postgres',
   options: optionsSchema,
   wireFormat: POSTGRES_PROTOCOL,
-  bind({ init = [], invariants = [], port = DEFAULT_PORT }, resolve): BoundProgram {
+  bind({ init = [], invariants = [], port = DEFAULT_PORT, maxConnections }, resolve): BoundProgram {
     const files = [init].flat().flatMap((path) => initFiles(resolve(path)));
     /** The initial states. A migration program can depend on its environment and on the node's name. */
     const snapshots = new Map<string, Snapshot>();
-    const byNode = new Map<string, Snapshot>();
+    const byNode = new Map<string, DatabaseSetup>();
     let started: QueryChecks | undefined;
     return {
       inputs: files,
@@ -46,14 +46,15 @@ export const postgres = defineService<PostgresOptions>({
         const { node, env } = preparation;
         const key = files.some(isProgramFile) ? JSON.stringify([node, env]) : '';
         if (!snapshots.has(key)) snapshots.set(key, initialState(files, port, preparation));
-        byNode.set(node, snapshots.get(key)!);
+        const initial = snapshots.get(key)!;
+        byNode.set(node, { initial, schema: summaryOf(initial), maxConnections });
       },
       start(process) {
         const { name, machine } = process.host;
         // A run ends as soon as no event is pending, but a final query may compare times with the planned end.
         if (invariants.some(({ when }) => when === 'end')) machine.after(FAR_FUTURE, () => {});
         started = serve(process, port, {
-          initial: byNode.get(name)!,
+          ...byNode.get(name)!,
           checks: new QueryChecks(invariants, name),
         }).checks;
       },
@@ -64,7 +65,7 @@ export const postgres = defineService<PostgresOptions>({
 /** @param setup applies only to the node's first start in a run */
 function serve(process: SimulatedProcess, port: number, setup: DatabaseSetup): DatabaseSetup {
   const database = process.host.device(Database);
-  if (process.host.starts === 1) database.setup = setup;
+  if (process.host.starts === 1) database.install(setup);
   new PostgresServer(process, database).listen(port);
   return database.setup;
 }
@@ -87,10 +88,11 @@ function initialState(files: readonly string[], port: number, preparation: Prepa
 function migrate(initial: Snapshot, file: string, port: number, { node, simulate }: Preparation): Snapshot {
   let result: Snapshot | undefined;
   let database: Database | undefined;
+  const schema = summaryOf(initial);
   const server = {
     name: 'postgres',
     start(process: SimulatedProcess) {
-      serve(process, port, { initial, keep: (snapshot) => (result = snapshot) });
+      serve(process, port, { initial, schema, keep: (snapshot) => (result = snapshot) });
       database = process.host.device(Database);
     },
   };

@@ -18,7 +18,7 @@ import { literal } from './sql/tokens.js';
 import { realParameters, startupParameters } from './startup.js';
 import { bodyOf, encode, fatalError, message, MessageReader, PROTOCOL_3, REQUEST, type WireMessage } from './wire.js';
 
-/** Linux's default idle time, which the server leaves unchanged. */
+/** Linux's default idle time, which applies until a session has settings. */
 const KEEP_ALIVE_MS = 7_200_000;
 const SIGNAL_DELAY: Micros = 1;
 const ADMINISTRATOR_COMMAND = ['57P01', 'terminating connection due to administrator command'] as const;
@@ -38,7 +38,7 @@ export class PostgresServer {
     private readonly database: Database,
   ) {
     this.cluster = database.start();
-    this.lockstep = new Lockstep(this.cluster, process.host.machine, () => database.committed());
+    this.lockstep = new Lockstep(this.cluster, process.host.machine, (isCertain) => database.committed(isCertain));
   }
 
   listen(port: number): void {
@@ -50,8 +50,8 @@ export class PostgresServer {
     self.on('SIGTERM', () => {
       this.guarded(() => {
         // Waiters go first, so that none of them gets its lock and commits.
-        const isIdle = ({ backend }: Session): number => Number(backend.state === 'idle');
-        for (const session of [...this.sessions.values()].sort((a, b) => isIdle(a) - isIdle(b)))
+        const rank = ({ backend }: Session): number => ['committing', 'idle'].indexOf(backend.state);
+        for (const session of [...this.sessions.values()].sort((a, b) => rank(a) - rank(b)))
           if (session.backend.state !== 'ended') session.terminate(...ADMINISTRATOR_COMMAND);
         this.database.stop();
       });
@@ -129,11 +129,15 @@ export class PostgresServer {
     const name = parameters.get('database');
     if (name !== undefined && name !== DATABASE && name !== user && (database.alias ??= name) !== name)
       refuse({ what: `a second database (${name}, after ${database.alias})`, advice: 'give each its own node' });
-    const isRole =
-      user === SUPERUSER || cluster.monitor.rows(`select from pg_authid where rolname = ${literal(user)}`).length > 0;
+    const [role] =
+      user === SUPERUSER
+        ? [[]]
+        : cluster.monitor.rows(`select rolpassword is not null from pg_authid where rolname = ${literal(user)}`);
+    database.limits.connected(name ?? user, user, role && { hasPassword: role[0] === 't' });
+    database.reserveConnection(this.sessions.size);
     const number = ++database.sessionCount;
     const real = cluster.open(
-      { ...realParameters(parameters), user: isRole ? user : SUPERUSER },
+      { ...realParameters(parameters), user: role === undefined ? SUPERUSER : user },
       number,
       process.random(),
     );
@@ -157,7 +161,12 @@ export class PostgresServer {
     const after: SessionHost['after'] = (delay, what, action) => process.after(delay, () => this.guarded(action), what);
     return {
       lockstep: this.lockstep,
-      wall: cluster.wall,
+      limits: database.limits,
+      hasOldRules: database.hasOldRules,
+      hasListeningRoutine: () => database.hasListeningRoutine,
+      wall: () => cluster.wall(),
+      lead: () => cluster.lead(),
+      noteClockReading: (value) => cluster.noteClockReading(value),
       monotonic: () => machine.monotonic(),
       draw: (label) => machine.draw(label),
       mark: (name, detail) => machine.mark(name, detail),
@@ -170,24 +179,21 @@ export class PostgresServer {
           else session?.terminate(...ADMINISTRATOR_COMMAND);
         }),
       refuse,
-      filter: {
-        statement(given) {
-          const statement = database.inspector().withVirtualConstants(given, real);
-          return statement.refusal === undefined ? statement : refuse(statement.refusal, statement);
-        },
-        parameter(statement, index, value) {
-          const result = database.inspector().virtualParameter(statement, index, value, real);
-          return typeof result === 'string' ? result : refuse(result, statement);
-        },
+      filter(isAskable) {
+        const inspector = database.inspector(isAskable ? real : undefined);
+        return {
+          statement(given) {
+            if (given.command === 'create' || given.command === 'do') database.noteDefinition(given.text);
+            const statement = inspector.withVirtualConstants(given, real);
+            return statement.refusal === undefined ? statement : refuse(statement.refusal, statement);
+          },
+          parameter(statement, index, value, type) {
+            const result = inspector.virtualParameter(statement, index, value, real, type);
+            return typeof result === 'string' ? result : refuse(result, statement);
+          },
+        };
       },
       wouldCatch: (canceled, condition, statements) => database.inspector().wouldCatch(canceled, condition, statements),
-      usesAsynchronousCommit() {
-        machine.mark('synchronous-commit-off', { session: real.number });
-        machine.reportNotChecked(
-          'durability',
-          'a session turned synchronous_commit off, and the loss of such commits is not simulated',
-        );
-      },
       ended: () => {
         this.sessions.delete(real.number);
         cluster.forget(real);

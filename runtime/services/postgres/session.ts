@@ -1,11 +1,13 @@
 import type { Socket } from 'node:net';
-import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { US_PER_MS, US_PER_SECOND, type Micros } from '../../../engine/time.js';
+import type { NodeSocket, SocketHandle } from '../../javascript/net/socket-handle.js';
 import type { Timeout } from '../../javascript/process/timers.js';
 import type { Backend, CancelCause } from './backend.js';
+import type { LimitNotes } from './limits/limit-notes.js';
 import type { Lockstep, Scheduled } from './lockstep.js';
 import type { Refusal } from './sql/refusals.js';
 import type { Statement } from './sql/rewrite.js';
-import { durationMs, type SettingName } from './sql/virtual-settings.js';
+import { durationMs, type SettingName, type SettingValues } from './sql/virtual-settings.js';
 import { encode, message, type ErrorFields, type WireMessage } from './wire.js';
 
 /** The time between two batches that a client has sent together, in which other sessions can run. */
@@ -16,6 +18,9 @@ const INSTANT_COMMAND = /^(set|reset|show|begin|start|savepoint|release|rollback
 /** The services of the simulated server that a session uses. */
 export interface SessionHost {
   readonly lockstep: Lockstep;
+  readonly limits: LimitNotes;
+  /** True up to runtime version 2, in which the settings of connections have no effect. */
+  readonly hasOldRules: boolean;
   monotonic(): Micros;
   draw(label: string): number;
   mark(name: string, detail: Readonly<Record<string, number | number[]>>): void;
@@ -23,8 +28,6 @@ export interface SessionHost {
   refuse(refusal: Refusal, statement: Statement | undefined): never;
   /** True if the error of a cancelled statement has passed through PL/pgSQL code that handles this condition. */
   wouldCatch(canceled: ErrorFields, condition: string, statements: readonly Statement[]): boolean;
-  /** Called when the session first turns `synchronous_commit` off. */
-  usesAsynchronousCommit(): void;
   ended(): void;
 }
 
@@ -34,6 +37,10 @@ export class Session implements Scheduled {
   private nextBatch: Timeout | null = null;
   private idleSince: Micros;
   private isAsynchronous = false;
+  private isDisconnected = false;
+  /** True if a CancelRequest has arrived during a commit. It applies to the batch's next wait, if there is one. */
+  private isCancelPending = false;
+  private appliedSettings: SettingValues | undefined;
 
   constructor(
     readonly backend: Backend,
@@ -50,12 +57,15 @@ export class Session implements Scheduled {
 
   /** As on the real server, a statement that is waiting continues, and the session ends after the queued ones. */
   disconnected(): void {
+    this.isDisconnected = true;
+    if (this.isWaiting) this.startConnectionCheck();
     this.receive([message('X')]);
   }
 
   /** Handles a CancelRequest. */
   cancel(): void {
-    if (this.backend.state === 'blocked' || this.backend.state === 'sleeping') this.fail((canceled) => canceled);
+    this.isCancelPending = this.backend.state === 'committing';
+    if (this.isWaiting) this.fail((canceled) => canceled);
   }
 
   terminate(code: string, text: string): void {
@@ -69,6 +79,7 @@ export class Session implements Scheduled {
     if (output.some(({ type }) => type !== 'A')) this.idleSince = host.monotonic();
     output.length = 0;
     for (const timer of this.timers.splice(0)) timer.close();
+    if (state === 'idle' || state === 'ended') this.finishBatch();
     if (state === 'ended') {
       this.nextBatch?.close();
       socket.destroySoon();
@@ -78,14 +89,66 @@ export class Session implements Scheduled {
       const gap = BATCH_GAP.min + Math.floor(host.draw('postgres.pipeline') * BATCH_GAP.range);
       this.nextBatch ??= host.after(gap, this.describe('the next statement'), () => this.submit());
     }
-    if (!this.isAsynchronous && (this.isAsynchronous = conversation.hasSeenAsynchronousCommit))
-      host.usesAsynchronousCommit();
+    this.applySettings();
+    if (state === 'committing') {
+      // No timeout interrupts a commit.
+      host.mark('commit-wait', { session: backend.real.number });
+      return this.at(backend.waitEnd, 'the commit', () => this.run(() => backend.resume()));
+    }
     if (state === 'idle') this.startIdleTimers();
     else this.startWaitTimers();
     if (backend.isInTransaction)
       this.limit('transaction_timeout', backend.transactionStart, () =>
         this.terminate('25P04', 'terminating connection due to transaction timeout'),
       );
+  }
+
+  private get isWaiting(): boolean {
+    return this.backend.state === 'blocked' || this.backend.state === 'sleeping';
+  }
+
+  private finishBatch(): void {
+    const { backend } = this;
+    if (backend.batch !== undefined) this.host.limits.finished(backend.batch, backend.isInTransaction);
+    backend.batch = undefined;
+    this.isCancelPending = false;
+  }
+
+  private applySettings(): void {
+    const {
+      host,
+      backend: { conversation, real },
+    } = this;
+    if (!this.isAsynchronous && (this.isAsynchronous = conversation.hasSeenAsynchronousCommit)) {
+      host.mark('synchronous-commit-off', { session: real.number });
+      host.limits.report(
+        'durability',
+        'a session turned synchronous_commit off, and the loss of such commits is not simulated',
+      );
+    }
+    const { current } = conversation.settings;
+    if (current === this.appliedSettings) return;
+    this.appliedSettings = current;
+    if (current.statement_timeout !== '0')
+      host.limits.report('slow SQL statements', 'statement_timeout is set, but only waits take time');
+    if (host.hasOldRules) return;
+    ((this.socket as NodeSocket)._handle as SocketHandle | null)?.setTimeouts({
+      idleTime: Number(current.tcp_keepalives_idle) * US_PER_SECOND,
+      probeInterval: Number(current.tcp_keepalives_interval) * US_PER_SECOND,
+      probesMax: Number(current.tcp_keepalives_count),
+      userTimeout: Number(current.tcp_user_timeout) * US_PER_MS,
+    });
+  }
+
+  /** Ends a waiting session whose client has gone, at the next of the checks that began with its statement. */
+  private startConnectionCheck(): void {
+    const { host, backend } = this;
+    const interval = durationMs(this.setting('client_connection_check_interval'))! * US_PER_MS;
+    if (interval === 0 || host.hasOldRules) return;
+    const now = host.monotonic();
+    this.at(now + interval - ((now - backend.statementStart) % interval), 'the connection check', () =>
+      this.terminate('08006', 'connection to client lost'),
+    );
   }
 
   private submit(): void {
@@ -114,12 +177,14 @@ export class Session implements Scheduled {
   private startWaitTimers(): void {
     const { backend, host } = this;
     const now = host.monotonic();
+    if (this.isCancelPending) this.at(now, 'the cancellation', () => this.cancel());
+    if (this.isDisconnected) this.startConnectionCheck();
     this.limit('statement_timeout', backend.statementStart, () =>
       this.fail((canceled) => ({ ...canceled, M: 'canceling statement due to statement timeout' })),
     );
     if (backend.state === 'sleeping') {
-      if (Number.isFinite(backend.sleepEnd))
-        this.at(backend.sleepEnd, 'pg_sleep', () => this.run(() => backend.resume()));
+      if (Number.isFinite(backend.waitEnd))
+        this.at(backend.waitEnd, 'pg_sleep', () => this.run(() => backend.resume()));
       return;
     }
     host.mark('lock-wait', { session: backend.real.number, blockedBy: host.lockstep.blockers(backend) });

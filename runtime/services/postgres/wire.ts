@@ -92,6 +92,11 @@ export function columnsOf(body: Buffer): { name: string; type: number }[] {
   return columns;
 }
 
+/** Returns the OIDs in a ParameterDescription. */
+export function parameterTypes(body: Buffer): number[] {
+  return Array.from({ length: body.readUInt16BE(0) }, (_, i) => body.readUInt32BE(2 + 4 * i));
+}
+
 /** The fields of an ErrorResponse or a NoticeResponse, by their letters: `C` is the SQLSTATE, and `M` the message. */
 export type ErrorFields = Readonly<Partial<Record<string, string>>>;
 

@@ -5,6 +5,15 @@ import type { Host } from '../host.js';
 const PROBES_MAX = 10;
 const PROBE_INTERVAL: Micros = US_PER_SECOND;
 
+/** The socket options `TCP_KEEPIDLE`, `TCP_KEEPINTVL`, `TCP_KEEPCNT` and `TCP_USER_TIMEOUT` of tcp(7). */
+export interface TcpTimeouts {
+  readonly idleTime: Micros;
+  readonly probeInterval: Micros;
+  readonly probesMax: number;
+  /** The longest time without an acknowledgement. Unless it is 0, it replaces the limits on probes and retries. */
+  readonly userTimeout: Micros;
+}
+
 /** The connection whose peer is probed. */
 export interface Probed {
   readonly isClosed: boolean;
@@ -29,7 +38,10 @@ export class Prober {
   private lastHeardAt: Micros = 0;
   /** True if the other end no longer exists, and no packet that says so is on its way. */
   private isPeerGone = false;
-  private isArmed = false;
+  private probeInterval = PROBE_INTERVAL;
+  private probesMax = PROBES_MAX;
+  /** The action of the running timer. */
+  private armed: (() => unknown) | null = null;
 
   constructor(
     private readonly host: Host,
@@ -39,6 +51,14 @@ export class Prober {
   setKeepAlive(idleTime: Micros | null): void {
     this.idleTime = idleTime;
     this.watch();
+  }
+
+  setTimeouts({ idleTime, probeInterval, probesMax, userTimeout }: TcpTimeouts): void {
+    this.probeInterval = probeInterval;
+    this.probesMax = userTimeout === 0 ? probesMax : Math.max(1, Math.ceil((userTimeout - idleTime) / probeInterval));
+    if (idleTime === this.idleTime) return;
+    this.armed = null;
+    this.setKeepAlive(idleTime);
   }
 
   hear(): void {
@@ -54,7 +74,7 @@ export class Prober {
   /** Starts the timer of the next probe, if that probe may go unanswered. */
   watch(): void {
     const { connection, idleTime } = this;
-    if (this.isArmed || connection.isClosed) return;
+    if (this.armed !== null || connection.isClosed) return;
     if (connection.isWindowFull && this.silence === 1) {
       this.after(PROBE_INTERVAL, () => connection.isAwaitingAck || connection.probe('window probe'));
     } else if (idleTime !== null && this.silence > 0) {
@@ -73,19 +93,20 @@ export class Prober {
     const { connection, lastHeardAt } = this;
     this.after(delay, () => {
       if (this.idleTime === null || connection.isAwaitingAck || this.lastHeardAt > lastHeardAt) return this.watch();
-      if (unanswered === PROBES_MAX) return connection.timeOut();
+      if (unanswered >= this.probesMax) return connection.timeOut();
       const { silence } = this;
       if (silence === 1) connection.probe('keep-alive');
-      if (isLost(this.host, 'tcp.probe-loss', silence)) return this.probeAfter(PROBE_INTERVAL, unanswered + 1);
+      if (isLost(this.host, 'tcp.probe-loss', silence)) return this.probeAfter(this.probeInterval, unanswered + 1);
       this.hear();
       this.watch();
     });
   }
 
   private after(delay: Micros, action: () => unknown): void {
-    this.isArmed = true;
+    this.armed = action;
     this.host.machine.after(delay, () => {
-      this.isArmed = false;
+      if (this.armed !== action) return;
+      this.armed = null;
       if (!this.connection.isClosed) action();
     });
   }

@@ -42,6 +42,8 @@ export interface Sender {
  * so on. Once 4 arrives, 5 and 6 follow together with anything that was written in the meantime.
  */
 export class Retransmitter {
+  /** `TCP_USER_TIMEOUT`: the time after the first retransmission at which the connection fails, or 0. */
+  userTimeout: Micros = 0;
   private readonly unacknowledged = new Map<number, Segment>();
   /** The unacknowledged segments that are not on their way. */
   private readonly lost = new Set<number>();
@@ -125,7 +127,10 @@ export class Retransmitter {
     this.timer = null;
     const [seq] = this.lostInOrder();
     if (seq === undefined) return;
-    if (this.retries >= (this.sender.isOrphan ? ORPHAN_RETRIES_MAX : RETRIES_MAX)) return this.sender.timeOut();
+    const retriesMax = this.sender.isOrphan ? ORPHAN_RETRIES_MAX : RETRIES_MAX;
+    if (this.userTimeout === 0 && this.retries >= retriesMax) return this.sender.timeOut();
+    if (this.userTimeout > 0 && this.retries === 0)
+      this.host.machine.after(this.userTimeout, () => void (this.awaits(seq) && this.sender.timeOut()));
     this.retries++;
     this.timeout = Math.min(2 * this.timeout, RTO_MAX);
     this.trial = { seq, sentAt: this.host.cluster.now() };

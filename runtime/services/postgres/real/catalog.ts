@@ -2,7 +2,7 @@
 // take their names. A replacement reads the simulation's state from the files that `StateFile` writes, and reports
 // to the simulation with a notice of severity INFO, which no setting suppresses.
 
-import { VIRTUAL_SETTINGS } from '../sql/virtual-settings.js';
+import { SETTING_NAMES, VIRTUAL_SETTINGS } from '../sql/virtual-settings.js';
 import { NOTICE } from './notices.js';
 import { SESSION_VIEWS } from './session-views.js';
 
@@ -67,6 +67,26 @@ function sqlFunction(signature: string, result: string, volatility: 'stable' | '
   return `create function pg_catalog.${signature} returns ${result} language sql ${volatility} as $$ select ${body} $$;`;
 }
 
+/**
+ * Replies contain the OIDs of tables, so each further OID that this file used would change the digests of stored traces.
+ * New objects therefore take their OIDs from here, the end of the range that is reserved for `initdb`.
+ */
+const SPARE_OID = 16_300;
+
+/** Creates a stable function without arguments that returns a bigint. It starts as a copy of one with that signature. */
+function spareFunction(index: number, name: string, body: string): string {
+  return `insert into pg_proc select copy.* from pg_proc p,
+    jsonb_populate_record(p, '{"oid": ${SPARE_OID + index}, "proname": "${name}"}') copy where p.proname = 'txid_current';
+  ${sqlFunction(`${name}()`, 'bigint', 'stable', body).replace('create', '$& or replace')}`;
+}
+
+/** Unlike the real settings, a custom one needs this grant for `ALTER ROLE … SET`. Version 14 has no such grants. */
+const SETTING_GRANTS = SETTING_NAMES.filter((name) => name !== 'deadlock_timeout')
+  .map(
+    (name, i) => `insert into pg_parameter_acl values (${SPARE_OID + i}, 'splitbrain.${name}', '{=s/${SUPERUSER}}');`,
+  )
+  .join('\n');
+
 /** The parser turns these keywords into calls that read the real clock, so statements are rewritten to call these. */
 const KEYWORD_FUNCTIONS = Object.entries({
   current_timestamp: 'timestamptz',
@@ -102,21 +122,70 @@ create function pg_catalog.splitbrain_random_hex() returns text language sql vol
 
 /**
  * The real times reveal whether the transaction began in an earlier statement, with this one, or after a commit in a
- * procedure. In the last case its start is noted at the first `now()` or `pg_sleep`, in a setting that ends with it.
+ * procedure. In the last case its start is noted at the first `now()` or `pg_sleep`.
  */
 const TRANSACTION_START = `case
   when splitbrain_real_now() < splitbrain_real_statement_timestamp() then splitbrain_session(2)
   when splitbrain_real_now() = splitbrain_real_statement_timestamp() then splitbrain_session(3)
-  else coalesce(
-    nullif(splitbrain_real_current_setting('splitbrain.now', true), ''),
-    splitbrain_real_set_config('splitbrain.now', splitbrain_field('clock', 1)::text, true))::bigint end`;
+  else splitbrain_field('clock', 1) end`;
+
+const kept = (name: string): string => `nullif(splitbrain_real_current_setting('splitbrain.${name}', true), '')`;
+const keep = (name: string, value: string, isLocal = true): string =>
+  `splitbrain_real_set_config('splitbrain.${name}', (${value})::text, ${isLocal})`;
+const STATEMENT_KEY = 'timestamptz_send(splitbrain_real_statement_timestamp())::text';
+const CLOCK = "splitbrain_time(splitbrain_field('clock', 1))";
+
+/**
+ * A filter such as `due <= now()` is evaluated for each row, and reading a file takes a hundred times as long as the rest.
+ * So the first call keeps its result in a setting that ends with the transaction, and the planner inlines the lookup.
+ */
+const CACHED_FUNCTIONS = [
+  spareFunction(0, 'splitbrain_transaction_start', `${keep('now', TRANSACTION_START)}::bigint`),
+  spareFunction(
+    1,
+    'splitbrain_statement_start',
+    `${keep('statement', STATEMENT_KEY)}; select ${keep('statement_start', 'splitbrain_session(3)')}::bigint`,
+  ),
+  spareFunction(2, 'splitbrain_session_number', `${keep('session', 'splitbrain_session(1)')}::bigint`),
+  sqlFunction(
+    'pg_backend_pid()',
+    'int',
+    'stable',
+    `coalesce(${kept('session')}::int, splitbrain_session_number()::int)`,
+  ),
+  sqlFunction(
+    'now()',
+    'timestamptz',
+    'stable',
+    `splitbrain_time(coalesce(${kept('now')}::bigint, splitbrain_transaction_start()))`,
+  ),
+  sqlFunction('transaction_timestamp()', 'timestamptz', 'stable', 'now()'),
+  sqlFunction(
+    'statement_timestamp()',
+    'timestamptz',
+    'stable',
+    `splitbrain_time(case when ${kept('statement')} = ${STATEMENT_KEY}
+      then ${kept('statement_start')}::bigint else splitbrain_statement_start() end)`,
+  ),
+];
+
+/** Each call is a microsecond after the last. The clock's file changes only between steps, so the session counts its calls. */
+const CLOCK_TIMESTAMP = `
+create function pg_catalog.clock_timestamp() returns timestamptz language plpgsql as $$
+declare
+  file text := splitbrain_read('splitbrain/clock');
+  micros bigint := split_part(file, ' ', 1);
+  last bigint[] := ${kept('clock')};
+begin
+  if split_part(file, ' ', 4)::int = 1 then return splitbrain_time(micros); end if;
+  last := ${keep('clock', 'array[micros, case when last[1] = micros then last[2] + 1 else micros end]', false)};
+  raise info using errcode = '${NOTICE.clock}', message = last[2];
+  return splitbrain_time(last[2]);
+end $$;`;
 
 const REPLACEMENTS = [
-  sqlFunction('pg_backend_pid()', 'int', 'stable', 'splitbrain_session(1)::int'),
-  sqlFunction('now()', 'timestamptz', 'stable', `splitbrain_time(${TRANSACTION_START})`),
-  sqlFunction('transaction_timestamp()', 'timestamptz', 'stable', 'now()'),
-  sqlFunction('statement_timestamp()', 'timestamptz', 'stable', 'splitbrain_time(splitbrain_session(3))'),
-  sqlFunction('clock_timestamp()', 'timestamptz', 'volatile', "splitbrain_time(splitbrain_field('clock', 1))"),
+  ...CACHED_FUNCTIONS,
+  CLOCK_TIMESTAMP,
   sqlFunction('pg_postmaster_start_time()', 'timestamptz', 'stable', "splitbrain_time(splitbrain_field('clock', 2))"),
   sqlFunction('timeofday()', 'text', 'volatile', "to_char(clock_timestamp(), 'Dy Mon DD HH24:MI:SS.US YYYY TZ')"),
   sqlFunction('"current_date"()', 'date', 'stable', 'now()::date'),
@@ -156,7 +225,7 @@ const REPLACEMENTS = [
     while splitbrain_session(4) = wakes loop perform splitbrain_real_pg_sleep(0.001); end loop;
   end $$;`,
   `create or replace function pg_catalog.pg_sleep_for(interval) returns void language sql
-    as $$ select pg_sleep(extract(epoch from clock_timestamp() + $1 - clock_timestamp())::float8) $$;
+    as $$ select pg_sleep(extract(epoch from ${CLOCK} + $1 - ${CLOCK})::float8) $$;
   create or replace function pg_catalog.pg_sleep_until(timestamptz) returns void language sql
     as $$ select pg_sleep(extract(epoch from $1 - clock_timestamp())::float8) $$;`,
 ].join('\n');
@@ -166,7 +235,7 @@ const UUID_FUNCTIONS = `
 ${sqlFunction('uuidv4()', 'uuid', 'volatile', 'gen_random_uuid()')}
 create function pg_catalog.uuidv7(shift interval default '0') returns uuid language plpgsql strict as $$
 declare
-  ticks bigint := floor(extract(epoch from clock_timestamp() + shift) * 4096000);
+  ticks bigint := floor(extract(epoch from ${CLOCK} + shift) * 4096000);
   last bigint := nullif(current_setting('splitbrain.uuidv7', true), '')::bigint;
 begin
   if shift = '0' then
@@ -211,7 +280,7 @@ begin
   perform splitbrain_refuse('the extension ' || extname) from pg_extension where extname ~ '^(${REFUSED_EXTENSIONS})$';
   for one in
     select p.oid, proname, nspname, pronargs from pg_proc p join pg_namespace n on n.oid = pronamespace
-    where probin ~ '/(pgcrypto|uuid-ossp)$|^(pgcrypto|uuid-ossp)$' order by p.oid
+    where probin ~ '(^|/)(pgcrypto|uuid-ossp|moddatetime|tablefunc)$' order by p.oid
   loop
     if one.proname in ('gen_random_uuid', 'uuid_generate_v4') then
       execute format($$create or replace function %I.%I() returns uuid language sql as 'select pg_catalog.gen_random_uuid()'$$,
@@ -226,6 +295,15 @@ begin
           when $1 = 'md5' then '$1$' || left(splitbrain_random_hex(), 8)
           else splitbrain_refuse('gen_salt for ' || $1)::text end $body$ $$,
         one.nspname, pg_get_function_arguments(one.oid), case one.pronargs when 1 then '6' else '$2' end);
+    elsif one.proname = 'moddatetime' then
+      execute format($$create or replace function %I.moddatetime() returns trigger language plpgsql as $body$ begin
+        if not to_jsonb(new) ? tg_argv[0] then raise triggered_action_exception
+          using message = format('"%%s" has no attribute "%%s"', tg_table_name, tg_argv[0]); end if;
+        return jsonb_populate_record(new, jsonb_build_object(tg_argv[0], now())); end $body$ $$, one.nspname);
+    elsif one.proname = 'normal_rand' then
+      execute format($$create or replace function %I.normal_rand(int, float8, float8) returns setof float8 language sql strict as $body$
+        select $2 + $3 * sqrt(-2 * ln(1 - random())) * cos(2 * pi() * random()) from generate_series(1, $1) $body$ $$,
+        one.nspname);
     elsif one.proname ~ '^(${REFUSED_EXTENSION_FUNCTIONS})$' then
       perform splitbrain_stub(one.oid, one.proname, one.nspname);
     end if;
@@ -248,6 +326,7 @@ end $$;
 ${HELPERS}
 ${REPLACEMENTS}
 ${version >= 18 ? UUID_FUNCTIONS : ''}
+${version >= 15 ? SETTING_GRANTS : ''}
 ${REFUSALS}
 ${SESSION_VIEWS}
 ${EXTENSION_TRIGGER}`;

@@ -17,7 +17,7 @@ const PARENT_LENGTH_MAX = 55;
 const SLOW_START_MS = 100;
 
 /**
- * The shell script that owns the server. It reads one command per line, and answers each with an exit status. Its input
+ * The shell script that owns the server. It reads one command per line, and answers with an exit status. Its input
  * ends when this thread does, however that happens, and it then stops the server and removes the folder.
  *
  * A background job ignores SIGQUIT until it has installed a handler, so SIGTERM covers a server that is just starting.
@@ -40,14 +40,15 @@ send() {
 }
 trap 'stop TERM QUIT; rm -rf "$folder"' EXIT
 trap exit HUP INT TERM PIPE
-while read -r command signal backend; do
+while read -r command arguments; do
   case $command in
     create) "$bin/initdb" -D data -U postgres -A trust -E UTF8 --locale=C --lc-ctype="$ctype" --no-sync --wal-segsize=1 </dev/null >log 2>&1 &&
       mkdir data/splitbrain ;;
-    start) "$bin/postgres" -D data -k "$folder" -p 5432 -h '' </dev/null >log 2>&1 & pid=$! ;;
+    start) "$bin/postgres" -D data -k "$folder" -p 5432 -h '' $arguments </dev/null >log 2>&1 & pid=$! ;;
     stop) stop INT ;;
     crash) stop QUIT ;;
-    signal) send "$signal" "$backend" ;;
+    signal) send $arguments ;;
+    interrupt) kill -s INT $arguments; continue ;;
   esac
   echo $?
 done`;
@@ -88,9 +89,10 @@ export class RealCluster {
     if (this.command('create') !== 0) throw this.failure('initdb failed');
   }
 
-  start(): void {
+  /** @param settings override postgresql.conf. The values must not contain spaces. */
+  start(settings: Readonly<Record<string, string | number>> = {}): void {
     const pidFile = join(this.data.path, 'postmaster.pid');
-    this.command('start');
+    this.command(['start', ...Object.entries(settings).map(([name, value]) => `--${name}=${value}`)].join(' '));
     waitUntil('start', (waitedMs) => {
       if (waitedMs > SLOW_START_MS && /FATAL|PANIC/.test(this.log())) throw this.failure('PostgreSQL did not start');
       return existsSync(pidFile) && /^ready/m.test(readFileSync(pidFile, 'latin1'));
@@ -105,7 +107,9 @@ export class RealCluster {
 
   /** Sends a signal to one of the server's backends. */
   signal(name: BackendSignal, pid: number): void {
-    this.command(`signal ${name} ${pid}`);
+    // SIGINT is sent for each commit, so it gets no answer. The caller waits for its effect.
+    if (name === 'INT') this.send(`interrupt ${pid}`);
+    else this.command(`signal ${name} ${pid}`);
   }
 
   connect(parameters: Readonly<Record<string, string>>): RealConnection {
@@ -125,9 +129,13 @@ export class RealCluster {
     return existsSync(path) ? readFileSync(path, 'utf8') : '';
   }
 
+  private send(command: string): void {
+    outsideProcess(() => writeSync(descriptorOf(this.supervisor.stdin!), `${command}\n`));
+  }
+
   private command(name: string): number {
     let answer = '';
-    outsideProcess(() => writeSync(descriptorOf(this.supervisor.stdin!), `${name}\n`));
+    this.send(name);
     waitUntil(`finish the command "${name}"`, () => {
       const bytes = readAvailable(descriptorOf(this.supervisor.stdout!));
       if (bytes === null) throw new UsageError('postgres', 'the process that supervises PostgreSQL was killed');

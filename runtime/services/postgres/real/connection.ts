@@ -16,7 +16,7 @@ import {
   type ErrorFields,
   type WireMessage,
 } from '../wire.js';
-import { descriptorOf, readAvailable, writeAvailable } from './descriptors.js';
+import { descriptorOf, readAvailable, setBlocking, writeAvailable } from './descriptors.js';
 import { waitUntil } from './wait.js';
 
 export interface QueryResult {
@@ -55,6 +55,11 @@ export class RealConnection {
     this.unsent = bodyOf(startup.length + 4, startup);
     this.readUntilReady('accept a connection', (reply) => this.greeting.push(reply));
     this.pid = this.hasEnded ? 0 : this.greeting.find(({ type }) => type === 'K')!.body.readInt32BE(0);
+  }
+
+  /** Makes `poll` wait for the next message. Use it only for splitbrain's own short queries. */
+  block(): void {
+    setBlocking(this.socket);
   }
 
   /** Queues messages. `poll` sends them. */

@@ -8,6 +8,11 @@ export function descriptorOf(stream: object): number {
   return (stream as { readonly _handle: { readonly fd: number } })._handle.fd;
 }
 
+/** Makes reads wait for data. That is much cheaper than polling, but the peer must be certain to answer or to close. */
+export function setBlocking(stream: object): void {
+  (stream as { readonly _handle: { setBlocking(isBlocking: boolean): void } })._handle.setBlocking(true);
+}
+
 /** Returns the bytes that have arrived, which may be none, or null if the other end has closed. */
 export function readAvailable(descriptor: number): Buffer | null {
   // Most calls throw, and a stack trace would be most of their cost.

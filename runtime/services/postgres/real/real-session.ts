@@ -17,6 +17,8 @@ export class RealSession {
   private statementStart: Micros;
   private wakes = 0;
   private statements = 0;
+  /** The file's content seeds UUIDs, so this field is left out until it is needed, which keeps those of stored repros. */
+  private committing: [] | [flag: number] = [];
 
   /**
    * @param number the result of `pg_backend_pid()`
@@ -55,6 +57,12 @@ export class RealSession {
     this.cluster.signal(name, this.connection.pid);
   }
 
+  /** Tells `pg_stat_activity` whether the backend is at the commit gate. */
+  showCommitting(isCommitting: boolean): void {
+    this.committing = [Number(isCommitting)];
+    this.write();
+  }
+
   /** Ends a call of `pg_sleep`. */
   wake(): void {
     this.wakes++;
@@ -74,6 +82,7 @@ export class RealSession {
       this.wakes,
       this.statements,
       this.startedAt,
+      ...this.committing,
     );
   }
 }

@@ -6,10 +6,20 @@ import { refusalOfObject, type Refusal } from '../sql/refusals.js';
 import type { Statement } from '../sql/rewrite.js';
 import { DATABASE, MONITOR_DATABASE, SUPERUSER } from './catalog.js';
 import type { RealCluster } from './cluster.js';
+import { acknowledgeCommits, awaitGate, GATE_SETTINGS, NO_GATE } from './commit-gate.js';
 import type { QueryResult, RealConnection } from './connection.js';
 import { NOTICE } from './notices.js';
 import { RealSession } from './real-session.js';
 import { StateFile } from './state-file.js';
+
+export interface ClusterOptions {
+  /** True if the commits of programs stop at the gate. */
+  readonly hasGate?: boolean;
+  /** True if `clock_timestamp()` stands still within a step, as it does up to runtime version 2. */
+  readonly hasFrozenClock?: boolean;
+  /** The real server's limit, which includes splitbrain's own connections. */
+  readonly maxConnections?: number | undefined;
+}
 
 /** A cluster from its start until it stops or crashes. */
 export class RunningCluster {
@@ -18,22 +28,52 @@ export class RunningCluster {
   private readonly clock: StateFile;
   private readonly sessions = new Set<RealSession>();
   private readonly startedAt: Micros;
+  /** The last result of `clock_timestamp()`, and the time on the node's clock at that call. */
+  private lastReading = { value: -Infinity, at: -Infinity };
 
-  /** @param wall returns the virtual time, in microseconds since 1970 */
+  /** @param nodeWall returns the node's virtual time, in microseconds since 1970 */
   constructor(
     private readonly cluster: RealCluster,
-    readonly wall: () => Micros,
+    private readonly nodeWall: () => Micros,
+    readonly options: ClusterOptions = {},
   ) {
-    cluster.start();
-    this.startedAt = wall();
-    this.monitor = cluster.connect({ user: SUPERUSER, database: MONITOR_DATABASE });
+    const { hasGate = false, maxConnections } = options;
+    cluster.start({
+      ...(hasGate && GATE_SETTINGS),
+      ...(maxConnections !== undefined && { max_connections: maxConnections }),
+    });
+    this.startedAt = nodeWall();
+    // A program can lock a shared catalog, and nothing else would end the monitor's wait for it.
+    this.monitor = cluster.connect({ user: SUPERUSER, database: MONITOR_DATABASE, ...NO_GATE, lock_timeout: '10s' });
+    this.monitor.block();
+    if (hasGate) awaitGate(this.monitor);
     this.clock = new StateFile(join(cluster.data.path, 'splitbrain', 'clock'));
     this.updateClock();
   }
 
+  /** Returns the server's virtual time, in microseconds since 1970. */
+  wall(): Micros {
+    return this.nodeWall() + this.lead();
+  }
+
+  /** Each call of `clock_timestamp()` takes a microsecond, so the server's clock can be ahead of the node's for a moment. */
+  lead(): Micros {
+    const [now, { value, at }] = [this.nodeWall(), this.lastReading];
+    return now < at ? 0 : Math.max(0, value + 1 - now);
+  }
+
+  noteClockReading(value: Micros): void {
+    this.lastReading = { value, at: this.nodeWall() };
+  }
+
+  /** Lets all backends through that are at the commit gate. */
+  acknowledgeCommits(): void {
+    acknowledgeCommits(this.cluster, this.monitor, 'so far');
+  }
+
   /** Makes `clock_timestamp()` return the current virtual time. */
   updateClock(): void {
-    this.clock.write(this.wall(), this.startedAt, this.monitor.pid);
+    this.clock.write(this.wall(), this.startedAt, this.monitor.pid, Number(this.options.hasFrozenClock ?? false));
   }
 
   /** Opens a session, or returns the connection if the server has refused it. */
@@ -47,7 +87,7 @@ export class RunningCluster {
 
   /** Opens a session for `runAlone`. */
   openOwn(parameters: Readonly<Record<string, string>> = {}, seed = 0): RealSession {
-    const session = this.open({ user: SUPERUSER, ...parameters }, 0, seed);
+    const session = this.open({ user: SUPERUSER, ...NO_GATE, ...parameters }, 0, seed);
     if (session instanceof RealSession) return session;
     throw this.cluster.failure('PostgreSQL refused a connection');
   }
@@ -60,6 +100,7 @@ export class RunningCluster {
     session.beginStatement(this.wall(), true);
     const result = session.connection.query(statement.rewritten, ({ C: code, M: text }) => {
       if (code === NOTICE.sleep) session.wake();
+      else if (code === NOTICE.clock) this.noteClockReading(Number(text));
       else if (code === NOTICE.refusal) refusal ??= refusalOfObject(text!);
     });
     return refusal === undefined ? result : { refusal };
@@ -76,6 +117,12 @@ export class RunningCluster {
    */
   end(how: 'stop' | 'crash' | 'discard'): void {
     if (how === 'crash' && !this.monitor.hasEnded) this.monitor.rows("select pg_logical_emit_message(true, '', '')");
+    const open = [...this.sessions].filter(({ number, connection }) => number > 0 && !connection.hasEnded);
+    if (how === 'stop' && this.options.hasGate === true && open.length > 0) {
+      // Without the signal, a procedure that is at the gate would continue.
+      for (const session of open) session.signal('TERM');
+      acknowledgeCommits(this.cluster, this.monitor, 'for ever');
+    }
     this.cluster.end(how === 'stop' ? 'stop' : 'crash');
     for (const session of this.sessions) this.forget(session);
     this.clock.close();

@@ -10,7 +10,9 @@ create view pg_catalog.splitbrain_sessions as
     offset 0) activity
   where splitbrain_field(pid::text, 1) > 0;`;
 
-/** Only one backend runs at a time, so any other active one is waiting for a lock or sleeping. */
+const IS_COMMITTING = "split_part(splitbrain_read('splitbrain/' || s.pid), ' ', 7) like '%1'";
+
+/** Only one backend runs at a time, so any other active one is waiting for a lock, committing or sleeping. */
 const ACTIVITY = `
 create view pg_catalog.pg_stat_activity as
   select datid, datname, number as pid, leader_pid, usesysid, usename, application_name, client_addr, client_hostname,
@@ -18,9 +20,9 @@ create view pg_catalog.pg_stat_activity as
     case when xact_start is not null then splitbrain_time(splitbrain_field(s.pid::text, 2)) end as xact_start,
     splitbrain_time(splitbrain_field(s.pid::text, 3)) as query_start,
     splitbrain_time(splitbrain_field(s.pid::text, 3)) as state_change,
-    case when state <> 'active' then 'Client' when locktype is not null then 'Lock'
+    case when state <> 'active' then 'Client' when locktype is not null then 'Lock' when ${IS_COMMITTING} then 'IO'
       when number <> pg_backend_pid() then 'Timeout' end as wait_event_type,
-    case when state <> 'active' then 'ClientRead' when locktype is not null then locktype
+    case when state <> 'active' then 'ClientRead' when locktype is not null then locktype when ${IS_COMMITTING} then 'WALSync'
       when number <> pg_backend_pid() then 'PgSleep' end as wait_event,
     state, backend_xid, backend_xmin, query_id, query, backend_type
   from splitbrain_sessions s left join splitbrain_real_pg_locks l on l.pid = s.pid and not granted

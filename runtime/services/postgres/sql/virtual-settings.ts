@@ -10,6 +10,12 @@ export const VIRTUAL_SETTINGS = {
   idle_in_transaction_session_timeout: '0',
   idle_session_timeout: '0',
   synchronous_commit: 'on',
+  client_connection_check_interval: '0',
+  // These are Linux's defaults, which a value of 0 selects too.
+  tcp_keepalives_idle: '7200',
+  tcp_keepalives_interval: '75',
+  tcp_keepalives_count: '9',
+  tcp_user_timeout: '0',
 } as const;
 
 export type SettingName = keyof typeof VIRTUAL_SETTINGS;
@@ -46,6 +52,13 @@ export function normalized(name: SettingName, value: string): string | undefined
     return mode?.replace(/^(true|yes|1)$/, 'on').replace(/^(false|no|0)$/, 'off');
   }
   const ms = durationMs(value);
+  if (name.startsWith('tcp_') && ms !== undefined) {
+    // These are shown without their unit, which is the second for keep-alives.
+    const hasUnit = /[a-z]\s*$/.test(value);
+    if (hasUnit && name === 'tcp_keepalives_count') return undefined;
+    const number = hasUnit && name !== 'tcp_user_timeout' ? Math.round(ms / UNIT_MS.s) : ms;
+    return number === 0 ? VIRTUAL_SETTINGS[name] : String(number);
+  }
   if (ms === undefined || ms === 0) return ms === undefined || name === 'deadlock_timeout' ? undefined : '0';
   const [unit, size] = Object.entries(UNIT_MS).find(([, one]) => ms % one === 0)!;
   return `${ms / size}${unit}`;

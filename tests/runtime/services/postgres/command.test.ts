@@ -44,6 +44,16 @@ describe.skipIf(lacksExamples).each([
   });
 });
 
+// A digest is valid for one build of PostgreSQL, but the times and the number of events hold for all.
+test.skipIf(lacksExamples).each([
+  [2, /at 347\.269 ms[^]* 215 events/],
+  [3, /at 759\.214 ms[^]* 380 events/],
+])('a stored repro of runtime version %i fails as it did', async (version, expected) => {
+  const file = fileURLToPath(new URL(`../../../golden/lost-update-runtime-${version}.json`, import.meta.url));
+  const repro = readFileSync(file, 'utf8').replace('lost-update/', `${examples}$&`);
+  expect((await place.run(['replay', place.write('stored.json', repro)])).stdout).toMatch(expected);
+});
+
 test.skipIf(lacksPostgres)('kill -9 leaves neither a process nor a file, even with a suspended backend', async () => {
   const folder = folderWith({
     'scenario.yaml':

@@ -64,6 +64,16 @@ export class Database implements Device {
 
   install(setup: DatabaseSetup): void {
     this.setup = setup;
+    setup.checks?.attach({
+      query: this.query,
+      releaseLocks: () => {
+        this.limits.report(
+          'hangs in SQL sessions',
+          'the sessions were ended, because one had locked a table of a final query',
+        );
+        this.stop();
+      },
+    });
     // Another session would change the names of temporary schemas in a stored repro.
     this.limits = new LimitNotes(this.host.machine, setup.schema, () =>
       this.hasOldRules ? undefined : readSchemaSummary(this.observe().connection),
@@ -134,7 +144,7 @@ export class Database implements Device {
   release(): void {
     const { checks, keep } = this.setup;
     try {
-      checks?.finish(this.query, () => this.stop());
+      checks?.finish();
       if (keep === undefined || this.cluster === undefined) return;
       this.stop();
       keep(this.cluster.data.snapshot());

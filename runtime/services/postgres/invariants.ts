@@ -17,6 +17,12 @@ const TEMPORARY_ERROR = /^(42P01|3F000|42703|55P03)$/;
 
 export type RunQuery = (statement: Statement) => ReturnType<RunningCluster['runAlone']>;
 
+interface FinalAccess {
+  readonly query: RunQuery;
+  /** Ends all sessions of the programs. */
+  readonly releaseLocks: () => void;
+}
+
 /** The outcome of the last attempt to check an invariant. */
 type Finding = { readonly violation: string | null } | { readonly obstacle: string; readonly isLocked: boolean };
 
@@ -25,6 +31,7 @@ export class QueryChecks {
   readonly findings = new Map<SqlInvariant, Finding>();
   /** An error from the final check, which runs where nothing may be thrown. */
   finalError: UsageError | undefined;
+  private database: FinalAccess | undefined;
 
   constructor(
     private readonly invariants: readonly SqlInvariant[],
@@ -45,8 +52,15 @@ export class QueryChecks {
     return [...this.findings].flatMap(([{ name }, last]) => ('obstacle' in last && last.isLocked ? name : []));
   }
 
-  /** @param releaseLocks ends all sessions of the programs */
-  finish(query: RunQuery, releaseLocks: () => void): void {
+  attach(database: FinalAccess): void {
+    this.database = database;
+  }
+
+  /** Runs the final queries once: when the run is judged or before its database is released, whichever comes first. */
+  finish(): void {
+    if (this.database === undefined) return;
+    const { query, releaseLocks } = this.database;
+    this.database = undefined;
     try {
       this.run('end', (statement) => {
         const result = query(statement);
@@ -111,6 +125,7 @@ export function engineInvariants(
       ...(invariant.when === 'end' && {
         needsFullRun: true,
         atEnd(nodes) {
+          for (const checks of nodes) checks.finish();
           for (const { finalError } of nodes) if (finalError !== undefined) throw finalError;
           return violation(nodes);
         },

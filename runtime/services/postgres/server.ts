@@ -32,6 +32,8 @@ export class PostgresServer {
   private readonly sessions = new Map<number, Session>();
   /** The number of each session by the id of its backend. A notification can name a session that has ended. */
   private readonly numbers = new Map<number, number>();
+  private readonly sockets = new Set<Net.Socket>();
+  private handOver: (() => void) | undefined;
 
   constructor(
     private readonly process: SimulatedProcess,
@@ -43,7 +45,13 @@ export class PostgresServer {
 
   listen(port: number): void {
     const net = builtIn(this.process, 'net') as typeof Net;
-    net.createServer({ allowHalfOpen: true }, (socket) => this.accept(socket)).listen(port);
+    const listener = net.createServer({ allowHalfOpen: true }, (socket) => this.accept(socket)).listen(port);
+    this.handOver = () => {
+      this.handOver = undefined;
+      listener.close();
+      for (const socket of this.sockets) socket.destroy();
+      new PostgresServer(this.process, this.database).listen(port);
+    };
     this.guarded(() => this.database.committed());
     const self = this.process.local(processObject);
     // This is a fast shutdown, which is what the official container image and systemd ask for.
@@ -62,13 +70,17 @@ export class PostgresServer {
   /** Runs code that may find bad input. That ends the run, and is no crash of the node. */
   private guarded(action: () => void): void {
     try {
-      if (this.process.end === null) action();
+      if (this.process.end !== null) return;
+      // A final query may have restarted the real server, and a run can continue after its end to tell late from never.
+      if (this.cluster.hasEnded) this.handOver?.();
+      else action();
     } catch (error) {
       throw error instanceof UsageError ? this.process.abort(error) : error;
     }
   }
 
   private accept(socket: Net.Socket): void {
+    this.sockets.add(socket.on('close', () => this.sockets.delete(socket)));
     const reader = new MessageReader();
     let session: Session | undefined;
     let isOpen = true;

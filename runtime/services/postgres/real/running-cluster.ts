@@ -25,6 +25,7 @@ export interface ClusterOptions {
 export class RunningCluster {
   /** The connection that asks about locks. */
   readonly monitor: RealConnection;
+  hasEnded = false;
   private readonly clock: StateFile;
   private readonly sessions = new Set<RealSession>();
   private readonly startedAt: Micros;
@@ -116,6 +117,7 @@ export class RunningCluster {
    * otherwise decide which sequence values and transaction ids survive. With `discard`, the files are not used again.
    */
   end(how: 'stop' | 'crash' | 'discard'): void {
+    this.hasEnded = true;
     if (how === 'crash' && !this.monitor.hasEnded) this.monitor.rows("select pg_logical_emit_message(true, '', '')");
     const open = [...this.sessions].filter(({ number, connection }) => number > 0 && !connection.hasEnded);
     if (how === 'stop' && this.options.hasGate === true && open.length > 0) {

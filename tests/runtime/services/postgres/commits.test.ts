@@ -79,6 +79,21 @@ describe.skipIf(lacksPostgres)('a commit in progress', () => {
     expect(lines).toEqual(['0', 'UPDATE', '1', 'UPDATE']);
   });
 
+  test('can hold the lock of a final query, in a run that continues after its end', async () => {
+    const client = `import pg from 'pg';
+      export const empty = async () => void (await new pg.Pool({ host: 'db', user: 'postgres' }).query('truncate t'));`;
+    const { verdict, result } = await runScript(TABLE, {
+      disk: { syncLatency: '20s' },
+      until: '40s',
+      files: { 'client.mjs': client },
+      define: { client: 'client.mjs' },
+      script: [{ at: '21s', client: 'c1', request: 'empty', args: {} }],
+      db: { invariants: [{ name: 'empty', query: READ, when: 'end' }] },
+    });
+    expect(verdict).not.toBe('violation');
+    expect(result.reportedNotChecked).toContainEqual(expect.objectContaining({ check: 'hangs in SQL sessions' }));
+  });
+
   test.each([
     `do $$ begin for i in 1..30 loop ${UPDATE}; commit; end loop; end $$`,
     `begin; ${UPDATE}; commit;`.repeat(30),

@@ -178,6 +178,7 @@ const LONG_RUNNING = [
   'tests/harness/load.test.ts',
   'tests/runtime/wasm/command.test.ts',
   'tests/runtime/wasm/nodes.test.ts',
+  'tests/runtime/wasm/waits.test.ts',
   'tests/harness/bad-scenarios.test.ts',
   'tests/scenarios/cap.test.ts',
   'tests/scenarios/catalogue-bugs.test.ts',

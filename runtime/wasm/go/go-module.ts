@@ -52,6 +52,7 @@ interface GoExports extends GuestExports {
 interface GoCode {
   readonly build: Build;
   readonly choices: Map<CallSite, string | null>;
+  readonly ownFrames: Map<CallSite, StackFrame | undefined>;
   readonly forEachG: Buffer | undefined;
   lines?: LineTable;
   layout?: RuntimeLayout | null;
@@ -83,7 +84,7 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   binary.addExport('dispatch', 'function', loop[0]);
   binary.mergeData();
   const bodies = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, binary.bodies.get(index)]));
-  const code: GoCode = { build, choices: new Map(), forEachG: bodies.get('runtime.forEachG') };
+  const code: GoCode = { build, choices: new Map(), ownFrames: new Map(), forEachG: bodies.get('runtime.forEachG') };
   const refused = {
     'a socket': /^net\.socket$/,
     'a child process': /^os\.startProcess$|^os_exec\.__Cmd_\.Start$/,
@@ -207,11 +208,13 @@ class GoGuest implements Guest {
 
   /** A goroutine has none of the user's frames if a library has started it, or if the sources of a module are missing. */
   private ownOrLibrary(calls: readonly CallSite[]): StackFrame[] {
-    const written = calls.filter((call) => !WRAPPER.test(call.function));
-    const own = this.own(written);
+    const { ownFrames } = this.code;
+    for (const call of calls)
+      if (!ownFrames.has(call)) ownFrames.set(call, WRAPPER.test(call.function) ? undefined : this.own([call])[0]);
+    const own = calls.map((call) => ownFrames.get(call)).filter((frame) => frame !== undefined);
     if (own.length > 0) return own;
-    return written
-      .filter((call) => NOT_STANDARD.test(call.function))
+    return calls
+      .filter((call) => NOT_STANDARD.test(call.function) && !WRAPPER.test(call.function))
       .map(({ function: name, file, line }) => ({ function: name, file, line, column: 1 }));
   }
 

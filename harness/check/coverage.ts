@@ -1,6 +1,7 @@
 import type { Judgement } from '../../checkers/index.js';
 import type { History, NotChecked, RunResult } from '../../engine/index.js';
 import { qualified } from '../../engine/protocol/system-layout.js';
+import { US_PER_SECOND } from '../../engine/time.js';
 import { whyAvailabilityUnchecked } from './availability.js';
 import type { BoundaryJudgement } from './boundaries.js';
 import { finalReadsCoverage } from './final-reads-coverage.js';
@@ -37,6 +38,8 @@ export interface CheckResults {
 }
 
 const MEASURED = 'history is "measured", so operations and events are not kept';
+/** With fewer requests than this, a queue that is loaded to 110 % sometimes empties by chance. */
+const ARRIVALS_MIN = 2000;
 const FAULTS_TO_THE_END = 'the faults last until the run ends';
 
 /**
@@ -109,7 +112,7 @@ function scenarioChecks(
 }
 
 /** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */
-function unmeasuredLoad({ protocol, parts: declared = {} }: Scenario, { parts }: RunResult): CheckCoverage[] {
+function unmeasuredLoad({ protocol, clients, until, parts: declared = {} }: Scenario, { parts }: RunResult): CheckCoverage[] {
   if (parts === undefined)
     return protocol.queueLength === undefined
       ? []
@@ -118,6 +121,9 @@ function unmeasuredLoad({ protocol, parts: declared = {} }: Scenario, { parts }:
     ...(isQueueKnown ? [] : [optional(`queue of ${name}`, 'its nodes cannot tell the length in this configuration')]),
     ...(declared[name]?.cpu !== undefined && total.goodput > 0 && cpuRequests().length === 0
       ? [optional(`CPU load of ${name}`, 'the traffic on sockets costs no CPU time')]
+      : []),
+    ...(clients?.rate !== undefined && total.queueMean >= 1 && total.offered * until < ARRIVALS_MIN * US_PER_SECOND
+      ? [optional(`slight overload of ${name}`, `it has a queue, and got fewer than ${ARRIVALS_MIN} requests; raise until`)]
       : []),
   ]);
 }

@@ -80,7 +80,7 @@ export interface ScenarioRun {
   readonly seed: string;
   readonly bug: string | undefined;
   readonly added: Added;
-  /** The version of the rules by which programs ran. It is absent if the scenario has no programs. */
+  /** The version of the rules of the run. It is absent if nothing in the scenario depends on it. */
   readonly runtimeVersion?: RuntimeVersion;
   readonly verdict: RunVerdict;
   /** True if the outcome matches the scenario's `expects`. */

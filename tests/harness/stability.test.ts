@@ -88,6 +88,12 @@ describe('recovery', () => {
     expect([verdict({}), verdict({ queueMax: 200 })]).toEqual(['violation', 'ok']);
   });
 
+  it('says that a short run cannot rule out a slight overload of a busy part', () => {
+    const checks = (rate: number) => run({ clients: clientsAt(rate), recovery }).coverage.map(({ check }) => check);
+    expect(checks(90)).toContain('slight overload of app');
+    expect(checks(30)).not.toContain('slight overload of app');
+  });
+
   it('lists a backlog that it cannot measure', () => {
     const { coverage } = run({
       parts: { log: { ...LOG, uses: {} } },

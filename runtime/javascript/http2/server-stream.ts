@@ -9,6 +9,12 @@ import { http2Error, optionalObject } from './errors.js';
 import { copyHeaders, REQUEST_PSEUDO_HEADERS, toFields, type HeaderObject } from './headers.js';
 import { INTERNAL, type SessionLink } from './session-link.js';
 import { Http2Stream } from './stream.js';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { noteLimit } from '../process/limits.js';
+import { running } from '../process/simulated-process.js';
+
+/** A stream that is closed sooner than this was cancelled, rather than left waiting. */
+const UNANSWERED_MIN: Micros = 250 * US_PER_MS;
 
 const BODILESS_STATUSES: readonly unknown[] = [204, 205, 304];
 const FILE_CHUNK_BYTES = 64 * 1024;
@@ -29,12 +35,20 @@ interface FileOptions extends ResponseOptions {
 
 export class ServerHttp2Stream extends Http2Stream {
   readonly #request: HeaderObject;
+  readonly #process = running.process!;
+  readonly #openedAt = this.#process.uptime();
 
   constructor(link: SessionLink, channel: Channel, request: HeaderObject, options?: DuplexOptions) {
     super(link, options);
     this.#request = request;
     this[INTERNAL].isHeadRequest = request[':method'] === 'HEAD';
     this[INTERNAL].attach(channel);
+  }
+
+  override _destroy(...args: Parameters<Http2Stream['_destroy']>): void {
+    if (!this.headersSent && this.#process.uptime() - this.#openedAt >= UNANSWERED_MIN)
+      noteLimit(this.#process, 'hangs of HTTP/2 handlers');
+    super._destroy(...args);
   }
 
   get pushAllowed(): boolean {

@@ -12,6 +12,7 @@ export const LIMITS = {
   'HTTP/2 shutdown': 'server.close() left a session open, as Node 20 does; Node 24 closes it',
   'HTTP/2 flood limits': 'a session had so many reset or rejected streams that Node might have closed it',
   'HTTP/2 memory': 'maxSessionMemory counts only unsent bodies, so Node may reject streams sooner',
+  'hangs of HTTP/2 handlers': 'a stream was closed without a response, and its handler may still be waiting',
   'listen backlog': 'a server accepts any number of pending connections',
   'UDP overflow': 'a socket received more at once than its buffer holds, but lost nothing',
   'file races': 'threads share a file, but the synchronous calls of one callback are never interleaved',

@@ -31,8 +31,9 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
   ['HTTP/2 flood limits', `${h2('{ settings: { maxConcurrentStreams: 1 } }')} request(near ? 120 : 5)`],
   [
     'HTTP/2 flood limits',
-    `${h2()} const all = request(near ? 1100 : 5); setTimeout(() => all.forEach((one) => one.close(8)), 900)`,
+    `${h2()} const all = request(near ? 1100 : 5); setTimeout(() => all.forEach((one) => one.close(8)), 200)`,
   ],
+  ['hangs of HTTP/2 handlers', `${h2()} const [one] = request(1); setTimeout(() => one.close(8), near ? 900 : 100)`],
   ['listen backlog', `net.createServer().listen({ port: 1, backlog: near ? 1 : undefined })`],
   [
     'UDP overflow',

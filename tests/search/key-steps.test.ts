@@ -132,17 +132,20 @@ describe('the key steps of a bug without a switch', () => {
     expect(says).toContainEqual(expect.stringMatching(/^n1 → n2 {2}Copy \(version 1, value \d+\), lost$/));
   });
 
-  it('show a disk write that a crash lost', async () => {
+  it.each([
+    [false, /^n1: restarts after a crash at 120 ms that lost 1 unsynced write; version: 1 → 0$/],
+    [true, /^n1: a crash at 120 ms that lost 1 unsynced write$/],
+  ])('show a disk write that a crash lost, with whileDown %s', async (whileDown, lastStep) => {
     const { says } = await explained(
       defineScenario({
         ...base,
-        protocol: { ...register, invariants: [{ ...monotonic, whileDown: false }] },
+        protocol: { ...register, invariants: [{ ...monotonic, whileDown }] },
         script: [write('100ms', 'c1', 1)],
         disk: { syncLatency: '50ms' },
         faults: [{ do: 'crash', whom: 'n1', at: '120ms', for: '10ms' }],
       }),
     );
-    expect(says.at(-1)).toBe('n1: restarts after a crash at 120 ms that lost 1 unsynced write; version: 1 → 0');
+    expect(says.at(-1)).toMatch(lastStep);
     expect(says).toContainEqual(expect.stringContaining('write x 1; n1: version: 0 → 1'));
   });
 

@@ -90,6 +90,12 @@ function triggerInWords({ event, node }: RecordedStep, history: StepHistory): st
   return `restarts after ${since.map(stopInWords).join(' and ')}`;
 }
 
+/** Describes the crash or the disk fault at which an invariant failed. No handler runs at such an event. */
+export function stopLink(event: TraceEvent): ChainLink {
+  const did = stopInWords(event);
+  return { event: event.id, time: event.time, at: [event.node!], did, says: `${event.node}: ${did}` };
+}
+
 function stopInWords({ kind, name, body, time, why }: TraceEvent): string {
   if (kind === 'disk') return `a disk fault (${name})`;
   const lost = typeof body === 'number' ? ` that lost ${body} unsynced write${body === 1 ? '' : 's'}` : '';

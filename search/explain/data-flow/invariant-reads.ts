@@ -58,17 +58,19 @@ export class InvariantReads implements AccessListener {
     return {
       name: 'invariant observer',
       says: `Records what "${broken.name}" reads.`,
-      memory: () => this.watcher.wrap(sharing[0]!.memory()),
-      afterStep: (memory, real, realWorld) => {
+      ...(sharing[0]!.whileDown !== undefined && { whileDown: sharing[0]!.whileDown }),
+      // The engine gets the memory without its proxy, because undoing a call must not count as a write.
+      memory: () => sharing[0]!.memory(),
+      afterStep: (plain, real, realWorld) => {
         this.begin(current());
-        const [node, world] = [this.view(real), this.world(realWorld)];
+        const [memory, node, world] = [this.watcher.wrap(plain), this.view(real), this.world(realWorld)];
         this.attempt(null, () => broken.note?.(memory, node, world));
         for (const one of sharing) this.attempt(one, () => one.afterStep(memory, node, world));
         return null;
       },
       atEnd: (memory, world) => {
         this.begin(current());
-        this.attempt(broken, () => broken.atEnd?.(memory, this.world(world)));
+        this.attempt(broken, () => broken.atEnd?.(this.watcher.wrap(memory), this.world(world)));
         return null;
       },
     };

@@ -3,13 +3,14 @@ import type { RunOptions, Scenario, ScenarioRun } from '../../../harness/index.j
 import { nodesOf } from '../../../harness/schema/scenario.js';
 import { DETERMINISM } from '../../fuzz/determinism.js';
 import type { Repro } from '../../repro/repro.js';
+import { failingStep } from '../last-causes.js';
 import type { ChainLink } from '../narrator.js';
 import { overloadSteps } from '../overload-steps.js';
 import { mostRelevant, searchBackwards } from './backward-search.js';
 import { sourceOf } from './call-site.js';
 import { Dependencies } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
-import { missedLink, stepLink } from './finding-in-words.js';
+import { missedLink, stepLink, stopLink } from './finding-in-words.js';
 import { InvariantReads } from './invariant-reads.js';
 import { probe, type RunFacts } from './probe.js';
 import { recordSteps } from './recorded-steps.js';
@@ -76,5 +77,8 @@ export function traceDataFlow(
     if ('step' in finding) return withSource(stepLink(finding.step, finding.facts, history), finding.facts);
     return missedLink(finding.missed, history);
   });
+  const last = broken === undefined ? null : failingStep(run);
+  if (last !== null && ['crash', 'halt', 'disk'].includes(history.trace.event(last).kind))
+    keySteps.push(stopLink(history.trace.event(last)));
   return { keySteps: keySteps.sort((a, b) => a.event - b.event), located };
 }

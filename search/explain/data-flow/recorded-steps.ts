@@ -129,10 +129,11 @@ function withEvents(calls: readonly Call[], trace: TraceLog): RecordedStep[] {
     if (!waiting.has(key)) waiting.set(key, []);
     waiting.get(key)!.push(event);
   }
-  return calls.map((call) => {
+  return calls.flatMap((call) => {
     // The trace does not name the port of a reply.
-    const event = waiting.get(`${call.node.id} ${call.title.replace(/^onResult\..*/s, 'onResult')}`)!.pop()!;
-    return { ...call, event };
+    const event = waiting.get(`${call.node.id} ${call.title.replace(/^onResult\..*/s, 'onResult')}`)?.pop();
+    // The continuation after the end of a run is not in the trace.
+    return event === undefined ? [] : { ...call, event };
   });
 }
 

@@ -96,7 +96,10 @@ export class ClientRequests {
     const [sequence, attempt] = parseRef(ref);
     const open = client.open.get(sequence);
     if (open === undefined) return;
-    if (type !== 'reply:unknown')
+    // A refused connection has a definite outcome, but it is not an answer from the server.
+    const { reason: refusal } = type === 'reply:fail' && from === NONE ? (body as { readonly reason?: string }) : {};
+    if (refusal?.includes('ECONNREFUSED') === true) this.seen.ledger.unanswered(open);
+    else if (type !== 'reply:unknown')
       this.seen.ledger.answered(open, attempt === open.attempt || from === NONE ? open.asked : from);
     if (type === 'reply:ok') {
       client.leader = from;

@@ -10,6 +10,8 @@ import type { OpenOperation } from './open-operation.js';
 export const TIMED_OUT = 'timed out';
 /** The error of an operation that was only ever redirected. */
 export const NOT_TAKEN = 'no node took it';
+/** A run that keeps no history keeps only this many unknown outcomes, so that its memory stays bounded. */
+export const MEASURED_UNKNOWN_MAX = 1000;
 
 /** An operation that neither succeeded nor was definitely refused. */
 export interface UnknownOutcome {
@@ -50,7 +52,6 @@ interface PartyRecord {
 /** Records the facts about unanswered operations that a history lacks. It only observes, and is not in the digest. */
 export class OperationLedger {
   static readonly immutable: Immutable = { unknown: 'items' };
-  /** Empty if the history is not kept. */
   readonly unknown: UnknownOutcome[] = [];
   /** For a client program's call that outlived its timeout, the time at which it settled, by the timeout's event. */
   readonly settledAt = new Map<EventId, Micros>();
@@ -82,7 +83,7 @@ export class OperationLedger {
     const { kernel } = this;
     if (open.waiting) this.unanswered(open);
     open.givenUpIn = event;
-    if (!isHistoryKept(kernel.config)) return;
+    if (!isHistoryKept(kernel.config) && this.unknown.length >= MEASURED_UNKNOWN_MAX) return;
     this.unknown.push({
       request: open.operation.request,
       client: kernel.clientNames[open.client]!,

@@ -66,11 +66,8 @@ export class Aftermath {
     };
   }
 
-  /**
-   * Continues without new faults until `steer` or a limit ends it. Neither the result nor an observer sees the events.
-   * @param heals whether to end the active faults, even the permanent ones
-   */
-  continue(heals: boolean, steer: Steering): Continuation {
+  /** Heals all faults, and continues until `steer` or a limit ends it. No result or observer sees the events. */
+  continue(steer: Steering): Continuation {
     const { system, driver } = this;
     const { kernel, faults, os } = system;
     this.result = detachedCopy(this.result, system);
@@ -81,8 +78,7 @@ export class Aftermath {
     const [from, eventsMax] = [kernel.now, kernel.events + Math.max(EVENTS_MAX, kernel.events)];
     const known = kernel.recorder.violations.length;
     const run = (): boolean => {
-      if (heals) faults.heal();
-      else faults.stop();
+      faults.heal();
       while (kernel.now < from + DURATION_MAX && kernel.events < eventsMax) {
         const next = steer(this.trouble(), probes);
         if (next === 'end') break;

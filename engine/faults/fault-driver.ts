@@ -121,15 +121,10 @@ export class FaultDriver {
     return this.prolonged.size > 0;
   }
 
-  /** Injects no more faults. Those that are active end as planned. */
-  stop(): void {
-    this.healedAt = this.kernel.now;
-    this.triggers.disarm();
-  }
-
   /** Ends every fault that can end, even one without a duration, and injects no more. */
   heal(): void {
-    this.stop();
+    this.healedAt = this.kernel.now;
+    this.triggers.disarm();
     for (const end of [...this.healers.values()].reverse()) end();
     this.healers.clear();
   }

@@ -13,6 +13,8 @@ export interface Wait {
   readonly subject: string;
   /** The time at which the wait began. For a leak, the time at which its newest member was created. */
   readonly since: Micros;
+  /** True if the wait looks deliberate for now, as a stream does. It is watched, but prolongs no run. */
+  readonly isDormant?: boolean;
   /** A clause that explains why nothing will end the wait, if that is known. */
   readonly reason?: string | undefined;
   /** The code that waits, innermost frame first. It is absent if only a run with `locatedWaits` can find it. */

@@ -112,7 +112,10 @@ function scenarioChecks(
 }
 
 /** Lists the limits of the simulation that can make an overloaded system pass `recovery`. */
-function unmeasuredLoad({ protocol, clients, until, parts: declared = {} }: Scenario, { parts }: RunResult): CheckCoverage[] {
+function unmeasuredLoad(
+  { protocol, clients, until, parts: declared = {} }: Scenario,
+  { parts }: RunResult,
+): CheckCoverage[] {
   if (parts === undefined)
     return protocol.queueLength === undefined
       ? []
@@ -123,7 +126,12 @@ function unmeasuredLoad({ protocol, clients, until, parts: declared = {} }: Scen
       ? [optional(`CPU load of ${name}`, 'the traffic on sockets costs no CPU time')]
       : []),
     ...(clients?.rate !== undefined && total.queueMean >= 1 && total.offered * until < ARRIVALS_MIN * US_PER_SECOND
-      ? [optional(`slight overload of ${name}`, `it has a queue, and got fewer than ${ARRIVALS_MIN} requests; raise until`)]
+      ? [
+          optional(
+            `slight overload of ${name}`,
+            `it has a queue, and got fewer than ${ARRIVALS_MIN} requests; raise until`,
+          ),
+        ]
       : []),
   ]);
 }

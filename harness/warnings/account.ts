@@ -1,10 +1,13 @@
+import { MEASURED_UNKNOWN_MAX } from '../../engine/clients/operation-ledger.js';
 import type { Aftermath, Continuation } from '../../engine/control/aftermath.js';
 import { seconds, type HostServices, type Violation } from '../../engine/index.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { CheckCoverage } from '../check/coverage.js';
 import { isLivenessViolation } from '../check/liveness.js';
+import { patienceOf } from '../check/stalls.js';
+import { beforeFinalReads } from '../run/final-reads.js';
 import { asExpected, type JudgedRun, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
-import { findWarnings, stallWarning, type Findings } from './find-warnings.js';
+import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
 import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
 import { roughly } from './warning-text.js';
 import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
@@ -37,10 +40,11 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
       again.result.digest === run.result.digest ? follow(again) : findings,
     );
   }
-  const warnings = inOrder(findWarnings(findings));
+  const stalls = run.stalls.filter((stall) => !isMerelyLong(stall, findings));
+  const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
   const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
   const coverage = [...run.coverage, ...limitsOf(findings)];
-  return withWarnings({ ...run, result: aftermath.result, violations, coverage }, options, warnings);
+  return withWarnings({ ...run, result: aftermath.result, violations, stalls, coverage }, options, warnings);
 }
 
 /** Completes a run that cannot be continued. */
@@ -62,7 +66,7 @@ function followUp(run: JudgedRun, aftermath: Aftermath, locate: Findings['locate
   const isSettled = ({ trouble, probes }: Continuation): boolean => outstanding.steer(trouble, probes) === 'end';
   const impossible =
     nodeKindOf(run.scenario.protocol).isRealTime === true ? { ...atEnd, obstacle: 'the processes are real' } : null;
-  const later = isSettled(atEnd) ? atEnd : (impossible ?? aftermath.continue(outstanding.heals, outstanding.steer));
+  const later = isSettled(atEnd) ? atEnd : (impossible ?? aftermath.continue(outstanding.steer));
   const isCutShort =
     (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
   return { ...later, run, outstanding, locate, isConclusive: !isCutShort || isSettled(later) };
@@ -75,8 +79,15 @@ function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle
     const reason = `work was still outstanding when the continuation ended after ${roughly(trouble.now - outstanding.end)}: ${why}`;
     limits.push({ check: 'hangs', reason, isRequired: false });
   }
-  if (run.scenario.history === 'measured' && run.result.latencies.all.unknown > 0)
-    limits.push({ check: 'causes of unknown outcomes', reason: 'history is "measured"', isRequired: false });
+  const { scenario, added, result } = run;
+  const unexplained = (reason: string): number => limits.push({ check: 'causes of errors', reason, isRequired: false });
+  const settledAt = beforeFinalReads(result).quietSince + patienceOf(scenario);
+  // The fuzzer's own permanent faults are in only a few runs of a campaign.
+  const isPermanent = added.faults === undefined && trouble.faults.some(({ to }) => to >= scenario.until);
+  if (scenario.history === 'measured' && trouble.unknown.length >= MEASURED_UNKNOWN_MAX)
+    unexplained(`history is "measured", so only the first ${MEASURED_UNKNOWN_MAX} are examined`);
+  else if (isPermanent && trouble.unknown.some(({ startedAt }) => startedAt > settledAt && startedAt < scenario.until))
+    unexplained('a fault lasted until the end of the run, and so excuses every error and timeout');
   return limits;
 }
 
@@ -85,10 +96,18 @@ function inOrder(warnings: readonly Warning[]): Warning[] {
 }
 
 /** Adds what is stuck to a liveness violation or, if nothing is, the time at which service resumed. */
-function withDiagnosis(violation: Violation, warnings: readonly Warning[], { run, probes }: Findings): Violation {
+function withDiagnosis(
+  violation: Violation,
+  warnings: readonly Warning[],
+  { run, probes, outstanding }: Findings,
+): Violation {
   const resumed = violation.property === 'progress' ? resumedAt(run, probes) : undefined;
   if (resumed !== undefined)
-    return { ...violation, diagnosis: `service is late, not stuck: it resumed at ${roughly(resumed)}`, cause: 'late' };
+    return {
+      ...violation,
+      diagnosis: `service is late, not stuck: it resumed at ${roughly(resumed)}${resumed > outstanding.end ? healedNote(outstanding) : ''}`,
+      cause: 'late',
+    };
   const stuck = warnings.find(({ kind }) => kind === 'hang' || (kind === 'stall' && violation.property === 'progress'));
   if (stuck === undefined) return violation;
   return {
@@ -111,9 +130,7 @@ function withWarnings(
   const forbidden = [sought, ...kinds].flatMap((kind) => all.filter((one) => one.kind === kind));
   if (forbidden.length === 0 || run.verdict === 'violation') return { ...run, warnings: all };
   const violations = forbidden.map(({ kind, ...fields }) => ({ property: strictProperty(kind), ...fields }));
-  const [expected, warnings] = [
-    asExpected(run.scenario, 'violation', violations),
-    all.filter((one) => !forbidden.includes(one)),
-  ];
+  const expected = asExpected(run.scenario, 'violation', violations);
+  const warnings = all.filter((one) => !forbidden.includes(one));
   return { ...run, verdict: 'violation', undecided: null, expected, violations, warnings };
 }

@@ -1,9 +1,11 @@
+import { getOrInsert } from '../../checkers/maps.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
 import { isServed } from '../../engine/clients/is-served.js';
 import type { UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Trouble } from '../../engine/control/aftermath.js';
 import type { FaultPeriod } from '../../engine/faults/fault-periods.js';
-import { seconds, type LinkRule, type Micros, type NetworkConfig } from '../../engine/index.js';
+import { seconds, type HistoryEvent, type LinkRule, type Micros, type NetworkConfig } from '../../engine/index.js';
+import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { compileDistribution } from '../../engine/random/distribution.js';
 import { loadPeriodsOf } from '../check/load-changes.js';
@@ -12,6 +14,7 @@ import type { JudgedRun } from '../run/scenario-run.js';
 
 /** A lost packet, or the discovery of a dead connection, excuses the operations that begin within this time. */
 const EFFECT_TIME = seconds(1);
+const OVERDUE_MIN = seconds(10);
 const TAIL = 0.999;
 
 /** Decides whether a fault, or a lossy network, explains an unknown outcome. */
@@ -24,12 +27,13 @@ export class Excuses {
   readonly quietSince: Micros;
   readonly hasActiveFault: boolean;
   private readonly periods: readonly FaultPeriod[];
+  private readonly slowest = new Map<string, Micros>();
 
   constructor(
     private readonly run: JudgedRun,
     private readonly trouble: Trouble,
   ) {
-    const { scenario, added } = run;
+    const { scenario, added, result } = run;
     const opening = scenario.clients?.opening;
     this.periods = [
       ...trouble.faults,
@@ -40,7 +44,12 @@ export class Excuses {
     const rules = [scenario.network, added.network].flatMap(rulesOf);
     const { timeout = DEFAULT_TIMEOUT } = scenario.clients ?? {};
     this.isSlow = rules.some(({ latency }) => latency && 2 * compileDistribution(latency).sample(TAIL) >= timeout);
-    this.isLossy = this.isSlow || rules.some(({ loss = 0, corrupt = 0 }) => loss + corrupt > 0);
+    // A connection sends a lost message again, which the statistics do not show.
+    const hasConnections = [scenario.network, ...protocolsOf(scenario.protocol)].some(
+      (one) => one?.transport === 'connection',
+    );
+    const hasLosses = hasConnections || result.statistics.dropped > 0;
+    this.isLossy = this.isSlow || rules.some(({ loss = 0, corrupt = 0 }) => (loss > 0 && hasLosses) || corrupt > 0);
     this.hasActiveFault = trouble.faults.some(({ to }) => to === Infinity);
     this.quietSince = this.periods.reduce(
       (last, { from, to }) => Math.max(last, to > trouble.now ? from : to),
@@ -50,7 +59,8 @@ export class Excuses {
 
   /** @param hasRecovered false if the request never worked again, so that the outcome is not known to be a delay */
   excuses(operation: UnknownOutcome, hasRecovered: boolean): boolean {
-    const { startedAt, endedAt, workedAt } = operation;
+    const { startedAt, workedAt } = operation;
+    const endedAt = Math.min(operation.endedAt, startedAt + this.latencyMax(operation));
     const patience = patienceOf(this.run.scenario);
     // With exponential back-off, a client may wait as long after an outage as the outage has lasted.
     const isHit = ({ from, to }: FaultPeriod): boolean =>
@@ -63,6 +73,18 @@ export class Excuses {
     );
   }
 
+  /** A fault cannot explain why an operation had already waited for longer than this when the fault began. */
+  private latencyMax({ request, startedAt, endedAt }: UnknownOutcome): Micros {
+    if (endedAt - startedAt <= OVERDUE_MIN) return Infinity;
+    const slowest = getOrInsert(this.slowest, request, () =>
+      slowestSince(
+        this.run.result.history.filter(({ f }) => f === request),
+        0,
+      ),
+    );
+    return slowest === 0 ? Infinity : Math.max(OVERDUE_MIN, 2 * slowest);
+  }
+
   private isDueToSettings({ startedAt, stack }: UnknownOutcome): boolean {
     const { scenario, added } = this.run;
     const { until = 0 } = scenario.clients?.opening ?? {};
@@ -72,14 +94,29 @@ export class Excuses {
     return stack === undefined && (this.isLossy || isHurried);
   }
 
-  /** A server does not listen at once, and a protocol may ignore requests until it has elected a leader. */
+  /** A server is not ready at once, and a protocol may ignore requests until it has elected a leader. */
   private isDueToStart({ workedAt, startedAt, error }: UnknownOutcome): boolean {
     const { scenario, result } = this.run;
-    if (!nodeKindOf(scenario.protocol).hasUserHandlers) return workedAt < 0 && error.includes('ECONNREFUSED');
-    return startedAt < patienceOf(scenario) && startedAt < (result.history.find(isServed)?.time ?? 0);
+    if (!nodeKindOf(scenario.protocol).hasUserHandlers) return workedAt < 0 && /ECONNREFUSED|\b503\b/.test(error);
+    return (
+      startedAt < patienceOf(scenario) &&
+      startedAt < (result.history.find(isServed)?.time ?? (workedAt < 0 ? Infinity : 0))
+    );
   }
 }
 
 function rulesOf(network: NetworkConfig = {}): LinkRule[] {
   return [network, ...(network.links ?? [])];
+}
+
+/** Returns the longest latency among the answered operations that began at or after a time. */
+export function slowestSince(history: readonly HistoryEvent[], from: Micros): Micros {
+  const answeredAt = new Map<HistoryEvent['process'], Micros>();
+  let slowest = 0;
+  for (let i = history.length - 1; i >= 0 && history[i]!.time >= from; i--) {
+    const { type, process, time } = history[i]!;
+    if (type === 'invoke') slowest = Math.max(slowest, (answeredAt.get(process) ?? time) - time);
+    else if (type !== 'info') answeredAt.set(process, time);
+  }
+  return slowest;
 }

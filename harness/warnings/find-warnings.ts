@@ -32,7 +32,7 @@ export function findWarnings(findings: Findings): Warning[] {
     ...assertions(findings),
     ...stalls(findings),
     ...stopped,
-    ...queues(findings.run),
+    ...queues(findings),
     ...unknownOutcomes(findings),
     ...lateViolation(findings),
   ];
@@ -42,12 +42,24 @@ export function stallWarning({ part, request, message }: Stall): Warning {
   return { kind: 'stall', message, cause: `${part ?? request} stalled`, ...(part !== undefined && { part }) };
 }
 
-function queues({ scenario, result, added, violations }: JudgedRun): Warning[] {
+export function healedNote({ hasActiveFault }: Outstanding): string {
+  return hasActiveFault ? ', once the faults had healed' : '';
+}
+
+/** True for a request that takes longer than the whole run, such as a long poll, but then succeeds in time. */
+export function isMerelyLong({ request, part }: Stall, { run, probes, trouble }: Findings): boolean {
+  if (part !== undefined || !probes.servedAt.has(request!)) return false;
+  const hasEnded = run.result.history.some(({ f, type }) => f === request && type !== 'invoke');
+  return !hasEnded && !trouble.unknown.some((one) => one.request === request);
+}
+
+function queues(findings: Findings): Warning[] {
+  const { scenario, result, added, violations } = findings.run;
   if (violations[0]?.property === 'recovery') return [];
   const workload = beforeFinalReads(result);
-  return growingQueues(scenario, workload, recoveryStart(workload.quietSince, scenario, added)).map(
-    ({ part, request, message }) => ({ kind: 'queue', message, cause: part ?? request!, ...(part && { part }) }),
-  );
+  return growingQueues(scenario, workload, recoveryStart(workload.quietSince, scenario, added))
+    .filter((queue) => !isMerelyLong(queue, findings))
+    .map(({ part, request, message }) => ({ kind: 'queue', message, cause: part ?? request!, ...(part && { part }) }));
 }
 
 function assertions(findings: Findings): Warning[] {
@@ -103,8 +115,11 @@ function stalls({ run, trouble, probes, outstanding }: Findings): Warning[] {
       };
     // Probes are a light load, and one of them may succeed although most requests fail.
     if (run.scenario.clients?.rate !== undefined || outstanding.silences(trouble).length > 0) return warning;
-    const healed = outstanding.heals && outstanding.hasActiveFault ? ', once the faults had healed' : '';
-    return { ...warning, kind: 'late', message: `${stall.message}; it resumed at ${roughly(resumed)}${healed}` };
+    return {
+      ...warning,
+      kind: 'late',
+      message: `${stall.message}; it resumed at ${roughly(resumed)}${healedNote(outstanding)}`,
+    };
   });
 }
 
@@ -123,7 +138,7 @@ function silences({ run, trouble, probes, outstanding }: Findings): Warning[] {
   const cause = isClient ? 'stopped getting results of' : 'stopped serving';
   const message =
     `${names(shown.map((one) => one.party))} ${cause} ${names(shown.map((one) => one.request))} at ${roughly(since)}, ` +
-    `and had not resumed after ${roughly(trouble.now - since)} (${oneLine(error ?? TIMED_OUT)})`;
+    `and had not resumed after ${roughly(trouble.now - since)} (${oneLine(error ?? 'no answer')})`;
   return [{ kind: 'stall', message, cause, node: party }];
 }
 
@@ -164,7 +179,7 @@ function unknownOutcomes(findings: Findings): Warning[] {
 
 /** A node that the scenario had left down for good need not be able to restart, so its failure does not count. */
 function lateViolation({ violation, outstanding, trouble }: Findings): Warning[] {
-  if (violation === undefined || (outstanding.heals && outstanding.hasActiveFault)) return [];
+  if (violation === undefined || outstanding.hasActiveFault) return [];
   const { property, message, stack } = violation;
   const text = `${property} is violated ${roughly(trouble.now - outstanding.end)} after the run${atLine(stack)}: ${oneLine(message)}`;
   return [{ kind: 'error', message: text, cause: errorKey(message), ...(stack && { stack }) }];

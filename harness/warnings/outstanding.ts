@@ -1,15 +1,17 @@
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Silence } from '../../engine/clients/operation-ledger.js';
 import type { ProbeResults, Steering, Trouble } from '../../engine/control/aftermath.js';
-import type { HistoryEvent, Micros } from '../../engine/index.js';
+import type { Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
-import { Excuses } from './excuses.js';
+import { Excuses, slowestSince } from './excuses.js';
 
 /** A call may be waiting for a later operation, as a long poll does, so this many follow before the clients rest. */
 const WAKING_PROBES = 30;
+/** This many probes let a pool show that it uses its old connections again. */
+const REUSING_PROBES = 120;
 /** If this many probes have missed a silent node, the clients no longer choose it. */
 const MISSING_PROBES_MAX = 200;
 /** On a lossy network, fewer unanswered attempts in a row are to be expected. */
@@ -21,15 +23,14 @@ export const NO_PROBES: ProbeResults = { completed: 0, servedAt: new Map() };
 export class Outstanding {
   /** The time at which the run ended. */
   readonly end: Micros;
-  /** Programs restart as they do for final reads. A protocol's permanent crash may be all that its fault model allows. */
-  readonly heals: boolean;
   readonly hasActiveFault: boolean;
   private readonly excuses: Excuses;
-  private readonly waitIds: ReadonlySet<string>;
+  private readonly waitIds: Set<string>;
   private readonly canProbe: boolean;
   private readonly followsLeader: boolean;
   /** An operation that began before this time, and is still open, has not merely been cut off. */
   private readonly overdueBefore: Micros;
+  private readonly isServedSinceFaults: boolean;
   private readonly awaitsAnyService: boolean;
 
   constructor(
@@ -42,7 +43,6 @@ export class Outstanding {
     this.end = trouble.now;
     this.excuses = new Excuses(run, trouble);
     this.hasActiveFault = this.excuses.hasActiveFault;
-    this.heals = kind.hasFinalReads === true;
     this.canProbe = (clients?.operations.length ?? 0) > 0;
     this.followsLeader = kind.client === undefined && (clients?.target ?? 'leader') === 'leader';
     // Resources that were all created early, as at the start of a program, are not growing in number.
@@ -50,29 +50,39 @@ export class Outstanding {
     this.waitIds = new Set(
       trouble.waits.flatMap((wait) => (wait.kind === 'hang' || wait.since > halfway ? wait.id : [])),
     );
-    this.overdueBefore = this.end - 2 * slowestSince(result.history, this.excuses.quietSince);
+    const slowest = slowestSince(result.history, this.excuses.quietSince);
+    this.isServedSinceFaults = slowest > 0;
+    this.overdueBefore = this.end - 2 * slowest;
     this.awaitsAnyService = run.violations[0]?.property === 'progress' && resumedAt(run, NO_PROBES) === undefined;
   }
 
   readonly steer: Steering = (trouble, probes) => {
+    // Connections that the probes use again are a pool. Later, only a heartbeat can use them.
+    for (const { id, kind, isDormant } of trouble.waits)
+      if (kind === 'leak' && isDormant === true && probes.completed < REUSING_PROBES) this.waitIds.delete(id);
+    const waits = this.waits(trouble);
     const isUnserved =
       (this.awaitsAnyService && probes.servedAt.size === 0) ||
       this.stalledRequests().some((request) => !probes.servedAt.has(request)) ||
       this.silences(trouble).some(({ lastAskedAt }) => lastAskedAt > this.end || probes.completed < MISSING_PROBES_MAX);
     if (this.canProbe && isUnserved) return 'probe';
-    if (this.waits(trouble).length === 0 && this.overdue(trouble).length === 0) return 'end';
-    return this.canProbe && probes.completed < WAKING_PROBES ? 'probe' : 'wait';
+    if (waits.length === 0 && this.overdue(trouble).length === 0) return 'end';
+    const wanted = waits.some(({ kind }) => kind === 'leak') ? REUSING_PROBES : WAKING_PROBES;
+    return this.canProbe && probes.completed < wanted ? 'probe' : 'wait';
   };
 
   waits({ waits }: Trouble): Wait[] {
-    return waits.filter(({ id }) => this.waitIds.has(id));
+    return waits.filter(({ id, kind, isDormant }) => this.waitIds.has(id) && (kind === 'leak' || isDormant !== true));
   }
 
   /** Returns the silences that began in the run, and include an attempt that was made after the faults. */
-  silences({ silences, assertions }: Trouble): Silence[] {
+  silences({ silences, assertions, faults, now }: Trouble): Silence[] {
     // A failed assertion makes an outcome unknown although the node has answered.
-    if (!this.expectsAnswers || assertions.some(({ calledAt }) => calledAt <= this.end)) return [];
+    if (assertions.some(({ calledAt }) => calledAt <= this.end)) return [];
     const { isLossy, isSlow, quietSince } = this.excuses;
+    // A stopped node never returns. If every client is then without answers, the service may simply need that node.
+    const isReduced = now > this.end && faults.some(({ to }) => to === Infinity);
+    if (isReduced && !this.isServedSinceFaults) return [];
     const { retry = false } = this.run.scenario.clients ?? {};
     return silences.filter(
       ({ since, lastAskedAt, attempts, isClient, hasAnswered }) =>
@@ -86,7 +96,7 @@ export class Outstanding {
 
   overdue({ open }: Trouble): Trouble['open'] {
     const { isLossy, quietSince } = this.excuses;
-    if (isLossy || !this.expectsAnswers) return [];
+    if (isLossy) return [];
     return open.filter(({ startedAt }) => startedAt >= quietSince && startedAt < this.overdueBefore);
   }
 
@@ -97,26 +107,10 @@ export class Outstanding {
       scenario.clients?.operations.some(({ request }) => request === name) === true;
     return stalls.flatMap(({ part, request = '' }) => (part === undefined && isProbed(request) ? request : []));
   }
-
-  private get expectsAnswers(): boolean {
-    return this.heals || !this.hasActiveFault;
-  }
 }
 
 /** Returns the time of the first success after the deadline that a run's first violation has missed. */
 export function resumedAt({ result, violations }: JudgedRun, { servedAt }: ProbeResults): Micros | undefined {
   const deadline = violations[0]!.time!;
   return result.history.find((event) => event.time > deadline && isServed(event))?.time ?? [...servedAt.values()][0];
-}
-
-/** Returns the longest latency among the answered operations that began at or after a time. */
-function slowestSince(history: readonly HistoryEvent[], from: Micros): Micros {
-  const answeredAt = new Map<HistoryEvent['process'], Micros>();
-  let slowest = 0;
-  for (let i = history.length - 1; i >= 0 && history[i]!.time >= from; i--) {
-    const { type, process, time } = history[i]!;
-    if (type === 'invoke') slowest = Math.max(slowest, (answeredAt.get(process) ?? time) - time);
-    else if (type !== 'info') answeredAt.set(process, time);
-  }
-  return slowest;
 }

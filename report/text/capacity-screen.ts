@@ -3,6 +3,8 @@ import { commandLine } from '../reproduce.js';
 import { aligned, counted, indentedTable } from './layout.js';
 import type { Terminal } from './terminal.js';
 
+const NOT_CHECKED = 'Not checked: the history, and warnings such as hangs. `splitbrain run` checks them.';
+
 /** Formats the limits that `capacity` has found. */
 export function capacityScreen({ seeds, configurations }: CapacityReport, terminal: Terminal): string {
   const headings = ['', 'holds at', 'fails at', 'seed', 'part', 'peak goodput'];
@@ -21,7 +23,7 @@ export function capacityScreen({ seeds, configurations }: CapacityReport, termin
     ];
   });
   const note = `Rates are operations per second. Each was run with ${counted(seeds.length, 'seed')}, and holds if all passed.`;
-  return [...sections, terminal.paint('dim', note)].join('\n');
+  return [...sections, terminal.paint('dim', note), terminal.paint('dim', NOT_CHECKED)].join('\n');
 }
 
 /** Describes the result of the search with the fault. */

@@ -34,7 +34,7 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
   );
   if (bug === undefined || protocol === undefined) return null;
   const traceOf = (bugUntil: number): TraceLog =>
-    runRepro(scenario, repro, { ...options, bugUntil, ...WITH_STATES }).result.trace!;
+    runRepro(scenario, repro, { ...options, bugUntil, ...WITH_STATES, warnings: false }).result.trace!;
   const failing = decisiveBugStep(scenario, repro, options);
   if (failing === null) return null;
   const [wrong, right] = [traceOf(failing), traceOf(failing - 1)];
@@ -51,9 +51,9 @@ export function mistakeOf(scenario: Scenario, repro: Repro, options: Pick<RunOpt
  * @returns null if the run also fails without the bug
  */
 export function decisiveBugStep(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'host'>): number | null {
-  const { cause, events } = outcomeOf(runRepro(scenario, repro, options));
+  const { cause, events } = outcomeOf(runRepro(scenario, repro, { ...options, warnings: false }));
   const fails = (bugUntil: number): boolean =>
-    outcomeOf(runRepro(scenario, repro, { ...options, bugUntil })).cause === cause;
+    outcomeOf(runRepro(scenario, repro, { ...options, bugUntil, warnings: false })).cause === cause;
   if (cause === null || fails(0)) return null;
   let [passing, failing] = [0, events];
   while (failing - passing > 1) {

@@ -135,7 +135,7 @@ function runFiltered(
   const protocol = mapProtocols(scenario.protocol, selective);
   const versions = Object.fromEntries(Object.entries(scenario.versions).map(([name, one]) => [name, selective(one)]));
   return {
-    run: runScenario({ ...scenario, protocol, versions }, { ...options, ...optionsOf(repro) }),
+    run: runScenario({ ...scenario, protocol, versions }, { ...options, ...optionsOf(repro), warnings: false }),
     arrived,
   };
 }

@@ -4,6 +4,7 @@ import { defineScenario, openRun, runScenario } from '../../harness/index.js';
 import { mergedTally, TallySum } from '../../search/fuzz/campaign-tally.js';
 import { byCause } from '../../search/fuzz/causes.js';
 import { fuzzSeed, runRepro, shrink, tryRepro, writtenOut } from '../../search/index.js';
+import { chainOf } from '../../search/explain/chain.js';
 
 /** Ignores its request number `skips`, and all requests for `sleepS` seconds after a restart. */
 const sleepy = defineProtocol({
@@ -48,6 +49,23 @@ describe('a request that gets no answer', () => {
     ['long after a crash and a restart', { options: { skips: 120 }, faults: restarted }, ['timeout']],
     ['until after the run', { options: { skips: 9 }, clients: { timeout: '60s' } }, ['timeout']],
     ['until after the continuation', { options: { skips: 9 }, clients: { timeout: '9000s' } }, ['hang']],
+    [
+      'with a lossy link that is unused',
+      { options: { skips: 9 }, network: { links: [{ from: 'n1', to: 'n1', loss: 0.1 }] } },
+      ['timeout'],
+    ],
+    ['without a history', { options: { skips: 9 }, history: 'measured' }, ['timeout']],
+    [
+      'long before a fault ends it',
+      { options: { skips: 9 }, clients: { timeout: '20s' }, until: '25s', faults: [{ ...faults[0], at: '19s' }] },
+      ['timeout'],
+    ],
+    [
+      'beside a harmless permanent fault',
+      { options: { sleepS: NEVER }, nodes: 3, faults: [...faults, { do: 'clock', target: 'n2', at: 0, driftPpm: 10 }] },
+      ['stall'],
+    ],
+    ['from a node that is down for good', { nodes: 3, faults: [restarted[0]] }, []],
     ['during a fault', { faults }, []],
     ['while its node recovers slowly', { options: { sleepS: 30 }, nodes: 3, faults }, []],
     ['on a lossy network', { network: { loss: 0.05 } }, []],
@@ -59,6 +77,12 @@ it.each([false, true])('a server that has stopped among others is named (retry: 
   const { verdict, warnings } = run(more);
   expect([verdict, warnings[0].message]).toEqual(['ok', expect.stringMatching(/^n1 stopped serving get at /)]);
   expect(openRun(scenario(more), { seed: '1' }).finish().warnings).toEqual(warnings);
+});
+
+it('a stopped server can be explained', async () => {
+  const more = { options: { sleepS: NEVER }, nodes: 3, faults };
+  const { message, keySteps } = await chainOf(scenario(more), outcome(more).warnings[0].repro);
+  expect([message, keySteps.at(-1).at]).toEqual([expect.stringMatching(/^n1 stopped/), ['n1']]);
 });
 
 it('late and stuck runs have different causes', () => {
@@ -104,6 +128,7 @@ describe('strict', () => {
     const { repro } = await shrink(outcome({ options }).warnings[0].repro, host, { runsMax: 300 });
     expect(repro.plan.script).toHaveLength(9);
     expect(runRepro(lenient, repro).violations[0].property).toBe('strict/timeout');
+    expect((await chainOf(lenient, repro)).keySteps.at(-1).says).not.toContain('replies');
   });
 });
 

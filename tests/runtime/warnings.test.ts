@@ -87,6 +87,13 @@ describe('a hang', () => {
     ]);
   });
 
+  it.each([
+    ['a body that never ends', `n === 3 ? response.write('half') : response.end();`, CLIENT],
+    ['a handler that returns without a response', 'if (n !== 9) response.end();', IMPATIENT],
+  ])('is seen in %s', async (_, handler, client) => {
+    expect(await warnings(run(handler, client, PAUSE))).toEqual([expect.stringMatching(/^hang: n1: the request /)]);
+  });
+
   it('is told from a late reply', async () => {
     expect(await warnings(run('setTimeout(() => response.end(), n === 1 ? 31_000 : 0);'))).toEqual([
       expect.stringMatching(/^timeout: get timed out once .* settled at 31.2 s$/),
@@ -146,6 +153,13 @@ describe('a connection', () => {
     ['is idle after a reply', `open().write('ping')`],
   ])('to a lost machine is no warning if it %s', async (_, code) => {
     expect(await warnings(pair(code, LOSS))).toEqual([]);
+  });
+
+  it('is not leaked by a pool that is still filling', async () => {
+    const client = `import http from 'node:http'; let n = 0; const agents = [];
+      export const get = () => new Promise((resolve) =>
+        http.get('http://n1', { agent: (agents[n++ % 20] ??= new http.Agent({ keepAlive: true })) }, (body) => body.resume().on('end', resolve)));`;
+    expect(await warnings(run('request.socket.server.keepAliveTimeout = 0; response.end();', client))).toEqual([]);
   });
 
   it('leaks only if it is never closed', async () => {

@@ -75,7 +75,7 @@ class ParserPool {
     parser[kOnHeadersComplete] = (...args) => {
       if (!this.connections.has(parser)) return onHeaders!.apply(parser, args);
       update({ hasHeaders: true });
-      const task = new RequestTask();
+      const task = new RequestTask(this.process.host.cluster);
       try {
         return this.process.local(openTasks).start(task, () => onHeaders!.apply(parser, args));
       } finally {

@@ -74,7 +74,8 @@ export class SocketHandle extends Referenced {
     const socketOf = (handle: object): OpenSocket | [] => {
       if (!(#connection in handle) || handle.#connection === null) return [];
       const isRead = handle.keepsAlive() && ['data', 'readable'].some((name) => handle.#owner.listenerCount(name) > 0);
-      return { connection: handle.#connection, isRead, stack: handle.#openedBy };
+      const isInResponse = isRead && Boolean(Reflect.get(handle.#owner, '_httpMessage'));
+      return { connection: handle.#connection, isRead, isInResponse, stack: handle.#openedBy };
     };
     return process.main.waitSources.add(() =>
       process.end === null ? connectionWaits([...process.handles].flatMap(socketOf)) : [],

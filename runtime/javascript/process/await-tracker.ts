@@ -25,10 +25,13 @@ export class AwaitTracker {
   private readonly pending = new Map<object, PendingPromise>();
   private samples = 0;
 
+  /** @param onActivity called whenever the task creates or settles a promise */
+  constructor(private readonly onActivity: () => void) {}
+
   /** Starts to watch promises, and returns the function that stops it. */
   static install(): () => void {
     const init = (promise: object, parent?: object): void => current.getStore()?.add(promise, parent, init);
-    const stop = promiseHooks.createHook({ init, settled: (promise) => owners.get(promise)?.pending.delete(promise) });
+    const stop = promiseHooks.createHook({ init, settled: (promise) => owners.get(promise)?.settle(promise) });
     return () => (stop(), current.disable());
   }
 
@@ -50,12 +53,18 @@ export class AwaitTracker {
     return [...innermost, ...waits].find(({ frames }) => frames.length > 0)?.frames;
   }
 
+  private settle(promise: object): void {
+    this.pending.delete(promise);
+    this.onActivity();
+  }
+
   private add(promise: object, parent: object | undefined, hook: (promise: object) => void): void {
     const sites = this.samples++ < SAMPLES_MAX ? stackSites(FRAMES_MAX, hook) : [];
     const frames = programFrames(true, sites);
     const creator = sites.find((site) => site.getFileName()?.startsWith('node:') !== true);
     const isConstructed = ['Promise', 'withResolvers'].includes(creator?.getFunctionName() ?? '');
     if (frames.length > 0) this.lastFrames = frames;
+    this.onActivity();
     owners.set(promise, this);
     this.pending.set(promise, { frames, parent, isConstructed });
   }

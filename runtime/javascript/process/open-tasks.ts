@@ -10,7 +10,9 @@ const SWEEP_SIZE_MIN = 64;
 export interface Task {
   subject(): string;
   /** Nobody wants the result of an `abandoned` task, so it hangs only if its code still awaits something. */
-  state(age: Micros): 'open' | 'abandoned' | 'finished';
+  state(age: Micros): 'open' | 'streaming' | 'abandoned' | 'finished';
+  /** Called when the task's asynchronous code runs, but only in a run that locates it. */
+  noteActivity?(): void;
   /** The code to name if the task has created no promise. */
   origin?(): readonly StackFrame[] | undefined;
 }
@@ -38,7 +40,10 @@ class OpenTasks {
     const { cluster } = process.host;
     if (this.started.length >= this.sweepSize) this.sweepSize = SWEEP_SIZE_MIN + 2 * this.sweep().length;
     const id = `task ${process.threadId}.${++this.count}`;
-    const tracker = cluster.locatedWaits?.has(process.waitId(id)) === true ? new AwaitTracker() : undefined;
+    const tracker =
+      cluster.locatedWaits?.has(process.waitId(id)) === true
+        ? new AwaitTracker(() => task.noteActivity?.())
+        : undefined;
     this.started.push({ id, since: cluster.now(), task, tracker });
     return cluster.locatedWaits === undefined ? begin() : AwaitTracker.run(tracker, begin);
   }
@@ -53,7 +58,13 @@ class OpenTasks {
 
   private waitOf(started: StartedTask): Omit<Wait, 'node'> | [] {
     const { id, since, task, tracker } = started;
-    const wait = { id, kind: 'hang', subject: task.subject(), since } as const;
+    const wait = {
+      id,
+      kind: 'hang',
+      subject: task.subject(),
+      since,
+      isDormant: this.stateOf(started) === 'streaming',
+    } as const;
     if (tracker === undefined) return wait;
     const awaiting = tracker.waitingAt();
     if (awaiting === undefined && this.stateOf(started) === 'abandoned') return [];

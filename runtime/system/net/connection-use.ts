@@ -1,7 +1,7 @@
 import type { Micros } from '../../../engine/time.js';
 
-/** The labels of the messages with which Redis, MQTT, NATS and PostgreSQL clients ask to be sent news. */
-const SUBSCRIPTION = /^([ps]?subscribe|sub|listen)\b/i;
+/** The labels that begin a subscription in Redis, MQTT, NATS and PostgreSQL, and that of an upgrade to WebSocket. */
+const SUBSCRIPTION = /^([ps]?subscribe|sub|listen|101)\b/i;
 
 /** Records how a process has used one end of a connection, to tell a connection that waits from an idle one. */
 export class ConnectionUse {
@@ -39,7 +39,7 @@ export class ConnectionUse {
    * connection has had a reply to each request and perhaps a greeting, and a one-way sender has never had a reply.
    */
   awaits(peer: ConnectionUse): boolean {
-    if (this.writes === 0 || this.hasSubscribed) return true;
+    if (this.writes === 0 || this.hasSubscribed || peer.hasSubscribed) return true;
     return this.hasWrittenLast ? this.readAt >= 0 || this.bursts === 1 : peer.bursts > this.writes + 1;
   }
 }

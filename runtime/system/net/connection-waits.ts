@@ -11,6 +11,8 @@ export interface OpenSocket {
   readonly connection: TcpConnection;
   /** True if the program would handle data that arrived now. */
   readonly isRead: boolean;
+  /** True if a library is known to be in the middle of a response. */
+  readonly isInResponse: boolean;
   /** The code that opened the socket. */
   readonly stack: Wait['stack'];
 }
@@ -21,11 +23,11 @@ export function connectionWaits(sockets: readonly OpenSocket[]): Omit<Wait, 'nod
   return [...open.filter((socket) => isHalfOpen(socket, open)).map(halfOpenWait), ...leaks(open)];
 }
 
-function isHalfOpen({ connection, isRead }: OpenSocket, all: readonly OpenSocket[]): boolean {
+function isHalfOpen({ connection, isRead, isInResponse }: OpenSocket, all: readonly OpenSocket[]): boolean {
   const { peer, remoteHost, direction, prober, use } = connection;
   // A server that hears nothing more from a client is idle, and unacknowledged data ends in a reset or a timeout.
   if (!connection.isPeerLost || direction === 'response' || !isRead || connection.isAwaitingAck) return false;
-  if ((prober.idleTime ?? Infinity) <= KEEP_ALIVE_MAX || !use.awaits(peer!.use)) return false;
+  if ((prober.idleTime ?? Infinity) <= KEEP_ALIVE_MAX || !(isInResponse || use.awaits(peer!.use))) return false;
   // Between peers, the restarted one may have replaced the connection with one of its own.
   return !all.some(
     ({ connection: other }) =>
@@ -57,9 +59,17 @@ function leaks(open: readonly OpenSocket[]): Omit<Wait, 'node'>[] {
   return [...groups].flatMap(([id, group]) => {
     const newest = group.at(-1)!.connection.use.openedAt;
     const forgotten = group.filter(({ connection }) => connection.use.usedAt < newest);
-    if (forgotten.length < LEAKED_MIN) return [];
-    const { connection, stack } = forgotten.at(-1)!;
-    const [subject, reason] = [`${group.length} connections ${id}`, 'old ones are neither used nor closed'];
-    return { id, kind: 'leak' as const, subject, since: connection.use.openedAt, reason, stack };
+    if (group.length <= LEAKED_MIN) return [];
+    const { connection, stack } = forgotten.at(-1) ?? group[0]!;
+    const [subject, reason] = [`${group.length} connections ${id}`, 'old ones are neither reused nor closed'];
+    return {
+      id,
+      kind: 'leak' as const,
+      subject,
+      since: connection.use.openedAt,
+      reason,
+      stack,
+      isDormant: forgotten.length < LEAKED_MIN,
+    };
   });
 }

@@ -59,7 +59,7 @@ export function recordSteps(
     invariants: [stateRecorder, ...(observer?.(() => calls.length - 1, own) ?? []), ...(own.invariants ?? [])],
   }));
   const versions = mapValues(scenario.versions, (version) => recording(version, calls));
-  const run = runRepro({ ...scenario, protocol, versions }, repro, { ...options, ...WITH_STATES });
+  const run = runRepro({ ...scenario, protocol, versions }, repro, { ...options, ...WITH_STATES, warnings: false });
   return { run, steps: withEvents(calls, run.result.trace!) };
 }
 

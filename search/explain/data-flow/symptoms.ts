@@ -18,6 +18,7 @@ import {
 import type { RecordedStep } from './recorded-steps.js';
 import { StateReads } from './state-reads.js';
 import type { StepHistory } from './step-history.js';
+import { warningKindOf } from '../../../harness/warnings/warning.js';
 
 /** The starting points of the backward search. */
 export interface Symptoms {
@@ -60,12 +61,13 @@ export function symptomsOf(
   const { message, property, time = Infinity } = run.violations[0]!;
   const { isMissing, peaceFrom } = outcomeOf(run);
   const operations = evidenceOf(run);
-  const isStall = property === 'progress' || (isMissing && property === DEADLOCK);
+  const isUnserved = property === 'progress' || warningKindOf(property) !== undefined;
+  const isStall = isUnserved || (isMissing && property === DEADLOCK);
   const involved =
     boundaryOperations(run, history) ??
     operationsOf(history).filter(({ index, end }) =>
-      property === 'progress'
-        ? end?.kind !== 'ok' && (end?.time ?? Infinity) > peaceFrom
+      isUnserved
+        ? end?.kind !== 'ok' && (end?.time ?? Infinity) > (isMissing ? peaceFrom : peaceFrom - 1)
         : isStall
           ? end === undefined
           : operations.includes(index),

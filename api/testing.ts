@@ -13,7 +13,7 @@ import { fails, reproOfRun, type OneRun } from './test-support/one-run.js';
 import { withCallerStack, callersOf, ScenarioFailure } from './test-support/scenario-failure.js';
 import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 import { simulate } from './test-support/simulate.js';
-import { testConsole } from './realms/realm-bridge.js';
+import { testConsole } from '../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './test-support/warn-of-limits.js';
 
 export { ScenarioFailure } from './test-support/scenario-failure.js';

@@ -5,16 +5,12 @@
  */
 import { test } from 'vitest';
 import type { Scenario } from '../harness/index.js';
-import { fromMainRealm } from './realms/from-main-realm.js';
-import * as bodies from './realms/test-bodies.js';
-import type { ExplorationOptions } from './test-support/exploration-test.js';
-import type { SeedOptions } from './test-support/seed-test.js';
+import { testBounds, type ExplorationOptions } from './test-support/exploration-test.js';
+import { withCallerStack, callersOf } from './test-support/scenario-failure.js';
+import { testSeeds, type SeedOptions } from './test-support/seed-test.js';
 
 export type { ExplorationOptions } from './test-support/exploration-test.js';
 export type { SeedOptions } from './test-support/seed-test.js';
-
-const mainBodies = fromMainRealm('realms/test-bodies.js') as typeof bodies | undefined;
-const { callersOf, testBounds, testSeeds, withCallerStack } = mainBodies ?? bodies;
 
 /** Disables vitest's timeout. The number of seeds or states already bounds the test, and a timeout could hide a failure. */
 const NO_TIMEOUT = 0;

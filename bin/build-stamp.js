@@ -15,7 +15,7 @@ const buildScripts = [
   'tsconfig.declarations.json',
   'tools/bundle.js',
   'tools/licences.js',
-  'tools/node-entries.js',
+  'tools/require-entries.js',
   'tools/start-up-chunks.js',
   'tools/style-sheets.js',
 ];

@@ -40,7 +40,9 @@ export function protocolFramesOf(thrown: unknown): StackFrame[] {
   const current = framesOf(new Error('current'));
   const engineFolder = current[0]?.file.replace(/[^/\\]*$/, '');
   if (engineFolder === undefined) return [];
-  const isInEngine = ({ file }: StackFrame): boolean => file.startsWith(engineFolder);
+  // Jest names the engine's files by path, whereas Node, which loads the runtime of programs, names files by URL.
+  const folders = [engineFolder, `file://${encodeURI(engineFolder)}`];
+  const isInEngine = ({ file }: StackFrame): boolean => folders.some((folder) => file.startsWith(folder));
   const callers = current.filter((frame) => isInEngine(frame) && frame.function !== undefined);
   let frames: StackFrame[];
   try {

@@ -13,6 +13,7 @@ import { TIMER_NAMES } from './javascript/process/timers.js';
 import { ProgramSystem } from './program-system.js';
 import { ProgramTable } from './program-table.js';
 import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
+import { mainRealmFactory } from './realms/from-main-realm.js';
 import { maelstromKind } from './services/maelstrom/maelstrom-node.js';
 import { SETUP_NODE, simulateSetup } from './simulate-setup.js';
 import type { Preparation } from './startable-program.js';
@@ -47,6 +48,8 @@ const PROGRAMS: NodeKind = {
 export function definePrograms<State extends object = Record<string, Plain>>(
   definition: ProgramsDefinition<State>,
 ): Protocol<ProgramsShape<State>> {
+  const inMainRealm = mainRealmFactory('definePrograms') as typeof definePrograms | undefined;
+  if (inMainRealm) return inMainRealm(definition);
   const table = new ProgramTable(definition as ProgramsDefinition);
   const { name = 'programs', env = {}, messages = [], crashScope, marks, faultModel } = definition;
   const { client } = table;

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { rolldown } from 'rolldown';
 import { licenceNotices } from './licences.js';
-import { writeNodeEntries } from './node-entries.js';
+import { writeRequireEntries } from './require-entries.js';
 import { startUpChunks } from './start-up-chunks.js';
 import { styleSheets } from './style-sheets.js';
 
@@ -26,9 +26,8 @@ function packageEntries() {
     ...samePaths([...api, ...protocols, 'cli/main.ts']),
     // Scenario files get this module in place of `splitbrain/scenarios`, if it is all that they use.
     'harness/define-scenario': 'harness/schema/scenario.ts',
-    'realms/from-main-realm': 'api/realms/from-main-realm.ts',
-    'realms/realm-bridge': 'api/realms/realm-bridge.ts',
-    'realms/test-bodies': 'api/realms/test-bodies.ts',
+    'realms/program-factories': 'runtime/realms/program-factories.ts',
+    'realms/realm-bridge': 'runtime/realms/realm-bridge.ts',
     'workers/worker': 'node/pool/job-worker.ts',
     'workers/check-worker': 'node/pool/check-worker.ts',
     'workers/search-worker': 'node/explore/search-worker.ts',
@@ -109,7 +108,7 @@ const { output } = await bundler.write({
 await bundler.close();
 if (!bench) {
   copyFileSync(sqliteBinary, `${root}dist/chunks/sqlite3.wasm`);
-  await writeNodeEntries(output, root);
+  await writeRequireEntries(output, root);
   writeLicences(output);
   writePublishedMaps(output);
 }

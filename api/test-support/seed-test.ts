@@ -17,7 +17,7 @@ import { findFailure, type FoundFailure, type SeedRun } from './find-failure.js'
 import { ScenarioFailure } from './scenario-failure.js';
 import { SeedsFile } from './seeds-file.js';
 import { simulate } from './simulate.js';
-import { testConsole } from '../realms/realm-bridge.js';
+import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './warn-of-limits.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
 

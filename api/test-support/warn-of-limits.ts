@@ -1,7 +1,7 @@
 import type { NotChecked } from '../../engine/index.js';
 import { namesOfChecks } from '../../harness/check/coverage.js';
 import type { Scenario } from '../../harness/index.js';
-import { testConsole } from '../realms/realm-bridge.js';
+import { testConsole } from '../../runtime/realms/realm-bridge.js';
 
 const omitted = new WeakMap<Scenario, Set<string>>();
 

@@ -1,10 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, Module } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createJiti } from 'jiti';
 import { UsageError } from '../../engine/errors.js';
 import type { Experiment, Scenario } from '../../harness/index.js';
+import { bridgeToMainRealm } from '../../runtime/realms/from-main-realm.js';
 import { codeProblem } from './code-problem.js';
 import { compileCached } from './compile-cache.js';
 import { isFolder, shown } from '../files/files.js';
@@ -80,6 +81,7 @@ export async function loadExports(
 
 /** Creates a loader that resolves `splitbrain` imports to this copy of the package, wherever the importing file is. */
 function importer({ isCached }: { readonly isCached: boolean }): ReturnType<typeof createJiti> {
+  adaptToTestRunner();
   const modules = { ...packageModules, [DEFINING_ALIAS]: DEFINING_MODULE };
   const alias = Object.fromEntries(Object.entries(modules).map(([name, url]) => [name, fileURLToPath(url)]));
   const options = { alias, moduleCache: false, fsCache: false, sourceMaps: true };
@@ -92,6 +94,21 @@ function importer({ isCached }: { readonly isCached: boolean }): ReturnType<type
       const output = isCached ? compileCached(key, () => compile(input)) : compile(input);
       if (input.filename !== undefined) rememberSourceMap(input.filename, output.code);
       return { ...output, code: withoutUnusedCatalogue(output.code) };
+    },
+  });
+}
+
+/** Makes jiti usable if a test runner has loaded this module in a realm of its own. */
+function adaptToTestRunner(): void {
+  // jiti evaluates files in the main realm.
+  if (bridgeToMainRealm() === undefined) return;
+  // The `Module` of vitest's vm pools lacks two things that jiti uses: this function, and a setter for `require`.
+  const paths = '_nodeModulePaths';
+  if (paths in Module) return;
+  Reflect.set(Module, paths, Reflect.get(process.getBuiltinModule('node:module'), paths));
+  Object.defineProperty(Module.prototype, 'require', {
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, 'require', { value, writable: true, configurable: true });
     },
   });
 }

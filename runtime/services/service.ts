@@ -4,6 +4,7 @@ import { assert, UsageError } from '../../engine/errors.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import type { BuiltInProgram } from '../program.js';
 import type { RealServer } from '../real-server.js';
+import { mainRealmFactory } from '../realms/from-main-realm.js';
 import type { BoundProgram, StartableProgram } from '../startable-program.js';
 import type { WireFormat } from '../system/labels/wire-format.js';
 
@@ -51,6 +52,8 @@ export function serviceOf(create: object): Service {
 /** @throws UsageError if an option is invalid */
 export function serviceProgram(service: Service, options: unknown): StartableProgram {
   const { name } = service;
+  const inMainRealm = mainRealmFactory(name) as ((options: unknown) => StartableProgram) | undefined;
+  if (inMainRealm) return inMainRealm(options);
   const { data, error } = service.options.safeParse(options, { reportInput: true, jitless: true });
   if (error === undefined) {
     const program = { name, realServer: service.realServer?.(data) };

@@ -33,6 +33,13 @@ module.exports = ({ test, expect, mocks, engine, node, runtime, scenarios, testi
     expect([...result.marks]).toEqual([['ECONNREFUSED', 2]]);
   });
 
+  test('a scenario in TypeScript can use a service', async () => {
+    const { result } = await run(await node.loadScenario('ping.ts'));
+    expect(result.marks.get('+PONG')).toBe(1);
+  });
+
+  test('a refusal is a usage error, not a violation', () => expect(check('spawn')).rejects.toThrow(engine.UsageError));
+
   test('a passing test prints its limits', async () => {
     const warn = mocks.spyOn(console, 'warn').mockImplementation(() => {});
     await check('threads');

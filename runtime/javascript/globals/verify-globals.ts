@@ -22,7 +22,7 @@ export function verifyGlobals(): void {
     'real-globals',
     `programs cannot be simulated here, because they would get the real ${real.join(', ')}`,
     "do not freeze or redeclare these globals. In Jest or a vm pool of vitest, use the environment 'node' and " +
-      'Node 20.19, 22.12 or newer, and import splitbrain by its package name',
+      'Node 20.19, 22.12 or newer',
   );
 }
 

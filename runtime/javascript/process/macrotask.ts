@@ -1,12 +1,15 @@
 import realProcess from 'node:process';
+import { runInThisContext } from 'node:vm';
 import { UsageError } from '../../../engine/errors.js';
 
 // A step must run every tick and microtask that follows from its callback. The only way to do that synchronously is
 // `process._tickCallback`, which is deprecated but works on Node 20, 22 and 24. No other file refers to it.
 
 const { _tickCallback: tickCallback } = realProcess as { _tickCallback?: () => void };
-// Captured here, so that fake timers and splitbrain's own patches do not affect this file.
-const { queueMicrotask: realQueueMicrotask, setImmediate: realSetImmediate } = globalThis;
+// Captured from the main realm, so that fake timers and splitbrain's own patches do not affect this file.
+const { queueMicrotask: realQueueMicrotask, setImmediate: realSetImmediate } = runInThisContext(
+  'globalThis',
+) as typeof globalThis;
 
 /** Runs ticks and microtasks until both queues are empty. */
 export function drain(): void {

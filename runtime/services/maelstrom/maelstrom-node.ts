@@ -1,6 +1,7 @@
 import type { NodeKind } from '../../../engine/protocol/node-kind.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../startable-program.js';
+import { mainRealmFactory } from '../../realms/from-main-realm.js';
 import { MAELSTROM_DEVICES, type Body } from './port.js';
 import { SERVICE_NAMES } from './services.js';
 import { topologyOf, type MaelstromTopology } from './topology.js';
@@ -27,6 +28,8 @@ export function maelstromNode(
   workload: MaelstromWorkload,
   topology: MaelstromTopology = 'grid',
 ): StartableProgram {
+  const inMainRealm = mainRealmFactory('maelstromNode') as typeof maelstromNode | undefined;
+  if (inMainRealm) return inMainRealm(launcher, workload, topology);
   const start = (process: SimulatedProcess): unknown => {
     const { name, machine } = process.host;
     const nodes = machine.members().filter((node) => !SERVICE_NAMES.includes(node));

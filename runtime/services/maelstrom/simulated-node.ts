@@ -5,6 +5,7 @@ import { outputOf, standardInput } from '../../javascript/globals/standard-strea
 import { runMain } from '../../javascript/loader/module-loader.js';
 import { shownPath } from '../../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
+import { mainRealmFactory } from '../../realms/from-main-realm.js';
 import { compiledSourceAt, type CompiledSource } from '../../wasm/compiled-source.js';
 import type { GuestRequest } from '../../wasm/guest.js';
 import { WasmProcess } from '../../wasm/wasm-process.js';
@@ -28,6 +29,8 @@ type Language = Pick<NodeLauncher, 'files' | 'start'>;
  * @throws UsageError if the node has to be built, and that fails
  */
 export function simulatedNode(path: string, args: readonly string[]): NodeLauncher {
+  const inMainRealm = mainRealmFactory('simulatedNode') as typeof simulatedNode | undefined;
+  if (inMainRealm) return inMainRealm(path, args);
   const source = compiledSourceAt(path);
   const language = source === undefined ? javaScript(path, args) : webAssembly(source, args);
   return { name: shownPath(path) || '.', isRealTime: false, ...language };

@@ -28,20 +28,13 @@ function findDigest(record) {
   return record.digest ?? record.footer?.digest;
 }
 
-async function replay(node, file) {
-  try {
-    const recorded = recordedDigest(file);
-    const command = [`${root}bin/splitbrain.js`, 'replay', `${folder}/${file}`, '--json'];
-    // A golden trace may contain a violation, so exit status 1 is acceptable. Only the digest matters.
-    const { stdout } = await run(node, command, { maxBuffer: 1 << 28 }).catch((error) => {
-      if (error.code === 1 && error.stdout) return error;
-      throw error;
-    });
-    const replayed = findDigest(JSON.parse(stdout));
-    return replayed === recorded ? null : `the digest is ${replayed}, expected ${recorded}`;
-  } catch (error) {
-    return (error.stderr || error.message).trim().split('\n').slice(0, 5).join('\n    ');
-  }
+/** Returns the problem of each trace, or null. One process replays them all, since starting it takes most of the time. */
+async function replay(node, names) {
+  const { stdout } = await run(node, [`${root}.ci/print-replays.js`, ...names.map((name) => `${folder}/${name}`)]);
+  const replayed = JSON.parse(stdout);
+  return names
+    .map(recordedDigest)
+    .map((recorded, i) => (replayed[i] === recorded ? null : `expected the digest ${recorded}, got ${replayed[i]}`));
 }
 
 function traces() {
@@ -64,12 +57,11 @@ if (files.length === 0) {
 if (nodes.length === 0) throw new Error('expected the path of at least one Node binary');
 for (const node of nodes) {
   const { stdout: version } = await run(node, ['--version']);
-  for (const file of files) {
-    const problem = await replay(node, file);
+  for (const [i, problem] of (await replay(node, files)).entries()) {
     if (problem === null) passed += 1;
     else {
       failed += 1;
-      console.log(`  ✗ ${file} on Node ${version.trim()}: ${problem}`);
+      console.log(`  ✗ ${files[i]} on Node ${version.trim()}: ${problem}`);
     }
   }
   console.log(`  Node ${version.trim()}: ${files.length} traces replayed`);

@@ -17,7 +17,7 @@ afterEach(() => vi.unstubAllEnvs());
 const inProject = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const command = (line: string) => place.run(line.split(' '));
 const run = (scenario, seed = '1') => inMacrotask(() => runScenario(scenario, { seed }));
-const GOPATH = '/usr/share/gocode';
+const GOPATH = process.env['SPLITBRAIN_TEST_GOPATH'] ?? '/usr/share/gocode';
 const lacksEtcd = !existsSync(`${GOPATH}/src/go.etcd.io/etcd/raft`) && process.env['CI'] === undefined;
 
 describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {

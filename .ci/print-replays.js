@@ -1,0 +1,19 @@
+// Runs `splitbrain replay` on each given trace, and prints a JSON array with the digest or the error of each.
+
+import { execute, terminalOf, WorkerPool } from '../dist/cli/main.js';
+
+const pool = new WorkerPool();
+
+async function digestOf(file) {
+  let json = '';
+  const stdout = { write: (text) => void (json += text) };
+  const terminal = terminalOf({ stdout, stderr: process.stderr, env: process.env });
+  const status = await execute(['replay', file, '--json'], { terminal, pool, signal: new AbortController().signal });
+  // A golden trace may contain a violation, so exit status 1 is acceptable.
+  return status > 1 ? `exit status ${status}` : JSON.parse(json).digest;
+}
+
+const digests = [];
+for (const file of process.argv.slice(2)) digests.push(await digestOf(file).catch(String));
+await pool.close();
+console.log(JSON.stringify(digests));

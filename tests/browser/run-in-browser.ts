@@ -49,9 +49,11 @@ interface Scope {
 
 const scope = globalThis as unknown as Scope;
 
+let sharedWorker: WorkerLike | undefined;
+
 function inWorker(run: Run): Promise<string> {
   return new Promise((resolve, reject) => {
-    const worker = new scope.Worker('/run.js', { type: 'module' });
+    const worker = (sharedWorker ??= new scope.Worker('/run.js', { type: 'module' }));
     worker.onmessage = ({ data }) => resolve(data);
     worker.onerror = (error) => reject(new Error(error.message));
     worker.postMessage(run);

@@ -35,6 +35,7 @@ interface Report {
 let expected: string[][];
 let server: Server;
 let address = '';
+let runs = RUNS;
 let reported: (report: Report) => void = () => {};
 
 async function bundle(): Promise<string> {
@@ -66,7 +67,8 @@ function resultsInNode([name, seed]: (typeof RUNS)[number], index: number): stri
 beforeAll(async () => {
   expected = RUNS.map(resultsInNode);
   const code = await bundle();
-  const html = `<!doctype html><title>run</title><script>RUNS = ${JSON.stringify(RUNS)}</script><script type="module" src="/run.js"></script>`;
+  const html = (): string =>
+    `<!doctype html><title>run</title><script>RUNS = ${JSON.stringify(runs)}</script><script type="module" src="/run.js"></script>`;
   server = createServer((request, response) => {
     if (request.method === 'POST') {
       let body = '';
@@ -75,7 +77,7 @@ beforeAll(async () => {
     }
     const script = request.url === '/run.js';
     response.setHeader('content-type', script ? 'text/javascript' : 'text/html');
-    response.end(script ? code : html);
+    response.end(script ? code : html());
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
@@ -101,9 +103,11 @@ describe.each(BROWSERS)('$name and Node', (browser) => {
     'produce the same digests in both execution modes and in a worker',
     { timeout: 120_000 * SOAK },
     async () => {
+      // Chromium has the same JavaScript engine as Node, so only Firefox repeats every protocol.
+      runs = browser.name === 'Chromium' && SOAK === 1 ? [...CHOSEN] : RUNS;
       const { error, digests } = await reportOf(browser);
       expect(error).toBe(undefined);
-      RUNS.forEach(([name], i) => expect(digests![i], name).toEqual(expected[i]));
+      runs.forEach(([name], i) => expect(digests![i], name).toEqual(expected[i]));
     },
   );
 });

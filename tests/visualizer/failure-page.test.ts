@@ -6,8 +6,8 @@ import { embedRun } from '../../report/embed/embed-run.js';
 import { Workplace } from '../cli/workplace.js';
 import { lacksPostgres } from '../runtime/services/postgres/script.js';
 import { PACKAGES } from '../runtime/test-packages.js';
-import { accessibilityViolations } from './accessibility.js';
-import { browserMissing, launchBrowser, openPage, settle, shippedPage } from './page-browser.js';
+import { violationsInBothThemes } from './accessibility.js';
+import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -101,11 +101,7 @@ describe.skipIf(browserMissing)('the page of a failure', () => {
     expect(await lines(region('Console output'))).toEqual(['0.000 s web </script><b>up']);
     await click('files');
     expect((await lines(region('Files'))).at(-1)).toBe('0.019 s web /data/likes.txt: 1 1 byte, not synced');
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
-      await settle(page);
-      expect(await accessibilityViolations(page, 'main')).toEqual([]);
-    }
+    expect(await violationsInBothThemes(page, 'main')).toEqual([]);
 
     const { says, failing, passing } = await compare();
     expect(says).toContain('delayed by 1 ms');

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser } from 'playwright-core';
 import { embedRun } from '../../report/embed/embed-run.js';
-import { accessibilityViolations } from './accessibility.js';
+import { violationsInBothThemes } from './accessibility.js';
 import { browserMissing, launchBrowser, openPage, shippedPage } from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
 
@@ -16,9 +16,9 @@ describe.skipIf(browserMissing)('visualizer accessibility', () => {
   });
   afterAll(() => browser.close());
 
-  it.each(['light', 'dark'] as const)('has no accessibility violations (%s)', async (colorScheme) => {
-    const opened = await openPage(browser, embedRun(html, record), { colorScheme }, '#view=inspect');
-    const found = (...parts: string[]) => accessibilityViolations(opened.page, ...parts);
+  it('has no accessibility violations in either theme', async () => {
+    const opened = await openPage(browser, embedRun(html, record), { reducedMotion: 'reduce' }, '#view=inspect');
+    const found = (...parts: string[]) => violationsInBothThemes(opened.page, ...parts);
     expect(await found()).toEqual([]);
     const node = opened.page.locator('.node').first();
     await node.focus();

@@ -100,6 +100,8 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
     expect(Math.min(...sizes)).toBeGreaterThanOrEqual(20);
     await page.evaluate(() => document.exitFullscreen());
     await button('Present').waitFor();
+    // The address follows after a delay, and the next test reloads it.
+    await page.waitForURL(({ hash }) => !hash.includes('presentation'));
   });
 
   it('switches the theme, and remembers the choice', async () => {

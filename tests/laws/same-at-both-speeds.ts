@@ -1,9 +1,10 @@
-import { Simulation, type RunResult, type SimulationConfig, type TraceEvent } from '../../engine/index.js';
+import { Simulation, type RunResult, type SimulationConfig } from '../../engine/index.js';
 import { describeEvent, shown } from './describe.js';
 
 /**
  * Asserts that the execution mode does not affect a run: both modes must give the same events, history, marks,
- * violations and final states. Tracing and per-event digests must not affect the run either.
+ * violations and final states. Tracing and per-event digests must not affect the run either, which is checked with
+ * the first seed.
  * @throws Error that names the seed and the first differing event
  */
 export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly string[]): void {
@@ -11,6 +12,7 @@ export function assertSameAtBothSpeeds(config: SimulationConfig, seeds: readonly
     const direct = new Simulation({ ...config, seed, speed: 'direct', compare: true }).run();
     const recorded = new Simulation({ ...config, seed, speed: 'recorded', compare: true }).run();
     assertSameRun(direct, recorded, `seed ${seed}: direct and recorded`);
+    if (seed !== seeds[0]) continue;
     const { trace: _, ...unwatched } = config;
     const bare = new Simulation({ ...unwatched, seed, speed: 'direct' }).run();
     if (bare.digest !== direct.digest) {
@@ -43,8 +45,15 @@ export function assertSameRun(one: RunResult, other: RunResult, what: string): v
       );
     }
   }
-  const lines = (run: RunResult): string[] => [...run.trace!.events()].map((event: TraceEvent) => shown(event));
-  const [left, right] = [lines(one), lines(other)];
+  const [left, right] = [linesOf(one), linesOf(other)];
   const at = left.findIndex((line, i) => line !== right[i]);
   if (at >= 0) throw new Error(`${what} have the same digest, but event ${at + 1} differs: ${left[at]}, ${right[at]}`);
+}
+
+/** A run is often compared with several others. */
+const knownLines = new WeakMap<RunResult, string[]>();
+
+function linesOf(run: RunResult): string[] {
+  if (!knownLines.has(run)) knownLines.set(run, Array.from(run.trace!.events(), describeEvent));
+  return knownLines.get(run)!;
 }

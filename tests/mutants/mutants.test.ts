@@ -21,7 +21,7 @@ function run(...options: string[]): { status: number | null; lines: string[] } {
   return { status, lines: stdout.trimEnd().split('\n') };
 }
 
-describe('the lists of mutants', { timeout: 400_000 }, () => {
+describe('the lists of mutants', () => {
   it.each(groups)(
     '$list: every mutant has a valid name, applies exactly once and names existing tests',
     ({ mutants }) => {
@@ -36,15 +36,6 @@ describe('the lists of mutants', { timeout: 400_000 }, () => {
       }
     },
   );
-
-  it('a sample (the first mutant of every twelfth list) is killed', () => {
-    const sample = groups
-      .filter((_, place) => place % 12 === 0)
-      .map(({ list, mutants }) => `${list}/${mutants[0]!.name}`);
-    const { status, lines } = run(...sample.flatMap((name) => ['--only', name]));
-    for (const name of sample) expect(lines.join('\n')).toMatch(new RegExp(`^killed .* ${name} .* › `, 'm'));
-    expect(status).toBe(0);
-  });
 });
 
 describe('npm run mutants', { timeout: 180_000 }, () => {

@@ -11,7 +11,7 @@ describe.each(bugs)('$protocol.name with $bug', ({ protocol, bug, property, scen
     const shows = named(scenario);
     expect(shows.protocol.name).toBe(protocol.name);
     expect(runs(shows, bug).map(({ violations }) => violations[0]?.property)).toEqual(SEEDS.map(() => property));
-    // catalogue.test.ts checks that the same seeds give the expected outcome without the bug.
+    // catalogue.test.ts checks that the scenario has the expected outcome without the bug.
     expect(shows.expects ?? 'ok').toBe('ok');
   });
 });

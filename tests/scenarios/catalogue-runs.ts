@@ -1,7 +1,6 @@
 import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 
-/** The same seeds are used with and without planted bugs. */
 export const SEEDS = ['1', '2', '3'] as const;
 
 /** Returns a built-in scenario; throws for an experiment. */

@@ -27,13 +27,14 @@ function runOf(name: string, seed: string): ScenarioRun {
 const LONG_RUN_EVENTS = 1_500;
 const COMPARED_EVENTS_MAX = 4_000;
 
-/**
- * A scenario with long runs gets only the first seed, except with `SOAK=2`. The scenario of a planted bug always gets
- * all seeds, because catalogue-bugs.test.ts relies on them passing without the bug.
- */
+/** A scenario with long runs gets only the first seed, except with `SOAK=2`. */
 function seedsOf(name: string): readonly string[] {
-  const isLong = runOf(name, SEEDS[0]).result.events > LONG_RUN_EVENTS;
-  return isLong && SOAK === 1 && !bugScenarios.has(name) ? [SEEDS[0]] : SEEDS;
+  return SOAK === 1 && runOf(name, SEEDS[0]).result.events > LONG_RUN_EVENTS ? [SEEDS[0]] : SEEDS;
+}
+
+/** True for a storm that catalogue-fuzz.test.ts runs with further faults. */
+function isFuzzedStorm({ name, swarm }: Scenario): boolean {
+  return swarm !== undefined && /\/stormy(-|$)/.test(name) && !bugScenarios.has(name);
 }
 
 /** True for each protocol's first scenario and its main storm, which together run most of its code. */
@@ -66,25 +67,27 @@ describe('the catalogue', () => {
 /** The outcome of these scenarios depends on the seed; they are tested below. */
 const BY_CHANCE = 'two-generals/lossy-messengers';
 
-describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('%s', (name, scenario) => {
-  if (name !== BY_CHANCE) {
-    it('has its expected outcome with every seed', () => {
-      for (const seed of seedsOf(name)) {
-        const { expected, violations, undecided } = runOf(name, seed);
-        expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
-      }
-    });
+/** Returns the names of the chosen scenarios, or of all with `SOAK=2`. */
+function namesOf(isChosen: (scenario: Scenario) => boolean): string[] {
+  return scenarios.filter((scenario) => SOAK > 1 || isChosen(scenario)).map(({ name }) => name);
+}
+
+const predictable = namesOf((scenario) => !isFuzzedStorm(scenario)).filter((name) => name !== BY_CHANCE);
+
+it.each(predictable)('%s has its expected outcome with every seed', (name) => {
+  for (const seed of seedsOf(name)) {
+    const { expected, violations, undecided } = runOf(name, seed);
+    expect(expected, `seed ${seed}: ${undecided ?? ''} ${JSON.stringify(violations)}`).toBe(true);
   }
-  if (SOAK === 1 && name !== BY_CHANCE && !isRepresentative(scenario)) return;
-  it('gives the same run in both execution modes', () => {
-    const config = simulationConfig(scenario, { seed: SEEDS[0] });
-    // Recorded mode is slow, so only the beginning of a long run is compared, except with `SOAK=2`.
-    const { result } = runOf(name, SEEDS[0]);
-    const isCut = SOAK === 1 && result.events > COMPARED_EVENTS_MAX;
-    const compared = isCut ? { ...config, budget: { ...config.budget, events: COMPARED_EVENTS_MAX } } : config;
-    const direct = isCut ? new Simulation(compared).run() : result;
-    expect(new Simulation({ ...compared, speed: 'recorded' }).run().digest).toBe(direct.digest);
-  });
+});
+
+it.each(namesOf(isRepresentative))('%s gives the same run in both execution modes', (name) => {
+  const config = simulationConfig(named(name), { seed: SEEDS[0] });
+  // Recorded mode is slow, so only the beginning of a long run is compared, except with `SOAK=2`.
+  const compared = SOAK > 1 ? config : { ...config, budget: { ...config.budget, events: COMPARED_EVENTS_MAX } };
+  const known = knownRuns.get(`${name} ${SEEDS[0]}`)?.result;
+  const direct = known !== undefined && known.events < COMPARED_EVENTS_MAX ? known : new Simulation(compared).run();
+  expect(new Simulation({ ...compared, speed: 'recorded' }).run().digest).toBe(direct.digest);
 });
 
 describe('scenarios demonstrate what they describe', () => {

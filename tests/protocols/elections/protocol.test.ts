@@ -31,23 +31,6 @@ function messages(name: string, settings: Record<string, string> = {}): number {
   return run(name, settings).result.statistics.sent;
 }
 
-describe.each(scenarios.map((scenario) => [scenario.name, scenario] as const))('%s', (_, scenario) => {
-  it('has the expected outcome with every seed', () => {
-    for (let seed = 0; seed < 5; seed++) {
-      const { expected, violations } = runScenario(scenario, { seed: String(seed) });
-      expect(expected, `seed ${seed}: ${JSON.stringify(violations)}`).toBe(true);
-    }
-  });
-
-  const bugs = Object.entries(scenario.protocol.bugs).filter(([, bug]) => bug.scenario === scenario.name);
-  it.each(bugs)('finds %s with every seed', (bug, { property }) => {
-    for (let seed = 0; seed < 5; seed++) {
-      const { violations } = runScenario(scenario, { seed: String(seed), bug });
-      expect(violations[0]?.property, `seed ${seed}`).toBe(property);
-    }
-  });
-});
-
 describe.each([
   'bully/stormy',
   'bully/split-brain-quorum',

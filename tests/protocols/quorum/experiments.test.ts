@@ -29,8 +29,9 @@ describe('quorum/pbs', () => {
 
   it('gives the same result for the same seed, and a different one for another seed', () => {
     const digest = (seed: string): string => pbsReport(PBS_SETTINGS.slice(1, 2), context({ writes: 500 }, seed)).digest;
-    expect(digest('1')).toBe(digest('1'));
-    expect(digest('2')).not.toBe(digest('1'));
+    const first = digest('1');
+    expect(digest('1')).toBe(first);
+    expect(digest('2')).not.toBe(first);
   });
 
   it('detects a mismatch from an extra acknowledgement or different disks', () => {

@@ -57,7 +57,9 @@ beforeAll(async () => {
   for (const [file, text] of Object.entries(files)) place.write(`class/${file}`, text);
   // Loading may take five times this limit, and fills.ts must exhaust its heap sooner, even on a slow machine.
   vi.stubEnv('SPLITBRAIN_HANG_MS', '1200');
-  done = await place.run([...argv, '--csv', 'grades.csv', '--json']).finally(() => vi.unstubAllEnvs());
+  done = await place
+    .run([...argv, '--workers', '2', '--csv', 'grades.csv', '--json'])
+    .finally(() => vi.unstubAllEnvs());
   expect(done.stderr).toBe('');
   report = JSON.parse(done.stdout) as GradeReport;
 });

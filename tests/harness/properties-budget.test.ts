@@ -1,14 +1,11 @@
-import { expect, it, vi } from 'vitest';
-import type * as budget from '../../checkers/budget.js';
-// An isolated test compiles its imports afresh, so this one avoids the whole catalogue.
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { BudgetMeter } from '../../checkers/budget.js';
 import { scenarios } from '../../scenarios/bully/index.js';
 import { runScenario } from '../../harness/run/run.js';
 import { defineScenario, type ScenarioDefinition } from '../../harness/schema/scenario.js';
 
-vi.mock('../../checkers/budget.js', async (original) => ({
-  ...(await original<typeof budget>()),
-  DEFAULT_BUDGET: { steps: 3, memoryBytes: 1_000_000 },
-}));
+beforeEach(() => void vi.spyOn(BudgetMeter.prototype, 'left', 'get').mockReturnValue(0));
+afterEach(() => vi.restoreAllMocks());
 
 it.each([[[]], [[{ do: 'crash', whom: 'n1', at: 1_000_000 } as const]]])(
   'a property that exhausts its budget leaves the run undecided, even with added faults: %j',

@@ -17,9 +17,10 @@ const PEAKS_MIN = 10;
 /** Treats the open operations of a history as a queue. */
 export function openCounts(history: History): QueueChange[] {
   let length = 0;
-  return history.map(({ type, time }) =>
-    type === 'invoke' ? { time, length: ++length, arrivals: 1 } : { time, length: --length, arrivals: 0 },
-  );
+  return history.map(({ type, time }) => {
+    length += type === 'invoke' ? 1 : -1;
+    return { time, length, arrivals: Number(type === 'invoke') };
+  });
 }
 
 /** The length of a queue in the four quarters of a period. */

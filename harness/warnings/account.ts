@@ -102,7 +102,8 @@ function withDiagnosis(
   { run, probes, outstanding }: Findings,
 ): Violation {
   const resumed = violation.property === 'progress' ? resumedAt(run, probes) : undefined;
-  if (resumed !== undefined)
+  // One node may serve again while another is deadlocked.
+  if (resumed !== undefined && !warnings.some(({ kind }) => kind === 'hang'))
     return {
       ...violation,
       diagnosis: `service is late, not stuck: it resumed at ${roughly(resumed)}${resumed > outstanding.end ? healedNote(outstanding) : ''}`,

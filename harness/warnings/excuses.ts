@@ -15,6 +15,8 @@ import type { JudgedRun } from '../run/scenario-run.js';
 /** A lost packet, or the discovery of a dead connection, excuses the operations that begin within this time. */
 const EFFECT_TIME = seconds(1);
 const OVERDUE_MIN = seconds(10);
+/** A scenario that simulates days may have election timeouts of many minutes. */
+const START_FRACTION = 0.05;
 const TAIL = 0.999;
 
 /** Decides whether a fault, or a lossy network, explains an unknown outcome. */
@@ -99,7 +101,7 @@ export class Excuses {
     const { scenario, result } = this.run;
     if (!nodeKindOf(scenario.protocol).hasUserHandlers) return workedAt < 0 && /ECONNREFUSED|\b503\b/.test(error);
     return (
-      startedAt < patienceOf(scenario) &&
+      startedAt < Math.max(patienceOf(scenario), START_FRACTION * scenario.until) &&
       startedAt < (result.history.find(isServed)?.time ?? (workedAt < 0 ? Infinity : 0))
     );
   }

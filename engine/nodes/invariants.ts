@@ -5,9 +5,9 @@ import type { Kernel } from '../kernel/kernel.js';
 import { nodeKindOf } from '../protocol/node-kind.js';
 import type { NodeView, World } from '../protocol/node.js';
 import type { AnyProtocol, Invariant } from '../protocol/protocol.js';
-import type { ProtocolCode } from '../protocol/protocol-code.js';
 import { NONE } from '../trace/log.js';
 import type { NotChecked } from '../trace/record.js';
+import { checkedBy, memoriesOf, type CheckedInvariant, type Family } from './checked-invariant.js';
 import { READS, STATUS, TableWorld } from './nodes.js';
 import { tryWhileDown } from './try-while-down.js';
 
@@ -16,30 +16,8 @@ import { tryWhileDown } from './try-while-down.js';
  * copies its memory, which may grow with the run.
  */
 const ABANDONED_MAX = 3;
-
-/** The invariants that share a memory. They are always called together. */
-interface Family {
-  /** The `READS` flags of all calls so far. */
-  reads: number;
-  abandoned: number;
-}
-
-interface CheckedInvariant {
-  readonly invariant: Invariant<object>;
-  readonly afterStep: Invariant<object>['afterStep'];
-  /**
-   * True if this invariant is responsible for calling its `note` function. When several invariants share the function,
-   * only the first one calls it.
-   */
-  readonly notes: boolean;
-  /** The invariant's name in messages, and its key for the watchdog thread. */
-  readonly title: string;
-  readonly key: number;
-  readonly family: Family;
-  broken: boolean;
-  /** If the protocol's options disable this invariant, the reason why. Otherwise null. */
-  disabled: string | null;
-}
+/** Repeating the checks of every node after every step would take quadratic time in a large cluster. */
+const READERS_MAX = 9;
 
 /** A group of nodes with its own invariants: an independent system, or one copy of a part. */
 interface Group {
@@ -55,33 +33,6 @@ interface Group {
    * share one options object until an upgrade replaces it.
    */
   lastOptions: object | null;
-}
-
-function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): CheckedInvariant[] {
-  const families = new Map<unknown, Family>();
-  return invariants.map((invariant) => {
-    const note: unknown = Reflect.get(invariant, 'note');
-    const title = `the invariant "${invariant.name}"`;
-    const notes = note !== undefined && !families.has(note);
-    const family = families.get(note) ?? { reads: 0, abandoned: 0 };
-    if (notes) families.set(note, family);
-    // Behind a condition on the time or the memory, the first read of `synced` may be due at a sync.
-    if (/\bsynced\b/.test([note, invariant.afterStep].join())) family.reads |= READS.synced;
-    const key = code.keyOf(title);
-    return { invariant, afterStep: invariant.afterStep, title, key, family, broken: false, disabled: null, notes };
-  });
-}
-
-/** Creates the initial state of each invariant. Invariants with the same `note` function share one state object. */
-function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode): unknown[] {
-  const shared = new Map<unknown, unknown>();
-  return all.map(({ invariant, title, notes }) => {
-    const note: unknown = Reflect.get(invariant, 'note');
-    if (note !== undefined && !notes) return shared.get(note);
-    const memory = code.call(title, () => invariant.memory());
-    if (notes) shared.set(note, memory);
-    return memory;
-  });
 }
 
 /**
@@ -101,6 +52,8 @@ export class Invariants implements Restorable {
   private lastStarted = NONE;
   /** For a node, the other groups whose invariants have looked it up. */
   private watchers = new Map<Endpoint, readonly number[]>();
+  /** The nodes whose latest check read other nodes, and so must be repeated when another node changes. */
+  private readers = new Set<Endpoint>();
   /** For a node that is down, the reason why an invariant could not check the latest change of its disk. */
   private unseen = new Map<Endpoint, string>();
 
@@ -172,13 +125,15 @@ export class Invariants implements Restorable {
     // `whileDown` has already checked a node that halted during its step.
     if (!this.kernel.nodes.isUp(node)) return;
     if (this.unseen.size > 0) this.unseen.delete(node);
-    this.check(node, event, 0);
+    this.checkAndNote(node, event, 0);
+    if (this.readers.size > 0) this.checkReaders(node, event);
     if (this.watchers.size > 0) this.checkWatchers(node, event);
   }
 
   afterSync(node: Endpoint, event: EventId): void {
     if (!this.any || this.kernel.recorder.stopping) return;
-    this.check(node, event, READS.synced);
+    if (this.check(node, event, READS.synced)) this.readers.add(node);
+    this.checkReaders(node, event);
     this.checkWatchers(node, event);
   }
 
@@ -204,7 +159,7 @@ export class Invariants implements Restorable {
     const active = members.filter(({ broken, disabled }) => !broken && disabled === null);
     const { invariant: owner, title } = members[0]!;
     if (active.length === 0 || owner.whileDown === false) return;
-    if (owner.whileDown === true) return this.check(node, event, 0, family);
+    if (owner.whileDown === true) return void this.check(node, event, 0, family);
     const memory = group.memories[group.checked.indexOf(members[0]!)];
     const call = (view: NodeView<object>): unknown[] => {
       owner.note?.(memory, view, group.world);
@@ -231,6 +186,24 @@ export class Invariants implements Restorable {
       this.unseen.set(node, `${active[0]!.title} needs a running node`);
   }
 
+  /** For example, "no follower is ahead of me" is checked for the leader, but a follower's step can break it. */
+  private checkReaders(changed: Endpoint, event: EventId): void {
+    const { nodes, recorder, reportedNotChecked } = this.kernel;
+    const [from, to] = this.groupOf(changed).range;
+    if (to - from > READERS_MAX && this.readers.size > READERS_MAX) {
+      reportedNotChecked.set('invariants of idle nodes', `those of more than ${READERS_MAX} nodes read other nodes`);
+      return this.readers.clear();
+    }
+    for (const node of this.readers)
+      if (node !== changed && node >= from && node < to && nodes.isUp(node) && !recorder.stopping)
+        this.checkAndNote(node, event, READS.world);
+  }
+
+  private checkAndNote(node: Endpoint, event: EventId, reads: number): void {
+    if (this.check(node, event, reads)) this.readers.add(node);
+    else if (this.readers.size > 0) this.readers.delete(node);
+  }
+
   private checkWatchers(node: Endpoint, event: EventId): void {
     for (const group of this.watchers.get(node) ?? []) this.checkRunning(this.groups[group]!, event);
   }
@@ -251,13 +224,17 @@ export class Invariants implements Restorable {
     return group;
   }
 
-  /** Calls the invariants that have all the `READS` flags in `reads`, optionally only those of one family. */
-  private check(node: Endpoint, event: EventId, reads: number, only?: Family): void {
+  /**
+   * Calls the invariants that have all the `READS` flags in `reads`, optionally only those of one family.
+   * @returns true if one of them has read other nodes
+   */
+  private check(node: Endpoint, event: EventId, reads: number, only?: Family): boolean {
     const { nodes } = this.kernel;
     const { code } = nodes;
     const { checked: all, memories, world } = this.groupOf(node);
     const view = nodes.view(node);
     const before = code.enter(0);
+    let allReads = 0;
     for (let i = 0; i < all.length; i++) {
       const checked = all[i]!;
       const { family } = checked;
@@ -275,9 +252,11 @@ export class Invariants implements Restorable {
         if (reads !== READS.world) this.threw(checked, node, event, error);
       }
       family.reads |= nodes.reads;
+      allReads |= nodes.reads;
       if (typeof message === 'string') this.broke(checked, node, event, message);
     }
     code.leave(before);
+    return (allReads & READS.world) !== 0;
   }
 
   /**
@@ -297,7 +276,7 @@ export class Invariants implements Restorable {
 
   save(depth: Depth): () => void {
     const { all, groups, exist, areStale, lastStarted } = this;
-    const [watchers, unseen] = [[...this.watchers], [...this.unseen]];
+    const [watchers, readers, unseen] = [[...this.watchers], [...this.readers], [...this.unseen]];
     const families = all.map(({ family }) => ({ ...family }));
     const states = all.map(({ broken, disabled }) => ({ broken, disabled }));
     const remembers = exist && !areStale && depth === 'whole';
@@ -307,6 +286,7 @@ export class Invariants implements Restorable {
       this.groups = groups;
       this.lastStarted = lastStarted;
       this.watchers = new Map(watchers);
+      this.readers = new Set(readers);
       this.unseen = new Map(unseen);
       all.forEach(({ family }, i) => Object.assign(family, families[i]));
       all.forEach((one, i) => Object.assign(one, states[i]));

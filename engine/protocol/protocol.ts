@@ -54,7 +54,7 @@ export interface Invariant<P, Memory = unknown> {
   note?(memory: Memory, node: NodeView<P>, world: World<P>): void;
   /**
    * Checks the invariant after a node has changed: after a step, after a sync if the invariant reads `synced`, and as
-   * `whileDown` describes. When a node goes down, an invariant that reads `world` is also called for each running node.
+   * `whileDown` describes. An invariant that reads `world` is also called for the other running nodes.
    * @returns nothing if the invariant holds, or a message that names the offending nodes and values. The message is not
    *   part of the digest.
    */

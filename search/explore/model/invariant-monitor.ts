@@ -225,11 +225,30 @@ export class InvariantMonitor {
       const violation = this.check(group, copy, node);
       // A memory that equals a known one may still refer to other objects, so every memory is checked.
       this.model.nodes.runner.sharing.noteMemory(group.owner.name, copy, this.world.views);
-      return violation ?? group.memories.intern(copy);
+      return (
+        violation ??
+        this.checkOthers(group, node, (slot) => (slot === node ? state : other(slot))) ??
+        group.memories.intern(copy)
+      );
     };
     const verdict = this.results.compute(memory, state, read, (other) => this.observed(group, other, call));
     if (typeof verdict === 'number' && !isDown) this.noteStep(group, group.memories.get(verdict), node, state);
     return verdict;
+  }
+
+  /**
+   * Checks the nodes that have not stepped, as `Invariants.checkReaders` does on the engine. That makes the result depend
+   * on every node, so it is done only for an invariant that takes `world` and has no memory with which to follow them.
+   */
+  private checkOthers({ owner, fresh }: Group, node: number, read: Read): ModelViolation | null {
+    if (owner.afterStep.length < 3 || Object(fresh) === fresh) return null;
+    const { world } = this;
+    for (const [other, view] of world.views.entries()) {
+      if (other === node || !hasStepped(this.states.get(read(other)))) continue;
+      const violation = attempt(owner, () => owner.afterStep(fresh, view, world));
+      if (violation?.property === owner.name) return violation;
+    }
+    return null;
   }
 
   /** Checks a node that has gone down, and then the running nodes, as `Invariants.whileDown` does on the engine. */

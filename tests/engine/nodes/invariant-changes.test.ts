@@ -50,6 +50,14 @@ describe('an invariant', () => {
     expect(decide(needsFirst, { faults: [crash(20)], ...groups }).failedAt).toBe(ms(20));
   });
 
+  it.each([
+    ['durable', 10],
+    ['synced', 11],
+  ])('of an idle node sees another change its %s state', (state, atMs) => {
+    const oneSided = checking((_, { id }, world) => (id === 'n1' && world.node('n3')[state].decided ? 'ahead' : null));
+    expect(decide(oneSided, { disk: SLOW_DISK }).failedAt).toBe(ms(atMs));
+  });
+
   it('that needs a running node keeps its memory until the restart', () => {
     const neverForgets = checking((last, node) => {
       const before = last.get(node.id);

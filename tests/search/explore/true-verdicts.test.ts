@@ -42,6 +42,17 @@ it('names the faults of the scenario that the model lacks', () => {
   expect(explore({}).caveats).toBe('');
 });
 
+it('an invariant of an idle node sees the step of another', () => {
+  const afterStep = (_, { id }, world) => (id === 'n1' && world.node('n2')?.durable.isAhead ? 'ahead' : null);
+  const protocol = {
+    durable: () => ({ isAhead: false }),
+    onStart: (node) => void (node.id === 'n2' && node.setTimer('wake', ms(10))),
+    onTimer: { wake: (node) => void (node.durable.isAhead = true) },
+    invariants: [{ name: 'Behind', says: '', memory: () => null, afterStep }],
+  };
+  expect(explore(protocol, { nodes: 2 }).verdict).toBe('violation');
+});
+
 describe('a node that goes down', () => {
   const twoNodes = { ...ONE_CRASH, nodes: 2 };
 

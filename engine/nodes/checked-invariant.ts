@@ -1,0 +1,54 @@
+import type { Invariant } from '../protocol/protocol.js';
+import type { ProtocolCode } from '../protocol/protocol-code.js';
+import { READS } from './nodes.js';
+
+/** The invariants that share a memory. They are always called together. */
+export interface Family {
+  /** The `READS` flags of all calls so far. */
+  reads: number;
+  abandoned: number;
+}
+
+export interface CheckedInvariant {
+  readonly invariant: Invariant<object>;
+  readonly afterStep: Invariant<object>['afterStep'];
+  /**
+   * True if this invariant is responsible for calling its `note` function. When several invariants share the function,
+   * only the first one calls it.
+   */
+  readonly notes: boolean;
+  /** The invariant's name in messages, and its key for the watchdog thread. */
+  readonly title: string;
+  readonly key: number;
+  readonly family: Family;
+  broken: boolean;
+  /** If the protocol's options disable this invariant, the reason why. Otherwise null. */
+  disabled: string | null;
+}
+
+export function checkedBy(invariants: readonly Invariant<object>[], code: ProtocolCode): CheckedInvariant[] {
+  const families = new Map<unknown, Family>();
+  return invariants.map((invariant) => {
+    const note: unknown = Reflect.get(invariant, 'note');
+    const title = `the invariant "${invariant.name}"`;
+    const notes = note !== undefined && !families.has(note);
+    const family = families.get(note) ?? { reads: 0, abandoned: 0 };
+    if (notes) families.set(note, family);
+    // Behind a condition on the time or the memory, the first read of `synced` may be due at a sync.
+    if (/\bsynced\b/.test([note, invariant.afterStep].join())) family.reads |= READS.synced;
+    const key = code.keyOf(title);
+    return { invariant, afterStep: invariant.afterStep, title, key, family, broken: false, disabled: null, notes };
+  });
+}
+
+/** Creates the initial state of each invariant. Invariants with the same `note` function share one state object. */
+export function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode): unknown[] {
+  const shared = new Map<unknown, unknown>();
+  return all.map(({ invariant, title, notes }) => {
+    const note: unknown = Reflect.get(invariant, 'note');
+    if (note !== undefined && !notes) return shared.get(note);
+    const memory = code.call(title, () => invariant.memory());
+    if (notes) shared.set(note, memory);
+    return memory;
+  });
+}

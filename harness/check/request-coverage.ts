@@ -21,7 +21,9 @@ interface RequestCoverage {
  * outcome unknown, which no check objects to, so a server on the wrong port would otherwise pass every check.
  */
 export function requestCoverage(scenario: Scenario, history: History): RequestCoverage[] {
-  const { protocol, clients } = scenario;
+  const { protocol, clients, script = [] } = scenario;
+  // A run whose only requests are interventions ends whenever its user stops it.
+  if (isScripted(scenario) && script.length === 0) return [];
   if (clients === undefined || isScripted(scenario) || nodeKindOf(protocol).hasUserHandlers)
     return anyRequestCoverage(scenario, history);
   const requests = clients.operations.flatMap((first) => [first, ...(first.then ?? [])]).map(({ request }) => request);

@@ -156,7 +156,7 @@ until: 9s`,
     const opened = await openPage(browser, readFileSync(place.path('run.html'), 'utf8'), {}, '#at=700000');
     onTestFinished(opened.close);
     ({ page } = opened);
-    expect(await page.getByTestId('verdict').innerText()).toMatch(/^!\s+stalled, but no violation$/);
+    expect(await page.getByTestId('verdict').innerText()).toMatch(/^!\s+warning, but no violation$/);
     expect(await page.locator('.first-unrecovered th').innerText()).toBe('db');
     expect(await page.locator('.clock strong').innerText()).toMatch(/^0\.700/);
     await click('other seeds');

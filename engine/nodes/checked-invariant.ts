@@ -21,6 +21,7 @@ export interface CheckedInvariant {
   readonly title: string;
   readonly key: number;
   readonly family: Family;
+  readonly usesNode: boolean;
   broken: boolean;
   /** If the protocol's options disable this invariant, the reason why. Otherwise null. */
   disabled: string | null;
@@ -37,7 +38,17 @@ export function checkedBy(invariants: readonly Invariant<object>[], code: Protoc
     // Behind a condition on the time or the memory, the first read of `synced` may be due at a sync.
     if (/\bsynced\b/.test([note, invariant.afterStep].join())) family.reads |= READS.synced;
     const key = code.keyOf(title);
-    return { invariant, afterStep: invariant.afterStep, title, key, family, broken: false, disabled: null, notes };
+    return {
+      invariant,
+      afterStep: invariant.afterStep,
+      title,
+      key,
+      family,
+      broken: false,
+      disabled: null,
+      notes,
+      usesNode: usesNode(invariant),
+    };
   });
 }
 
@@ -51,4 +62,11 @@ export function memoriesOf(all: readonly CheckedInvariant[], code: ProtocolCode)
     if (notes) shared.set(note, memory);
     return memory;
   });
+}
+
+/** False for a check such as `(_, __, world) => …`, whose result is the same for every node. In doubt, true. */
+export function usesNode({ afterStep, note }: Invariant<object>): boolean {
+  const source = String(afterStep);
+  const name = /^[\w ]*\(\s*\w+,\s*(\w+),/.exec(source)?.[1];
+  return name === undefined || note !== undefined || source.split(/\W+/).filter((word) => word === name).length > 1;
 }

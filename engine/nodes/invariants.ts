@@ -194,9 +194,24 @@ export class Invariants implements Restorable {
       reportedNotChecked.set('invariants of idle nodes', `those of more than ${READERS_MAX} nodes read other nodes`);
       return this.readers.clear();
     }
-    for (const node of this.readers)
-      if (node !== changed && node >= from && node < to && nodes.isUp(node) && !recorder.stopping)
-        this.checkAndNote(node, event, READS.world);
+    for (const node of this.readers) {
+      if (node === changed || node < from || node >= to || recorder.stopping) continue;
+      if (nodes.isUp(node)) this.checkAndNote(node, event, READS.world);
+      else if (!this.checkDownReader(node, event)) this.readers.delete(node);
+    }
+  }
+
+  /** @returns true if the check has read other nodes again */
+  private checkDownReader(node: Endpoint, event: EventId): boolean {
+    const { nodes } = this.kernel;
+    const group = this.groupOf(node);
+    let reads = 0;
+    for (const family of new Set(group.checked.map((checked) => checked.family))) {
+      nodes.reads = 0;
+      if ((family.reads & READS.world) !== 0) this.checkDown(group, family, node, event, false);
+      reads |= nodes.reads;
+    }
+    return (reads & READS.world) !== 0;
   }
 
   private checkAndNote(node: Endpoint, event: EventId, reads: number): void {
@@ -226,7 +241,7 @@ export class Invariants implements Restorable {
 
   /**
    * Calls the invariants that have all the `READS` flags in `reads`, optionally only those of one family.
-   * @returns true if one of them has read other nodes
+   * @returns true if one of them has related the node to others
    */
   private check(node: Endpoint, event: EventId, reads: number, only?: Family): boolean {
     const { nodes } = this.kernel;
@@ -252,7 +267,7 @@ export class Invariants implements Restorable {
         if (reads !== READS.world) this.threw(checked, node, event, error);
       }
       family.reads |= nodes.reads;
-      allReads |= nodes.reads;
+      if (checked.usesNode) allReads |= nodes.reads;
       if (typeof message === 'string') this.broke(checked, node, event, message);
     }
     code.leave(before);

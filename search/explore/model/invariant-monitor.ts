@@ -1,4 +1,5 @@
 import type { Invariant, NodeView, NotChecked } from '../../../engine/index.js';
+import { usesNode } from '../../../engine/nodes/checked-invariant.js';
 import { tryWhileDown } from '../../../engine/nodes/try-while-down.js';
 import { MISSING } from '../search/pair-table.js';
 import { ReadTree } from '../search/read-tree.js';
@@ -241,7 +242,7 @@ export class InvariantMonitor {
    * on every node, so it is done only for an invariant that takes `world` and has no memory with which to follow them.
    */
   private checkOthers({ owner, fresh }: Group, node: number, read: Read): ModelViolation | null {
-    if (owner.afterStep.length < 3 || Object(fresh) === fresh) return null;
+    if (owner.afterStep.length < 3 || Object(fresh) === fresh || !usesNode(owner)) return null;
     const { world } = this;
     for (const [other, view] of world.views.entries()) {
       if (other === node || !hasStepped(this.states.get(read(other)))) continue;

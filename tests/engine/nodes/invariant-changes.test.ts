@@ -56,6 +56,7 @@ describe('an invariant', () => {
   ])('of an idle node sees another change its %s state', (state, atMs) => {
     const oneSided = checking((_, { id }, world) => (id === 'n1' && world.node('n3')[state].decided ? 'ahead' : null));
     expect(decide(oneSided, { disk: SLOW_DISK }).failedAt).toBe(ms(atMs));
+    expect(decide(oneSided, { disk: SLOW_DISK, faults: [crash(5)] }).failedAt).toBe(ms(atMs));
   });
 
   it('that needs a running node keeps its memory until the restart', () => {

@@ -9,6 +9,9 @@ const NEAR: Micros = 10 * US_PER_MS;
 const RECENT_MAX = 32;
 const LOCKS_ROWS = /\b(update|delete|merge|on\s+conflict|for\s+(key\s+)?share)\b/i;
 const NEVER_WAITS = /\b(skip\s+locked|nowait)\b/i;
+const OUTSIDE_SNAPSHOT = /\b(pg_try_advisory\w+|setval|last_value(?!\s*\())\b/i;
+/** PostgreSQL evaluates the conditions on a row again once it has locked it, but not those on other rows. */
+const ON_OTHER_ROWS = /\b(exists|not\s+in|count|sum|max|join)\b/i;
 
 /** The statements that a session has run in one go. */
 export interface Batch {
@@ -58,6 +61,13 @@ export class HiddenRaces {
       (table) =>
         `two statements locked several rows of ${table} at about the same time, and sessions do not switch between rows`,
     );
+    this.reportIfWritten(
+      this.written(one.statements.filter(actsOnSnapshot)),
+      other.transaction,
+      'races after a snapshot',
+      (table) =>
+        `a statement on ${table} tries a lock or reads a sequence, and no session can run between its snapshot and that step`,
+    );
     const { unloggedTables } = this.schema();
     const unlogged = this.written(one.statements).filter((table) => unloggedTables.has(table));
     this.reportIfWritten(
@@ -96,4 +106,8 @@ export class HiddenRaces {
 
 function mayWait({ text }: Statement): boolean {
   return LOCKS_ROWS.test(text) && !NEVER_WAITS.test(text);
+}
+
+function actsOnSnapshot({ text }: Statement): boolean {
+  return OUTSIDE_SNAPSHOT.test(text) || (NEVER_WAITS.test(text) && ON_OTHER_ROWS.test(text));
 }

@@ -119,6 +119,7 @@ describe.skipIf(lacksPostgres)('limits in the result', () => {
     const cases = {
       'races within SQL functions': "together('select two()', 'select one()')",
       'deadlocks within SQL statements': "together('update t set n = 2')",
+      'races after a snapshot': "together('insert into other select 1 where pg_try_advisory_xact_lock(1)')",
       'races on unlogged tables': "together('insert into u values (1)')",
       'slow SQL statements': 'connect({ statement_timeout: 100 })',
       'table statistics': "a.query('select from pg_stat_user_tables')",

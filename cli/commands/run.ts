@@ -29,6 +29,8 @@ import {
 } from '../options.js';
 import { RunProgress } from '../run-progress.js';
 import { runawayReport } from '../runaway-report.js';
+import { uncheckedLines } from '../../report/text/coverage-lines.js';
+import { addedTotals } from '../../search/fuzz/check-tally.js';
 
 interface RunFlags {
   readonly seed: string;
@@ -181,8 +183,10 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
   const outcomes = await runSeeds({ ...job, seeds: seedsFrom(flags.seed, count) }, taskOptions(context));
   const failures = outcomes.filter(({ verdict }) => verdict === 'violation');
   const undecided = outcomes.filter(({ verdict }) => verdict === 'undecided').length;
-  const repro = failures[0]?.repro;
+  const repro = failures[0]?.repro ?? outcomes.find(({ warnings }) => warnings)?.warnings![0]!.repro;
   if (repro) await rememberRun(repro);
+  const totals = outcomes.map(({ checks = [] }) => checks).reduce(addedTotals, []);
+  const notChecked = totals.flatMap(({ check, runs, reason }) => (runs === 0 ? { check, reason: reason! } : []));
 
   const report: SeedsReport = {
     kind: 'seeds',
@@ -191,6 +195,7 @@ async function runMany(target: string, flags: RunFlags, count: number, context: 
     runs: outcomes.length,
     failures: failures.map(publicOutcome),
     undecided,
+    ...(notChecked.length > 0 && { notChecked }),
     outcomes: outcomes.map(publicOutcome),
   };
   terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : seedsScreen(report, flags, context));
@@ -212,7 +217,7 @@ function publicOutcome(outcome: SeedOutcome): SeedsReport['outcomes'][number] {
 }
 
 function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: CommandContext): string {
-  const { scenario, failures, undecided, runs, outcomes } = legibleReport(report);
+  const { scenario, failures, undecided, runs, outcomes, notChecked = [] } = legibleReport(report);
   const warned = outcomes.filter(({ warning }) => warning !== undefined);
   const { paint } = terminal;
   const good = runs - failures.length - undecided - warned.length;
@@ -231,6 +236,7 @@ function seedsScreen(report: SeedsReport, flags: RunFlags, { terminal }: Command
   }
   if (failures.length > SHOWN_MAX) lines.push(`    and ${failures.length - SHOWN_MAX} more`);
   for (const { seed, warning } of warned.slice(0, SHOWN_MAX)) lines.push(`    seed ${seed}   ${warning}`);
+  if (failures.length === 0) lines.push(...uncheckedLines(notChecked, terminal));
   for (const note of noteOf(flags)) lines.push(...wrapped('note', note.split(' '), terminal, ' '));
   const [first] = failures;
   if (first !== undefined) {

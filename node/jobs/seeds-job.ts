@@ -9,6 +9,7 @@ import { awaitLateHandlers } from '../pool/late-handlers.js';
 import type { LoadScenario } from '../loading/load.js';
 import { loadOnce } from '../loading/loaded-scenarios.js';
 import { rethrowWithSeed } from './rethrow-with-seed.js';
+import { totalsOfRun } from '../../search/fuzz/check-tally.js';
 import { warningsOfSeed } from '../../search/fuzz/warned-runs.js';
 
 type SeedsJob = Extract<Job, { kind: 'seeds' }>;
@@ -62,6 +63,7 @@ function plainSeed(one: Scenario, seed: string, { bug, online, settings }: Seeds
     events: run.result.events,
     faults: NO_FAULTS,
     marks: Object.fromEntries(run.result.marks),
+    checks: totalsOfRun(run.coverage),
     ...warningsOfSeed(run, settings),
     repro: run.expected || run.verdict !== 'violation' ? null : makeRepro(run, settings),
   };

@@ -307,6 +307,7 @@ export const seedsShape = z.object({
   runs: count,
   failures: listOf(outcome).describe("Seeds whose outcome did not match the scenario's expectation"),
   undecided: count,
+  notChecked: notChecked.optional(),
   outcomes: listOf(outcome),
 });
 

@@ -12,13 +12,16 @@ export function coverageLines(
   notChecked: readonly NotChecked[],
   terminal: Terminal,
 ): string[] {
-  const byReason = groupBy(notChecked, ({ reason }) => reason);
   return [
     ...(checked.length === 0 ? [label('checked', 'nothing', terminal)] : wrapped('checked', checked, terminal)),
-    ...[...byReason].flatMap(([reason, checks], i) =>
-      prose(i === 0 ? 'not checked' : '', `${checks.map(({ check }) => check).join(', ')}: ${reason}`, terminal),
-    ),
+    ...uncheckedLines(notChecked, terminal),
   ];
+}
+
+export function uncheckedLines(notChecked: readonly NotChecked[], terminal: Terminal): string[] {
+  return [...groupBy(notChecked, ({ reason }) => reason)].flatMap(([reason, checks], i) =>
+    prose(i === 0 ? 'not checked' : '', `${checks.map(({ check }) => check).join(', ')}: ${reason}`, terminal),
+  );
 }
 
 export function warningAdvice(terminal: Terminal): string[] {

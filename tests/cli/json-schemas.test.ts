@@ -139,6 +139,10 @@ describe('real outputs', () => {
     const argv = ['run', 'raft/bug-stale-read', '--bug', 'reads-local', '--seeds', '3'];
     expect(await output('run', argv, 1)).toMatchObject({ kind: 'seeds', runs: 3 });
   });
+  it('run: many seeds with a check that none performs', async () => {
+    const argv = ['run', 'raft/intro', '--set', 'history=measured', '--set', 'progress=1s', '--seeds', '2'];
+    expect((await output('run', argv, 0)).notChecked).toContainEqual(expect.objectContaining({ check: 'progress' }));
+  });
   it('run: a handler that never returns', async () => {
     const env = { SPLITBRAIN_HANG_MS: '1000' };
     const report = (await output('run', ['run', 'hang.ts'], 1, env)) as { violations: { message: string }[] };

@@ -1,7 +1,7 @@
 import { isServed } from '../../engine/clients/is-served.js';
 import type { Silence } from '../../engine/clients/operation-ledger.js';
 import type { ProbeResults, Steering, Trouble } from '../../engine/control/aftermath.js';
-import type { Micros } from '../../engine/index.js';
+import { seconds, type Micros } from '../../engine/index.js';
 import type { Wait } from '../../engine/programs/wait.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { beforeFinalReads } from '../run/final-reads.js';
@@ -10,6 +10,8 @@ import { Excuses, slowestSince } from './excuses.js';
 
 /** A call may be waiting for a later operation, as a long poll does, so this many follow before the clients rest. */
 const WAKING_PROBES = 30;
+/** Most calls that a fault has delayed settle by themselves in this time, which saves those probes. */
+const WAKING_DELAY = seconds(3);
 /** This many probes let a pool show that it uses its old connections again. */
 const REUSING_PROBES = 120;
 /** If this many probes have missed a silent node, the clients no longer choose it. */
@@ -67,7 +69,11 @@ export class Outstanding {
       this.silences(trouble).some(({ lastAskedAt }) => lastAskedAt > this.end || probes.completed < MISSING_PROBES_MAX);
     if (this.canProbe && isUnserved) return 'probe';
     if (waits.length === 0 && this.overdue(trouble).length === 0) return 'end';
-    const wanted = waits.some(({ kind }) => kind === 'leak') ? REUSING_PROBES : WAKING_PROBES;
+    const isUrgent = trouble.open.some(
+      ({ startedAt }) => startedAt <= this.end && startedAt >= this.excuses.quietSince,
+    );
+    const waking = isUrgent || trouble.now - this.end >= WAKING_DELAY ? WAKING_PROBES : 0;
+    const wanted = waits.some(({ kind }) => kind === 'leak') ? REUSING_PROBES : waking;
     return this.canProbe && probes.completed < wanted ? 'probe' : 'wait';
   };
 

@@ -85,6 +85,7 @@ export class ClientOperations {
     const { key, value: asked } = open;
     const { request } = open.operation;
     open.result = result;
+    this.seen.ledger.served(open);
     const { type, value, error } = completionOf(open.args, asked, result);
     if (type === 'fail') return this.close(open, type, value, from, event, error);
     if (key !== undefined && isRecord(result) && 'context' in result) {

@@ -27,6 +27,8 @@ export interface UnknownOutcome {
   readonly stack: readonly StackFrame[] | undefined;
   /** The latest time at which this request is known to have worked, both for this client and at this node, or -1. */
   readonly workedAt: Micros;
+  /** True if the operation began before its group of nodes had served any. */
+  readonly isBeforeService: boolean;
 }
 
 /** A node that has not answered the latest attempts of one request, or a client whose latest attempts got no answer. */
@@ -55,9 +57,14 @@ export class OperationLedger {
   readonly unknown: UnknownOutcome[] = [];
   /** For a client program's call that outlived its timeout, the time at which it settled, by the timeout's event. */
   readonly settledAt = new Map<EventId, Micros>();
+  private readonly firstServedAt: Micros[] = [];
   private readonly parties = new Map<string, Map<Endpoint, PartyRecord>>();
 
   constructor(private readonly kernel: Kernel) {}
+
+  served({ group }: OpenOperation): void {
+    this.firstServedAt[group] ??= this.kernel.now;
+  }
 
   /** Notes a success, a refusal or a redirect from a node. */
   answered(open: OpenOperation, node: Endpoint): void {
@@ -90,6 +97,7 @@ export class OperationLedger {
       node: kernel.endpointName(open.asked),
       startedAt: open.startedAt,
       endedAt: kernel.now,
+      isBeforeService: open.startedAt < (this.firstServedAt[open.group] ?? Infinity),
       workedAt: Math.min(...this.partiesOf(open, open.asked).map(({ workedAt }) => workedAt)),
       ...{ event, error, stack },
     });

@@ -1,6 +1,5 @@
 import { getOrInsert } from '../../checkers/maps.js';
 import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
-import { isServed } from '../../engine/clients/is-served.js';
 import type { UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Trouble } from '../../engine/control/aftermath.js';
 import type { FaultPeriod } from '../../engine/faults/fault-periods.js';
@@ -97,13 +96,10 @@ export class Excuses {
   }
 
   /** A server is not ready at once, and a protocol may ignore requests until it has elected a leader. */
-  private isDueToStart({ workedAt, startedAt, error }: UnknownOutcome): boolean {
-    const { scenario, result } = this.run;
+  private isDueToStart({ workedAt, startedAt, error, isBeforeService }: UnknownOutcome): boolean {
+    const { scenario } = this.run;
     if (!nodeKindOf(scenario.protocol).hasUserHandlers) return workedAt < 0 && /ECONNREFUSED|\b503\b/.test(error);
-    return (
-      startedAt < Math.max(patienceOf(scenario), START_FRACTION * scenario.until) &&
-      startedAt < (result.history.find(isServed)?.time ?? (workedAt < 0 ? Infinity : 0))
-    );
+    return startedAt < Math.max(patienceOf(scenario), START_FRACTION * scenario.until) && isBeforeService;
   }
 }
 

@@ -90,13 +90,15 @@ export class Outstanding {
     const isReduced = now > this.end && faults.some(({ to }) => to === Infinity);
     if (isReduced && !this.isServedSinceFaults) return [];
     const { retry = false } = this.run.scenario.clients ?? {};
+    // Attempts have even less time than operations, so a slow network can defeat every one of them.
+    if (isSlow && retry) return [];
     return silences.filter(
       ({ since, lastAskedAt, attempts, isClient, hasAnswered }) =>
         since <= this.end &&
         lastAskedAt >= quietSince &&
         (!isLossy || attempts >= LOSSY_ATTEMPTS_MIN) &&
         // A node that is not the leader, or that clients have always had to pass over, may be silent by design.
-        (isClient || (!this.followsLeader && (!retry || (hasAnswered && !isSlow)))),
+        (isClient || (!this.followsLeader && (!retry || hasAnswered))),
     );
   }
 

@@ -22,9 +22,9 @@ test.skipIf(lacksPostgres)('a new project finds its lost update, and shows the s
   expect(text).toContain('db has a row that violates it: (balance 10, deposited 20)');
   for (const session of [1, 2])
     expect(text).toContain(
-      `SELECT balance FROM accounts WHERE id = $1 [1] (session ${session}); db: returns (0) bank/server.js:13`,
+      `SELECT balance FROM accounts WHERE id = $1 [1] (session ${session}); db: returns (0) bank/server.js:18`,
     );
-  expect(text).toMatch(/UPDATE accounts [^;]*\(session \d\); db: lock wait \(blockedBy \[\d\]\) bank\/server.js:14/);
+  expect(text).toMatch(/UPDATE accounts [^;]*\(session \d\); db: lock wait \(blockedBy \[\d\]\) bank\/server.js:19/);
 });
 
 describe.skipIf(lacksExamples).each([

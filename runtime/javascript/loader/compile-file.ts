@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import { compileFunction } from 'node:vm';
+import { withCachedBcryptjs } from '../addons/bcryptjs.js';
 import { programFiles } from '../process/call-site.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, syntaxFailure } from './load-failure.js';
@@ -73,7 +74,7 @@ function declaredFormat(file: string): Declared {
 function compileSource(file: string, source: string, declared: Declared): CompiledFile {
   if (file.endsWith('.json')) return compileJson(file, source);
   const plain = source.replace(/^#!/, '//');
-  const text = isTypeScript(file) ? stripTypes(file, plain, declared === 'module') : plain;
+  const text = isTypeScript(file) ? stripTypes(file, plain, declared === 'module') : withCachedBcryptjs(plain);
   if (declared === 'module') return compileEsModule(file, text, false);
   try {
     return compileCommonJs(file, text);

@@ -1,11 +1,9 @@
 import { dirname, join, resolve } from 'node:path';
-import type { UsageError } from '../../../engine/errors.js';
+import { Addons } from '../addons/addons.js';
 import { nodeError } from '../globals/node-error.js';
 import { processObject } from '../globals/process-globals.js';
 import { builtIn } from '../built-ins/built-ins.js';
-import { shownPath } from '../process/call-site.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
-import { betterSqliteBinding } from '../sqlite/better/addon.js';
 import { workerThreadsModule } from '../threads/module.js';
 import type { WorkerSource } from '../threads/worker-setup.js';
 import { compileCommonJs, compileFile, type CompiledCommonJs, type CompiledFile } from './compile-file.js';
@@ -23,10 +21,11 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private readonly esModules = new EsModuleLoader(this);
   /** The `module` variable of each TypeScript file that has one although it is loaded as an ES module. */
   private readonly typeScriptModules = new Map<string, CommonJsModule>();
-  /** The refusal for each module that has tried to load a native addon. */
-  private readonly addonRefusals = new Map<string, UsageError>();
+  private readonly addons: Addons;
 
-  constructor(readonly process: SimulatedProcess) {}
+  constructor(readonly process: SimulatedProcess) {
+    this.addons = new Addons(process);
+  }
 
   /** Returns the file's exports, or a promise of them if it is an ES module. */
   runMain(path: string): unknown {
@@ -52,7 +51,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
 
   require(specifier: string, parent: CommonJsModule): unknown {
     const importer = parent.filename ?? parent.id;
-    const binding = betterSqliteBinding(this.process, specifier, importer);
+    const binding = this.addons.substitute(specifier, importer);
     return binding ?? this.load(this.resolveId(specifier, importer), importer, parent);
   }
 
@@ -70,7 +69,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
       if (parent && !parent.children.includes(cached)) parent.children.push(cached);
       return cached.exports;
     }
-    if (id.endsWith('.node')) throw this.denyAddon(id, importer);
+    if (id.endsWith('.node')) return this.addons.open(id, importer);
     const compiled = this.attempt(importer, () => compileFile(id));
     if (compiled.format === 'module') {
       const namespace = this.esModules.require(id, compiled, importer);
@@ -85,10 +84,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     } catch (error) {
       delete this.cache[id];
       if (parent) parent.children = parent.children.filter((child) => child !== module);
-      // Many packages catch the error for an addon, and throw one of their own if they have no fallback.
-      const refusal = this.addonRefusals.get(id);
-      if (refusal !== undefined) this.process.abortIfUncaught(error, () => refusal);
-      throw error;
+      return this.addons.recover(error, id, importer);
     }
     module.loaded = true;
     return module.exports;
@@ -149,19 +145,6 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
       }
       return resolveModule(specifier, origins.at(-1) ?? importer, 'require');
     });
-  }
-
-  /** Many packages try an optional native accelerator and fall back to JavaScript, so the error can be caught. */
-  private denyAddon(file: string, importer: string): Error {
-    const what = `the native addon ${shownPath(file)}`;
-    const error = nodeError(Error, 'ERR_DLOPEN_DISABLED', `Cannot load ${what} in a simulation`);
-    const refusal = this.process.refusal(
-      what,
-      'use a package that is written in JavaScript, or replace this one in simulations',
-    );
-    this.process.abortIfUncaught(error, () => refusal);
-    this.addonRefusals.set(importer, refusal);
-    return error;
   }
 
   private attempt<T>(importer: string, body: () => T): T {

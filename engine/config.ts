@@ -137,6 +137,11 @@ export interface ClientsConfig {
   readonly load?: LoadShape;
   /** Prepares the system before `start`. */
   readonly warmUp?: WarmUpConfig;
+  /**
+   * A function of the client program that runs once, when the nodes are ready. It must finish by `start`. Until then, the
+   * network is fast and reliable, and faults and scripted operations wait.
+   */
+  readonly setup?: string;
   /** In a closed loop, the time that a client waits between operations. Default: exponential with a mean of 50 ms. */
   readonly think?: Distribution;
   /** In a composed system, the part that clients call. Default: the first part that no other part uses. */
@@ -389,4 +394,9 @@ export interface SimulationConfig {
 export interface SimulationInput extends Omit<SimulationConfig, 'faults' | 'interventions'> {
   readonly faults?: readonly FaultInput[];
   readonly interventions?: readonly WithTarget<Intervention>[];
+}
+
+/** Returns the time at which the set-up phase ends, or 0 if there is none. */
+export function setupEnd({ clients }: { readonly clients?: ClientsConfig | undefined }): Micros {
+  return clients?.setup === undefined ? 0 : (clients.start ?? 0);
 }

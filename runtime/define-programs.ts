@@ -51,8 +51,8 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   const inMainRealm = mainRealmFactory('definePrograms') as typeof definePrograms | undefined;
   if (inMainRealm) return inMainRealm(definition);
   const table = new ProgramTable(definition as ProgramsDefinition);
-  const { name = 'programs', env = {}, messages = [], crashScope, marks, faultModel } = definition;
-  const { client } = table;
+  const { name = 'programs', messages = [], crashScope, marks, faultModel } = definition;
+  const { client, env } = table;
   const invariants = [...(definition.invariants ?? []), ...table.all.flatMap((program) => program.invariants ?? [])];
   const handlers = <T>(names: readonly string[], handler: T): Record<string, T> =>
     Object.fromEntries(names.map((one) => [one, handler]));
@@ -67,8 +67,10 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       ...(table.workload && maelstromKind()),
       crashScope,
       files: table.files,
+      addressedNodes: table.addresses.nodes,
+      isService: (node) => table.programOf(node).isService === true,
       ...(table.all.some((program) => 'prepare' in program) && { prepare: (machine) => prepare(table, machine) }),
-      client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, client)),
+      client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
     } satisfies NodeKind,
     volatile: () => ({}),
     role: ({ volatile }: AnyNode) => roleIn(volatile),

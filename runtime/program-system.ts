@@ -108,7 +108,7 @@ export class ProgramSystem implements OperatingSystem {
     const machine = this.cluster.machine(node.id)!;
     const process = this.spawn(machine, program);
     this.tables[machine.index] = table;
-    process.host.decoders = table.decoders;
+    table.configure(process.host);
     Object.assign(this.devices, ...table.all.map(({ devices }) => devices));
     process.local(portsOf).requests = table.requests;
     this.nodeStep(node, () => void load(process, program));
@@ -142,7 +142,8 @@ export class ProgramSystem implements OperatingSystem {
 
   // The steps of clients.
 
-  call(client: Machine, call: ClientCall, program: StartableProgram): void {
+  call(client: Machine, call: ClientCall, table: ProgramTable, program = table.client!): void {
+    table.configure(this.hostOf(client));
     this.processes[client.index] ??= this.spawn(client, program);
     this.clientStep(client, (process) => {
       const loaded = process.local(clientExports);
@@ -171,6 +172,10 @@ export class ProgramSystem implements OperatingSystem {
     },
     take: ({ index }: Machine): number => this.processes[index]!.backlog.take(),
   };
+
+  isListening({ index }: Machine): boolean {
+    return this.hosts[index]?.usedDevice(TcpStack)?.isListening === true;
+  }
 
   linksChanged(): void {
     // The array has holes, which `forEach` skips.

@@ -17,6 +17,9 @@ import { simulatedNode } from './services/maelstrom/simulated-node.js';
 import { MAELSTROM_WORKLOADS, type MaelstromWorkload } from './services/maelstrom/workload-name.js';
 import type { WireFormat } from './system/labels/wire-format.js';
 import { compiledSourceAt, whyNoProgram } from './wasm/compiled-source.js';
+import { readEnvFile } from './env-file.js';
+import type { Host } from './system/host.js';
+import { AddressMap } from './system/net/address-map.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -47,6 +50,11 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
     (value) =>
       isRecord(value) && Object.values(value).every((one) => ['string', 'number', 'boolean'].includes(typeof one)),
   ],
+  envFile: ['a file', isString],
+  addresses: [
+    'an object with a node for each address',
+    (value) => isRecord(value) && Object.values(value).every(isString),
+  ],
   onFailure: oneOf('violation', 'restart'),
   restartDelayMs: ['a number above 0', (value) => Number.isFinite(value) && (value as number) > 0],
   crashScope: oneOf('process', 'machine'),
@@ -71,13 +79,18 @@ export class ProgramTable {
   /** The time until a failed process is restarted, or null if a failure is a violation. */
   readonly restartDelay: Micros | null;
   /** The formats of the decoders, by port. */
-  readonly decoders: ReadonlyMap<number, WireFormat>;
+  private readonly decoders: ReadonlyMap<number, WireFormat>;
+  readonly addresses: AddressMap;
+  /** The variables of `envFile` and `env`. */
+  readonly env: NonNullable<ProgramsDefinition['env']>;
   private readonly byPattern: readonly (readonly [pattern: string, StartableProgram])[];
 
   constructor(private readonly definition: ProgramsDefinition) {
     checkFields(definition);
     forgetFiles();
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
+    this.env = this.readEnvironment();
+    this.addresses = new AddressMap(definition.addresses);
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.workload = this.workloadOf([...entries.map(([, program]) => program), client]);
     const services = this.workload === undefined ? [] : Object.entries(servicePrograms());
@@ -105,6 +118,20 @@ export class ProgramTable {
       `the node ${node} has no program: programs lists ${patterns}`,
       `add an entry for ${node}, or for a prefix such as ${node.replace(/\d+$/, '')}*`,
     );
+  }
+
+  /** Applies the settings that concern a host's network. */
+  configure(host: Host): void {
+    host.addresses = this.addresses;
+    if (!host.machine.isClient) host.decoders = this.decoders;
+  }
+
+  private readEnvironment(): ProgramTable['env'] {
+    const { env = {}, envFile } = this.definition;
+    if (envFile === undefined) return env;
+    const path = this.resolve(envFile);
+    this.files.push(path);
+    return { ...readEnvFile(path, env), ...env };
   }
 
   private resolve(path: string): string {

@@ -43,6 +43,13 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
    * In a composed system, `NODES` lists only the nodes of the same part and copy.
    */
   readonly env?: Readonly<Record<string, string | number | boolean>>;
+  /** A `.env` file with further variables. Those in `env` take precedence. */
+  readonly envFile?: string;
+  /**
+   * The node, or `node:port`, that programs reach at each further address: `{ 'localhost:5432': 'db' }`. A key is a
+   * host name, `*.domain` or an IP address, with or without a port.
+   */
+  readonly addresses?: Readonly<Record<string, string>>;
   /**
    * The effect of an uncaught exception, an unhandled rejection or an exit with a status other than 0. By default it is
    * a violation. With `restart`, the node crashes, and starts again after `restartDelayMs`.

@@ -10,6 +10,8 @@ export interface StartableProgram extends BuiltInProgram {
   start(process: SimulatedProcess): unknown;
   /** The absolute path of a program that is a file. */
   readonly file?: string;
+  /** True for a server that ships with splitbrain, as opposed to the user's program. */
+  readonly isService?: boolean;
   /** The real server that a service imitates. */
   readonly realServer?: RealServer | undefined;
   /** The devices that the program needs in addition to TCP and UDP, by the `via` field of their packets. */

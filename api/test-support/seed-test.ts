@@ -7,7 +7,7 @@ import type { Terminal } from '../../report/text/terminal.js';
 import { UsageError } from '../../engine/index.js';
 import { reproOf } from '../../search/repro/repro.js';
 import { withSettings, type Scenario } from '../../harness/index.js';
-import { earlierPlanners, PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../harness/swarm/earlier-rules.js';
 import { plannerOf } from '../../harness/swarm/planner-version.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
@@ -20,6 +20,7 @@ import { simulate } from './simulate.js';
 import { testConsole } from '../../runtime/realms/realm-bridge.js';
 import { warnOfLimits } from './warn-of-limits.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
+import { seedRulesOf } from '../../harness/swarm/seed-rules.js';
 
 /** Options for running a scenario with many seeds in a test. */
 export interface SeedOptions {
@@ -78,15 +79,16 @@ export async function testSeeds(scenario: Scenario, options: SeedOptions, call: 
   throw new ScenarioFailure(await simulate(scenario, () => textOf(found, advice, bug, kept)));
 }
 
-/** A saved or listed seed may have failed with an earlier planner, so it runs with those planners too. */
+/** A saved or listed seed may have failed under the rules of an earlier release, so it runs with those too. */
 function runsOf(scenario: Scenario, { seeds = SEEDS, first = '1' }: SeedOptions, file: SeedsFile | null): SeedRun[] {
   const chosen = typeof seeds === 'number' ? seedsFrom(first, seeds) : seeds;
   if (chosen.length === 0) throw new UsageError('seeds', 'a test needs at least one seed');
   const kept = new Set(typeof seeds === 'number' ? file?.seeds() : seeds);
   const current = { scenario, settings: {} };
-  const earlier = (scenario.swarm === undefined || kept.size === 0 ? [] : earlierPlanners(plannerOf(scenario))).map(
-    (settings) => ({ scenario: withSettings(scenario, settings), settings }),
-  );
+  const earlier = (kept.size === 0 ? [] : earlierRules(seedRulesOf(scenario))).map((settings) => ({
+    scenario: withSettings(scenario, settings),
+    settings,
+  }));
   return [...new Set([...kept, ...chosen])].flatMap((seed) =>
     [current, ...(kept.has(seed) ? earlier : [])].map((variant) => ({ seed, ...variant })),
   );
@@ -123,6 +125,13 @@ function textOf(
       ? flowed(
           'planner',
           `the faults come from an earlier planner; for fuzz, add --set ${PLANNER_SETTING}=${plannerOf(scenario)}`,
+          terminal,
+        )
+      : []),
+    ...(RUNTIME_SETTING in settings
+      ? flowed(
+          'targets',
+          `the clients also call services, as in earlier releases; for fuzz, add --set ${RUNTIME_SETTING}=${scenario.runtimeVersion}`,
           terminal,
         )
       : []),

@@ -38,12 +38,13 @@ export function clientPhase(
   };
 }
 
-/** Returns the number of clients that generate operations at some time in the run. */
+/** Returns the number of clients that generate operations at some time in the run, or set it up. */
 export function workloadClients(config: ClientsConfig | undefined): number {
-  return config === undefined ? 0 : config.count + (config.opening?.extraClients ?? 0);
+  if (config === undefined) return 0;
+  return Math.max(config.count + (config.opening?.extraClients ?? 0), config.setup === undefined ? 0 : 1);
 }
 
-/** Returns the time at which the warm-up ends, or 0 if there is none. */
-export function warmUpEnd(config: ClientsConfig | undefined): Micros {
-  return config?.warmUp === undefined ? 0 : (config.start ?? 0);
+/** Returns the time at which the warm-up or the set-up phase ends, or 0 if there is neither. */
+export function preparationEnd(config: ClientsConfig | undefined): Micros {
+  return (config?.warmUp ?? config?.setup) === undefined ? 0 : (config?.start ?? 0);
 }

@@ -18,6 +18,7 @@ import type { OpenOperation } from './open-operation.js';
 import { formatRef, parseRef, REDIRECT_PAUSE } from './request-ref.js';
 import { BY_POLICY, type Route } from './script-route.js';
 import type { Operation } from './workload.js';
+import type { SetupPhase } from './setup-phase.js';
 
 const ATTEMPT_TIMEOUT: Micros = 200_000;
 
@@ -30,6 +31,7 @@ export class ClientRequests {
     private readonly pool: ClientPool,
     private readonly operations: ClientOperations,
     private readonly seen: ClientHistory,
+    private readonly setup: SetupPhase | undefined,
   ) {}
 
   /** Invokes an operation and makes its first attempt. */
@@ -70,7 +72,7 @@ export class ClientRequests {
       const target = kernel.endpointName(open.asked);
       kernel.os.call(
         endpoint,
-        { request, args, target, session, complete, isOptional: operation.isFinal === true },
+        { request, args, target, session, setup: this.setup?.result, complete, isOptional: operation.isFinal === true },
         cause,
       );
     }

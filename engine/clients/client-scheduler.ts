@@ -65,7 +65,8 @@ export class ClientScheduler {
   private schedule(scripted: ScriptedOperation): void {
     const index = this.pool.indexOf(scripted.client);
     routeOf(this.kernel, scripted);
-    this.pool.later(scripted.at, 0, CALL.clientAsks, index, (event) => this.issueScripted(index, scripted, event));
+    const at = Math.max(scripted.at, this.kernel.setupEnd);
+    this.pool.later(at, 0, CALL.clientAsks, index, (event) => this.issueScripted(index, scripted, event));
   }
 
   private nextOfScript(index: ClientIndex, event: EventId): void {

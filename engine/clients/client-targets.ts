@@ -8,6 +8,7 @@ import { toInteger } from '../random/choices.js';
 import type { NodeSelector } from '../faults/node-selector.js';
 import { nodesByName, resolveTarget, type TargetContext } from '../faults/resolve-target.js';
 import type { Reader } from './read-round.js';
+import { RUNTIME_VERSION } from '../programs/runtime-version.js';
 
 /** The client state that determines which node receives the next attempt of a request. */
 interface TargetingState {
@@ -38,7 +39,11 @@ export class ClientTargets {
     const { groups } = nodes;
     this.everyNode = Array.from({ length: groups.count }, (_, group) => {
       const [from, to] = groups.range(group);
-      return nodes.withoutServices(Array.from({ length: to - from }, (__, i) => from + i));
+      const all = nodes.withoutServices(Array.from({ length: to - from }, (__, i) => from + i));
+      const { isService } = nodeKindOf(nodes.runtimes[from]!.protocol);
+      if (isService === undefined || (kernel.config.runtimeVersion ?? RUNTIME_VERSION) < 4) return all;
+      const programs = all.filter((node) => !isService(nodes.ids[node]!));
+      return programs.length > 0 ? programs : all;
     });
     this.named = typeof policy === 'object' ? nodesByName(policy.nodes, nodes) : null;
   }
@@ -59,6 +64,12 @@ export class ClientTargets {
     const last = excluded < 0 ? among.length - 1 : among.length - 2;
     const position = toInteger(draw(), 0, last);
     return among[excluded >= 0 && position >= excluded ? position + 1 : position]!;
+  }
+
+  /** Returns the nodes of a group that the policy may choose now. */
+  allowed(group: number): readonly number[] {
+    const own = this.everyNode[group]!;
+    return typeof this.policy === 'object' ? this.among(this.policy.nodes, own) : own;
   }
 
   /**

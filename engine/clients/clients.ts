@@ -21,6 +21,7 @@ import type { Reader, ReadTask } from './read-round.js';
 import { BY_POLICY, routeOf } from './script-route.js';
 import { WarmUp } from './warm-up.js';
 import { RequestGenerator } from './workload.js';
+import { SetupPhase } from './setup-phase.js';
 
 /**
  * The client processes of a run and the history of their operations. A process has at most one open operation. If the
@@ -28,6 +29,7 @@ import { RequestGenerator } from './workload.js';
  */
 export class Clients {
   readonly seen: ClientHistory;
+  readonly setup: SetupPhase | undefined;
   readonly warmUp: WarmUp | undefined;
   /** Called after each operation. */
   onCompletion: ((completion: Completion) => void) | null = null;
@@ -64,7 +66,8 @@ export class Clients {
       this.warmUp?.completed(completion);
       this.onCompletion?.(completion);
     });
-    this.requests = new ClientRequests(kernel, sender, config, this.pool, this.operations, this.seen);
+    this.setup = config.setup === undefined ? undefined : new SetupPhase(kernel, this.pool, config.setup);
+    this.requests = new ClientRequests(kernel, sender, config, this.pool, this.operations, this.seen, this.setup);
     this.scheduler = new ClientScheduler(kernel, config, until, this.pool, workload, this.requests);
     this.scheduler.start(script);
     this.warmUp = config.warmUp && new WarmUp(kernel, config, this.pool, workload, this.requests);

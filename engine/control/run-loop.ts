@@ -97,7 +97,8 @@ export class RunLoop {
   }
 
   private stopped(): false {
-    const { kernel, finalPhase } = this.system;
+    const { kernel, finalPhase, clients } = this.system;
+    if (clients.setup?.failure) return this.end('stopped', clients.setup.failure);
     if (finalPhase?.result?.isOver === true && !this.isReopened)
       return finalPhase.isEarly ? this.end('stopped', 'ended early') : this.end('finished');
     if (!kernel.recorder.stopped) return this.end('violation');

@@ -174,7 +174,7 @@ export class FaultDriver {
   private plan(fault: Fault, number: number): void {
     if (fault.when !== undefined) return;
     const times = fault.times ?? 1;
-    const first = (fault.at ?? 0) + (fault.after ?? 0);
+    const first = Math.max(fault.at ?? 0, this.kernel.setupEnd) + (fault.after ?? 0);
     for (let i = 0; i < times; i++) {
       this.begins(first + i * (fault.every ?? 0), 0, () =>
         this.inject({ fault, number, event: 0, subject: NONE, peer: NONE }),

@@ -59,7 +59,8 @@ export class Triggers {
   ) {
     faults.forEach((fault, number) => {
       if (fault.when === undefined) return;
-      const { from = 0, until = Infinity } = fault.when;
+      const { until = Infinity } = fault.when;
+      const from = Math.max(fault.when.from ?? 0, kernel.setupEnd);
       this.armed.push({ fault, number, from, until, came: 0, seen: 0, left: fault.times ?? 1 });
     });
     this.awaitingCalls = this.armed.filter(({ fault }) => fault.when!.systemCall !== undefined);

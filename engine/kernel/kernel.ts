@@ -3,7 +3,7 @@ import { assert } from '../errors.js';
 import type { Endpoint, EventId, PendingIndex } from './numbers.js';
 import { Choices } from '../random/choices.js';
 import { Clocks } from '../nodes/clock.js';
-import type { SimulationConfig } from '../config.js';
+import { setupEnd, type SimulationConfig } from '../config.js';
 import { ContentCopier } from '../content/content-copier.js';
 import { Digest } from './digest.js';
 import { CALL, PENDING, PendingEvents } from './events.js';
@@ -71,6 +71,8 @@ export class Kernel {
    * V8 hidden class differs between runs.
    */
   readonly syncsBeforeSend: boolean;
+  /** The time at which the set-up phase ends, or 0 if there is none. */
+  readonly setupEnd: Micros;
   readonly walker: ContentWalker | ContentCopier;
   /** The event whose step is running, or 0 between steps. */
   current = 0;
@@ -101,6 +103,7 @@ export class Kernel {
     this.recorder = new Recorder(config, this.digest, this.trace, types, nameOf, () => this.now);
     this.drafts = this.valueStates || config.disk !== undefined;
     this.syncsBeforeSend = config.disk?.syncBeforeSend !== false;
+    this.setupEnd = setupEnd(config);
     this.walker =
       config.digest === 'header'
         ? new ContentCopier()

@@ -9,6 +9,9 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { LOST_WHEN, type MessageIds } from '../kernel/recorder.js';
 
+/** The latency of every message in the set-up phase, in which migrations may need thousands of round trips. */
+const SETUP_LATENCY: Micros = 20;
+
 /** A special epoch value for a corrupted message that the receiver's checksum will reject. */
 export const CHECKSUM = -1;
 
@@ -61,7 +64,8 @@ export class MessageSender {
     kernel.statistics.sent++;
     kernel.statistics.bytes += bytes;
     if (isStale) return this.drop(ids, sent, body, 'connection reset');
-    const latency = kernel.network.offer(from, to, type, bytes, kernel.now);
+    const latency =
+      kernel.now < kernel.setupEnd ? SETUP_LATENCY : kernel.network.offer(from, to, type, bytes, kernel.now);
     if (latency === SLOW_PATH) this.sendThroughFaults(ids, sent, body);
     else
       this.deliverAt(from === to ? Math.max(kernel.now, kernel.held.until) : kernel.now + latency, ids, sent, 0, body);

@@ -112,7 +112,9 @@ export class EngineMachine implements Machine {
   }
 
   lossTo(to: Machine): number {
-    return this.context.runtimeVersion === 1 ? 0 : this.kernel.network.links.loss(this.index, to.index);
+    return this.context.runtimeVersion === 1 || this.isSettingUp
+      ? 0
+      : this.kernel.network.links.loss(this.index, to.index);
   }
 
   after(delay: Micros, action: () => void): void {
@@ -179,15 +181,19 @@ export class EngineMachine implements Machine {
   }
 
   syncTime(): Micros | null {
-    return this.isClient ? null : this.context.parts.lifecycle.syncs.syncTime(this.index);
+    return this.isClient || this.isSettingUp ? null : this.context.parts.lifecycle.syncs.syncTime(this.index);
   }
 
   hasSyncTime(): boolean {
-    return !this.isClient && this.context.parts.lifecycle.syncs.hasSyncTime(this.index);
+    return !this.isClient && !this.isSettingUp && this.context.parts.lifecycle.syncs.hasSyncTime(this.index);
   }
 
   isDiskFull(): boolean {
     return this.kernel.nodes.disks[this.index]?.disk.full === true;
+  }
+
+  private get isSettingUp(): boolean {
+    return this.kernel.now < this.kernel.setupEnd;
   }
 
   /** The true time by which the clocks are ahead of the simulation. */

@@ -56,6 +56,8 @@ export interface ClientCall {
   /** The node that the workload's target policy chose. */
   readonly target: string;
   readonly session: Session | null;
+  /** The result of the set-up phase. */
+  readonly setup?: Plain;
   /** True if the client need not have a function for the request. The call then fails with `NOT_IMPLEMENTED`. */
   readonly isOptional?: boolean;
   /** Records the outcome. It is ignored if the operation has already timed out. */
@@ -160,6 +162,8 @@ export interface OperatingSystem {
   fireTimer?(client: Machine, key: string): void;
   /** Called when the network loses a packet, for any reason. `isReceiverDown` means that it reached a stopped node. */
   dropped?(packet: Packet, from: Machine, to: Machine, isReceiverDown: boolean): void;
+  /** True if a node accepts connections. Default: it is ready as soon as it has started. */
+  isListening?(node: Machine): boolean;
   /** Called when a partition or a link rule has begun or ended. */
   linksChanged?(): void;
   /** Lets the system order the events that wait for a node. Default: they keep their order of arrival. */

@@ -6,6 +6,7 @@ import type { ClientCall, CrashScope, DiskDamage } from './operating-system.js';
 export interface OsHooks {
   /** False for a node whose kind has no operating system. The hooks that take a node do not apply to it. */
   runsOn(endpoint: Endpoint): boolean;
+  isListening(node: Endpoint): boolean;
   /** Decides the scope of a crash that does not specify one. */
   crashScope(node: Endpoint): CrashScope;
   crashed(node: Endpoint, scope: CrashScope, event: EventId): void;

@@ -88,6 +88,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
     return endpoint >= this.kernel.nodes.count || this.kindAt(endpoint).boot !== undefined;
   }
 
+  isListening(node: Endpoint): boolean {
+    return this.system.isListening?.(this.machineAt(node)) ?? true;
+  }
+
   carries(body: Plain, from: Endpoint): boolean {
     return this.runsOn(from) && isPacket(body);
   }

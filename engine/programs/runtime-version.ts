@@ -5,8 +5,9 @@
  *   and a process handles its events in their order of arrival.
  * - Up to version 2, a commit in PostgreSQL is visible at once.
  * - Up to version 2, protocols have their `formerOptions`.
+ * - Up to version 3, clients without a list of targets also call services such as Redis.
  */
-export type RuntimeVersion = 1 | 2 | 3;
+export type RuntimeVersion = 1 | 2 | 3 | 4;
 
 /** The version that new runs use. */
-export const RUNTIME_VERSION: RuntimeVersion = 3;
+export const RUNTIME_VERSION: RuntimeVersion = 4;

@@ -61,6 +61,10 @@ export interface NodeKind {
    * the list includes `clients`, the selectors `subject` and `peer` do not match clients either.
    */
   readonly reliableNodes?: readonly string[];
+  /** The nodes that the protocol's `addresses` lead to, and that a scenario must therefore have. */
+  readonly addressedNodes?: readonly string[];
+  /** True for a node such as a database, which clients call only if their target names it, or if there are no others. */
+  readonly isService?: (node: string) => boolean;
   /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
   readonly hasSerialClients?: boolean;
   /** True if a run ends with final reads unless its scenario turns them off. */

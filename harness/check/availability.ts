@@ -1,5 +1,5 @@
 import { formatDuration, type History, type Violation } from '../../engine/index.js';
-import { warmUpEnd } from '../../engine/clients/client-phase.js';
+import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { counted } from '../../checkers/values.js';
 import type { Scenario } from '../schema/scenario.js';
 import { cutOffFrom, sampleOf } from './service-sample.js';
@@ -10,7 +10,7 @@ import { cutOffFrom, sampleOf } from './service-sample.js';
  */
 export function checkAvailability({ availability: required, clients }: Scenario, history: History): Violation[] {
   if (required === undefined) return [];
-  const from = warmUpEnd(clients);
+  const from = preparationEnd(clients);
   const completed = history.filter(({ type, time }) => type !== 'invoke' && time >= from);
   const unsuccessful = completed.filter(({ type }) => type !== 'ok');
   const ok = completed.length - unsuccessful.length;
@@ -27,7 +27,7 @@ export function whyAvailabilityUnchecked(
   { availability = 0, clients, until }: Scenario,
   history: History,
 ): string | null {
-  const from = warmUpEnd(clients);
+  const from = preparationEnd(clients);
   const completed = history.filter(({ type, time }) => type !== 'invoke' && time >= from);
   if (completed.length === 0) return 'no operation completed';
   const ok = completed.filter(({ type }) => type === 'ok').length;

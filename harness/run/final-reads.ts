@@ -15,7 +15,10 @@ const CONVERGENCE_MIN: Micros = 30 * US_PER_SECOND;
 const FIRST_PAUSE: Micros = 500 * US_PER_MS;
 
 /** Returns the final reads of a run, or undefined if it has none. */
-export function finalReadsOf(scenario: Scenario, runtimeVersion: number = RUNTIME_VERSION): FinalReads | undefined {
+export function finalReadsOf(
+  scenario: Scenario,
+  runtimeVersion: number = scenario.runtimeVersion ?? RUNTIME_VERSION,
+): FinalReads | undefined {
   const isDefault = runtimeVersion > 1 && nodeKindOf(scenario.protocol).hasFinalReads === true;
   const { check, finalReads = isDefault || isEndToEnd(check) } = scenario;
   if (finalReads === false) return undefined;

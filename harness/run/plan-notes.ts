@@ -4,6 +4,7 @@ import { unansweredRequests } from '../check/progress.js';
 import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './scenario-run.js';
 import type { ScenarioInput } from '../schema/schema.js';
+import { setupEnd } from '../../engine/config.js';
 
 const SHOWN_MAX = 3;
 /**
@@ -23,7 +24,7 @@ export function planNotes(run: ScenarioRun): string[] {
   const end = formatDuration(scenario.until);
   const notes = [
     // The times in a repro's plan have already been converted to microseconds.
-    ...(scenario.plan === undefined ? withoutUnit(scenario.input) : []),
+    ...(scenario.plan === undefined ? [...withoutUnit(scenario.input), ...postponed(scenario)] : []),
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
@@ -42,6 +43,15 @@ export function planNotes(run: ScenarioRun): string[] {
           `{ property: eventually, holds: { event: ok, name: ${request} }, within: ${formatDuration(scenario.progress!).replace(' ', '')} }`,
       );
   return notes;
+}
+
+function postponed(scenario: ScenarioRun['scenario']): string[] {
+  const end = setupEnd(scenario);
+  const early = [...(scenario.faults ?? []), ...(scenario.script ?? [])].filter(({ at = end }) => at < end);
+  const advice = `schedule them after clients.start, which is ${formatDuration(end)}`;
+  return early.length === 0
+    ? []
+    : [`${early.length} of the faults and scripted operations waited for the end of the set-up phase; ${advice}`];
 }
 
 function programNotes({ scenario, result, judgement }: ScenarioRun): string[] {

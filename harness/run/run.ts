@@ -45,7 +45,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     faults: [...(scenario.faults ?? []), ...(options.faults ?? [])],
     // The engine distinguishes a missing option from an undefined one.
     ...definedFields(environment, ['groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'clocks', 'clients']),
-    ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow']),
+    ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow', 'runtimeVersion']),
     ...definedFields({ network, disk, script, bug, finalPhase: finalReads && finalPhaseOf(environment, finalReads) }),
     ...definedFields(options, [
       'bugUntil',

@@ -72,6 +72,9 @@ export const clients = z.strictObject({
     .optional()
     .describe('Operations per second across all clients (open loop), as an alternative to think'),
   load: load.optional().describe('Makes rate vary over time'),
+  setup: name
+    .optional()
+    .describe('A function of the client file that runs once, before start and any fault. All clients get its result'),
   warmUp: warmUp.optional().describe('Requests every key before start, which fills caches and waits for leaders'),
   think: distribution.optional(),
   to: name.optional().describe('The part that clients call. Default: the part that no other part uses'),

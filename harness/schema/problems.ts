@@ -94,6 +94,9 @@ function flattenIssue(issue: Issue, before: Path): Found[] {
       { path, kind: 'wrong', expected: words.length === 1 ? words[0]! : `one of ${words.join(', ')}`, names: words },
     ];
   }
+  // A union can name its alternatives itself.
+  if (issue.code === 'invalid_union' && issue.message.startsWith('unknown '))
+    return [{ path, kind: 'rule', expected: issue.message }];
   if (issue.code === 'invalid_union' && issue.errors !== undefined && issue.errors.length > 0)
     return ofUnion(issue.errors, path);
   if (issue.input === undefined && issue.code === 'invalid_type')

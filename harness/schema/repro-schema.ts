@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { clients, scripted } from './clients-schema.js';
 import { fault, intervention } from './fault-schema.js';
 import type { WithTarget } from '../../engine/faults/target-key.js';
-import { nodeCount, plain } from './schema-parts.js';
+import { nodeCount, plain, runtimeVersion } from './schema-parts.js';
 import { network } from './network-schema.js';
 import { clocks, disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
 import { RECOVERY_SEED } from '../recovery-seed.js';
@@ -27,10 +27,9 @@ export const reproSchema = z.strictObject({
   file: name.optional().describe("The scenario's file, if it is not in the catalogue"),
   seed: z.string().min(1).max(SEED_MAX).describe('The seed for all random choices that are not overridden'),
   bug: name.optional().describe('The planted bug to enable'),
-  runtimeVersion: z
-    .literal([1, 2, 3])
-    .optional()
-    .describe('The version of the rules by which programs run. Default: 1, the rules of repros that lack this field'),
+  runtimeVersion: runtimeVersion.describe(
+    'The version of the rules by which programs run. Default: 1, the rules of repros that lack this field',
+  ),
   settings: z.record(name, z.string()).optional().describe('Scenario settings, as given with --set'),
   plan: planSchema
     .refine(({ nodes, parts }) => (nodes ?? parts) !== undefined, 'expected "nodes", or "parts" for a composed system')

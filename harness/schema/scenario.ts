@@ -20,6 +20,9 @@ import {
   type ScenarioData,
   type ScenarioInput,
 } from './schema.js';
+import { protocolsOf } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { setupProblems, withSetupTime } from './setup-time.js';
 
 /** A validated scenario: a protocol, its environment and workload, the faults to inject, and the checks to run. */
 export interface Scenario extends ScenarioData {
@@ -176,7 +179,7 @@ export function makeScenario(
 function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>): Scenario {
   const parsed = parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
-  const data = parsed.data as ScenarioData;
+  const data = withSetupTime(parsed.data as ScenarioData);
   const problems = crossProblems(data, parts.protocol, parts.versions ?? {});
   if (problems.length > 0)
     throw new ScenarioError(
@@ -226,7 +229,7 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   const versions = Object.values(named);
   const problems = [...entryProblems(data, protocol), ...unconnectedPorts(protocol, {}, ['protocol'])];
   if (problems.length > 0) return problems;
-  problems.push(...requestProblems(data, protocol), ...loadProblems(data, protocol));
+  problems.push(...requestProblems(data, protocol), ...loadProblems(data, protocol), ...setupProblems(data, protocol));
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG && !Object.hasOwn(protocol.bugs, data.bug))
     problems.push(...unknownName(data.bug, ['bug'], { what: 'planted bug', owner: protocol.name, known: bugs }));
@@ -258,6 +261,8 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
     }
   });
   problems.push(...unknownNames(data, [protocol, ...versions]), ...missingNodes(data));
+  for (const node of new Set(protocolsOf(protocol).flatMap((one) => nodeKindOf(one).addressedNodes ?? [])))
+    problems.push(...unknownName(node, ['addresses'], { what: 'node', owner: 'the scenario', known: nodesOf(data) }));
   const ofParts = Object.entries(data.parts ?? {}).flatMap(([name, part]) => checkProblems(part, ['parts', name]));
   const ofCheck = checkProblems(data, []);
   return [...problems, ...(ofCheck.length > 0 ? ofCheck : finalReadsProblems(data)), ...ofParts];
@@ -287,7 +292,7 @@ function checkProblems({ check }: Pick<ScenarioData, 'check'>, owner: Problem['p
 }
 
 /** Returns the names of a scenario's nodes. */
-export function nodesOf({ nodes }: Scenario): readonly string[] {
+export function nodesOf({ nodes }: Pick<Scenario, 'nodes'>): readonly string[] {
   return nodeNames(nodes);
 }
 

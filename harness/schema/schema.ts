@@ -22,7 +22,17 @@ import { cpu, recovery } from './load-schema.js';
 import { network } from './network-schema.js';
 import { propertySchema } from './property-schema.js';
 import { published } from './published-schema.js';
-import { count, distribution, duration, name, nodeCount, plain, probability, signedDuration } from './schema-parts.js';
+import {
+  count,
+  distribution,
+  duration,
+  name,
+  nodeCount,
+  plain,
+  probability,
+  signedDuration,
+  runtimeVersion,
+} from './schema-parts.js';
 import { swarm } from './swarm-schema.js';
 import { WARNING_KINDS } from '../warnings/warning.js';
 
@@ -259,6 +269,7 @@ export const scenarioSchema = z.strictObject({
     ),
   availability: probability.optional().describe('Requires at least this fraction of the operations to succeed'),
   recovery: recovery.optional().describe('Requires most operations to be served again after the last fault or spike'),
+  runtimeVersion: runtimeVersion.describe('Runs programs by the rules of an earlier release, to repeat its seeds'),
   strict: z
     .union(
       [z.boolean(), z.array(z.enum(WARNING_KINDS))],

@@ -1,4 +1,4 @@
-import { warmUpEnd } from '../../engine/clients/client-phase.js';
+import { preparationEnd } from '../../engine/clients/client-phase.js';
 import type { Action, Fault, Micros } from '../../engine/index.js';
 import type { Scenario } from '../schema/scenario.js';
 import { faultPeriodOf, ifAllowed, type FaultWindow, type PlanFrame } from './plan-frame.js';
@@ -21,7 +21,7 @@ export function drawOutageWindow(random: PlanRandom, scenario: Scenario): FaultW
   const { limit, last } = faultPeriodOf(scenario);
   // The first outage usually finds the connections established.
   const begin = Math.min(
-    Math.floor((warmUpEnd(scenario.clients) + last) / 2),
+    Math.floor((preparationEnd(scenario.clients) + last) / 2),
     (scenario.clients?.start ?? 0) + random.integer(0, Math.ceil(limit / 2)),
   );
   const longest = Math.min(last - begin, random.logUniform(SHORTEST * limit, LONGEST * limit));

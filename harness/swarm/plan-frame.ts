@@ -1,5 +1,5 @@
 import type { FaultFamily, Micros } from '../../engine/index.js';
-import { warmUpEnd } from '../../engine/clients/client-phase.js';
+import { preparationEnd } from '../../engine/clients/client-phase.js';
 import { isComposed } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { lastCompleteStart } from '../check/goodput.js';
@@ -101,7 +101,7 @@ export function faultPeriodOf(scenario: Scenario): Record<'limit' | 'last', Micr
   const limit = Math.min(progress, until / 3);
   const end = recovery === undefined ? (clients?.stop ?? until) : lastCompleteStart(scenario) - recovery.within;
   const lastChecked = Math.min(FAULT_PERIOD_MAX * until, end - limit);
-  const warm = warmUpEnd(clients);
+  const warm = preparationEnd(clients);
   return { limit, last: Math.floor(Math.max(warm + FAULT_PERIOD_MIN * (until - warm), lastChecked)) };
 }
 
@@ -127,7 +127,7 @@ export function drawWindow(random: PlanRandom, scenario: Scenario): FaultWindow 
     flood: [0.5 * limit, limit],
     long: [last, last],
   } as const;
-  const first = warmUpEnd(clients);
+  const first = preparationEnd(clients);
   const length = Math.min(last - first, random.logUniform(lengths[kind][0], lengths[kind][1]));
   const begin = isOwn ? random.integer(first, last - length) : Math.min(clients?.start ?? 0, last - length);
   return { kind, begin, end: begin + length, roundTrip, longest: Math.min(limit, 2 * length) };

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../engine/errors.js';
-import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { PLANNER_SETTING } from '../../harness/swarm/earlier-rules.js';
 import type { CampaignState } from '../../search/index.js';
 import type { CampaignFolder } from './campaign-folder.js';
 import {
@@ -10,6 +10,7 @@ import {
   plannerFlagFor,
   plannerIn,
   withPlanner,
+  withRuntimeOf,
   type CampaignKey,
 } from './campaign-key.js';
 import { CAMPAIGN_FORMAT, CAMPAIGN_VERSION, type StoredCampaign } from './stored-campaign.js';
@@ -60,7 +61,7 @@ export class CampaignFile {
   }
 
   private keyToResume(found: CampaignKey): CampaignKey {
-    const { key } = this;
+    const key = withRuntimeOf(found, this.key);
     const isFixed = key.planner === undefined || PLANNER_SETTING in key.settings;
     return isFixed || key.planner === plannerIn(found) ? key : withPlanner(key, plannerIn(found));
   }

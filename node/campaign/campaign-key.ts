@@ -1,5 +1,5 @@
 import { extname } from 'node:path';
-import { PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { PLANNER_SETTING, RUNTIME_SETTING, UNRECORDED_RUNTIME } from '../../harness/swarm/earlier-rules.js';
 import { VERSION } from '../../harness/version.js';
 import { codeVersion } from '../loading/code-version.js';
 import type { Settings } from '../../harness/index.js';
@@ -18,6 +18,8 @@ export interface CampaignKey {
    * version 1 of the campaign file, when only planner 1 existed. Both cases compare as planner 1.
    */
   readonly planner?: number;
+  /** The runtime version, if it decides which nodes the clients call. Earlier releases did not record it. */
+  readonly runtimeVersion?: number;
   readonly bug?: string;
   readonly settings: Settings;
   /** The first seed. */
@@ -78,6 +80,8 @@ export function differenceFrom(wanted: CampaignKey, found: CampaignKey): string 
     return `is ${shardDescription(shard)}, not ${shardDescription(wanted.shard)}`;
   if (plannerIn(found) !== plannerIn(wanted))
     return `ran with planner ${plannerIn(found)}, not planner ${plannerIn(wanted)}, so its seeds have different faults`;
+  if (runtimeIn(found) !== runtimeIn(wanted))
+    return `ran with --set ${RUNTIME_SETTING}=${runtimeIn(found)}, not ${runtimeIn(wanted)}, so its clients call other nodes`;
   return null;
 }
 
@@ -97,14 +101,26 @@ export function plannerIn({ planner = 1 }: CampaignKey): number {
   return planner;
 }
 
+/** Returns the key with a setting that selects the runtime version of another, unless it has such a setting. */
+export function withRuntimeOf(other: CampaignKey, key: CampaignKey): CampaignKey {
+  const runtimeVersion = runtimeIn(other);
+  if (runtimeIn(key) === runtimeVersion || RUNTIME_SETTING in key.settings) return key;
+  return { ...key, runtimeVersion, settings: { ...key.settings, [RUNTIME_SETTING]: String(runtimeVersion) } };
+}
+
+function runtimeIn({ runtimeVersion = UNRECORDED_RUNTIME }: CampaignKey): number {
+  return runtimeVersion;
+}
+
 function bugText(bug: string | undefined): string {
   return bug === undefined ? 'no planted bug' : `the bug ${bug}`;
 }
 
-/** Omits the planner setting if the key records the planner, because it does not matter how that was selected. */
-function settingsText({ settings, planner }: CampaignKey): string {
+/** Omits the setting of a version that the key records, because it does not matter how that was selected. */
+function settingsText({ settings, planner, runtimeVersion }: CampaignKey): string {
   const each = Object.entries(settings)
     .filter(([key]) => planner === undefined || key !== PLANNER_SETTING)
+    .filter(([key]) => runtimeVersion === undefined || key !== RUNTIME_SETTING)
     .map(([key, value]) => `--set ${key}=${value}`);
   return each.length === 0 ? 'the default settings' : each.sort((a, b) => (a < b ? -1 : 1)).join(' ');
 }

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../report/text/fuzz-screen.js';
-import { earlierPlanners, PLANNER_SETTING } from '../../harness/swarm/earlier-planners.js';
+import { earlierRules, PLANNER_SETTING, RUNTIME_SETTING } from '../../harness/swarm/earlier-rules.js';
 import { runCampaign, type CampaignState } from '../../search/fuzz/campaign.js';
 import { byCause, withCurrentMessages } from '../../search/fuzz/causes.js';
 import { checkArgument, rules } from '../check-options.js';
@@ -169,13 +169,13 @@ async function keyOf(
   };
   const key = campaignKey(scenario, await withPlantedBug(scenario, given), await programFiles(scenario, executor));
   // A worker loads the scenario, because its code may hang, and this thread could not reload it after a change.
-  const planner = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
-  return planner === null ? key : { ...key, planner };
+  const versions = await executor.submit({ kind: 'planner', target: scenario, settings: key.settings });
+  return { ...key, ...versions };
 }
 
 /**
- * Runs the given seeds with the campaign's planner and then with each earlier one. Returns the results for the first
- * planner with which a seed fails.
+ * Runs the given seeds with the campaign's rules and then with earlier ones. Returns the results for the first
+ * rules with which a seed fails.
  */
 async function stillFailing(
   known: readonly string[],
@@ -183,7 +183,7 @@ async function stillFailing(
   options: FuzzOptions,
   task: Task,
 ): Promise<{ readonly key: CampaignKey; readonly state: CampaignState } | null> {
-  for (const settings of [{}, ...earlierPlanners(current.planner ?? 1)]) {
+  for (const settings of [{}, ...earlierRules(current)]) {
     const key = { ...current, settings: { ...current.settings, ...settings } };
     const state = await runListed([...new Set(known)], key, options, task);
     if (state.failed > 0) return { key, state };
@@ -271,12 +271,16 @@ async function search(
 }
 
 async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {
-  const { planner } = file.key;
+  const { planner, runtimeVersion } = file.key;
   const { tally, seconds, reads } = await file.earlier();
   const { key } = file;
   if (key.planner !== planner)
     task.log(
       `The saved campaign continues with planner ${key.planner}. To repeat one of its seeds, add --set ${PLANNER_SETTING}=${key.planner}.`,
+    );
+  if (key.runtimeVersion !== runtimeVersion)
+    task.log(
+      `The saved campaign keeps its clients' targets. To repeat one of its seeds, add --set ${RUNTIME_SETTING}=${key.runtimeVersion}.`,
     );
   if (key.code !== undefined && reads === undefined)
     task.log(

@@ -43,6 +43,7 @@ const campaign = z.object({
     scenario: z.string(),
     code: z.string().optional(),
     planner: z.int().min(1).optional(),
+    runtimeVersion: z.int().min(1).optional(),
     bug: z.string().optional(),
     settings: z.record(z.string(), z.string()),
     seed: z.string(),

@@ -9,7 +9,14 @@ const names = z.array(z.string().min(1));
 /** A service with its options, such as `{ redis: { port: 7000 } }`. */
 export const serviceSchema = z.union(SERVICES.map(({ name, options }) => z.strictObject({ [name]: options })));
 
-const program = z.union([file, ...serviceSchema.options]);
+const program = z.union([file, ...serviceSchema.options], { error: ({ input }) => unknownService(input) });
+
+function unknownService(input: unknown): string | undefined {
+  const known = SERVICES.map(({ name }) => name);
+  const keys = typeof input === 'object' && !Array.isArray(input) ? Object.keys(input ?? {}) : [];
+  if (keys.length === 0 || keys.some((key) => known.includes(key))) return undefined;
+  return `unknown service ${JSON.stringify(keys[0])}; the services are ${known.join(', ')}`;
+}
 
 /** The fields with which a YAML scenario names programs in place of a protocol. They are those of `definePrograms`. */
 export const programsSchema = z.strictObject({
@@ -32,6 +39,11 @@ export const programsSchema = z.strictObject({
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
     .optional()
     .describe('Environment variables of the programs. options and nodeOptions can override them'),
+  envFile: file.optional().describe('A .env file with further variables. Those in env take precedence'),
+  addresses: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('The node, or node:port, that programs reach at an address such as localhost:5432 or api.example.com'),
   onFailure: z
     .enum(['violation', 'restart'])
     .optional()

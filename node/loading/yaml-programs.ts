@@ -11,6 +11,7 @@ import { whyNoProgram } from '../../runtime/wasm/compiled-source.js';
 import { shown } from '../files/files.js';
 import { programsSchema, serviceSchema, type ProgramFields } from './programs-schema.js';
 import type { LoadedDecoders } from './yaml-decoders.js';
+import { whyNoMapping } from '../../runtime/system/net/address-map.js';
 
 type WrittenProgram = string | Readonly<Record<string, unknown>>;
 
@@ -49,6 +50,10 @@ function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): An
     if (typeof problem === 'string') problems.push({ path: ['decoders', port], message: problem });
     return [port, decoder] as const;
   });
+  for (const [from, to] of Object.entries(fields.addresses ?? {})) {
+    const message = whyNoMapping(from, to);
+    if (message !== null) problems.push({ path: ['addresses', from], message });
+  }
   if (problems.length > 0) throw new ScenarioError(shown(base), problems);
   return definePrograms({
     ...fields,

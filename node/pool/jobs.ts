@@ -27,6 +27,7 @@ import type { MaelstromOptions } from '../maelstrom/options.js';
 import type { LogFlags } from '../maelstrom/trace-log.js';
 import type { TimerRule } from '../study/mark-timer.js';
 import type { Measurements } from '../study/measured.js';
+import type { SeedRules } from '../../harness/swarm/earlier-rules.js';
 
 /** Wraps a history value, so that an explicit `null` can be distinguished from an omitted option. */
 export interface GivenValue {
@@ -90,7 +91,7 @@ export type Job =
       /** If `swarm` is true, the time after which the job returns the outcomes so far. Default: 250. */
       readonly limitMs?: number;
     }
-  /** Finds out which version of the swarm planner a scenario uses. */
+  /** Finds out which versions of the swarm planner and of the runtime a scenario uses. */
   | { readonly kind: 'planner'; readonly target: string; readonly settings: Settings }
   /** Lists the parts of a scenario. */
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
@@ -246,7 +247,7 @@ export interface JobResults {
   replay: ReplayReport;
   seeds: readonly SeedOutcome[];
   /** Null if the scenario has no `swarm`. */
-  planner: number | null;
+  planner: SeedRules;
   'load-trial': LoadTrial;
   'part-names': readonly string[];
   'program-files': readonly string[];

@@ -24,8 +24,8 @@ export class LaunchingSystem extends ProgramSystem {
     super.start(node, Object.assign(Object.create(table) as ProgramTable, { programOf }));
   }
 
-  override call(client: Machine, call: ClientCall, program: StartableProgram): void {
-    super.call(client, call, this.replaced(program));
+  override call(client: Machine, call: ClientCall, table: ProgramTable, program = table.client!): void {
+    super.call(client, call, table, this.replaced(program));
   }
 
   private replaced(program: StartableProgram): StartableProgram {

@@ -3,3 +3,5 @@
 export type { PostgresOptions, SqlInvariant } from './postgres/options.js';
 export { postgres } from './postgres/postgres.js';
 export { redis, type RedisOptions } from './redis/redis.js';
+export { http, type HttpOptions } from './stand-ins/http.js';
+export { smtp, type SmtpOptions } from './stand-ins/smtp.js';

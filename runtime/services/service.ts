@@ -16,8 +16,8 @@ interface ServiceDescription<Options> {
   readonly name: string;
   /** A strict object schema. The `error` of a field says what is expected: `expected a string`. */
   readonly options: z.ZodObject;
-  /** Labels and describes the messages between the service and its clients. */
-  readonly wireFormat: WireFormat;
+  /** Labels and describes the messages between the service and its clients, unless they speak HTTP. */
+  readonly wireFormat?: WireFormat;
   /** Describes the real server, for `replay --real`. Without this function, the node stays simulated there. */
   realServer?(options: Options): RealServer;
 }
@@ -56,7 +56,7 @@ export function serviceProgram(service: Service, options: unknown): StartablePro
   if (inMainRealm) return inMainRealm(options);
   const { data, error } = service.options.safeParse(options, { reportInput: true, jitless: true });
   if (error === undefined) {
-    const program = { name, realServer: service.realServer?.(data) };
+    const program = { name, isService: true, realServer: service.realServer?.(data) };
     if ('start' in service) return { ...program, start: (process) => service.start(process, data) };
     const start = (): void => assert(false, `${name} was started before it was bound`);
     return { ...program, start, bind: (resolve) => service.bind(data, resolve) };

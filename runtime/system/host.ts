@@ -2,6 +2,7 @@ import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs
 import type { WireFormat } from './labels/wire-format.js';
 import type { Loopback } from './net/loopback.js';
 import { TroubleLog } from './trouble-log.js';
+import { AddressMap } from './net/address-map.js';
 
 /** A packet that the kernel has received. */
 export interface Arrival {
@@ -60,6 +61,8 @@ export class Host {
   readonly devices: Device[] = [];
   /** The formats that the scenario of the host's program gives for certain ports. */
   decoders: ReadonlyMap<number, WireFormat> = new Map();
+  /** The scenario's further addresses of nodes. */
+  addresses = new AddressMap();
   readonly trouble: TroubleLog = new TroubleLog(this);
   private readonly byClass = new Map<DeviceClass, Device>();
   private readonly resolved = new Map<string, Host>();
@@ -83,6 +86,16 @@ export class Host {
       this.devices.push(device);
     }
     return device as T;
+  }
+
+  /** Returns a device only if the host has used it. The order of first use affects the run, so observers use this. */
+  usedDevice<T extends Device>(kind: DeviceClass<T>): T | undefined {
+    return this.byClass.get(kind) as T | undefined;
+  }
+
+  /** Returns the IPv4 address of a node or a client, or of a name that the scenario maps to a node. */
+  lookup(name: string): string | undefined {
+    return this.resolve(name)?.address ?? this.addresses.lookup(name, (node) => this.resolve(node)?.address);
   }
 
   /** Finds a host by its name or address. A loopback name or address refers to this host. */

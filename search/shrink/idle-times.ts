@@ -4,6 +4,7 @@ import type { RunPlan } from '../../harness/index.js';
 import { edit } from './edit.js';
 import type { ShrinkSearch } from './search.js';
 import type { TimedChoices, TimedStream } from './timed-choices.js';
+import { setupEnd } from '../../engine/config.js';
 
 /** A period removed from a run. Everything after it moves earlier by `length`. */
 interface Cut {
@@ -53,7 +54,7 @@ export function timesOf({ script = [], faults = [] }: RunPlan): Micros[] {
 
 /** Returns the idle periods that could be removed, longest first. */
 export function idleTimes(plan: RunPlan): Cut[] {
-  const times = timesOf(plan);
+  const times = timesOf(plan).map((time) => Math.max(time, setupEnd(plan)));
   const cuts = times.slice(1).flatMap((next, i) =>
     SETTLING.map((settling) => {
       const from = times[i]! + settling;

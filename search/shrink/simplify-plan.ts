@@ -79,7 +79,10 @@ function isEndedBy(fault: Fault, end: Fault): boolean {
  */
 function withoutSettings(plan: RunPlan): RunPlan[] {
   const fields = ['disk', 'network', 'clients', 'standby', 'zones'] as const;
-  return fields.filter((field) => plan[field] !== undefined).map((field) => edit(plan, (draft) => delete draft[field]));
+  // Without their set-up, the clients would fail for a different reason.
+  return fields
+    .filter((field) => plan[field] !== undefined && !(field === 'clients' && plan.clients?.setup !== undefined))
+    .map((field) => edit(plan, (draft) => delete draft[field]));
 }
 
 /**

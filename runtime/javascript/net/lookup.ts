@@ -19,7 +19,7 @@ export type QueryCallback = (error: Error | null, ...results: unknown[]) => void
 export function addressOf(host: Host, name: string, family: 4 | 6): string | undefined {
   const relative = name.replace(/\.$/, '');
   if (/(^|\.)localhost$/i.test(relative)) return family === 4 ? '127.0.0.1' : '::1';
-  return family === 4 && isIP(relative) === 0 ? host.resolve(relative)?.address : undefined;
+  return family === 4 && isIP(relative) === 0 ? host.lookup(relative) : undefined;
 }
 
 /** Returns the name of the host with an IP address. */

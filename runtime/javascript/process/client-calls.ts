@@ -40,11 +40,16 @@ export async function runFunction(
   call: ClientCall,
   client: string,
 ): Promise<void> {
-  const { request, args, target, session } = call;
+  const { request, args, target, session, setup } = call;
   const calledAt = process.host.cluster.now();
   let outcome: CallOutcome;
   try {
-    const context = { host: target, client, ...(session !== null && { session: { ...session } }) };
+    const context = {
+      host: target,
+      client,
+      ...(session !== null && { session: { ...session } }),
+      ...(setup !== undefined && { setup: toPlain(setup, 'setup') }),
+    };
     const result = await (owner as Record<string, ClientFunction>)[request]!(toPlain(args, 'args'), context);
     if (Object.prototype.toString.call(result) === '[object Response]') {
       const message = `${process.program}: ${request} returned a Response, which a history cannot record`;

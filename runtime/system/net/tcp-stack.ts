@@ -17,6 +17,9 @@ import { TcpConnection, type ConnectionStack } from './tcp-connection.js';
 /** The arrival of a packet that does not concern the process. */
 const HANDLED: Arrival = { isOpening: false, deliver() {} };
 
+/** The connections that `addresses` has redirected. Like a forwarded port, they also reach a server on loopback. */
+const forwarded = new WeakSet<TcpConnection>();
+
 /** A listening socket. */
 export interface Listener extends Binding {
   accept(connection: TcpConnection): void;
@@ -60,18 +63,25 @@ export class TcpStack implements Device, ConnectionStack {
   }
 
   /** Starts to connect, or returns an error code. */
-  connect(remote: SocketAddress, localPort: number): TcpConnection | string {
+  connect(wanted: SocketAddress, localPort: number): TcpConnection | string {
     const { host } = this;
-    const isUnix = remote.port === UNIX_PORT;
-    if (isUnix && this.listenerFor(remote) === undefined) return 'ENOENT';
+    const isUnix = wanted.port === UNIX_PORT;
+    if (isUnix && this.listenerFor(wanted) === undefined) return 'ENOENT';
+    const remote = isUnix ? wanted : (this.mapped(wanted) ?? wanted);
     const remoteHost = isUnix ? host : host.resolve(remote.address);
     if (remoteHost === undefined) return 'EHOSTUNREACH';
     const port = localPort || this.ports.next(this.listeners);
     if (port === undefined) return 'EADDRNOTAVAIL';
     const local = { address: sourceFor(host, remote.address), port };
     const connection = this.open(`${host.name}#${++this.connects}`, local, remote, remoteHost);
+    if (remote !== wanted) forwarded.add(connection);
     connection.connect();
     return connection;
+  }
+
+  /** True if the host accepts connections on a TCP port. */
+  get isListening(): boolean {
+    return this.listeners.some(({ port }) => port !== UNIX_PORT);
   }
 
   // The services for connections.
@@ -178,7 +188,9 @@ export class TcpStack implements Device, ConnectionStack {
   /** Returns the work that is left for a step of the process, such as accepting the connection. */
   private answerSyn(client: TcpConnection, from: Host): (() => void) | undefined {
     if (client.state !== 'connecting') return undefined;
-    const listener = this.listenerFor(client.remote);
+    const listener =
+      this.listenerFor(client.remote) ??
+      (forwarded.has(client) ? this.loopbackListener(client.remote.port) : undefined);
     if (client.peer !== null) {
       client.peer.signal(client.peer.state === 'closed' ? 'RST' : 'SYN-ACK');
     } else if (listener !== undefined) {
@@ -188,6 +200,7 @@ export class TcpStack implements Device, ConnectionStack {
       connection.accept(client);
       return () => listener.accept(connection);
     } else if (from === this.host) {
+      this.hintAtOtherNode(client.remote.port);
       client.receive(resetOf(client.id));
     } else {
       this.host.machine.send(from.machine, resetOf(client.id));
@@ -196,13 +209,41 @@ export class TcpStack implements Device, ConnectionStack {
     return undefined;
   }
 
+  /** Applies the scenario's `addresses`, unless the host itself listens at the address. */
+  private mapped(wanted: SocketAddress): SocketAddress | undefined {
+    if (isLoopback(wanted.address) && this.listenerFor(wanted) !== undefined) return undefined;
+    return this.host.addresses.translate(wanted, (node) => this.host.resolve(node)?.address);
+  }
+
+  private loopbackListener(port: number): Listener | undefined {
+    return this.listeners.find((one) => one.port === port && isLoopback(one.address));
+  }
+
+  private hintAtOtherNode(port: number): void {
+    if (port === UNIX_PORT || this.hintedPorts.has(port)) return;
+    const { host } = this;
+    const listens = (node: string): boolean | undefined =>
+      host
+        .resolve(node)!
+        .usedDevice(TcpStack)
+        ?.listeners.some((one) => one.port === port);
+    const node = host.cluster.nodes.find((one) => one !== host.name && listens(one));
+    if (node === undefined) return;
+    this.hintedPorts.add(port);
+    host.machine.print(
+      `splitbrain: nothing listens on localhost:${port}, but the node ${node} listens on that port; ` +
+        `connect to ${node}, or add addresses: { 'localhost:${port}': ${node} }\n`,
+    );
+  }
+
   private hintAtLoopback(port: number, from: Host): void {
-    const listener = this.listeners.find((one) => one.port === port && isLoopback(one.address));
+    const listener = this.loopbackListener(port);
     if (listener === undefined || this.hintedPorts.has(port)) return;
     this.hintedPorts.add(port);
+    const { name } = this.host;
     this.host.machine.print(
       `splitbrain: refused a connection from ${from.name}, because port ${port} is bound to ${listener.address}; ` +
-        'listen on 0.0.0.0 to accept connections from other hosts\n',
+        `listen on 0.0.0.0 to accept connections from other hosts, or add addresses: { '${name}:${port}': ${name} }\n`,
     );
   }
 

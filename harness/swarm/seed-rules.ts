@@ -1,0 +1,22 @@
+import { protocolOfNode } from '../../engine/parts/parts-of.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { runtimeVersionOf } from '../run/runtime-version.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { SeedRules } from './earlier-rules.js';
+import { plannerOf } from './planner-version.js';
+
+export function seedRulesOf(scenario: Scenario): SeedRules {
+  return {
+    ...(scenario.swarm !== undefined && { planner: plannerOf(scenario) }),
+    ...(hadOtherTargets(scenario) && runtimeVersionOf(scenario)),
+  };
+}
+
+/** True if the clients of an earlier release would have called services too. Such a release had no set-up phase. */
+function hadOtherTargets(scenario: Scenario): boolean {
+  const { clients, script, protocol } = scenario;
+  if ((clients ?? script) === undefined || typeof clients?.target === 'object' || clients?.setup !== undefined)
+    return false;
+  const areServices = nodesOf(scenario).map((node) => nodeKindOf(protocolOfNode(protocol, node)).isService?.(node));
+  return areServices.includes(true) && areServices.includes(false);
+}

@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type * as Dotenv from 'dotenv';
+import { UsageError } from '../engine/errors.js';
+import { shownPath } from './javascript/process/call-site.js';
+
+/** `${NAME}`, `${NAME-default}` or `${NAME:-default}`. A bare `$NAME` is left alone, since passwords contain `$`. */
+const REFERENCE = /\$\{(\w+)(?:(:?)-([^{}]*))?\}/g;
+/** Linux's limit for one variable. Without it, 30 lines that each double a value would fill the memory. */
+const VALUE_LENGTH_MAX = 128 * 1024;
+
+type Variables = Readonly<Record<string, string | number | boolean>>;
+
+/**
+ * Parses a `.env` file as dotenv does, and expands references to earlier variables.
+ * @param overrides values that references prefer to those of the file
+ * @throws UsageError if a value is too long
+ */
+export function parseEnvFile(text: string, overrides: Variables = {}): Record<string, string> {
+  const { parse } = createRequire(import.meta.url)('dotenv') as typeof Dotenv;
+  const values = new Map<string, string>();
+  for (const [name, written] of Object.entries(parse(text))) {
+    const value = written.replace(REFERENCE, (whole, other: string, colon?: string, fallback?: string) => {
+      const found = Object.hasOwn(overrides, other) ? String(overrides[other]) : values.get(other);
+      return found === undefined || (found === '' && colon === ':') ? (fallback ?? whole) : found;
+    });
+    if (value.length > VALUE_LENGTH_MAX)
+      throw new UsageError('programs', `${name}: expected at most ${VALUE_LENGTH_MAX} characters, got ${value.length}`);
+    values.set(name, value);
+  }
+  return Object.fromEntries(values);
+}
+
+/** @throws UsageError if the file cannot be read */
+export function readEnvFile(path: string, overrides?: Variables): Record<string, string> {
+  try {
+    return parseEnvFile(readFileSync(path, 'utf8'), overrides);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const problem = code === 'ENOENT' ? 'there is no such file' : message;
+    throw new UsageError('programs', `envFile: cannot read ${shownPath(path)}: ${problem}`);
+  }
+}

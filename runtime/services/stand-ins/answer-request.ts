@@ -1,0 +1,49 @@
+import { Buffer } from 'node:buffer';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Plain } from '../../../engine/index.js';
+import type { Inbox } from './inbox.js';
+
+export const HTTPS_PORT = 443;
+const READING_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+
+export type StandInHandler = (request: Request, context: { readonly state: object }) => unknown;
+
+/** Records a request once it has arrived whole, and sends the handler's answer. */
+export function answerRequest(
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+  handle: StandInHandler,
+  inbox: Inbox,
+): void {
+  const { method = 'GET', socket } = incoming;
+  const headers = incoming.headers as Record<string, string>;
+  const origin = `${socket.localPort === HTTPS_PORT ? 'https' : 'http'}://${headers['host']}`;
+  const url = new URL(incoming.url!.replace(/^\//, `${origin}/`), origin);
+  const isRead = READING_METHODS.includes(method);
+
+  async function answer(bytes: Buffer): Promise<void> {
+    const [query, body] = [Object.fromEntries(url.searchParams), parsedBody(bytes.toString(), headers['content-type'])];
+    const message = { host: url.hostname, method, path: url.pathname, query, headers: { ...headers }, body };
+    inbox.add('request', message);
+    const result = await handle(new Request(url, { method, headers, body: isRead ? null : bytes }), {
+      state: inbox.state,
+    });
+    const response = result instanceof Response ? result : Response.json(result ?? {});
+    if (response.ok) inbox.compare(message, headers['idempotency-key']);
+    outgoing.statusCode = response.status;
+    for (const [name, value] of response.headers) outgoing.appendHeader(name, value);
+    outgoing.end(Buffer.from(await response.arrayBuffer()));
+  }
+
+  const chunks: Buffer[] = [];
+  // An error of the handler becomes an unhandled rejection, as in any program.
+  incoming.on('data', (chunk: Buffer) => chunks.push(chunk)).on('end', () => void answer(Buffer.concat(chunks)));
+}
+
+function parsedBody(text: string, type = ''): Plain {
+  try {
+    return JSON.parse(text) as Plain;
+  } catch {
+    return type.includes('urlencoded') ? Object.fromEntries(new URLSearchParams(text)) : text;
+  }
+}

@@ -21,6 +21,7 @@ export function hostImage(base: BaseImage, process: SimulatedProcess): BaseImage
       if (text !== undefined) return { kind: 'file', size: Buffer.byteLength(text), load: () => Buffer.from(text) };
       return base.find(path) ?? (namesIn(path).length > 0 ? { kind: 'system directory' } : undefined);
     },
+    aliasOf: (path) => base.aliasOf(path),
     list: (path) => [...base.list(path), ...namesIn(path)],
   };
 }

@@ -11,24 +11,27 @@ export const SYSTEM_DIRECTORIES = [
 ];
 const SYSTEM_PATHS = [...SYSTEM_DIRECTORIES, ...DEVICE_NAMES.map((name) => `/dev/${name}`)];
 // A real run of the program may have left its state in the project, and no simulated node should find that. The working
-// directory therefore offers only the files that look like code or configuration, and no directory with a typical name.
+// directory therefore offers only the files that look like code or configuration, and of a directory with a typical name
+// only the code, such as `db/migrations`.
 const STATE_DIRECTORY = /^\.?(cache|data|db|logs?|snapshots?|state|storage|store|te?mp|uploads|wal)([-_.\d]|$)/;
 const RESOURCE_NAME = /^\.env|^package\.json$|config|settings|schema|openapi/;
 const RESOURCE_EXTENSION =
   /\.([cm]?[jt]s|lua|wasm|html|css|ejs|hbs|md|sql|proto|graphql|ya?ml|toml|ini|conf|pem|crt|key)$/;
+const CODE = /\.([cm]?[jt]s|sql)$|^\.(git)?(keep|ignore)$/;
+const CODE_DEPTH_MAX = 3;
 
 const images = new Map<string, ProjectImage>();
 
 /**
  * The files of a new machine: a few empty directories and devices, and the program's project. The project appears at
- * its real path. Most of its entries can also be opened in the working directory, so that `./config.json` works, but
- * they are not listed there. This is the only part of the file system that touches the real disk, and it only reads.
+ * its real path. The working directory shares most of its entries, so that `./config.json` works, but
+ * does not list them. This is the only part of the file system that touches the real disk, and it only reads.
  */
 export class ProjectImage implements BaseImage {
   /** The real files and directories that are visible. */
   private readonly mounts: string[] = [];
   /** The real directory from which the program would normally be started. */
-  private readonly project: string | undefined;
+  readonly project: string | undefined;
 
   private constructor(file: string) {
     if (realStat(file)?.isFile() !== true) return;
@@ -54,19 +57,31 @@ export class ProjectImage implements BaseImage {
     if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: basename(path) as DeviceName };
     if (this.mounts.some((mount) => isWithin(mount, path))) return { kind: 'system directory' };
     const source = this.inProject(path);
-    const entry = source === undefined ? undefined : realEntry(source);
-    if (entry === undefined || dirname(path) !== WORKING_DIRECTORY) return entry;
-    const name = basename(path);
-    const isOffered =
-      entry.kind === 'file' ? RESOURCE_NAME.test(name) || RESOURCE_EXTENSION.test(name) : !STATE_DIRECTORY.test(name);
-    return isOffered ? entry : { kind: 'withheld' };
+    if (source === undefined) return undefined;
+    const name = path.slice(WORKING_DIRECTORY.length + 1);
+    return this.isWithheld(name) ? { kind: 'withheld', name } : realEntry(source);
+  }
+
+  aliasOf(path: string): string | undefined {
+    const { project } = this;
+    if (project === undefined) return undefined;
+    const [from, to] = isWithin(path, project) ? [project, WORKING_DIRECTORY] : [WORKING_DIRECTORY, project];
+    if (!isWithin(path, from)) return undefined;
+    const name = path.slice(from.length + 1);
+    if (name === '') return to;
+    if (this.inProject(`${WORKING_DIRECTORY}/${name}`) === undefined || this.isWithheld(name)) return undefined;
+    return `${to}/${name}`;
+  }
+
+  /** Maps a path in the working directory to the project, whether or not it exists there. */
+  realPathOf(path: string): string {
+    return (path === WORKING_DIRECTORY ? this.project : this.inProject(path)) ?? path;
   }
 
   /** Returns the real file or directory that a path shows, if there is one. */
   sourceOf(path: string): string | undefined {
     if (this.isMounted(path)) return realStat(path) && path;
-    const top = path.split('/', 3).join('/');
-    const source = this.find(top)?.kind === 'withheld' ? undefined : this.inProject(path);
+    const source = this.inProject(path) && this.aliasOf(path);
     return source && realStat(source) && source;
   }
 
@@ -78,6 +93,16 @@ export class ProjectImage implements BaseImage {
     return SYSTEM_PATHS.filter((one) => dirname(one) === path).map((one) => basename(one));
   }
 
+  /** @param name a path relative to the project */
+  private isWithheld(name: string): boolean {
+    const [top = '', inner] = name.split('/');
+    const path = `${this.project}/${top}`;
+    const kind = realEntry(path)?.kind;
+    if (kind === 'file') return !RESOURCE_NAME.test(top) && !RESOURCE_EXTENSION.test(top);
+    if (kind === undefined || !STATE_DIRECTORY.test(top)) return false;
+    return isState(path) || (inner !== undefined && isState(`${path}/${inner}`));
+  }
+
   private isMounted(path: string): boolean {
     return this.mounts.some((mount) => isWithin(path, mount));
   }
@@ -85,6 +110,7 @@ export class ProjectImage implements BaseImage {
   /** Maps a path below the working directory to the project. */
   private inProject(path: string): string | undefined {
     if (this.project === undefined || !path.startsWith(`${WORKING_DIRECTORY}/`)) return undefined;
+    if (this.mounts.some((mount) => isWithin(path, mount) || isWithin(mount, path))) return undefined;
     return join(this.project, path.slice(WORKING_DIRECTORY.length));
   }
 }
@@ -94,6 +120,16 @@ function realEntry(path: string): BaseEntry | undefined {
   if (stats?.isDirectory() === true) return { kind: 'directory' };
   if (stats?.isFile() !== true) return undefined;
   return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(path)) };
+}
+
+/** True for a real file that is not code, and for a real directory without any. */
+function isState(path: string, depth = 0): boolean {
+  const kind = realEntry(path)?.kind;
+  if (kind !== 'directory') return kind === 'file' && !CODE.test(basename(path));
+  return (
+    depth === CODE_DEPTH_MAX ||
+    outsideProcess(() => readdirSync(path)).every((name) => isState(`${path}/${name}`, depth + 1))
+  );
 }
 
 function isWithin(path: string, directory: string): boolean {

@@ -2,11 +2,12 @@ import { extname } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { withCachedBcryptjs } from '../addons/bcryptjs.js';
 import { programFiles } from '../process/call-site.js';
+import { outsideProcess } from '../process/simulated-process.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, syntaxFailure } from './load-failure.js';
 import { ModuleInterface } from './module-interface.js';
 import { DYNAMIC_IMPORT, MODULE_PARAMETERS, rewriteCommonJs, rewriteModule } from './rewrite-module.js';
-import { isTypeScript, manifestOf, parseJson, readSource } from './source-files.js';
+import { isTypeScript, manifestOf, parseJson, sourceText, type Disk } from './source-files.js';
 import { stripTypes } from './strip-types.js';
 import { parse } from './syntax-tree.js';
 import { assignsClassFields } from './tsconfig.js';
@@ -39,40 +40,51 @@ export interface CompiledEsModule {
 export type CompiledFile = CompiledCommonJs | CompiledEsModule | { readonly format: 'json'; create(): unknown };
 
 /** The format that the file's extension or its package declares. Without one, the syntax decides. */
-type Declared = 'module' | 'commonjs' | undefined;
+export type Format = CompiledFile['format'] | undefined;
 
-/** The most recent version of each file. It outlives `forgetFiles`, and so does the machine code that V8 has for it. */
-const latest = new Map<
-  string,
-  { readonly source: string; readonly settings: string; readonly compiled: CompiledFile }
->();
+interface Version {
+  readonly source: string;
+  readonly settings: string;
+  readonly compiled: CompiledFile;
+}
+
+/** Hooks and programs can generate any number of files, and of texts for one file. */
+const FILES_MAX = 50_000;
+const VERSIONS_MAX = 4;
+
+/** The most recent versions of each file. They outlive `forgetFiles`, and so does the machine code that V8 has for them. */
+const latest = new Map<string, readonly Version[]>();
 
 /**
  * Returns a file's code, from which each process creates its own instance.
  *
  * @throws LoadFailure if the file is unreadable or has a syntax error
  */
-export const compileFile = cachedByPath((file): CompiledFile => {
-  const source = readSource(file);
-  const declared = declaredFormat(file);
-  const settings = `${declared} ${isTypeScript(file) && assignsClassFields(file)}`;
-  const known = latest.get(file);
-  if (known?.source === source && known.settings === settings) return known.compiled;
-  const compiled = compileSource(file, source, declared);
-  latest.set(file, { source, settings, compiled });
-  return compiled;
-});
+export const compileFile = cachedByPath((file) => compileText(file, sourceText(file), declaredFormat(file)));
 
-function declaredFormat(file: string): Declared {
+/** Like `compileFile`, for a text that need not be on the real disk. */
+export function compileText(file: string, source: string, declared: Format): CompiledFile {
+  const settings = `${declared} ${isTypeScript(file) && assignsClassFields(file)}`;
+  const versions = latest.get(file) ?? [];
+  const known = versions.find((one) => one.source === source && one.settings === settings);
+  if (known !== undefined) return known.compiled;
+  const compiled = outsideProcess(() => compileSource(file, source, declared));
+  if (latest.size === FILES_MAX) latest.clear();
+  latest.set(file, [{ source, settings, compiled }, ...versions].slice(0, VERSIONS_MAX));
+  return compiled;
+}
+
+export function declaredFormat(file: string, disk?: Disk): Format {
   const extension = extname(file);
   if (extension === '.mjs' || extension === '.mts') return 'module';
-  if (extension === '.cjs' || extension === '.cts' || extension === '.json') return 'commonjs';
-  const type = manifestOf(file)?.type;
+  if (extension === '.cjs' || extension === '.cts') return 'commonjs';
+  if (extension === '.json') return 'json';
+  const type = /^(\.[jt]sx?)?$/.test(extension) ? manifestOf(file, disk)?.type : undefined;
   return type === 'module' || type === 'commonjs' ? type : undefined;
 }
 
-function compileSource(file: string, source: string, declared: Declared): CompiledFile {
-  if (file.endsWith('.json')) return compileJson(file, source);
+function compileSource(file: string, source: string, declared: Format): CompiledFile {
+  if (declared === 'json') return compileJson(file, source);
   const plain = source.replace(/^#!/, '//');
   const text = isTypeScript(file) ? stripTypes(file, plain, declared === 'module') : withCachedBcryptjs(plain);
   if (declared === 'module') return compileEsModule(file, text, false);
@@ -103,7 +115,7 @@ function compileJson(file: string, text: string): CompiledFile {
 }
 
 /** @throws LoadFailure for a syntax error */
-export function compileCommonJs(file: string, text: string): CompiledCommonJs {
+function compileCommonJs(file: string, text: string): CompiledCommonJs {
   const parameters = [...COMMONJS_PARAMETERS, DYNAMIC_IMPORT];
   // V8 checks the syntax first: it rejects an ES module at its first import, with a message that names the cause.
   const unchanged = compile(file, '', text, parameters);

@@ -1,16 +1,17 @@
 import { isBuiltin } from 'node:module';
 import { dirname } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { realModule } from '../built-ins/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { compileFile, type CompiledEsModule } from './compile-file.js';
+import type { CompiledEsModule } from './compile-file.js';
 import { EsModule } from './es-module.js';
 import { Evaluator } from './evaluate-modules.js';
 import { detectedExports, ForeignModule } from './foreign-module.js';
-import { LoadFailure, positionAt, type Position } from './load-failure.js';
+import { LoadFailure, positionAt, unlessFailed, type Position } from './load-failure.js';
+import type { ModuleFiles } from './module-files.js';
 import type { ModuleRequest } from './module-interface.js';
 import { createNamespace, type ModuleRecord } from './module-record.js';
-import { isPath, resolveModule } from './resolve-module.js';
+import { queryOf, urlOf, type HookRequest, type RegisteredHooks, type Resolution } from './registered-hooks.js';
+import { isPath } from './resolve-module.js';
 import { withFunctionConstructor } from './rewrite-module.js';
 import { isTypeScript } from './source-files.js';
 
@@ -18,6 +19,10 @@ import { isTypeScript } from './source-files.js';
 export interface CommonJsSide {
   readonly process: SimulatedProcess;
   readonly mainFile: string | undefined;
+  readonly files: ModuleFiles;
+  readonly hooks: RegisteredHooks;
+  /** Resolves an import of a TypeScript file as `require` would. */
+  resolveRequire(specifier: string, importer: string): string;
   /** Loads a resolved module that is not an ES module. */
   load(id: string, importer: string): unknown;
   /** Returns the five variables of CommonJS for a TypeScript file. */
@@ -26,7 +31,8 @@ export interface CommonJsSide {
 
 interface Importer {
   readonly file: string;
-  readonly isCommonJsLike: boolean;
+  readonly query?: string;
+  readonly isCommonJsLike?: boolean;
 }
 
 type Request = Omit<ModuleRequest, 'offset'>;
@@ -36,23 +42,24 @@ type ImportOptions = { readonly with?: { readonly type?: unknown } } | undefined
 export class EsModuleLoader {
   /** By resolved module. A query, as in `./x.js?v=2`, is part of the key, and so selects a separate instance. */
   private readonly records = new Map<string, ModuleRecord>();
+  private readonly importers = new Map<EsModule, Importer>();
   private readonly evaluator = new Evaluator();
 
   constructor(private readonly commonJs: CommonJsSide) {}
 
   /** Returns the function that replaces `import()` in a file. */
   dynamicImport(importer: Importer): (specifier: unknown, options?: ImportOptions) => Promise<unknown> {
-    return withFunctionConstructor(async (specifier: unknown, options?: ImportOptions) => {
-      const request = { specifier: String(specifier), type: options?.with?.type };
-      const record = this.link(importer, (added) => this.request(request, importer, added));
-      await this.evaluate(record);
-      return record.namespace().read();
-    }, importer.file);
+    return withFunctionConstructor(
+      (specifier: unknown, options?: ImportOptions) =>
+        this.import({ specifier: String(specifier), type: options?.with?.type }, importer),
+      importer.file,
+    );
   }
 
-  /** Runs the main module, and returns its namespace. */
-  async run(file: string, compiled: CompiledEsModule): Promise<unknown> {
-    const record = this.link({ file }, (added) => this.instantiate(file, '', compiled, added));
+  /** Runs a module, and returns its namespace. */
+  async import(request: Request, importer: Importer): Promise<unknown> {
+    if (this.commonJs.hooks.hasAsynchronous) await this.prefetch(request, importer, new Set());
+    const record = this.link(importer, (added) => this.request(request, importer, added));
     await this.evaluate(record);
     return record.namespace().read();
   }
@@ -83,6 +90,49 @@ export class EsModuleLoader {
     return this.evaluator.evaluate(record);
   }
 
+  /** Runs the asynchronous hooks for a graph of modules. */
+  private async prefetch(request: Request, importer: Importer, visited: Set<string>): Promise<void> {
+    const { hooks, files } = this.commonJs;
+    const isLoaded = ({ id, query }: Resolution): boolean => this.records.has(id + query);
+    const resolution = await hooks.prefetch(this.hookRequest(request, importer), isLoaded);
+    const { id, query, url } = resolution;
+    if (isLoaded(resolution) || visited.has(url)) return;
+    visited.add(url);
+    hooks.load(resolution);
+    const compiled = this.hasCode(id) ? unlessFailed(() => files.compile(id)) : undefined;
+    if (compiled?.format !== 'module') return;
+    const { face, isCommonJsLike } = compiled;
+    for (const next of face.requests) await this.prefetch(next, { file: id, query, isCommonJsLike }, visited);
+  }
+
+  private hookRequest({ specifier, type }: Request, importer: Importer): HookRequest {
+    const parentURL = urlOf(importer.file) + (importer.query ?? '');
+    const resolve = (other: string, file: string): string => this.resolveUnhooked(other, { ...importer, file });
+    return { specifier, type, parentURL, mode: 'import', resolve };
+  }
+
+  private resolve(request: Request, importer: Importer): Resolution | Pick<Resolution, 'id' | 'query'> {
+    const { hooks } = this.commonJs;
+    const { specifier } = request;
+    return hooks.hasSynchronous ||
+      hooks.hasAsynchronous ||
+      specifier.startsWith('data:') ||
+      importer.file.startsWith('data:')
+      ? hooks.resolve(this.hookRequest(request, importer))
+      : { id: this.resolveUnhooked(specifier, importer), query: queryOf(specifier) };
+  }
+
+  private resolveUnhooked(specifier: string, { file, isCommonJsLike }: Importer): string {
+    const { commonJs } = this;
+    return isCommonJsLike
+      ? commonJs.resolveRequire(specifier, file)
+      : commonJs.files.resolve(specifier, file, 'import');
+  }
+
+  private hasCode(id: string): boolean {
+    return this.commonJs.files.supplied.has(id) || !(id.startsWith('node:') || id.endsWith('.node'));
+  }
+
   /** Loads a graph of modules and connects their imports. If that fails, the new modules are forgotten. */
   private link(importer: Position, root: (added: Map<string, EsModule>) => ModuleRecord): ModuleRecord {
     const added = new Map<string, EsModule>();
@@ -91,10 +141,9 @@ export class EsModuleLoader {
       const record = root(added);
       // The loop also visits the modules that it adds.
       for (const module of added.values()) {
-        const { face, isCommonJsLike } = module.compiled;
-        for (const request of face.requests) {
+        for (const request of module.compiled.face.requests) {
           current = { module, offset: request.offset };
-          module.dependencies.push(this.request(request, { file: module.file, isCommonJsLike }, added));
+          module.dependencies.push(this.request(request, this.importers.get(module)!, added));
         }
       }
       for (const module of added.values()) module.link();
@@ -109,20 +158,24 @@ export class EsModuleLoader {
     }
   }
 
-  private request({ specifier, type }: Request, importer: Importer, added: Map<string, EsModule>): ModuleRecord {
-    const id = resolveImport(specifier, importer);
-    checkType(id, type, importer);
-    const compiled = id.startsWith('node:') || id.endsWith('.node') ? undefined : compileFile(id);
-    if (compiled?.format === 'module') return this.instantiate(id, queryOf(specifier), compiled, added);
-    const isLenient = importer.isCommonJsLike || (compiled?.format === 'json' && isTypeScript(importer.file));
+  private request(request: Request, importer: Importer, added: Map<string, EsModule>): ModuleRecord {
+    const { files, hooks } = this.commonJs;
+    const resolution = this.resolve(request, importer);
+    const { id, query } = resolution;
+    const known = this.records.get(id + query);
+    if (!('url' in resolution)) checkType(id, request.type, importer);
+    else if (known === undefined) hooks.load(resolution);
+    if (known instanceof EsModule) return known;
+    const compiled = this.hasCode(id) ? files.compile(id) : undefined;
+    if (compiled?.format === 'module') return this.instantiate(id, query, compiled, added);
+    const isLenient = importer.isCommonJsLike || isTypeScript(compiled?.format === 'json' ? importer.file : id);
     const key = isLenient ? `lenient ${id}` : id;
     let record = this.records.get(key);
     if (record === undefined) {
       const load = (): unknown => this.commonJs.load(id, importer.file);
       let keys: ReadonlySet<string> | undefined;
-      const names = id.startsWith('node:')
-        ? () => (keys ??= new Set(Object.keys(load() as object)))
-        : () => detectedExports(id);
+      const names = () =>
+        (keys ??= id.startsWith('node:') ? new Set(Object.keys(load() as object)) : detectedExports(id, files));
       const isReal = (name: string): boolean =>
         isBuiltin(id) && Object.hasOwn(realModule(id.slice('node:'.length)), name);
       this.records.set(key, (record = new ForeignModule({ load, names, isReal, isLenient })));
@@ -140,48 +193,34 @@ export class EsModuleLoader {
     const known = this.records.get(key);
     if (known !== undefined) return known;
     const { isCommonJsLike, usesImportMeta } = compiled;
-    const importer = { file, isCommonJsLike };
+    const importer = { file, query, isCommonJsLike };
     const module = new EsModule(file, compiled, [
       this.dynamicImport(importer),
       usesImportMeta ? this.importMeta(importer, query) : undefined,
       ...(isCommonJsLike ? this.commonJs.scopeOf(file) : []),
     ]);
     this.records.set(key, module);
+    this.importers.set(module, importer);
     added.set(key, module);
     return module;
   }
 
   private importMeta(importer: Importer, query: string): object {
     const { file } = importer;
-    const url = pathToFileURL(file).href + query;
+    const url = urlOf(file) + query;
     const resolve = (specifier: string): string => {
       try {
-        const id = resolveImport(specifier, importer);
-        return id.startsWith('node:') ? id : pathToFileURL(id).href + queryOf(specifier);
+        const found = this.resolve({ specifier, type: undefined }, importer);
+        return urlOf(found.id) + found.query;
       } catch (error) {
-        if (!(error instanceof LoadFailure)) throw error;
         // A path or a URL resolves even if there is no such file.
         if (isPath(specifier) || URL.canParse(specifier)) return new URL(specifier, url).href;
-        throw error.toError(this.commonJs.process, importer);
+        throw error instanceof LoadFailure ? error.toError(this.commonJs.process, importer) : error;
       }
     };
     const main = file === this.commonJs.mainFile && query === '';
     return Object.assign(Object.create(null) as object, { dirname: dirname(file), filename: file, main, resolve, url });
   }
-}
-
-/** TypeScript that would be converted to CommonJS gets the CommonJS build of a package, if there is one. */
-function resolveImport(specifier: string, { file, isCommonJsLike }: Importer): string {
-  try {
-    if (isCommonJsLike) return resolveModule(specifier, file, 'require');
-  } catch (error) {
-    if (!(error instanceof LoadFailure)) throw error;
-  }
-  return resolveModule(specifier, file, 'import');
-}
-
-function queryOf(specifier: string): string {
-  return /^(?:[./]|file:)[^?#]*(.*)$/.exec(specifier)?.[1] ?? '';
 }
 
 function checkType(id: string, type: unknown, importer: Importer): void {

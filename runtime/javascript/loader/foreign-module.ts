@@ -1,9 +1,10 @@
-import { compileFile } from './compile-file.js';
-import { cachedByPath } from './file-cache.js';
+import type { Exports } from 'cjs-module-lexer';
+import { outsideProcess } from '../process/simulated-process.js';
+import type { CompiledFile } from './compile-file.js';
 import { library } from './libraries.js';
-import { LoadFailure } from './load-failure.js';
+import { unlessFailed } from './load-failure.js';
+import type { ModuleFiles } from './module-files.js';
 import { Binding, createNamespace, ModuleRecord } from './module-record.js';
-import { resolveModule } from './resolve-module.js';
 
 export interface ForeignSource {
   /** Loads the module as `require` would. */
@@ -71,32 +72,32 @@ export class ForeignModule extends ModuleRecord {
   }
 }
 
-const lexed = cachedByPath((file) => {
-  const compiled = file.endsWith('.node') ? undefined : compileFile(file);
+const lexed = new WeakMap<CompiledFile, Exports>();
+
+function lex(compiled: CompiledFile): Exports {
   try {
-    if (compiled?.format === 'commonjs') return library('cjs-module-lexer').parse(compiled.text);
+    if (compiled.format === 'commonjs') return outsideProcess(() => library('cjs-module-lexer').parse(compiled.text));
   } catch {
     // Node too treats a module that the lexer cannot read as one without named exports.
   }
   return { exports: [], reexports: [] };
-});
+}
 
 /** Returns the named exports that Node detects in a CommonJS module without running it. */
-export const detectedExports = cachedByPath((file): ReadonlySet<string> => {
+export function detectedExports(file: string, files: ModuleFiles): ReadonlySet<string> {
   const names = new Set<string>();
   // The loop also visits the files that it adds.
-  const files = new Set([file]);
-  for (const one of files) {
-    const { exports, reexports } = lexed(one);
+  const reached = new Set([file]);
+  for (const one of reached) {
+    if (one.endsWith('.node')) continue;
+    const compiled = files.compile(one);
+    if (!lexed.has(compiled)) lexed.set(compiled, lex(compiled));
+    const { exports, reexports } = lexed.get(compiled)!;
     for (const name of exports) names.add(name);
     for (const specifier of reexports) {
-      try {
-        const target = resolveModule(specifier, one, 'require');
-        if (!target.startsWith('node:')) files.add(target);
-      } catch (error) {
-        if (!(error instanceof LoadFailure)) throw error;
-      }
+      const target = unlessFailed(() => files.resolve(specifier, one, 'require'));
+      if (target?.startsWith('node:') === false) reached.add(target);
     }
   }
   return names;
-});
+}

@@ -58,3 +58,22 @@ export function positionAt(file: string, text: string, offset: number): Position
   const lines = text.slice(0, offset).split('\n');
   return { file, line: lines.length, column: lines.at(-1)!.length + 1 };
 }
+
+/** Converts a `LoadFailure` of `body` to the error that the program sees. */
+export function attempt<T>(process: SimulatedProcess, importer: string, body: () => T): T {
+  try {
+    return body();
+  } catch (error) {
+    throw error instanceof LoadFailure ? error.toError(process, { file: importer }) : error;
+  }
+}
+
+/** Returns undefined if `body` throws a `LoadFailure`. */
+export function unlessFailed<T>(body: () => T): T | undefined {
+  try {
+    return body();
+  } catch (error) {
+    if (error instanceof LoadFailure) return undefined;
+    throw error;
+  }
+}

@@ -1,9 +1,9 @@
 import { builtinModules } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from '../built-ins/built-in-module.js';
-import type { SimulatedProcess } from '../process/simulated-process.js';
+import { nodeError } from '../globals/node-error.js';
+import { sharedObjects } from '../globals/shared-objects.js';
 import { isBuiltIn, isPath } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
@@ -16,109 +16,96 @@ export interface CommonJsModule {
   loaded: boolean;
   children: CommonJsModule[];
   paths: string[];
-  parent: CommonJsModule | null | undefined;
+  parent: Parent;
   require(specifier: string): unknown;
+  load(file: string): void;
+  _compile(text: string, file: string, format?: string): unknown;
 }
 
-/** The operations of the loader on which `node:module` and `require` are built. */
-export interface CommonJsLoader {
-  readonly process: SimulatedProcess;
-  readonly cache: Record<string, CommonJsModule | undefined>;
-  readonly main: CommonJsModule | undefined;
-  require(specifier: string, parent: CommonJsModule): unknown;
-  /** @param folders the folders to resolve from, instead of the importer's */
-  resolveRequire(specifier: string, importer: string, folders?: readonly string[]): string;
-  runText(module: CommonJsModule, text: string, file: string): void;
-}
+/** Packages also pass plain objects with some of a module's fields. */
+export type Parent = Partial<CommonJsModule> | null | undefined;
 
-interface ResolveOptions {
+export interface ResolveOptions {
   readonly paths?: readonly string[];
 }
 
-/** One process's `node:module`. Its class is the process's own, because tracing libraries patch the prototype. */
-export class ModuleApi {
-  readonly Module: new (id: string, parent?: CommonJsModule | null) => CommonJsModule;
-  private readonly extensions: object;
-  private isComplete = false;
-
-  constructor(private readonly loader: CommonJsLoader) {
-    this.Module = moduleClass(loader);
-    const handlers = Object.fromEntries(
-      ['.js', '.json', '.node'].map((name) => [name, this.refuser('require.extensions')]),
-    );
-    this.extensions = new Proxy(handlers, { set: this.refuser('require.extensions') });
-  }
-
-  /** The exports of `node:module`. */
-  get exports(): object {
-    if (!this.isComplete) this.addStatics();
-    this.isComplete = true;
-    return this.Module;
-  }
-
-  createModule(file: string, parent?: CommonJsModule | null): CommonJsModule {
-    const module = new this.Module(file, parent);
-    module.filename = file;
-    module.paths = [...packageFolders(module.path)];
-    return module;
-  }
-
-  createRequire(module: CommonJsModule, file: string): unknown {
-    const { loader } = this;
-    const require = (specifier: string): unknown => module.require(specifier);
-    const resolve = (specifier: string, options?: ResolveOptions): string =>
-      loader.resolveRequire(specifier, file, options?.paths);
-    resolve.paths = (specifier: string) =>
-      isBuiltIn(specifier) ? null : isPath(specifier) ? [module.path] : [...module.paths];
-    require.resolve = resolve;
-    require.main = loader.main;
-    require.extensions = this.extensions;
-    require.cache = loader.cache;
-    return require;
-  }
-
-  private addStatics(): void {
-    const { loader, Module } = this;
-    Object.assign(Module, {
-      Module,
-      // As on Node 20 and 22, the list omits modules such as `node:sqlite` that exist only with the prefix.
-      builtinModules: builtinModules.filter((name) => !name.startsWith('node:')),
-      isBuiltin: (specifier: string) => isBuiltIn(specifier),
-      createRequire: (location: string | URL) => {
-        const file = fileOf(location);
-        return this.createRequire(this.createModule(file), file);
-      },
-      globalPaths: [],
-      SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),
-      findSourceMap: () => undefined,
-      syncBuiltinESMExports() {},
-      enableCompileCache: () => ({ status: 3 }),
-      register: this.refuser('module.register'),
-      registerHooks: this.refuser('module.registerHooks'),
-      _cache: loader.cache,
-      _extensions: this.extensions,
-      _nodeModulePaths: (folder: string) => [...packageFolders(folder)],
-    });
-    const internals = {
-      _load: (specifier: string, parent: CommonJsModule) => loader.require(specifier, parent),
-      _resolveFilename: (specifier: string, parent: CommonJsModule, _?: boolean, options?: ResolveOptions) =>
-        loader.resolveRequire(specifier, parent.filename ?? parent.id, options?.paths),
-    };
-    for (const [name, value] of Object.entries(internals))
-      Object.defineProperty(Module, name, { get: () => value, set: this.refuser(`Module.${name}`), enumerable: true });
-  }
-
-  private refuser(name: string): () => never {
-    return () => {
-      throw this.loader.process.refuse(
-        `a module hook (${name})`,
-        'remove the hook in simulations; TypeScript needs none',
-      );
-    };
-  }
+/** The members of `node:module` that the loader implements. */
+export interface LoaderStatics {
+  _extensions: Record<string, (module: CommonJsModule, file: string) => void>;
+  _load(request: string, parent?: Parent, isMain?: boolean): unknown;
+  _resolveFilename(request: string, parent?: Parent, isMain?: boolean, options?: ResolveOptions): string;
+  _findPath(request: string, paths?: readonly string[] | null, isMain?: boolean): string | false;
+  _initPaths(): void;
+  runMain(path?: string): void;
+  register(...args: never[]): void;
+  registerHooks(hooks: never): unknown;
 }
 
-function moduleClass(loader: CommonJsLoader): ModuleApi['Module'] {
+/** The loader calls these members in the same order as Node's does, so a program can replace any of them. */
+export interface ModuleClass extends LoaderStatics {
+  new (id: string, parent?: Parent): CommonJsModule;
+  _cache: Record<string, CommonJsModule | undefined>;
+  _nodeModulePaths(folder: string): string[];
+  _resolveLookupPaths(request: string, parent?: Parent): string[] | null;
+  globalPaths: string[];
+  wrapper: string[];
+  wrap(text: string): string;
+}
+
+/** The operations of the loader on which the instances of the class are built. */
+export interface CommonJsLoader {
+  readonly Module: ModuleClass;
+  readonly main: CommonJsModule | undefined;
+  runText(module: CommonJsModule, text: string, file: string, format?: string): unknown;
+}
+
+export const WRAPPER = ['(function (exports, require, module, __filename, __dirname) { ', '\n});'] as const;
+
+/** Creates one process's `node:module`. */
+export function moduleClass(loader: CommonJsLoader, statics: LoaderStatics): ModuleClass {
+  const Module: ModuleClass = Object.assign(bareClass(loader), statics, {
+    _cache: Object.create(null) as ModuleClass['_cache'],
+    _pathCache: Object.create(null) as object,
+    _nodeModulePaths: (folder: string) => [...packageFolders(folder)],
+    _resolveLookupPaths(request: string, parent?: Parent) {
+      if (isBuiltIn(request)) return null;
+      const isRelative = isPath(request) && !isAbsolute(request);
+      return isRelative ? [dirname(parent?.filename ?? '')] : [...(parent?.paths ?? []), ...Module.globalPaths];
+    },
+    _preloadModules: (requests: readonly string[] = []) => requests.forEach((request) => Module._load(request)),
+    globalPaths: [],
+    wrapper: [...WRAPPER],
+    wrap: (text: string) => Module.wrapper[0]! + text + Module.wrapper[1]!,
+    // As on Node 20 and 22, the list omits modules such as `node:sqlite` that exist only with the prefix.
+    builtinModules: builtinModules.filter((name) => !name.startsWith('node:')),
+    isBuiltin: (specifier: string) => isBuiltIn(specifier),
+    createRequire: (location: string | URL) => createRequire(loader, moduleAt(Module, fileOf(location))),
+    SourceMap: sharedObjects.watch(realModule<{ readonly SourceMap: unknown }>('module').SourceMap),
+    findSourceMap: () => undefined,
+    syncBuiltinESMExports() {},
+    enableCompileCache: () => ({ status: 3 }),
+  });
+  return Object.assign(Module, { Module });
+}
+
+/** Creates the module of a file without loading it. */
+export function moduleAt(Module: ModuleClass, file: string): CommonJsModule {
+  return Object.assign(new Module(file), { filename: file, paths: Module._nodeModulePaths(dirname(file)) });
+}
+
+export function createRequire({ Module, main }: CommonJsLoader, module: CommonJsModule): unknown {
+  const require = (request: string): unknown => module.require(request);
+  const resolve = (request: string, options?: ResolveOptions): string =>
+    Module._resolveFilename(checked(request), module, false, options);
+  resolve.paths = (request: string) => Module._resolveLookupPaths(request, module);
+  require.resolve = resolve;
+  require.main = main;
+  require.extensions = Module._extensions;
+  require.cache = Module._cache;
+  return require;
+}
+
+function bareClass(loader: CommonJsLoader): new (id: string, parent?: Parent) => CommonJsModule {
   return class Module implements CommonJsModule {
     path: string;
     exports: unknown = {};
@@ -126,18 +113,18 @@ function moduleClass(loader: CommonJsLoader): ModuleApi['Module'] {
     loaded = false;
     children: CommonJsModule[] = [];
     paths: string[] = [];
-    #parent: CommonJsModule | null | undefined;
+    #parent: Parent;
 
     constructor(
       public id = '',
-      parent?: CommonJsModule | null,
+      parent?: Parent,
     ) {
       this.path = dirname(id);
       this.#parent = parent;
-      parent?.children.push(this);
+      parent?.children?.push(this);
     }
 
-    get parent(): CommonJsModule | null | undefined {
+    get parent(): Parent {
       return this.#parent;
     }
 
@@ -145,15 +132,34 @@ function moduleClass(loader: CommonJsLoader): ModuleApi['Module'] {
       this.#parent = parent;
     }
 
-    require(specifier: string): unknown {
-      return loader.require(specifier, this);
+    require(request: string): unknown {
+      return loader.Module._load(checked(request), this, false);
     }
 
-    /** Packages such as require-from-string use this method to run generated code. */
-    _compile(text: string, file: string): void {
-      loader.runText(this, text, file);
+    load(file: string): void {
+      const { _extensions } = loader.Module;
+      this.filename = file;
+      this.paths = loader.Module._nodeModulePaths(dirname(file));
+      _extensions[longestExtension(file, _extensions)]!(this, file);
+      this.loaded = true;
+    }
+
+    _compile(text: string, file = '', format?: string): unknown {
+      return loader.runText(this, text, file, format);
     }
   };
+}
+
+function longestExtension(file: string, handlers: object): string {
+  for (let dot = file.lastIndexOf('/') + 1; (dot = file.indexOf('.', dot + 1)) >= 0;)
+    if (Reflect.get(handlers, file.slice(dot))) return file.slice(dot);
+  return '.js';
+}
+
+function checked(request: unknown): string {
+  if (typeof request === 'string' && request !== '') return request;
+  const [code, given] = request === '' ? ['ERR_INVALID_ARG_VALUE', "''"] : ['ERR_INVALID_ARG_TYPE', typeof request];
+  throw nodeError(TypeError, code, `require: expected the name of a module, got ${given}`);
 }
 
 function fileOf(location: string | URL): string {

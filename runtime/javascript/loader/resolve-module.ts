@@ -1,55 +1,63 @@
-import { realpathSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure } from './load-failure.js';
 import { exportedTarget, importedTarget, type Mode } from './package-maps.js';
-import { isTypeScript, kindOf, manifestIn, manifestOf, packageFolders, type Manifest } from './source-files.js';
+import { isTypeScript, manifestOf, packageFolders, REAL_DISK, type Disk, type Manifest } from './source-files.js';
 import { aliasedPaths } from './tsconfig.js';
 
 // Node's own resolver cannot be used: it has no synchronous entry for `import`, and it never reads a package.json again.
 
-interface Request {
+export interface ModuleSearch {
   readonly specifier: string;
   readonly importer: string;
   readonly mode: Mode;
+  readonly disk: Disk;
+  /** The extensions that may be omitted. */
+  readonly extensions: readonly string[];
+  /** The folders in which packages are looked up. Default: the `node_modules` folders above the importer. */
+  readonly folders?: readonly string[] | undefined;
 }
 
-const EXTENSIONS = ['.js', '.json', '.node'];
+/** The keys of `require.extensions` in a new process, separated by commas. */
+export const EXTENSIONS = '.js,.json,.node';
+const UNPREFIXED = builtinModules.filter((name) => !name.startsWith('node:'));
 /** The built-in modules that need the prefix. The list is fixed, because Node's depends on its version. */
 const PREFIXED = ['node:sea', 'node:sqlite', 'node:test', 'node:test/reporters'];
+const BUILT_INS = new Set([...PREFIXED, ...UNPREFIXED, ...UNPREFIXED.map((name) => `node:${name}`)]);
 const RELATIVE = /^\.\.?([/\\]|$)/;
 const PACKAGE_AND_SUBPATH = /^((?:@[^/]*\/)?[^/]*)(.*)$/s;
 
 export function isBuiltIn(specifier: string): boolean {
-  const name = specifier.replace(/^node:/, '');
-  return PREFIXED.includes(specifier) || (!name.startsWith('node:') && builtinModules.includes(name));
+  return BUILT_INS.has(specifier);
 }
 
 export function isPath(specifier: string): boolean {
   return RELATIVE.test(specifier) || isAbsolute(specifier);
 }
 
-/** Resolves symbolic links, so that a package that pnpm has linked finds its own dependencies. */
-export const realPath = cachedByPath((path) => (kindOf(path) === undefined ? path : realpathSync.native(path)));
+const resolvers = cachedByPath((list) => {
+  const extensions = list.split(',');
+  const resolver = (importer: string, mode: Mode) =>
+    cachedByPath((specifier) => searchModule({ specifier, importer, mode, extensions, disk: REAL_DISK }));
+  const shared = cachedByPath((file) => ({ import: resolver(file, 'import'), require: resolver(file, 'require') }));
+  // Only the importer's folder and language matter.
+  return cachedByPath((importer) => shared(join(dirname(importer), isTypeScript(importer) ? 'any.ts' : 'any.js')));
+});
 
-const resolvers = cachedByPath((importer) => ({
-  import: cachedByPath((specifier) => resolveRequest({ specifier, importer, mode: 'import' })),
-  require: cachedByPath((specifier) => resolveRequest({ specifier, importer, mode: 'require' })),
-}));
+/** Like `searchModule` on the real disk, but cached. */
+export function resolveModule(specifier: string, importer: string, mode: Mode, extensions = EXTENSIONS): string {
+  return resolvers(extensions)(importer)[mode](specifier);
+}
 
 /**
  * Returns the real path of a module, or a name such as `node:fs`.
  *
  * @throws LoadFailure if there is no such module
  */
-export function resolveModule(specifier: string, importer: string, mode: Mode): string {
-  return resolvers(importer)[mode](specifier);
-}
-
-function resolveRequest(request: Request): string {
-  const { specifier, importer, mode } = request;
+export function searchModule(request: ModuleSearch): string {
+  const { specifier, importer, mode, disk } = request;
   if (isBuiltIn(specifier)) return specifier.replace(/^(node:)?/, 'node:');
   if (specifier.startsWith('node:')) {
     const hint = 'check the name; modules that only later versions of Node have are not available';
@@ -58,11 +66,11 @@ function resolveRequest(request: Request): string {
   if (mode === 'import' && (isPath(specifier) || URL.canParse(specifier))) return found(request, pathOfUrl(request));
   if (isPath(specifier))
     return found(request, resolve(dirname(importer), specifier) + (namesFolder(specifier) ? sep : ''));
-  const aliased = isTypeScript(importer)
-    ? aliasedPaths(specifier, importer).map(searchTypeScript).find(Boolean)
-    : undefined;
-  if (aliased !== undefined) return realPath(aliased);
-  const manifest = manifestOf(importer);
+  for (const path of isTypeScript(importer) ? aliasedPaths(specifier, importer) : []) {
+    const aliased = searchTypeScript(request, path);
+    if (aliased !== undefined) return disk.realPath(aliased);
+  }
+  const manifest = manifestOf(importer, disk);
   if (!specifier.startsWith('#') || (mode === 'require' && manifest?.imports === undefined))
     return resolvePackage(request, manifest);
   const target = importedTarget(manifest, specifier, mode);
@@ -70,80 +78,89 @@ function resolveRequest(request: Request): string {
   return isBuiltIn(target) ? `node:${target}` : resolvePackage({ ...request, specifier: target }, manifest);
 }
 
-function resolvePackage(request: Request, own: Manifest | undefined): string {
-  const { specifier, importer, mode } = request;
+function resolvePackage(request: ModuleSearch, own: Manifest | undefined): string {
+  const { specifier, importer, mode, disk, folders = packageFolders(dirname(importer)) } = request;
   const [, name = '', subpath = ''] = PACKAGE_AND_SUBPATH.exec(specifier)!;
   const exported = (manifest: Manifest): string =>
     mapped(request, manifest, exportedTarget(manifest, `.${subpath}`, mode));
   if (own?.name === name && hasExports(own)) return exported(own);
-  for (const folder of packageFolders(dirname(importer))) {
-    if (kindOf(folder) !== 'folder') continue;
-    const manifest = manifestIn(join(folder, name));
+  const isInstalledIn = (folder: string): boolean => disk.kindOf(join(folder, name)) === 'folder';
+  for (const folder of folders) {
+    if (disk.kindOf(folder) !== 'folder') continue;
+    const manifest = disk.manifestIn(join(folder, name));
     if (manifest !== undefined && hasExports(manifest)) return exported(manifest);
     const path = join(folder, specifier);
-    if (mode === 'import' && subpath !== '' && kindOf(join(folder, name)) === 'folder') return found(request, path);
-    const file = mode === 'import' ? searchFolder(path, EXTENSIONS) : search(path, EXTENSIONS);
-    if (file !== undefined) return realPath(file);
+    if (mode === 'import' && subpath !== '' && isInstalledIn(folder)) return found(request, path);
+    const file = mode === 'import' ? searchFolder(request, path) : search(request, path);
+    if (file !== undefined) return disk.realPath(file);
   }
-  const isInstalled = packageFolders(dirname(importer)).some((folder) => kindOf(join(folder, name)) === 'folder');
   throw notFound(
     request,
-    isInstalled ? `check the path, and that ${name} is built` : `install it: npm install ${name}`,
+    folders.some(isInstalledIn) ? `check the path, and that ${name} is built` : `install it: npm install ${name}`,
   );
 }
 
 /** Finds the file for a path. TypeScript may omit the extension even in an import, or write `x.js` to mean `x.ts`. */
-function found(request: Request, path: string): string {
-  const { importer, mode } = request;
-  const file = isTypeScript(importer) ? searchTypeScript(path) : search(path, EXTENSIONS);
-  if (file === undefined) throw notFound(request, 'check the path, which is relative to the importing file');
-  if (file === path || mode === 'require' || isTypeScript(importer)) return realPath(file);
-  const meant = isPath(request.specifier)
-    ? `./${relative(dirname(importer), file)}`
-    : request.specifier + file.slice(path.length);
+function found(request: ModuleSearch, path: string): string {
+  const { specifier, importer, mode, disk } = request;
+  const file = isTypeScript(importer) ? searchTypeScript(request, path) : search(request, path);
+  if (file === undefined)
+    throw notFound(
+      request,
+      `check the path${RELATIVE.test(specifier) ? ', which is relative to the importing file' : ''}`,
+    );
+  if (file === path || mode === 'require' || isTypeScript(importer)) return disk.realPath(file);
+  const meant = isPath(specifier) ? `./${relative(dirname(importer), file)}` : specifier + file.slice(path.length);
   const hint = `an import needs the full file name: ${meant.replaceAll(sep, '/').replace(/^\.\/\.\./, '..')}`;
-  if (kindOf(path) !== 'folder') throw notFound(request, hint);
-  throw new LoadFailure(`Directory import '${request.specifier}' is not supported`, {
+  if (disk.kindOf(path) !== 'folder') throw notFound(request, hint);
+  throw new LoadFailure(`Directory import '${specifier}' is not supported`, {
     code: 'ERR_UNSUPPORTED_DIR_IMPORT',
     hint,
   });
 }
 
 /** Finds the file for a target in `exports` or `imports`. */
-function mapped(request: Request, { folder }: Manifest, target: string): string {
+function mapped(request: ModuleSearch, { folder }: Manifest, target: string): string {
+  const { disk, importer } = request;
   const path = join(folder, target);
-  const file = kindOf(path) === 'file' ? path : isTypeScript(request.importer) ? typeScriptSource(path) : undefined;
+  const file =
+    disk.kindOf(path) === 'file' ? path : isTypeScript(importer) ? typeScriptSource(request, path) : undefined;
   if (file === undefined)
     throw notFound(request, `its package.json names ${target}, which is missing: build the package`);
-  return realPath(file);
+  return disk.realPath(file);
 }
 
-function searchTypeScript(path: string): string | undefined {
-  return typeScriptSource(path) ?? search(path, ['.ts', ...EXTENSIONS]);
+function searchTypeScript(request: ModuleSearch, path: string): string | undefined {
+  const extensions = ['.ts', '.tsx', ...request.extensions, '.jsx'];
+  return typeScriptSource(request, path) ?? search({ ...request, extensions }, path);
 }
 
-function typeScriptSource(path: string): string | undefined {
-  const source = path.replace(/\.([cm]?)js$/, '.$1ts');
-  return kindOf(source) === 'file' ? source : undefined;
+function typeScriptSource(request: ModuleSearch, path: string): string | undefined {
+  return searchFile(request, path.replace(/\.([cm]?)js(x?)$/, '.$1ts$2'), path.endsWith('.js') ? ['x'] : []);
 }
 
-function search(path: string, extensions: readonly string[]): string | undefined {
-  return (namesFolder(path) ? undefined : searchFile(path, ['', ...extensions])) ?? searchFolder(path, extensions);
+function search(request: ModuleSearch, path: string): string | undefined {
+  return (namesFolder(path) ? undefined : searchFile(request, path)) ?? searchFolder(request, path);
 }
 
-function searchFile(path: string, endings: readonly string[]): string | undefined {
-  return endings.map((ending) => path + ending).find((file) => kindOf(file) === 'file');
+function searchFile({ disk, extensions }: ModuleSearch, path: string, endings = extensions): string | undefined {
+  return disk.kindOf(path) === 'file' ? path : withEnding(disk, path, endings);
 }
 
-function searchFolder(folder: string, extensions: readonly string[]): string | undefined {
-  if (kindOf(folder) !== 'folder') return undefined;
-  const index = (path: string): string | undefined => searchFile(join(path, 'index'), extensions);
-  const main = manifestIn(folder)?.main;
+function withEnding(disk: Disk, path: string, endings: readonly string[]): string | undefined {
+  return endings.map((ending) => path + ending).find((file) => disk.kindOf(file) === 'file');
+}
+
+function searchFolder(request: ModuleSearch, folder: string): string | undefined {
+  const { disk, extensions } = request;
+  if (disk.kindOf(folder) !== 'folder') return undefined;
+  const index = (path: string): string | undefined => withEnding(disk, join(path, 'index'), extensions);
+  const main = disk.manifestIn(folder)?.main;
   if (typeof main !== 'string' || main === '') return index(folder);
-  return searchFile(resolve(folder, main), ['', ...extensions]) ?? index(resolve(folder, main)) ?? index(folder);
+  return searchFile(request, resolve(folder, main)) ?? index(resolve(folder, main)) ?? index(folder);
 }
 
-function pathOfUrl({ specifier, importer }: Request): string {
+function pathOfUrl({ specifier, importer }: ModuleSearch): string {
   try {
     return fileURLToPath(new URL(specifier, pathToFileURL(importer)));
   } catch {
@@ -160,7 +177,7 @@ function hasExports({ exports }: Manifest): boolean {
   return exports !== undefined && exports !== null;
 }
 
-function notFound({ specifier, mode }: Request, hint: string): LoadFailure {
+function notFound({ specifier, mode }: ModuleSearch, hint: string): LoadFailure {
   const code = mode === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND';
   const what = mode === 'import' && !isPath(specifier) && !URL.canParse(specifier) ? 'package' : 'module';
   return new LoadFailure(`Cannot find ${what} '${specifier}'`, { code, hint });

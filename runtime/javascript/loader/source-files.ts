@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { shownPath } from '../process/call-site.js';
 import { cachedByPath } from './file-cache.js';
@@ -12,6 +12,13 @@ export interface Manifest {
   readonly main?: unknown;
   readonly exports?: unknown;
   readonly imports?: unknown;
+}
+
+/** The files in which modules are looked up. */
+export interface Disk {
+  kindOf(path: string): 'file' | 'folder' | undefined;
+  manifestIn(folder: string): Manifest | undefined;
+  realPath(path: string): string;
 }
 
 export function isTypeScript(path: string): boolean {
@@ -29,7 +36,7 @@ export const kindOf = cachedByPath((path): 'file' | 'folder' | undefined => {
 });
 
 /** Reads a UTF-8 file from the real disk, without its byte order mark. */
-export function readSource(file: string): string {
+export const sourceText = cachedByPath((file): string => {
   let bytes: Buffer;
   try {
     bytes = readFileSync(file);
@@ -44,7 +51,7 @@ export function readSource(file: string): string {
   if (/^(fffe|feff|00..|..00)/.test(bytes.toString('hex', 0, 2)))
     throw syntaxFailure('the file is saved as UTF-16', { file }, 'save it as UTF-8');
   return bytes.toString().replace(/^\uFEFF/, '');
-}
+});
 
 export function parseJson(file: string, text: string): unknown {
   try {
@@ -59,14 +66,19 @@ export function parseJson(file: string, text: string): unknown {
 /** Returns the `package.json` in a folder, if there is one. */
 export const manifestIn = cachedByPath((folder): Manifest | undefined => {
   const file = join(folder, 'package.json');
-  return kindOf(file) === 'file' ? { ...(parseJson(file, readSource(file)) as object), folder } : undefined;
+  return kindOf(file) === 'file' ? { ...(parseJson(file, sourceText(file)) as object), folder } : undefined;
 });
 
+/** Resolves symbolic links, so that a package that pnpm has linked finds its own dependencies. */
+export const realPath = cachedByPath((path) => (kindOf(path) === undefined ? path : realpathSync.native(path)));
+
+export const REAL_DISK: Disk = { kindOf, manifestIn, realPath };
+
 /** Returns the `package.json` that governs a file. */
-export function manifestOf(file: string): Manifest | undefined {
+export function manifestOf(file: string, disk = REAL_DISK): Manifest | undefined {
   const folder = dirname(file);
   if (folder === file || basename(folder) === 'node_modules') return undefined;
-  return manifestIn(folder) ?? manifestOf(folder);
+  return disk.manifestIn(folder) ?? manifestOf(folder, disk);
 }
 
 /** Lists the `node_modules` folders that are searched from a folder, innermost first. They need not exist. */

@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { cachedByPath } from './file-cache.js';
-import { kindOf, packageFolders, parseJson, readSource } from './source-files.js';
+import { kindOf, packageFolders, parseJson, sourceText } from './source-files.js';
 
 /** The options of `tsconfig.json` that change what a program does at run time. Folders are absolute. */
 interface CompilerOptions {
@@ -51,7 +51,7 @@ const optionsIn: (folder: string) => CompilerOptions = cachedByPath((folder) => 
 /** @param children the files that extend this one, to end a cycle */
 function readOptions(file: string, children: readonly string[]): CompilerOptions {
   const blank = (match: string, string?: string): string => string ?? match.replace(/./g, ' ');
-  const text = readSource(file).replace(COMMENT, blank).replace(TRAILING_COMMA, blank);
+  const text = sourceText(file).replace(COMMENT, blank).replace(TRAILING_COMMA, blank);
   const config = parseJson(file, text.trim() === '' ? '{}' : text) as {
     extends?: string | string[];
     compilerOptions?: CompilerOptions;

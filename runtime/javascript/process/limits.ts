@@ -20,6 +20,7 @@ export const LIMITS = {
   'blocking syncs': 'synchronous calls and SQLite take no time, however slow the disk is',
   'garbage collection': 'a WeakRef never loses its target, and finalizers never run',
   'resource usage': 'code takes no time, so measurements of memory, the CPU and the event loop are constant',
+  'import instrumentation': "a tracing package's module.register hook was skipped, so it instruments only CommonJS",
   'worker options': 'resourceLimits and execArgv have no effect',
   'crashes in Atomics.wait': 'a node crashed during a wait, but the code after the wait had already run',
   'SQLite busy timeout': 'a database was locked, and the wait for it took no time',

@@ -14,7 +14,7 @@ const TORN_PROBABILITY = 0.5;
 export class FileSystem implements Device {
   /** The paths of files whose default choice in a power failure is to lose all unsynced writes, instead of none. */
   readonly lostByDefault = new Set<string>();
-  private tree: FileTree | null = null;
+  tree: FileTree | null = null;
   private readonly tracer = new FileTracer();
 
   constructor(private readonly host: Host) {}

@@ -41,6 +41,8 @@ export class FileTree {
   readonly usage = { bytes: 0 };
   readonly watches = new Watches();
   private readonly root = new Directory(1, 0o755, BASE_TIME_MS);
+  /** The directories of the base image that have been looked up, by their path in it. */
+  private readonly baseDirectories = new Map<string, Directory>();
   private inodeCount = 1;
 
   constructor(
@@ -85,10 +87,23 @@ export class FileTree {
     return { parent: last, name: '.', inode: last, path: `/${names.join('/')}` };
   }
 
+  /** Like `locate`, but without any effect: it finds only the entries that have been created or looked up before. */
+  peek(absolutePath: string, symlinks = 0): Pick<Location, 'inode' | 'path'> {
+    const names = absolutePath.split('/');
+    let inode: Inode | undefined = this.root;
+    for (let i = 1; i < names.length && inode !== undefined; i++) {
+      inode = inode instanceof Directory ? (inode.entries.get(names[i]!) ?? undefined) : undefined;
+      if (inode instanceof Symlink && symlinks < SYMLINKS_MAX)
+        return this.peek(posix.resolve('/', ...names.slice(0, i), inode.target, ...names.slice(i + 1)), symlinks + 1);
+    }
+    return { inode, path: absolutePath };
+  }
+
   /** Returns a directory's entries, sorted by name. */
   list(directory: Directory): [name: string, inode: Inode][] {
     const { basePath, createdNames } = directory;
-    const names = new Set([...(basePath === null ? [] : this.base.list(basePath)), ...createdNames]);
+    const elsewhere = directory.twin?.createdNames ?? [];
+    const names = new Set([...(basePath === null ? [] : this.base.list(basePath)), ...createdNames, ...elsewhere]);
     return [...names].sort().flatMap((name) => {
       const inode = this.child(directory, name);
       return inode === undefined ? [] : [[name, inode]];
@@ -97,7 +112,9 @@ export class FileTree {
 
   /** Returns the files that programs have written, each with one of its paths. */
   writtenFiles(directory = this.root, path = '', found = new Map<RegularFile, string>()): Map<RegularFile, string> {
+    const { twin } = directory;
     for (const [name, inode] of directory.entries) {
+      if (twin !== undefined && inode?.entry?.parent === twin) continue;
       if (inode instanceof Directory) this.writtenFiles(inode, `${path}/${name}`, found);
       else if (inode instanceof RegularFile && inode.usage !== null) found.set(inode, `${path}/${name}`);
     }
@@ -114,9 +131,10 @@ export class FileTree {
     );
     this.journal.add({ description, locations }, now, heldBytes);
     for (const [{ parent, name }, inode] of updates) {
-      setEntry(parent, name, inode);
-      parent.touch(wallMs);
-      parent.journalMark = this.journal.mark;
+      for (const directory of this.setEntry(parent, name, inode)) {
+        directory.touch(wallMs);
+        directory.journalMark = this.journal.mark;
+      }
     }
     for (const location of locations.toReversed()) {
       this.watches.notifyParents('rename', location);
@@ -125,13 +143,42 @@ export class FileTree {
   }
 
   undo({ locations }: TreeChange): void {
-    for (const { parent, name, inode } of locations) setEntry(parent, name, inode ?? null);
+    for (const { parent, name, inode } of locations) this.setEntry(parent, name, inode ?? null);
+  }
+
+  /** Returns the directory that shares the entry with this name. */
+  private twinOf({ twin, basePath }: Directory, name: string): Directory | undefined {
+    return twin && this.base.aliasOf(`${basePath}/${name}`) !== undefined ? twin : undefined;
+  }
+
+  /** Returns the directories that have changed. */
+  private setEntry(directory: Directory, name: string, inode: Inode | null): Directory[] {
+    const twin = this.twinOf(directory, name);
+    const changed = twin === undefined ? [directory] : [directory, twin];
+    const old = directory.entries.get(name);
+    old?.addLinks(-1);
+    inode?.addLinks(1);
+    if (old?.entry?.name === name && changed.includes(old.entry.parent)) old.entry = null;
+    if (inode !== null) inode.entry = { parent: directory, name };
+    for (const { createdNames, entries, basePath } of changed) {
+      if (inode === null) createdNames.delete(name);
+      else createdNames.add(name);
+      if (inode === null && basePath === null) entries.delete(name);
+      else entries.set(name, inode);
+    }
+    return changed;
   }
 
   private child(directory: Directory, name: string): Inode | undefined {
     const known = directory.entries.get(name);
     if (known !== undefined || directory.basePath === null) return known ?? undefined;
-    const path = posix.join(directory.basePath, name);
+    const shared = this.twinOf(directory, name)?.entries.get(name);
+    // A directory of the image has a twin of its own, because the two may differ in some entries.
+    if (shared !== undefined && !(shared instanceof Directory && !directory.twin!.createdNames.has(name))) {
+      directory.entries.set(name, shared);
+      return shared ?? undefined;
+    }
+    const path = `${directory.basePath === '/' ? '' : directory.basePath}/${name}`;
     const entry = this.base.find(path);
     const inode = entry && this.fromBase(entry, path);
     inode?.addLinks(1);
@@ -142,7 +189,7 @@ export class FileTree {
 
   private fromBase(entry: BaseEntry, basePath: string): Inode | undefined {
     if (entry.kind === 'withheld') {
-      const name = posix.basename(basePath);
+      const { name } = entry;
       this.print(`note: ./${name} starts absent on simulated hosts; to read the project's own, use an absolute path\n`);
       return undefined;
     }
@@ -155,20 +202,16 @@ export class FileTree {
           storedBytes: entry.size,
           load: entry.load,
         })
-      : Object.assign(new Directory(number, 0o755, BASE_TIME_MS), { basePath });
+      : this.baseDirectory(number, basePath);
   }
-}
 
-function setEntry(directory: Directory, name: string, inode: Inode | null): void {
-  const old = directory.entries.get(name);
-  old?.addLinks(-1);
-  inode?.addLinks(1);
-  if (old?.entry?.parent === directory && old.entry.name === name) old.entry = null;
-  if (inode !== null) inode.entry = { parent: directory, name };
-  if (inode === null) directory.createdNames.delete(name);
-  else directory.createdNames.add(name);
-  if (inode === null && directory.basePath === null) directory.entries.delete(name);
-  else directory.entries.set(name, inode);
+  private baseDirectory(number: number, basePath: string): Directory {
+    const twin = this.baseDirectories.get(this.base.aliasOf(basePath) ?? '');
+    const directory = Object.assign(new Directory(number, 0o755, BASE_TIME_MS), { basePath, twin });
+    if (twin !== undefined) twin.twin = directory;
+    this.baseDirectories.set(basePath, directory);
+    return directory;
+  }
 }
 
 function segmentsReversed(path: string): string[] {

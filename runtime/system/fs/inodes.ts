@@ -50,6 +50,8 @@ export class Directory extends Inode {
   readonly createdNames = new Set<string>();
   /** The directory of the base image that provides the other entries. */
   basePath: string | null = null;
+  /** The directory with which this one shares most of its entries; see `BaseImage.aliasOf`. */
+  twin: Directory | undefined;
   /** The journal's mark after the last change to an entry. */
   journalMark = 0;
 }
@@ -88,7 +90,7 @@ export class CharacterDevice extends Inode {
 export type BaseEntry =
   | { readonly kind: 'system directory' | 'directory' }
   /** The project has this entry, but the working directory does not offer it. */
-  | { readonly kind: 'withheld' }
+  | { readonly kind: 'withheld'; readonly name: string }
   | { readonly kind: 'device'; readonly name: DeviceName }
   | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer };
 
@@ -96,4 +98,6 @@ export type BaseEntry =
 export interface BaseImage {
   find(path: string): BaseEntry | undefined;
   list(path: string): string[];
+  /** Returns the second path of an entry that appears in two directories. It need not exist. */
+  aliasOf(path: string): string | undefined;
 }

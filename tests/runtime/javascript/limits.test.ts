@@ -71,6 +71,10 @@ const CASES: readonly (readonly [Limit, string, Setup?])[] = [
   ['garbage collection', `near ? new WeakRef({}) : require('housekeeper')`],
   ['resource usage', `near ? process.memoryUsage() : require('housekeeper')`],
   ['resource usage', `near ? performance.eventLoopUtilization() : performance.now()`],
+  [
+    'import instrumentation',
+    `require('module').register(near ? 'import-in-the-middle/hook.mjs' : 'data:text/javascript,')`,
+  ],
   ['worker options', `work('', { execArgv: [], resourceLimits: near ? { stackSizeMb: 1 } : {} })`],
   [
     'crashes in Atomics.wait',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../../engine/index.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
+import { SYNCHRONOUS_HOOKS } from './hook-fixtures.js';
 
 describe('the modules of a program', () => {
   test('are separate in each process', async () => {
@@ -15,6 +16,48 @@ describe('the modules of a program', () => {
       'c.json': '{ "list": [{ "n": 0 }] }',
     };
     expect(printed(await runPrograms(files, { nodes: 2 }))).toEqual(['1 1 1 true', '1 1 1 true']);
+  });
+
+  test('have separate hooks in each process', async () => {
+    const files = {
+      'main.js': `
+        if (process.env.HOSTNAME === 'n1') require('pirates').addHook((text) => text.replace('plain', 'hooked'));
+        setTimeout(() => console.log(require('./a')), 100);`,
+      'a.js': `module.exports = 'plain';`,
+    };
+    const run = await runPrograms(files, { nodes: 2 });
+    expect([printed(run, 'n1'), printed(run, 'n2')]).toEqual([['hooked'], ['plain']]);
+  });
+
+  test('have module.registerHooks on every version of Node', async () => {
+    const files = { 'start.js': `globalThis.log = console.log; import('./main.mjs');`, ...SYNCHRONOUS_HOOKS };
+    expect(printed(await runPrograms(files))).toEqual(['7 7 / /', 'ERR_MODULE_NOT_FOUND']);
+  });
+
+  test('are the same under the working directory and under __dirname', async () => {
+    const files = {
+      'main.js': `
+        const fs = require('fs'), { resolve } = require('path');
+        for (const name of fs.readdirSync('db/migrations')) console.log(require(resolve('db/migrations', name)) === require('./db/migrations/1'));
+        fs.writeFileSync('made.js', 'exports.p = require("p")');
+        console.log(require('./made') === require(resolve('made')), require('./made').p, require('1').n);
+        fs.writeFileSync('uploads/a', 'a');
+        fs.writeFileSync(__dirname + '/uploads/b', 'b');
+        fs.unlinkSync(__dirname + '/made.js');
+        console.log(fs.readdirSync('uploads').join(), fs.readFileSync(__dirname + '/uploads/a', 'utf8'), fs.existsSync('made.js'));
+        console.log(fs.existsSync(__dirname + '/db/dev.sqlite'), fs.existsSync('db/dev.sqlite'));
+        Promise.all([import(resolve('e.mjs')), import('./e.mjs')]).then(([a, b]) => console.log(a === b));`,
+      'db/migrations/1.js': 'exports.n = 1;',
+      'db/dev.sqlite': '',
+      'uploads/.gitkeep': '',
+      'e.mjs': '',
+      'node_modules/p/index.js': `module.exports = 'p';`,
+    };
+    expect(printed(await runPrograms(files, { define: { env: { NODE_PATH: 'db/migrations' } } }))).toEqual([
+      ...['true', 'true p 1', '.gitkeep,a,b a false'],
+      expect.stringContaining('./db/dev.sqlite starts absent'),
+      ...['true false', 'true'],
+    ]);
   });
 
   test('know the main module', async () => {
@@ -85,9 +128,8 @@ describe('a program that cannot be loaded', () => {
       { 'm.js': `require('p');`, 'node_modules/p/index.js': wrapped, 'node_modules/p/a.node': '' },
       /index\.js:2 \(called from .*m\.js:1\): n1 uses the native addon/,
     ],
-    ['module.register', { 'm.mjs': `import { register } from 'module';\nregister('x');` }, /m\.mjs:2: .*module hook/],
+    ['a missing hook', { 'm.mjs': `import { register } from 'module';\nregister('x');` }, /Cannot find package 'x'/],
     ['node:test', { 'm.mjs': `import { test } from 'node:test';\ntest('x');` }, /m\.mjs:2: n1 uses/],
-    ['require.extensions', { 'm.js': `require.extensions['.x'] = () => {};` }, /m\.js:1: .*module hook/],
   ])('is bad input: %s', async (_, files, expected) => {
     const error = (await runPrograms(files).catch((thrown: unknown) => thrown)) as UsageError;
     expect(error).toBeInstanceOf(UsageError);

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { COMMONJS_FIXTURES } from './commonjs-fixtures.js';
 import { ES_MODULE_FIXTURES } from './es-module-fixtures.js';
+import { HOOK_FIXTURES } from './hook-fixtures.js';
 import { runBothWays } from './same-as-node.js';
 
 const INSTALLED = `-> ${fileURLToPath(new URL('../../../../node_modules', import.meta.url))}`;
@@ -25,6 +26,7 @@ const PACKAGE_FIXTURES = {
 test.each([
   ['CommonJS modules', COMMONJS_FIXTURES],
   ['ES modules', ES_MODULE_FIXTURES],
+  ['module hooks', HOOK_FIXTURES],
   ['ESM-only and dual packages', PACKAGE_FIXTURES],
 ])('%s behave as in Node', async (_, fixtures) => {
   const { real, simulated } = await runBothWays(fixtures);

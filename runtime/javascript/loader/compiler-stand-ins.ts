@@ -1,0 +1,42 @@
+import { cachedByPath } from './file-cache.js';
+
+// The loader compiles TypeScript and caches code itself. The packages that do so for Node would repeat that work in every
+// process, and most need a native binary, so their entry points are replaced.
+
+const API =
+  'ts-node/dist/index|tsx/dist/(cjs|esm)/api/index|esbuild-register/dist/node|@swc-node/register/(lib/)?register';
+const PRELOAD = [
+  'ts-node/(register/[\\w-]+|esm(/transpile-only)?)',
+  'tsx/dist/(loader|(cjs|esm)/index)',
+  'esbuild-register/(register|loader)',
+  '@swc-node/register/(index|esm/[\\w-]+)',
+  '@swc/register/lib/(index|node)',
+  '@esbuild-kit/(cjs|esm)-loader/dist/index',
+  'sucrase/register/tsx?',
+  'jiti/(register|lib/jiti-register)',
+].join('|');
+const ENTRY = new RegExp(
+  `/node_modules/((?<api>${API})|${PRELOAD}|(?<cache>v8-compile-cache)/v8-compile-cache)\\.[cm]?js$`,
+);
+
+/** Tools look at `require.extensions` and at this symbol to decide whether they may load `.ts` files. */
+const REGISTER = `function register() {
+  const { _extensions } = process.getBuiltinModule('module');
+  for (const name of ['.ts', '.tsx']) _extensions[name] ??= (module, file) => _extensions['.js'](module, file);
+  const service = Object.assign(() => {}, { unregister() {}, enabled: () => true });
+  return (process[Symbol.for('ts-node.register.instance')] = service);
+}`;
+
+/** Returns the code that runs in place of a file of such a package, or undefined for any other file. */
+export const compilerStandIn = cachedByPath((file): string | undefined => {
+  const groups = ENTRY.exec(file)?.groups;
+  if (groups === undefined) return undefined;
+  if (groups['cache']) return '';
+  if (!groups['api']) return `${REGISTER} register();`;
+  const functions = `${REGISTER}
+    const load = (name, from) => process.getBuiltinModule('module').createRequire(from)(name);
+    const tsImport = (name, from) => import(name.startsWith('.') ? new URL(name, from.parentURL ?? from) : name);`;
+  return file.endsWith('.mjs')
+    ? `${functions} export { register, tsImport, load as require };`
+    : `${functions} module.exports = { register, tsImport, require: load };`;
+});

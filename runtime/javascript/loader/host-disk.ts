@@ -1,0 +1,64 @@
+import { join, resolve } from 'node:path';
+import { FileSystem } from '../../system/fs/file-system.js';
+import { Directory, type Inode } from '../../system/fs/inodes.js';
+import { RegularFile } from '../../system/fs/regular-file.js';
+import { ProjectImage, WORKING_DIRECTORY } from '../fs/project-image.js';
+import type { SimulatedProcess } from '../process/simulated-process.js';
+import { kindOf, manifestIn, parseJson, realPath, type Disk, type Manifest } from './source-files.js';
+
+/**
+ * The real disk, with the project in the working directory, and the files that the host's programs have written on top.
+ * A file of the project has its real path as its name, so `/data/x.js` and `./x.js` are one module.
+ */
+export class HostDisk implements Disk {
+  private readonly image: ProjectImage;
+
+  constructor(private readonly process: SimulatedProcess) {
+    this.image = ProjectImage.of(process.program);
+  }
+
+  kindOf(path: string): 'file' | 'folder' | undefined {
+    const { inode, source } = this.find(path);
+    return inode === undefined ? kindOf(source) : inode instanceof Directory ? 'folder' : 'file';
+  }
+
+  manifestIn(folder: string): Manifest | undefined {
+    const file = join(folder, 'package.json');
+    const text = this.writtenText(file);
+    return text === undefined ? manifestIn(this.find(folder).source) : { ...(parseJson(file, text) as object), folder };
+  }
+
+  realPath(given: string): string {
+    const { inode, path, source } = this.find(given);
+    const isOnlyOnHost = isWritten(inode) && path.startsWith(WORKING_DIRECTORY) && !this.image.aliasOf(path);
+    return isOnlyOnHost ? path : realPath(source);
+  }
+
+  /** Returns the text of a file, if a program has written it. */
+  writtenText(path: string): string | undefined {
+    if (!this.tree?.usage.bytes && kindOf(path) === 'file') return undefined;
+    const { inode } = this.find(path);
+    return isWritten(inode)
+      ? inode
+          .content()
+          .toString()
+          .replace(/^\uFEFF/, '')
+      : undefined;
+  }
+
+  /** Loading must not create the device, because the order of a host's devices affects a run. */
+  private get tree(): FileSystem['tree'] | undefined {
+    return this.process.host.devices.find((device) => device instanceof FileSystem)?.tree;
+  }
+
+  private find(given: string): { inode: Inode | undefined; path: string; source: string } {
+    const { tree, image } = this;
+    const { inode, path } = tree?.peek(resolve(given)) ?? { path: resolve(given) };
+    const alias = inode === undefined && tree ? image.aliasOf(path) : undefined;
+    return { inode: alias === undefined ? inode : tree!.peek(alias).inode, path, source: image.realPathOf(path) };
+  }
+}
+
+function isWritten(inode: Inode | undefined): inode is RegularFile {
+  return inode instanceof RegularFile && inode.usage !== null;
+}

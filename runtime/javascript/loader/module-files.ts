@@ -1,0 +1,98 @@
+import { isAbsolute, join, posix } from 'node:path';
+import { workingDirectory } from '../globals/process-globals.js';
+import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
+import { compileFile, compileText, declaredFormat, type CompiledFile, type Format } from './compile-file.js';
+import { compilerStandIn } from './compiler-stand-ins.js';
+import { HostDisk } from './host-disk.js';
+import { LoadFailure, unlessFailed } from './load-failure.js';
+import type { Mode } from './package-maps.js';
+import { EXTENSIONS, resolveModule, searchModule } from './resolve-module.js';
+import { isTypeScript, sourceText } from './source-files.js';
+
+/** The text of a module that is not on the real disk in this form. */
+export interface ModuleSource {
+  readonly text: string;
+  readonly format: Format;
+}
+
+/** Finds and reads the modules of one process, below any hooks. The methods throw a `LoadFailure`. */
+export class ModuleFiles {
+  /** The sources that `load` hooks have supplied. */
+  readonly supplied = new Map<string, ModuleSource>();
+  private readonly disk: HostDisk;
+
+  constructor(private readonly process: SimulatedProcess) {
+    this.disk = new HostDisk(process);
+  }
+
+  absolute(path: string): string {
+    return isAbsolute(path) ? path : posix.resolve(this.process.local(workingDirectory).path, path);
+  }
+
+  /** Returns the name under which a file is loaded. */
+  idOf(path: string): string {
+    return this.disk.realPath(path);
+  }
+
+  /** Returns an importer for code that has no file, but resolves its imports from a folder. */
+  importerIn(folder: string): string {
+    return join(this.idOf(this.absolute(folder)), 'noop.js');
+  }
+
+  /**
+   * @param extensions the keys of `require.extensions`, separated by commas
+   * @param folders the folders in which packages are looked up, unless they are the usual ones
+   */
+  resolve(
+    specifier: string,
+    importer: string,
+    mode: Mode,
+    extensions = EXTENSIONS,
+    folders?: readonly string[],
+  ): string {
+    try {
+      // The real disk may have a `/data` or a `/tmp/x.js` of its own.
+      if (folders === undefined && !specifier.startsWith('/') && !specifier.startsWith('file:'))
+        return resolveModule(specifier, importer, mode, extensions);
+    } catch (error) {
+      if (!(error instanceof LoadFailure)) throw error;
+    }
+    const search = {
+      specifier,
+      importer: this.idOf(importer),
+      mode,
+      folders,
+      extensions: extensions.split(','),
+      disk: this.disk,
+    };
+    try {
+      return outsideProcess(() => searchModule(search));
+    } catch (error) {
+      // TypeScript that is converted to CommonJS can also use a package that has only an ES module.
+      const found = isTypeScript(importer)
+        ? unlessFailed(() => searchModule({ ...search, mode: 'import' }))
+        : undefined;
+      if (found === undefined) throw error;
+      return found;
+    }
+  }
+
+  /** Returns a module's source, unless that is simply the real file. */
+  sourceOf(id: string): ModuleSource | undefined {
+    return this.supplied.get(id) ?? this.unhookedSourceOf(id);
+  }
+
+  unhookedSourceOf(id: string): ModuleSource | undefined {
+    const standIn = compilerStandIn(id);
+    const text = standIn ?? this.disk.writtenText(id);
+    return text === undefined ? undefined : { text, format: declaredFormat(id, this.disk) };
+  }
+
+  textOf(id: string): string {
+    return this.sourceOf(id)?.text ?? sourceText(id);
+  }
+
+  compile(id: string, source = this.sourceOf(id)): CompiledFile {
+    return source === undefined ? compileFile(id) : compileText(id, source.text, source.format);
+  }
+}

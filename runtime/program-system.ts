@@ -35,6 +35,8 @@ import { captureScope } from './javascript/process/timers.js';
 import type { ProgramTable } from './program-table.js';
 import type { StartableProgram } from './startable-program.js';
 import type { ProgramsShape } from './programs-definition.js';
+import { ownsTimer, processTable, type ChildTest } from './javascript/children/process-table.js';
+import { runNode } from './javascript/commands/run-node.js';
 
 type AnyNode = Node<ProgramsShape>;
 
@@ -89,7 +91,9 @@ export class ProgramSystem implements OperatingSystem {
 
   trouble(): ProgramTrouble {
     return {
-      waits: this.processes.flatMap((process) => (process?.end === null ? process.waits() : [])),
+      waits: this.processes.flatMap((process) =>
+        process?.end === null ? familyOf(process).flatMap((one) => one.waits()) : [],
+      ),
       assertions: this.hosts.flatMap(({ trouble }) => trouble.assertions),
       faultEffects: this.hosts.flatMap(({ trouble }) => trouble.faultEffects),
     };
@@ -125,15 +129,23 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   wake(node: AnyNode, key: string): void {
-    this.nodeStep(node, (process) => process.fireTimer(key));
+    this.nodeStep(node, (process) => process.fireTimer(key), ownsTimer(key));
   }
 
   serve(node: AnyNode, request: AnyRequest): void {
-    this.nodeStep(node, (process) => process.local(portsOf).receive(request));
+    this.nodeStep(
+      node,
+      (process) => process.local(portsOf).receive(request),
+      (child) => child.local(portsOf).isServing,
+    );
   }
 
   settle(node: AnyNode, call: number, result: CallResult): void {
-    this.nodeStep(node, (process) => process.local(portsOf).settle(call, result));
+    this.nodeStep(
+      node,
+      (process) => process.local(portsOf).settle(call, result),
+      (child) => child.local(portsOf).awaits(call),
+    );
   }
 
   terminate(node: AnyNode): void {
@@ -160,7 +172,7 @@ export class ProgramSystem implements OperatingSystem {
   }
 
   fireTimer(client: Machine, key: string): void {
-    this.clientStep(client, (process) => process.fireTimer(key));
+    this.clientStep(client, (process) => process.fireTimer(key), ownsTimer(key));
   }
 
   // Events between steps.
@@ -217,20 +229,24 @@ export class ProgramSystem implements OperatingSystem {
       NODE_ENV: 'production',
       ...Object.fromEntries(options),
     };
-    return (this.processes[machine.index] = new SimulatedProcess(host, program.name, env));
+    const process = new SimulatedProcess(host, program.command?.projectFile ?? program.name, env);
+    processTable(process).runNode = runNode;
+    return (this.processes[machine.index] = process);
   }
 
-  private nodeStep(node: AnyNode, callback: (process: SimulatedProcess) => void): void {
+  private nodeStep(node: AnyNode, callback: (process: SimulatedProcess) => void, isFor?: ChildTest): void {
     const { index } = this.cluster.machine(node.id)!;
     const process = this.processes[index]!;
     // With `continueAfterViolation`, the run goes on after a process has failed.
     if (!this.stalled.delete(process) && process.end !== null) return;
     process.local(portsOf).node = node;
-    process.step(() => callback(process));
+    const table = processTable(process);
+    table.step(callback, isFor);
     endIfIdle(process);
+    table.flush();
     // The new state, or the end of the process, shows in the step that follows the stall.
     if (process.host.machine.isStalled() && process.end?.kind !== 'refusal') return void this.stalled.add(process);
-    if (process.local(exposers).length > 0) process.step(() => update(node.volatile, exposedState(process)));
+    expose(node, process);
     const end = process.end as ProcessEnd | null;
     if (end === null || end.kind === 'killed') return;
     const { isRequested } = process.local(termination);
@@ -244,10 +260,10 @@ export class ProgramSystem implements OperatingSystem {
     node.halt(end.kind === 'exit' ? `exit status ${end.code}` : 'uncaught exception');
   }
 
-  private clientStep(client: Machine, callback: (process: SimulatedProcess) => void): void {
+  private clientStep(client: Machine, callback: (process: SimulatedProcess) => void, isFor?: ChildTest): void {
     const process = this.processes[client.index];
     if (process === undefined || process.end !== null) return;
-    process.step(() => callback(process));
+    processTable(process).step(callback, isFor);
     const end = process.end as ProcessEnd | null;
     if (end !== null && end.kind !== 'killed') throw failure(process, end);
   }
@@ -264,15 +280,15 @@ export class ProgramSystem implements OperatingSystem {
     else deliver();
   }
 
-  private readyEvent({ host, timers, threads }: SimulatedProcess, event: WaitingEvent): ReadyEvent {
+  private readyEvent(process: SimulatedProcess, event: WaitingEvent): ReadyEvent {
     const { id } = event;
     if (event.kind === 'other') return { id, phase: 'poll', source: 'calls' };
     if (event.kind === 'timer') {
-      const { phase, delay } = timers.get(event.key) ?? threads!.timerOf(event.key)!;
+      const { phase, delay } = processTable(process).timerOf(event.key);
       return { id, phase, source: phase === 'timers' ? String(delay) : 'thread pool' };
     }
     const { packet, from } = event;
-    const device = this.deviceFor(packet, host);
+    const device = this.deviceFor(packet, process.host);
     const arrival = device.arrive?.(packet, this.hostOf(from));
     const source = device.socketOf?.(packet) ?? (packet['via'] as string);
     const listener = device.listenerOf?.(packet);
@@ -304,10 +320,32 @@ function isCleanExit(end: ProcessEnd): boolean {
   return end.kind === 'exit' && (end.code === 0 || end.isExpected === true);
 }
 
-function failure({ program }: SimulatedProcess, end: Exclude<ProcessEnd, { kind: 'killed' }>): Error {
+function failure(process: SimulatedProcess, end: Exclude<ProcessEnd, { kind: 'killed' }>): Error {
   if (end.kind === 'refusal') return end.error;
-  if (end.kind === 'exit') return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}`);
+  const { title: program } = process;
+  if (end.kind === 'exit') {
+    const child = processTable(process).failedChild;
+    const cause = child?.end?.kind === 'exception' ? `, after ${failure(child, child.end).message}` : '';
+    return new ProtocolFault('no-exceptions', `${program} exited with status ${end.code}${cause}`);
+  }
   return asAddressSpaceError(end.error, program) ?? (asProtocolFault(end.error, program) as Error);
+}
+
+function familyOf(root: SimulatedProcess): SimulatedProcess[] {
+  return [root, ...root.descendants];
+}
+
+/** Shows the merged states that the node's processes expose. */
+function expose(node: AnyNode, root: SimulatedProcess): void {
+  const merged = {};
+  const exposing = familyOf(root).filter((one) => one.local(exposers).length > 0);
+  for (const process of exposing) {
+    if (process !== root && root.end !== null) return;
+    process.step(() => {
+      Object.assign(merged, exposedState(process));
+      if (process === exposing.at(-1)) update(node.volatile, merged);
+    });
+  }
 }
 
 /** Changes only the fields that differ, so that a trace shows only those. */

@@ -20,6 +20,7 @@ import { compiledSourceAt, whyNoProgram } from './wasm/compiled-source.js';
 import { readEnvFile } from './env-file.js';
 import type { Host } from './system/host.js';
 import { AddressMap } from './system/net/address-map.js';
+import { commandProgram, isCommandLine } from './command-program.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -94,7 +95,10 @@ export class ProgramTable {
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.workload = this.workloadOf([...entries.map(([, program]) => program), client]);
     const services = this.workload === undefined ? [] : Object.entries(servicePrograms());
-    this.byPattern = [...services, ...entries.map(([pattern, program]) => [pattern, this.startable(program)] as const)];
+    this.byPattern = [
+      ...services,
+      ...entries.map(([pattern, program]) => [pattern, this.nodeProgram(program)] as const),
+    ];
     this.client = client === undefined ? this.workload && clientProgram(this.workload) : this.startable(client);
     this.requests = definition.requests ?? [];
     const decoders = Object.entries(definition.decoders ?? {});
@@ -140,12 +144,28 @@ export class ProgramTable {
   }
 
   private workloadOf(programs: readonly (Program | undefined)[]): MaelstromWorkload | undefined {
-    const isCompiled = programs.some((program) => isString(program) && compiledSourceAt(this.resolve(program)));
+    const isCompiled = programs.some(
+      (program) =>
+        isString(program) && !isCommandLine(program, this.resolve(program)) && compiledSourceAt(this.resolve(program)),
+    );
     const workload = this.definition.maelstrom ?? (isCompiled ? 'lin-kv' : undefined);
     const other = (['client', 'requests'] as const).find((field) => this.definition[field] !== undefined);
     if (workload === undefined || other === undefined) return workload;
     const message = `${other} cannot be used with programs that speak Maelstrom's protocol, as Go and Rust programs do`;
     throw new UsageError('programs', message, 'choose their requests with a workload, such as maelstrom: lin-kv');
+  }
+
+  private nodeProgram(program: Program): StartableProgram {
+    if (!isString(program) || !isCommandLine(program, this.resolve(program))) return this.startable(program);
+    if (this.workload !== undefined) {
+      const message = `cannot run the program ${program}: there is no such file`;
+      throw new UsageError('programs', message, "a program that speaks Maelstrom's protocol cannot be a command line");
+    }
+    const name =
+      String(this.definition.base ?? '')
+        .split(/[/\\]/)
+        .at(-1) || 'scenario';
+    return this.startable(commandProgram(program, this.resolve(name)));
   }
 
   private startable(program: Program): StartableProgram {

@@ -3,6 +3,7 @@ import type { DeviceClass } from './system/host.js';
 import type { SimulatedProcess } from './javascript/process/simulated-process.js';
 import type { BuiltInProgram } from './program.js';
 import type { RealServer } from './real-server.js';
+import type { NodeCall } from './javascript/commands/node-arguments.js';
 
 /** The internal form of every program. It is separate, so that the published types do not need those of Node. */
 export interface StartableProgram extends BuiltInProgram {
@@ -12,6 +13,13 @@ export interface StartableProgram extends BuiltInProgram {
   readonly file?: string;
   /** True for a server that ships with splitbrain, as opposed to the user's program. */
   readonly isService?: boolean;
+  /** Set for a program that is a command line. */
+  readonly command?: {
+    /** A file of the project that the host shows. */
+    readonly projectFile: string;
+    /** Lists the calls of `node` that the line makes if all of them succeed. */
+    callsWith(env: Readonly<Record<string, string>>): readonly NodeCall[];
+  };
   /** The real server that a service imitates. */
   readonly realServer?: RealServer | undefined;
   /** The devices that the program needs in addition to TCP and UDP, by the `via` field of their packets. */

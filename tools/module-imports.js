@@ -24,6 +24,7 @@ export const mayImport = {
       'sucrase',
       'acorn',
       'cjs-module-lexer',
+      'unbash',
       'jiti',
       'zod',
       '@jridgewell/sourcemap-codec',

@@ -23,7 +23,7 @@ export const programsSchema = z.strictObject({
   programs: z
     .union([...program.options, z.record(z.string(), program)])
     .describe(
-      'The JavaScript or TypeScript file, Go package, Cargo project or .wasm file that every node runs, or a program for each node name. A name that ends in * matches by prefix. Paths are relative to this file',
+      'The command line, JavaScript or TypeScript file, Go package, Cargo project or .wasm file that every node runs, or a program for each node name. A name that ends in * matches by prefix. Paths are relative to this file',
     ),
   client: file.optional().describe('The file that each client runs. It exports one function for each request'),
   maelstrom: z

@@ -12,6 +12,8 @@ import { shown } from '../files/files.js';
 import { programsSchema, serviceSchema, type ProgramFields } from './programs-schema.js';
 import type { LoadedDecoders } from './yaml-decoders.js';
 import { whyNoMapping } from '../../runtime/system/net/address-map.js';
+import { isCommandLine, whyNoCommand } from '../../runtime/command-program.js';
+import { forgetFiles } from '../../runtime/javascript/loader/file-cache.js';
 
 type WrittenProgram = string | Readonly<Record<string, unknown>>;
 
@@ -25,6 +27,7 @@ export function yamlPrograms(base: string, decoders: LoadedDecoders = new Map())
 
 /** @throws ScenarioError if a program's file does not exist, or a decoder is invalid */
 function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): AnyProtocol {
+  forgetFiles();
   const problems: Problem[] = [];
   const programAt = (path: Problem['path'], written: WrittenProgram): Program => {
     if (typeof written !== 'string') {
@@ -32,9 +35,10 @@ function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): An
       return serviceProgram(service, written[service.name]);
     }
     const file = resolve(base, '..', written);
-    const message = whyNoProgram(file, shown(file));
+    const isCommand = path[0] === 'programs' && isCommandLine(written, file);
+    const message = isCommand ? whyNoCommand(written, resolve(base)) : whyNoProgram(file, shown(file));
     if (message !== null) problems.push({ path, message });
-    return file;
+    return isCommand ? written : file;
   };
   // `{ redis: { port: 1 } }` is one service, whereas `{ redis: { redis: {} } }` is that of a node named redis.
   const programs =

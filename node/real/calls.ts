@@ -21,6 +21,10 @@ export const LOOPBACK = '127.0.0.1';
 
 export interface ChildSetup {
   readonly file: string;
+  /** The rest of a command line. Preloaded modules are resolved from `project`. */
+  readonly command?:
+    | (Record<'projectFile' | 'project', string> & Record<'args' | 'require' | 'imports', readonly string[]>)
+    | undefined;
   readonly isClient: boolean;
   readonly env: Readonly<Record<string, string>>;
   readonly hostName: string;

@@ -56,10 +56,10 @@ export class NodeProcess extends RealProcess {
   /** Starts the process, which loads its program and then waits until `attach` has been called. */
   spawn(): void {
     const { run, launch } = this;
-    const { program, host, seed, env } = launch;
+    const { program, host, seed, env, command } = launch;
     const root = run.workspace.rootOf(host.index);
     const { name: hostName, address: hostAddress, isClient } = host;
-    const setup: ChildSetup = { file: program.file!, isClient, env, hostName, hostAddress, root, seed };
+    const setup: ChildSetup = { file: program.file!, command, isClient, env, hostName, hostAddress, root, seed };
     // As in a simulation, packages fall back to JavaScript. An addon could also bypass the proxy.
     const child = run.workspace.spawn(process.execPath, ['--no-addons', fileURLToPath(ENTRY)], {
       cwd: join(root, WORKING_DIRECTORY),

@@ -105,7 +105,7 @@ export class RealRun implements RunContext {
   }
 
   private launch(program: StartableProgram, standIn: SimulatedProcess): unknown {
-    if (program.file === undefined && program.realServer === undefined) return program.start(standIn);
+    if ((program.file ?? program.command ?? program.realServer) === undefined) return program.start(standIn);
     const process = program.realServer
       ? new ServerProcess(this, program.realServer)
       : this.nodeProcessFor(launchOf(program, standIn));

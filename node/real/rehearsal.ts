@@ -1,10 +1,15 @@
+import { resolve } from 'node:path';
+import { UsageError } from '../../engine/errors.js';
 import type { CrashScope, Machine } from '../../engine/programs/operating-system.js';
 import { runScenario, type RunOptions, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
-import type { SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
+import { outsideProcess, type SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../runtime/startable-program.js';
 import { causeIn } from '../../search/shrink/cause.js';
 import { LaunchingSystem, withNodeKind } from './launching-system.js';
+import { environmentOfCall } from '../../runtime/javascript/commands/run-node.js';
+import { WORKING_DIRECTORY } from '../../runtime/javascript/fs/project-image.js';
+import type { ChildSetup } from './calls.js';
 
 /** One start of a program. */
 export interface Launch {
@@ -16,6 +21,7 @@ export interface Launch {
     readonly isClient: boolean;
   };
   readonly env: Readonly<Record<string, string>>;
+  readonly command?: ChildSetup['command'];
   /** The seed of the process's randomness, if it is known. */
   readonly seed: string | undefined;
 }
@@ -69,7 +75,30 @@ export async function rehearse(scenario: Scenario, options: RunOptions): Promise
 
 export function launchOf(program: StartableProgram, { host, env, seed }: SimulatedProcess): Launch {
   const { index, isClient } = host.machine;
-  return { program, host: { name: host.name, address: host.address, index, isClient }, env, seed };
+  const launch = { program, host: { name: host.name, address: host.address, index, isClient }, env, seed };
+  if (program.command === undefined) return launch;
+  const { projectFile, callsWith } = program.command;
+  const [call, ...others] = outsideProcess(() => callsWith(env));
+  if (
+    !call ||
+    others.length + call.loader.length > 0 ||
+    call.code !== undefined ||
+    call.context.cwd !== WORKING_DIRECTORY
+  )
+    throw new UsageError(
+      'real',
+      `--real cannot run the program ${program.name}: it runs only one file on each node, without cd, -e or --loader`,
+      "use a command that starts only the server; a migration can be a step of the database's init",
+    );
+  const { file, args, require, import: imports, context } = call;
+  const command = {
+    projectFile: outsideProcess(() => resolve(projectFile)),
+    project: context.project,
+    args,
+    require,
+    imports,
+  };
+  return { ...launch, program: { ...program, file }, env: environmentOfCall(call), command };
 }
 
 /** Returns a key for the way in which a process failed. Any exception violates the same check, but they must match. */

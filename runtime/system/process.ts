@@ -26,15 +26,16 @@ export abstract class Process {
   /**
    * @param program the file, or the name of the built-in program, for messages
    * @param env the initial environment variables
-   * @param owner the process of which this is a further thread
+   * @param owner the process of which this is a further thread or a child. They share one generator.
    */
   constructor(
     readonly host: Host,
     readonly program: string,
     readonly env: Readonly<Record<string, string>>,
     private readonly owner?: Process,
+    isThread = false,
   ) {
-    this.startedAt = owner?.startedAt ?? host.machine.monotonic();
+    this.startedAt = isThread ? owner!.startedAt : host.machine.monotonic();
     this.loopback =
       owner?.loopback ?? new Loopback((delay, action) => this.after(delay, action, 'a loopback transfer'));
   }

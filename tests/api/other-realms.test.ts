@@ -30,7 +30,7 @@ const PROGRAMS = {
   ping: `setTimeout(() => {
     require('net').connect(6379, 'n1').on('data', (data) => splitbrain.mark(String(data).trim())).write('PING\\r\\n');
   }, 100);`,
-  spawn: `require('child_process').spawn('true');`,
+  repl: `require('repl').start();`,
   threads: `new (require('worker_threads').Worker)('', { eval: true, workerData: new SharedArrayBuffer(4) });`,
 };
 

@@ -104,9 +104,9 @@ it('shows the last lines of output, and all of them with --logs', async () => {
 });
 
 it('ends a campaign with the seed in which a program uses something that is not simulated', async () => {
-  const file = scenarioWith('spawns', "if (Math.random() < 0.1) require('node:child_process').spawn('true');");
+  const file = scenarioWith('prompts', "if (Math.random() < 0.1) require('node:repl').start();");
   expect(await place.refusal(['fuzz', file, '--workers', '1'])).toMatch(
-    /^splitbrain: spawns\.js:1.*child_process\.spawn, which cannot be simulated \(in seed \d+\)/,
+    /^splitbrain: prompts\.js:1.*repl\.start, which cannot be simulated \(in seed \d+\)/,
   );
 });
 

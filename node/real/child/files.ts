@@ -27,8 +27,8 @@ const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
  * Gives the process the file system of its simulated host: `/data/x` and `/tmp/x` are below `root`, and a file of the
  * project is read in place until the program changes it, when it is copied below `root` too.
  */
-export function redirectFiles(link: HostLink, { file, root }: ChildSetup): void {
-  const image = ProjectImage.of(file);
+export function redirectFiles(link: HostLink, { file, command, root }: ChildSetup): void {
+  const image = ProjectImage.of(command?.projectFile ?? file);
   let isMapping = false;
 
   function realPathOf(absolute: string, isWrite: boolean): string {

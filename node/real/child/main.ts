@@ -1,6 +1,6 @@
 // The entry point of a real process. It connects the process to the scenario, and then runs the program.
 
-import Module, { syncBuiltinESMExports } from 'node:module';
+import Module, { createRequire, syncBuiltinESMExports } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { SETUP_VARIABLE, type ChildSetup } from '../calls.js';
 import { sentError } from '../channel.js';
@@ -17,10 +17,10 @@ import { redirectUdp } from './udp.js';
 
 const setup = JSON.parse(process.env[SETUP_VARIABLE]!) as ChildSetup;
 delete process.env[SETUP_VARIABLE];
-const { file, hostAddress } = setup;
+const { file, command, hostAddress } = setup;
 const isTypeScript = /\.[cm]?ts$/.test(file);
 const load = isTypeScript ? await typeScriptLoader() : (): Promise<unknown> => import(pathToFileURL(file).href);
-process.argv[1] = file;
+process.argv.splice(1, Infinity, file, ...(command?.args ?? []));
 // Node has started without these variables, so `NODE_OPTIONS` has no effect, as in a simulation.
 Object.assign(process.env, setup.env);
 
@@ -44,10 +44,18 @@ process.on('exit', () => link.awaitStart());
 // The program starts in a macrotask, as it would without this file.
 setImmediate(() => {
   link.watchFirstAct();
-  if (setup.isClient) void load().then((exported) => serve(link, [exported, Object(exported).default]));
+  for (const specifier of command?.require ?? []) createRequire(`${command!.project}/`)(specifier);
+  if (command?.imports.length) void importAll(command.imports, command.project).then(load);
+  else if (setup.isClient) void load().then((exported) => serve(link, [exported, Object(exported).default]));
   else if (isTypeScript) void load();
   else Module.runMain();
 });
+
+async function importAll(specifiers: readonly string[], folder: string): Promise<void> {
+  const { createJiti } = await import('jiti');
+  const jiti = createJiti(`${folder}/`, { fsCache: false });
+  for (const specifier of specifiers) await import(jiti.esmResolve(specifier));
+}
 
 async function typeScriptLoader(): Promise<() => Promise<unknown>> {
   const { createJiti } = await import('jiti');

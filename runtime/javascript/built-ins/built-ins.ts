@@ -9,6 +9,8 @@ import { refusedModules } from './refused-modules.js';
 import { timerPromisesModule, timersModule } from './timers.js';
 import { utilityModules } from './utilities.js';
 import { vmModule } from './vm.js';
+import { clusterModule } from '../children/cluster.js';
+import { childProcessModule } from '../children/module.js';
 import { fsModules } from '../fs/modules.js';
 import { consoleObject } from '../globals/console.js';
 import { nodeError } from '../globals/node-error.js';
@@ -46,6 +48,8 @@ const MODULES: BuiltInModules = {
   ...netModules,
   ...httpModules,
   ...fsModules,
+  child_process: childProcessModule,
+  cluster: clusterModule,
   console: consoleObject,
   crypto: cryptoModule,
   http2: (process) => http2Module({ process, load: (name) => builtIn(process, name) }),

@@ -1,10 +1,6 @@
-import { EventEmitter } from 'node:events';
 import type { BuiltInModules } from './built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { refusedMembers } from './module-copy.js';
-
-export const PROCESS_ADVICE = 'run the other program on a node of its own, or skip this call in simulations';
-export const CHILD_PROCESS_FUNCTIONS = 'exec execFile execFileSync execSync fork spawn spawnSync';
 
 /** Builds a module whose `names` are refused. Its `harmless` members work. */
 function refused(name: string, names: string, advice: string, harmless: () => object = () => ({})) {
@@ -18,16 +14,6 @@ const inspector = refused('inspector', 'open waitForDebugger Session', 'debug th
 
 /** The modules that cannot be simulated. Packages import them without using them, so only their use is refused. */
 export const refusedModules: BuiltInModules = {
-  child_process: refused('child_process', `${CHILD_PROCESS_FUNCTIONS} ChildProcess`, PROCESS_ADVICE),
-  cluster: refused('cluster', 'fork Worker', 'start the server directly, and add nodes to the scenario', () =>
-    Object.assign(new EventEmitter(), {
-      ...{ isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} },
-      ...{ SCHED_NONE: 1, SCHED_RR: 2, schedulingPolicy: 2 },
-      setupPrimary() {},
-      setupMaster() {},
-      disconnect: (callback?: () => void) => callback?.(),
-    }),
-  ),
   domain: refused('domain', 'create createDomain Domain', 'use AsyncLocalStorage', () => ({ active: null })),
   inspector,
   'inspector/promises': inspector,

@@ -7,6 +7,7 @@ import { PathCalls } from './path-calls.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
+import { stdioOf } from '../children/stdio.js';
 
 const MEGABYTE = 1024 * 1024;
 /** Files are held in memory, so each host's files are limited to this total. */
@@ -101,7 +102,8 @@ export class Descriptors {
     const open = this.get(fd);
     const { inode } = open;
     if ((open.flags & ACCESS_MODE) === O_WRONLY) throw new Errno('EBADF');
-    if (inode instanceof CharacterDevice) return this.readDevice(inode, length);
+    if (inode instanceof CharacterDevice)
+      return (fd === 0 && this.process.local(stdioOf)[0]?.read(length)) || this.readDevice(inode, length);
     if (!(inode instanceof RegularFile)) throw new Errno('EISDIR');
     trackAccess(this.process, inode, 'read');
     const bytes = inode.read(position ?? open.position, length);
@@ -110,8 +112,12 @@ export class Descriptors {
   }
 
   write(fd: number, bytes: Uint8Array, position: number | null): void {
+    this.writeTo(this.get(fd), bytes, position);
+  }
+
+  /** The file may be one that the process has inherited from its parent. */
+  writeTo(open: OpenFile, bytes: Uint8Array, position: number | null): void {
     const { process } = this;
-    const open = this.get(fd);
     const { inode, flags } = open;
     if ((flags & ACCESS_MODE) === O_RDONLY) throw new Errno('EBADF');
     if (bytes.length === 0 || process.end !== null) return;

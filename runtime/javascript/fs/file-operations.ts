@@ -229,6 +229,11 @@ function* withFile<T>(files: Descriptors, file: unknown, options: Options, use: 
 }
 
 function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position: number | null): Task {
+  if ((fd === 1 || fd === 2) && files.isDevice(fd)) {
+    // Node's thread pool completes the write even if the process exits before the callback.
+    systemCall('write', () => files.write(fd, bytes, position));
+    return yield 'device';
+  }
   yield waitFor(files, fd, 'write');
   systemCall('write', () => files.write(fd, bytes, position));
   if (files.syncsWrites(fd)) yield* fsync(files, fd);

@@ -6,13 +6,22 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 const ACCESSES = ['read', 'append', 'write'] as const;
 type Access = (typeof ACCESSES)[number];
 
-/** Use it as `process.main.local(fileUses)`. */
-export function fileUses() {
+/** Use it as `process.root.local(fileUses)`. */
+function fileUses() {
   return {
+    /** The host's threads and child processes, numbered from 1 in the order of their starts. */
+    numbers: new WeakMap<SimulatedProcess, number>(),
     newestThread: 0,
-    /** The id of the newest thread at the time of each thread's latest access of each kind. */
+    /** The number of the newest thread at the time of each thread's latest access of each kind. */
     bySubject: new Map<Inode | string, Map<SimulatedProcess, Partial<Record<Access, number>>>>(),
   };
+}
+
+/** Records the start of a worker thread or a child process, and returns it. */
+export function trackStart(thread: SimulatedProcess): SimulatedProcess {
+  const uses = thread.root.local(fileUses);
+  uses.numbers.set(thread, ++uses.newestThread);
+  return thread;
 }
 
 /**
@@ -22,13 +31,17 @@ export function fileUses() {
  * @param subject an inode for the content of a file, or a path for its existence
  */
 export function trackAccess(thread: SimulatedProcess, subject: Inode | string, access: Access): void {
-  if (thread.threads === null) return;
-  const { newestThread, bySubject } = thread.main.local(fileUses);
+  const { numbers, newestThread, bySubject } = thread.root.local(fileUses);
+  if (newestThread === 0) return;
   if (!bySubject.has(subject)) bySubject.set(subject, new Map());
   const uses = bySubject.get(subject)!;
   for (const [other, latest] of uses) {
     if (other === thread || (thread === thread.main && other.end !== null)) continue;
-    if (ACCESSES.some((kind) => (kind !== access || kind === 'write') && (latest[kind] ?? -1) >= thread.threadId))
+    if (
+      ACCESSES.some(
+        (kind) => (kind !== access || kind === 'write') && (latest[kind] ?? -1) >= (numbers.get(thread) ?? 0),
+      )
+    )
       noteLimit(thread, 'file races');
   }
   uses.set(thread, { ...uses.get(thread), [access]: newestThread });

@@ -1,6 +1,7 @@
-import { CHILD_PROCESS_FUNCTIONS, PROCESS_ADVICE } from '../built-ins/refused-modules.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import { patchClass, refuseFunction, type Patch } from './patch.js';
+
+const PROCESS_ADVICE = 'import node:child_process in the program';
 
 /** Reading stays possible, because the module loader needs it. The audit refuses the asynchronous functions. */
 const FILE_CHANGES = 'appendFile copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink writeFile';
@@ -14,9 +15,9 @@ export function guardPatches(): Patch[] {
   const children = realModule<{ ChildProcess: { prototype: object } }>('child_process');
   return [
     refuseFunction(children.ChildProcess.prototype, 'spawn', 'a child process', PROCESS_ADVICE),
-    ...CHILD_PROCESS_FUNCTIONS.split(' ')
-      .filter((name) => name.endsWith('Sync'))
-      .map((name) => refuseFunction(children, name, `child_process.${name}`, PROCESS_ADVICE)),
+    ...['execFileSync', 'execSync', 'spawnSync'].map((name) =>
+      refuseFunction(children, name, `child_process.${name}`, PROCESS_ADVICE),
+    ),
     ...FILE_CHANGES.split(' ').map((name) =>
       refuseFunction(realModule('fs'), `${name}Sync`, `the real fs.${name}Sync`, FILE_ADVICE),
     ),

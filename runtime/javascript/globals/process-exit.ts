@@ -13,10 +13,13 @@ export const SIGTERM_STATUS = SIGNAL_STATUS + constants.signals.SIGTERM;
 type Status = number | string | null | undefined;
 type ProcessEmitter = EventEmitter & { exitCode?: Status; _exiting?: boolean; pid: number };
 
+const signalReceiver = (): { self?: ProcessEmitter } => ({});
+
 /** Returns the members of `process` that end it, and routes its uncaught errors to the program's listeners. */
 export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): object {
   let capture: ((error: unknown) => void) | null = null;
   let exitCode: unknown;
+  process.local(signalReceiver).self = self;
   Object.defineProperty(self, 'exitCode', {
     get: () => exitCode,
     set: (code: unknown) => (exitCode = checkedStatus(code)),
@@ -35,7 +38,7 @@ export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): ob
     exit: (...given: [Status?]) => endProcess(process, self, given.length === 0 ? self.exitCode : given[0]),
     reallyExit: (code = 0) => terminate(process, code),
     abort: () => terminate(process, SIGNAL_STATUS + constants.signals.SIGABRT),
-    kill: (pid: number, signal: string | number = 'SIGTERM') => kill(process, self, pid, signal),
+    kill: (pid: number, signal: string | number = 'SIGTERM') => kill(process, pid, signal),
     setUncaughtExceptionCaptureCallback: (callback: typeof capture) => void (capture = callback),
     hasUncaughtExceptionCaptureCallback: () => capture !== null,
   };
@@ -49,7 +52,7 @@ export function termination(): { isRequested: boolean } {
 /** Handles a SIGTERM from outside. Without a listener, it ends the process and no `exit` listener runs. */
 export function requestTermination(process: SimulatedProcess, self: ProcessEmitter): void {
   process.local(termination).isRequested = true;
-  kill(process, self, self.pid, 'SIGTERM');
+  kill(process, self.pid, 'SIGTERM');
 }
 
 /** Runs the `exit` listeners, which may change the status, and ends the process. */
@@ -96,15 +99,44 @@ function terminate(process: SimulatedProcess, code: number): never {
   throw new Error(`the process has exited with status ${code}`);
 }
 
-function kill(process: SimulatedProcess, self: ProcessEmitter, pid: number, signal: string | number): true {
-  const [name, number] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
-  if (name === undefined && signal !== 0) throw nodeError(TypeError, 'ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`);
-  if (Number(pid) !== self.pid && pid !== 0) {
+function kill(process: SimulatedProcess, pid: number, signal: string | number): true {
+  const name = signalName(signal);
+  const { root } = process;
+  if (Number(pid) === process.pid || pid === 0) return (raise(process, name), true);
+  // A negative number names a process group, which is taken to be a process and its descendants.
+  const targets: SimulatedProcess[] = [];
+  for (const one of [root, ...root.descendants])
+    if (one.pid === Math.abs(pid) || (pid < 0 && targets.some((target) => target.pid === one.parentPid)))
+      targets.push(one);
+  if (targets.length === 0)
     throw Object.assign(nodeError(Error, 'ESRCH', 'kill ESRCH'), { errno: -3, syscall: 'kill' });
-  }
-  if (name === undefined) return true;
-  if (name === 'SIGSTOP') throw process.refuse('process.kill with SIGSTOP', 'add a pause fault to the scenario');
-  if (name !== 'SIGKILL' && self.listenerCount(name) > 0) process.soon(() => self.emit(name, name, number));
-  else if (!IGNORED_SIGNALS.includes(name)) terminate(process, SIGNAL_STATUS + number!);
+  for (const target of targets) sendSignal(process, target, name);
   return true;
+}
+
+/** Returns undefined for signal 0, which only tests whether a process exists. */
+export function signalName(signal: string | number): NodeJS.Signals | undefined {
+  const [name] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
+  if (name === undefined && signal !== 0) throw nodeError(TypeError, 'ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`);
+  return name as NodeJS.Signals | undefined;
+}
+
+export function signalExit(signal: NodeJS.Signals) {
+  return { kind: 'exit', code: SIGNAL_STATUS + constants.signals[signal], signal } as const;
+}
+
+export function sendSignal(sender: SimulatedProcess, target: SimulatedProcess, name: NodeJS.Signals | undefined): void {
+  if (sender.end === null && name !== undefined) target.after(0, () => raise(target, name), name);
+}
+
+function raise(process: SimulatedProcess, name: NodeJS.Signals | undefined): void {
+  if (name === undefined) return;
+  if (name === 'SIGSTOP') throw process.refuse('process.kill with SIGSTOP', 'add a pause fault to the scenario');
+  const { self } = process.local(signalReceiver);
+  if (name !== 'SIGKILL' && self?.listenerCount(name))
+    process.soon(() => self.emit(name, name, constants.signals[name]));
+  else if (!IGNORED_SIGNALS.includes(name)) {
+    process.end ??= signalExit(name);
+    terminate(process, signalExit(name).code);
+  }
 }

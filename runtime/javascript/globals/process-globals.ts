@@ -17,7 +17,7 @@ export const COMPUTER = {
   memoryUsage: { rss: 64 * MIB, heapTotal: 32 * MIB, heapUsed: 16 * MIB, external: 2 * MIB, arrayBuffers: MIB },
 } as const;
 
-const EXEC_PATH = '/usr/local/bin/node';
+export const EXEC_PATH = '/usr/local/bin/node';
 const DEFAULT_ENV = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: COMPUTER.user.homedir, TZ: 'UTC' };
 /** A host has been up for an hour at the start of a run. Programs often take a time of 0 to mean "not set". */
 const BOOT_AGE_US = 3600 * US_PER_SECOND;
@@ -82,11 +82,11 @@ export class ProcessObject extends EventEmitter {
 }
 
 /** The version is the real one, because packages use it to decide which of Node's features they can call. */
-function identity({ host, program }: SimulatedProcess) {
+function identity({ pid, parentPid, program }: SimulatedProcess) {
   const { uid, gid } = COMPUTER.user;
   return {
-    pid: 1000 * (host.machine.index + 1) + host.starts,
-    ppid: 1,
+    pid,
+    ppid: parentPid,
     title: 'node',
     platform: 'linux',
     arch: 'x64',

@@ -1,5 +1,7 @@
+import { Buffer } from 'node:buffer';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
+import { stdioOf, type Stdio } from '../children/stdio.js';
 import { trackCode } from '../process/code-tracker.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { Referenced } from '../process/timers.js';
@@ -18,13 +20,16 @@ class Output {
   receiver: ((text: string) => void) | null = null;
   private writable: Writable | null = null;
   private burst = { time: -1, chars: 0 };
+  private readonly stdio: Stdio;
   private lateWrites = 0;
   private decoder: StringDecoder | null = null;
 
   constructor(
     private readonly process: SimulatedProcess,
     private readonly fd: OutputDescriptor,
-  ) {}
+  ) {
+    this.stdio = process.local(stdioOf);
+  }
 
   get stream(): Writable {
     return (this.writable ??= new OutputStream(this.fd, (chunk) => this.write(chunk)));
@@ -32,7 +37,7 @@ class Output {
 
   /** False if nothing would see the output, so that formatting it would be wasted. */
   get isObserved(): boolean {
-    return this.receiver !== null || this.process.host.cluster.isTraced || this.isIntercepted;
+    return (this.receiver ?? this.stdio[this.fd]) !== null || this.process.host.cluster.isTraced || this.isIntercepted;
   }
 
   /** True if the program has replaced the stream's `write`, to capture what the console prints. */
@@ -43,6 +48,8 @@ class Output {
   write(data: string | Uint8Array): void {
     if (this.process.end !== null && ++this.lateWrites > LATE_WRITES_MAX) throw new Error('the process has ended');
     if (this.process.end !== null || !this.isObserved) return;
+    const sink = this.stdio[this.fd];
+    if (sink !== null) return sink.write(Buffer.from(data), this.process);
     const text = typeof data === 'string' ? data : (this.decoder ??= new StringDecoder()).write(data as Buffer);
     trackCode(this.process);
     if (this.receiver !== null) this.receiver(text);
@@ -88,13 +95,14 @@ export function outputOf(process: SimulatedProcess, fd: OutputDescriptor): Outpu
   return process.local(outputs)[fd];
 }
 
-/** Standard input, which stays open and empty unless a built-in program pushes to `process.local(standardInput)`. */
+/** Standard input, which stays open and empty unless it is a pipe, or a built-in program pushes to it. */
 export function standardInput(process: SimulatedProcess): Readable {
   const stream = new Readable({ read() {} });
+  process.local(stdioOf)[0]?.feed(process, stream);
   const reference = new Referenced();
   const isRead = (): boolean => stream.readableFlowing === true || stream.listenerCount('readable') > 0;
   process.handles.add({
-    isLocal: process.main !== process,
+    isLocal: process.root !== process,
     keepsAlive: () => reference.hasRef() && !stream.destroyed && isRead(),
   });
   return Object.assign(stream, {

@@ -16,6 +16,7 @@ import { hiddenKey } from './hidden-key.js';
 import { listenSites, ServerHandle } from './server-handle.js';
 import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
 import { listenError } from './system-errors.js';
+import { clusterMembership } from './shared-ports.js';
 
 type SocketCall = PatchedCall<NodeSocket>;
 type NetInternals = { _normalizeArgs(args: unknown[]): unknown[] };
@@ -149,4 +150,6 @@ function listen(
   self._handle = handle;
   if (process.host.cluster.locatedWaits !== undefined) listenSites.set(self, programFrames(true));
   original.call(self, address, port, given ? addressType : 6, backlog, fd, flags);
+  const { onListening } = process.local(clusterMembership);
+  onListening?.(self, { addressType, address: given, port: port || (self.address() as Net.AddressInfo).port });
 }

@@ -9,6 +9,7 @@ import { SocketHandle } from './socket-handle.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack, type Listener } from '../../system/net/tcp-stack.js';
 import type { StackFrame } from '../../../engine/stack-frames.js';
+import { clusterMembership, type BoundPort } from './shared-ports.js';
 
 /** The code that made each server listen. It is recorded only in a run that locates waits. */
 export const listenSites = new WeakMap<object, readonly StackFrame[]>();
@@ -28,8 +29,8 @@ export class ServerHandle extends Referenced {
   readonly isListening = true;
   readonly #process: SimulatedProcess;
   readonly #scope = captureScope();
-  #listener: Listener | null = null;
-  #file: { readonly path: string; readonly inode: Inode } | null = null;
+  #port: BoundPort | null = null;
+  #file: Inode | null = null;
 
   constructor(process: SimulatedProcess) {
     super();
@@ -38,14 +39,17 @@ export class ServerHandle extends Referenced {
 
   /** Binds the socket and starts to accept connections. Returns an error code if that fails. */
   open(binding: Binding): string | null {
-    const accept = (connection: TcpConnection): void =>
-      this.#process.soon(() => this.#scope.runInAsyncScope(() => this.#accept(connection)));
-    const name = binding.port === UNIX_PORT ? createSocketFile(this.#process, binding.address) : binding;
-    if (typeof name === 'string') return name;
-    if ('inode' in name) this.#file = { path: binding.address, inode: name.inode };
-    const listener = this.#process.host.device(TcpStack).listen({ ...binding, address: name.address, accept });
-    if (typeof listener === 'string') return listener;
-    this.#listener = listener;
+    const process = this.#process;
+    const accept = (connection: TcpConnection): void => {
+      // The kernel may have completed the handshake while the node was paused, before a child ended.
+      if (process.end !== null && process.main !== process.root) return connection.reset();
+      process.soon(() => this.#scope.runInAsyncScope(() => this.#accept(connection)));
+    };
+    const bind = (onConnection: Listener['accept']) => this.#bind({ ...binding, accept: onConnection });
+    const { ports } = process.local(clusterMembership);
+    const port = ports?.join(process, `${binding.address} ${binding.port}`, accept, bind) ?? bind(accept);
+    if (typeof port === 'string') return port;
+    const { listener } = (this.#port = port);
     this.#process.handles.add(this);
     if (listener.port !== UNIX_PORT)
       this.getsockname = (out) => (Object.assign(out, addressInfo(listener, isIpv6(listener.address))), 0);
@@ -53,9 +57,8 @@ export class ServerHandle extends Referenced {
   }
 
   close(): void {
-    if (this.#listener !== null) this.#process.host.device(TcpStack).unlisten(this.#listener);
-    if (this.#file !== null) removeSocketFile(this.#process, this.#file.path);
-    this.#listener = this.#file = null;
+    this.#port?.release(this.#process);
+    this.#port = this.#file = null;
     this.#process.handles.delete(this);
   }
 
@@ -67,8 +70,7 @@ export class ServerHandle extends Referenced {
 
   /** Makes a Unix socket readable or writable for all users. */
   fchmod(mode: number): number {
-    if (this.#file !== null)
-      this.#file.inode.permissions |= (mode & READABLE ? 0o444 : 0) | (mode & WRITABLE ? 0o222 : 0);
+    if (this.#file !== null) this.#file.permissions |= (mode & READABLE ? 0o444 : 0) | (mode & WRITABLE ? 0o222 : 0);
     return 0;
   }
 
@@ -80,8 +82,21 @@ export class ServerHandle extends Referenced {
     return this.hasRef();
   }
 
+  #bind(wanted: Listener): BoundPort | string {
+    const name = wanted.port === UNIX_PORT ? createSocketFile(this.#process, wanted.address) : wanted;
+    if (typeof name === 'string') return name;
+    if ('inode' in name) this.#file = name.inode;
+    const stack = this.#process.host.device(TcpStack);
+    const listener = stack.listen({ ...wanted, address: name.address });
+    const release = (closer: SimulatedProcess): void => {
+      stack.unlisten(listener as Listener);
+      if ('inode' in name) removeSocketFile(closer, wanted.address);
+    };
+    return typeof listener === 'string' ? listener : { listener, release };
+  }
+
   #accept(connection: TcpConnection): void {
-    if (this.#listener === null) return connection.reset();
-    this.onconnection(0, new SocketHandle(this.#process).attach(connection, isIpv6(this.#listener.address)));
+    if (this.#port === null) return connection.reset();
+    this.onconnection(0, new SocketHandle(this.#process).attach(connection, isIpv6(this.#port.listener.address)));
   }
 }

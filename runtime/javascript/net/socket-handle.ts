@@ -248,7 +248,8 @@ export class SocketHandle extends Referenced {
 
   #queuePoll(): void {
     const process = this.#process;
-    if (running.process?.main !== process.main) {
+    if (process.main.end !== null && process.main !== process.root) return;
+    if (running.process?.root !== process.root) {
       // The kernel has timed out between steps.
       process.after(0, () => this.#queuePoll(), 'a TCP timeout');
       process.timers.flush();

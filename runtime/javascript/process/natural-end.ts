@@ -25,7 +25,7 @@ export function endIfIdle(process: SimulatedProcess): void {
   // As on Node 24, an `exitCode` of 0 does not hide the unsettled `await`. On Node 20 it does.
   const status = process.isLoading && Number(self.exitCode ?? 0) === 0 ? UNSETTLED_STATUS : self.exitCode;
   const hasListeners = self.listenerCount('beforeExit') + self.listenerCount('exit') > 0;
-  const mustEnd = process.main !== process || process.local(termination).isRequested;
+  const mustEnd = process.root !== process || process.local(termination).isRequested;
   if (Number(status ?? 0) !== 0 || hasListeners || process.hasCallbacks() || mustEnd)
     process.step(() => endProcess(process, self, status));
 }

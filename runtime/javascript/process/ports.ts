@@ -46,9 +46,22 @@ class Ports {
 
   constructor(private readonly process: SimulatedProcess) {}
 
+  get isServing(): boolean {
+    return this.functions !== null;
+  }
+
+  /** The ports of the node's own process, which hold what all its processes share. */
+  private get shared(): Ports {
+    return this.process.root.local(portsOf);
+  }
+
+  awaits(id: number): boolean {
+    return this.open.has(id);
+  }
+
   keepsAlive(): boolean {
     // A program cannot close `serve` as it would close a server, so a shutdown does that.
-    return (this.functions !== null && !this.process.local(termination).isRequested) || this.open.size > 0;
+    return (this.functions !== null && !this.process.root.local(termination).isRequested) || this.open.size > 0;
   }
 
   backends(port: string): readonly Backend[] {
@@ -67,7 +80,7 @@ class Ports {
 
   /** Handles the result of a call. The engine reports one for each call, unless the process has died. */
   settle(id: number, result: CallResult): void {
-    this.open.get(id)!(result);
+    this.open.get(id)?.(result);
     this.open.delete(id);
   }
 
@@ -75,10 +88,10 @@ class Ports {
     this.nodeFor('serve');
     const { name } = this.process.host;
     const given = functionsOf(functions);
-    const missing = this.requests.find((request) => !given.includes(request));
+    const missing = this.shared.requests.find((request) => !given.includes(request));
     if (this.functions !== null)
       throw this.mistake(`${name} calls splitbrain.serve twice`, 'pass all functions in one call');
-    if (this.requests.length === 0)
+    if (this.shared.requests.length === 0)
       throw this.mistake(
         `${name} calls splitbrain.serve, but its programs declare no requests`,
         `add requests: [${given.join(', ')}] next to programs`,
@@ -94,7 +107,7 @@ class Ports {
   /** Handles a request from a client or another part. A program that is still starting refuses it. */
   receive({ ref, name: request, args, session }: AnyRequest): void {
     const { process, functions } = this;
-    const relay = (outcome: RequestOutcome): void => this.afterStall(() => this.node!.relay(ref, outcome));
+    const relay = (outcome: RequestOutcome): void => this.afterStall(() => this.shared.node!.relay(ref, outcome));
     if (functions === null)
       return relay({ outcome: 'failed', reason: `${process.host.name} has not called splitbrain.serve` });
     const complete = (outcome: CallOutcome): void => relay(outcomeOf(outcome));
@@ -107,7 +120,7 @@ class Ports {
   /** @returns the number that identifies the call's result */
   private send(port: string, request: string, args: Plain, options: CallOptions): number {
     const node = this.nodeFor('call');
-    const id = ++this.callCount;
+    const id = ++this.shared.callCount;
     this.afterStall(() => {
       try {
         if (this.process.beginCall('send', `to ${port}`)) node.call(port, request, args, id, options);
@@ -145,7 +158,7 @@ class Ports {
   }
 
   private nodeFor(hook: string): Caller {
-    if (this.node !== null) return this.node;
+    if (this.shared.node !== null) return this.shared.node;
     throw this.mistake(
       `the client ${this.process.host.name} uses splitbrain.${hook}, which only nodes can use`,
       'without a client file, clients send their requests to the functions of splitbrain.serve',

@@ -22,7 +22,7 @@ export type ProcessEnd =
   | { readonly kind: 'killed'; readonly note: string }
   | { readonly kind: 'exception'; readonly error: unknown }
   /** An expected exit is the documented answer of a service to a fault, so it is no violation whatever its code. */
-  | { readonly kind: 'exit'; readonly code: number; readonly isExpected?: true }
+  | { readonly kind: 'exit'; readonly code: number; readonly isExpected?: true; readonly signal?: string }
   | { readonly kind: 'refusal'; readonly error: UsageError };
 
 /** A source of events other than a timer, such as a socket. */
@@ -33,12 +33,14 @@ export interface Handle {
   readonly isListening?: boolean;
   /** True if all of the handle's events come from its own host. */
   readonly isLocal?: boolean;
-  /** Called if the handle is still open when its worker thread ends. */
+  /** Called if the handle is still open when its worker thread or child process ends. */
   close?(): void;
 }
 
 /** The scheduler of a process that has started a worker thread, or has blocked. */
 export interface Threads {
+  /** The main thread and the live workers. */
+  readonly all: readonly SimulatedProcess[];
   /** True while a thread is in `Atomics.wait`, so that its callback is on the stack. */
   readonly isBlocked: boolean;
   /** Runs a callback of one thread while another is blocked. */
@@ -81,6 +83,14 @@ export class SimulatedProcess extends Process {
   /** The main thread of the process, which may be this one. */
   readonly main: SimulatedProcess;
   readonly threadId: number;
+  /** The node's own process, from which all others on its host descend. */
+  readonly root: SimulatedProcess;
+  /** The other live processes of the host. Only the root lists them. */
+  readonly descendants = new Set<SimulatedProcess>();
+  readonly pid: number;
+  readonly parentPid: number;
+  /** The file or the command that the process is running, for messages. */
+  title = this.program;
   threads: Threads | null = null;
   /** Takes the place of Node's queue of ticks, while that queue serves another thread. */
   heldTicks: (() => void)[] | null = null;
@@ -104,12 +114,19 @@ export class SimulatedProcess extends Process {
     host: Host,
     program: string,
     env: Process['env'],
-    worker?: { readonly main: SimulatedProcess; readonly id: number },
+    origin?:
+      | { readonly main: SimulatedProcess; readonly id: number }
+      | { readonly parent: SimulatedProcess; readonly pid: number },
   ) {
-    super(host, program, env, worker?.main);
+    const [worker, child] = origin && 'main' in origin ? [origin] : [undefined, origin];
+    super(host, program, env, worker?.main ?? child?.parent, worker !== undefined);
+    this.root = (worker?.main ?? child?.parent)?.root ?? this;
+    this.pid = (worker?.main ?? child)?.pid ?? 1000 * (host.machine.index + 1) + host.starts;
+    this.parentPid = worker?.main.parentPid ?? child?.parent.pid ?? 1;
     this.main = worker?.main ?? this;
     this.threadId = worker?.id ?? 0;
-    this.timers = new Timers(host.machine, worker === undefined ? '' : `thread ${worker.id}: `);
+    const prefix = this.main === this.root ? '' : `process ${this.pid}: `;
+    this.timers = new Timers(host.machine, worker === undefined ? prefix : `${prefix}thread ${worker.id}: `);
     this.position = new LoopPosition(this.timers);
   }
 
@@ -285,6 +302,19 @@ export class SimulatedProcess extends Process {
         this.uncaught(error);
       }
     }
+  }
+
+  override waitId(id: string): string {
+    return super.waitId(this.main.timers.prefix + id);
+  }
+
+  /** Closes the handles and cancels the timers of a thread or a child that has ended. */
+  release(end: ProcessEnd): void {
+    // The system calls of a process that has ended would have no effect.
+    this.end = null;
+    for (const handle of this.handles) handle.close?.();
+    this.end = end;
+    this.timers.disarmAll();
   }
 
   dispose(): void {

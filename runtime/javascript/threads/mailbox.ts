@@ -19,6 +19,9 @@ export class Mailbox<T> {
   private dispatch = (): void => {};
   private isSignalled = false;
 
+  /** @param description names a delivery in traces */
+  constructor(private readonly description = 'a message between threads') {}
+
   setReader(reader: Reader<T> | null): void {
     this.reader = reader;
     this.isSignalled = false;
@@ -55,7 +58,7 @@ export class Mailbox<T> {
         this.isSignalled = false;
         for (let i = this.eventCount; i > 0; i--) thread.soon(dispatch);
       };
-      thread.after(drawLatency(thread), wake, 'a message between threads').unref();
+      thread.after(drawLatency(thread), wake, this.description).unref();
     }
   }
 

@@ -7,7 +7,7 @@ import { SimulatedProcess, type ProcessEnd, type Threads } from '../process/simu
 import type { Timeout } from '../process/timers.js';
 import { Microtasks } from './microtasks.js';
 import { noteLimitAtCrash } from '../process/limits.js';
-import { fileUses } from '../fs/file-races.js';
+import { trackStart } from '../fs/file-races.js';
 
 const THREADS_MAX = 256;
 /** A blocked thread may hold up another thread this long, as the scheduler of a busy computer could. */
@@ -27,6 +27,9 @@ export const STOPPED: ProcessEnd = { kind: 'exit', code: 1 };
 
 const WAIT_ADVICE =
   'use Atomics.waitAsync or messages; for piscina and tinypool, add env: { PISCINA_DISABLE_ATOMICS: 1 } to the scenario';
+
+const CHILD_ADVICE =
+  'use the asynchronous form, or run the command first, as in: programs: npm run migrate && npm start';
 
 /** A call of `Atomics.wait`. */
 export interface Wait {
@@ -66,7 +69,7 @@ class ThreadGroup implements Threads {
     return this.waits.size > 0;
   }
 
-  private get all(): SimulatedProcess[] {
+  get all(): SimulatedProcess[] {
     return [this.main, ...this.workers.keys()];
   }
 
@@ -78,11 +81,22 @@ class ThreadGroup implements Threads {
     const { main, workers } = this;
     if (workers.size === THREADS_MAX)
       throw parent.refuse(`more than ${THREADS_MAX} worker threads`, 'use a smaller pool');
+    if (parent.main !== main) throw parent.refuse('a Worker in a synchronous child process', CHILD_ADVICE);
     const worker = new SimulatedProcess(main.host, main.program, env, { main, id: ++this.lastId });
     worker.threads = this;
-    main.local(fileUses).newestThread = worker.threadId;
+    trackStart(worker);
     workers.set(worker, onEnd);
     return worker;
+  }
+
+  /** Blocks a thread until a new child process has ended, or until a time. Meanwhile the child runs like a worker. */
+  awaitChild(thread: SimulatedProcess, child: SimulatedProcess, until: Micros): void {
+    const wait = { until, isNotified: false };
+    child.threads = this;
+    this.workers.set(child, () => (wait.isNotified = true));
+    this.block(thread, wait, (obstacle) =>
+      thread.refuse(`a synchronous child process ${obstacle.replace('another thread', 'the child')}`, CHILD_ADVICE),
+    );
   }
 
   nest(thread: SimulatedProcess, callback: () => void): void {
@@ -141,9 +155,13 @@ class ThreadGroup implements Threads {
    * Returns when the wait is over.
    * @throws Error if the thread has ended meanwhile, or if the wait cannot be simulated
    */
-  block(thread: SimulatedProcess, wait: Wait): void {
+  block(
+    thread: SimulatedProcess,
+    wait: Wait,
+    refuse = (obstacle: string): Error => thread.refuse(`Atomics.wait ${obstacle}`, WAIT_ADVICE),
+  ): void {
     const { machine } = thread.host;
-    if (machine.isClient) throw thread.refuse('Atomics.wait in a client', WAIT_ADVICE);
+    if (machine.isClient) throw refuse('in a client');
     const { heldTicks } = thread;
     const ticks = (thread.heldTicks ??= []);
     const obstacle = this.runOthers(thread, wait, () => thread.end !== null || hasEnded(this.main));
@@ -151,8 +169,7 @@ class ThreadGroup implements Threads {
     if (heldTicks === null) for (const tick of ticks) realProcess.nextTick(tick);
     if (hasEnded(this.main)) thread.end ??= STOPPED;
     if (obstacle !== null && thread.end === null) {
-      if (thread !== this.main || this.exit === 'not begun')
-        throw thread.refuse(`Atomics.wait ${obstacle}`, WAIT_ADVICE);
+      if (thread !== this.main || this.exit === 'not begun') throw refuse(obstacle);
       this.exit = 'cut short';
       thread.end = SUSPENDED;
       machine.reportNotChecked('exit listeners', `one was cut short at ${callSite()}, where it waits ${obstacle}`);
@@ -247,11 +264,7 @@ class ThreadGroup implements Threads {
       const { end } = worker;
       if (end === null || isFatal(end) || worker.isInStep || this.waits.has(worker)) continue;
       this.workers.delete(worker);
-      // The system calls of a thread that has ended would have no effect.
-      worker.end = null;
-      for (const handle of worker.handles) handle.close?.();
-      worker.end = end;
-      worker.timers.disarmAll();
+      worker.release(end);
       worker.dispose();
       onEnd();
     }

@@ -270,3 +270,13 @@ describe('the isolation of real processes', () => {
     },
   );
 });
+
+it('a command line runs with its arguments and variables, unless it has several commands', async () => {
+  const app = 'splitbrain.mark(process.env.A + globalThis.b + process.argv[2])';
+  place.write('b.mjs', 'globalThis.b = 2');
+  writeRepro({ app }, { programs: 'A=1 node --import ./b.mjs app.cjs 3' });
+  expect(await replayReal('--trace', 'real.jsonl')).toMatchObject({ simulatedNodes: [] });
+  expect(marksIn('real.jsonl')).toEqual([expect.stringContaining('app 123')]);
+  writeRepro({ app }, { programs: './b.mjs && ./b.mjs' });
+  expect((await place.run(['replay', 'repro.json', '--real'])).stderr).toContain('only one file on each node');
+});

@@ -40,8 +40,7 @@ describe('a refusal names the API and the line', () => {
   const ecKey = crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
   const pem = JSON.stringify(ecKey.export({ format: 'pem', type: 'pkcs8' }));
   test.each([
-    ['child_process.spawn', "require('child_process').spawn('true')"],
-    ['cluster.fork', "require('cluster').fork()"],
+    ['send with a socket or a server', "require('child_process').fork('x').send(1, {})"],
     ['URL.createObjectURL', 'URL.createObjectURL(new Blob([]))'],
     ['crypto.generateKeyPair for rsa keys', "require('crypto').generateKeyPairSync('rsa', { modulusLength: 512 })"],
     ['crypto.sign with a randomized', `require('crypto').sign('sha256', Buffer.from('a'), ${pem})`],

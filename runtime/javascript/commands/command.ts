@@ -1,0 +1,53 @@
+import { isAbsolute, posix, relative, resolve } from 'node:path';
+import { WORKING_DIRECTORY } from '../fs/project-image.js';
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** The descriptors of the shell to which a command's standard output and standard error go. Null is `/dev/null`. */
+export type Outputs = Readonly<Record<1 | 2, 1 | 2 | null>>;
+
+/** The state that a command inherits from its shell. */
+export interface CommandContext {
+  /** The real folder that `/data` shows. */
+  readonly project: string;
+  /** The working directory on the simulated disk. */
+  readonly cwd: string;
+  readonly env: Variables;
+  readonly outputs: Outputs;
+  /** True if no command can follow, so that this one takes over the shell's process. */
+  readonly isLast: boolean;
+  /** The scenario's folder, for a command that is written in the scenario itself. */
+  readonly base?: string | undefined;
+  /** The names of the package scripts that have led to the command, outermost first. */
+  readonly scripts: readonly string[];
+}
+
+/** The reason why a command cannot run. */
+export class CommandError extends Error {
+  /** @param status the exit status that a parent process sees */
+  constructor(
+    message: string,
+    readonly hint?: string,
+    readonly status = 127,
+  ) {
+    super(message);
+  }
+}
+
+type Location = Pick<CommandContext, 'project' | 'cwd'>;
+
+/** Returns the path on the real disk that a command means. */
+export function sourcePath({ project, cwd }: Location, path = '.'): string {
+  const real = (one: string): string =>
+    isWithin(one, WORKING_DIRECTORY) && !isWithin(one, project) ? project + one.slice(WORKING_DIRECTORY.length) : one;
+  return resolve(real(cwd), real(path));
+}
+
+/** Returns the path under which a process sees a real folder. */
+export function simulatedPath({ project }: Location, folder: string): string {
+  return isWithin(folder, project) ? posix.join(WORKING_DIRECTORY, relative(project, folder)) : folder;
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return isAbsolute(path) && !/^\.\.([/\\]|$)/.test(relative(folder, path));
+}

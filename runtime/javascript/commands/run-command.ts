@@ -1,0 +1,52 @@
+import { dirname, resolve } from 'node:path';
+import { processTable } from '../children/process-table.js';
+import { connectStdio, redirected, stdioOf } from '../children/stdio.js';
+import { ProjectImage, WORKING_DIRECTORY } from '../fs/project-image.js';
+import { processObject, workingDirectory } from '../globals/process-globals.js';
+import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
+import type { CommandContext, Variables } from './command.js';
+import type { Execution } from './shell.js';
+
+/** Returns the real folder that the working directory shows to a program. */
+export function projectOf(program: string): string {
+  return ProjectImage.of(program).sourceOf(`${WORKING_DIRECTORY}/.`) ?? outsideProcess(() => dirname(resolve(program)));
+}
+
+/** Returns the context of a command that a process starts. */
+export function contextOf(process: SimulatedProcess): CommandContext {
+  return {
+    project: projectOf(process.program),
+    cwd: process.local(workingDirectory).path,
+    env: { ...process.local(processObject).env } as Variables,
+    outputs: { 1: 1, 2: 2 },
+    isLast: true,
+    scripts: [],
+  };
+}
+
+/**
+ * Makes a new process the shell of a command. Each call of `node` is a child, except that the last one takes over the
+ * process, as with `exec`. In `migrate && serve`, the server is therefore the process that receives signals.
+ */
+export function runCommand(process: SimulatedProcess, execution: Execution, status = 0): void {
+  const next = execution.next(status);
+  if (next.done === true) return void (process.end ??= { kind: 'exit', code: next.value });
+  const table = processTable(process);
+  const call = next.value;
+  const stdio = redirected(process.local(stdioOf), call.context.outputs);
+  if (call.context.isLast) {
+    connectStdio(process, stdio);
+    return table.runNode(process, call);
+  }
+  const waiting = { isLocal: true, keepsAlive: () => true };
+  process.handles.add(waiting);
+  const child = table.spawn(
+    process,
+    () => table.runNode(child, call),
+    ({ code }) => {
+      process.handles.delete(waiting);
+      runCommand(process, execution, code);
+    },
+  );
+  connectStdio(child, stdio);
+}

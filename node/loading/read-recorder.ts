@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import Module, { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { toolActivity } from '../../runtime/system/tool-activity.js';
 import { isYaml } from '../files/files.js';
 import { sourceFiles } from './code-version.js';
 import { COMPILE_CACHE } from './compile-cache.js';
@@ -72,6 +73,8 @@ export class ReadRecorder {
   }
 
   private install(): void {
+    // What a compiler reads depends on the state of its cache.
+    toolActivity.subscribe((isBuilding) => void (this.isBusy = isBuilding === true));
     for (const [detail, names] of Object.entries(FUNCTIONS)) {
       for (const name of names) {
         const before = ([path, options]: unknown[]): void => {

@@ -42,15 +42,15 @@ export function jobContext(
     }
     return key;
   };
+  let watched = 0;
+  toolActivity.subscribe((isBuilding) => {
+    watched = Atomics.exchange(progress, SHARED.handler, isBuilding ? 0 : watched);
+  });
   const underWatch: JobContext['underWatch'] = async (loaded) => {
-    const watchUnless = (isBuilding: unknown): void =>
-      void Atomics.store(progress, SHARED.handler, isBuilding ? 0 : LOADING);
-    watchUnless(false);
-    toolActivity.subscribe(watchUnless);
+    Atomics.store(progress, SHARED.handler, LOADING);
     try {
       return await loaded();
     } finally {
-      toolActivity.unsubscribe(watchUnless);
       Atomics.store(progress, SHARED.handler, 0);
     }
   };

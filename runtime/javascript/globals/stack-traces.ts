@@ -1,5 +1,7 @@
 import { programFileOf } from '../process/call-site.js';
-import { patchFunction, patchValue, type Patch } from './patch.js';
+import { running } from '../process/simulated-process.js';
+import { compilerOutputs, sourcePosition } from '../process/source-positions.js';
+import { patchValue, type Patch } from './patch.js';
 
 /** The length of a stack trace, as in Node. */
 const FRAMES_MAX = 10;
@@ -15,17 +17,23 @@ export function stackTracePatches(): Patch[] {
   if (typeof Error.prepareStackTrace !== 'function') return [];
   return [
     patchValue(Error, 'stackTraceLimit', () => COLLECTED_MAX),
-    patchFunction(Error, 'prepareStackTrace', ({ original }, error: unknown, sites: readonly NodeJS.CallSite[]) => {
+    patchValue(Error, 'prepareStackTrace', (found) => (error: unknown, sites: readonly NodeJS.CallSite[]) => {
+      const original = found as (error: unknown, sites: readonly NodeJS.CallSite[]) => string;
+      // V8 formats a stack on first use, which for an uncaught exception is after the step.
+      if (running.process === null && !sites.some((site) => compilerOutputs.has(site.getFileName() ?? '')))
+        return original(error, sites);
       const shown = sites.filter((site) => programFileOf(site) !== undefined).slice(0, FRAMES_MAX);
-      return [original(error, []), ...shown.map(describe)].join('\n    at ');
+      return [original(error, []), ...shown.flatMap((site) => describe(site) ?? [])].join('\n    at ');
     }),
   ];
 }
 
 /** V8's own text varies: a frame that Node 22 calls `Function.handle` is `router.handle` in Node 24. */
-function describe(site: NodeJS.CallSite): string {
+function describe(site: NodeJS.CallSite): string | undefined {
+  const at = sourcePosition(site.getFileName()!, site.getLineNumber()!, site.getColumnNumber()!);
+  if (at === undefined) return undefined;
   const prefix = site.isAsync() ? 'async ' : site.isConstructor() ? 'new ' : '';
-  const position = `${site.getFileName()}:${site.getLineNumber()}:${site.getColumnNumber()}`;
+  const position = `${site.getFileName()}:${at.line}:${at.column}`;
   const name = site.getFunctionName();
   return prefix + (name ? `${name} (${position})` : position);
 }

@@ -3,14 +3,14 @@ import { compileFunction } from 'node:vm';
 import { withCachedBcryptjs } from '../addons/bcryptjs.js';
 import { programFiles } from '../process/call-site.js';
 import { outsideProcess } from '../process/simulated-process.js';
+import { noteCompilerOutput, sourcePosition } from '../process/source-positions.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, syntaxFailure } from './load-failure.js';
 import { ModuleInterface } from './module-interface.js';
 import { DYNAMIC_IMPORT, MODULE_PARAMETERS, rewriteCommonJs, rewriteModule } from './rewrite-module.js';
 import { isTypeScript, manifestOf, parseJson, sourceText, type Disk } from './source-files.js';
-import { stripTypes } from './strip-types.js';
 import { parse } from './syntax-tree.js';
-import { assignsClassFields } from './tsconfig.js';
+import { toJavaScript } from './typescript/to-javascript.js';
 
 const COMMONJS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname'];
 /** V8's messages for code that is valid only in an ES module. */
@@ -44,7 +44,7 @@ export type Format = CompiledFile['format'] | undefined;
 
 interface Version {
   readonly source: string;
-  readonly settings: string;
+  readonly declared: Format;
   readonly compiled: CompiledFile;
 }
 
@@ -62,15 +62,21 @@ const latest = new Map<string, readonly Version[]>();
  */
 export const compileFile = cachedByPath((file) => compileText(file, sourceText(file), declaredFormat(file)));
 
+const javaScriptOf = cachedByPath((file) => {
+  const converter = (isModule: boolean) => cachedByPath((text) => toJavaScript(file, text, isModule));
+  return { module: converter(true), other: converter(false) };
+});
+
 /** Like `compileFile`, for a text that need not be on the real disk. */
-export function compileText(file: string, source: string, declared: Format): CompiledFile {
-  const settings = `${declared} ${isTypeScript(file) && assignsClassFields(file)}`;
+export function compileText(file: string, text: string, declared: Format): CompiledFile {
+  const source = isTypeScript(file) ? javaScriptOf(file)[declared === 'module' ? 'module' : 'other'](text) : text;
+  if (isTypeScript(file)) noteCompilerOutput(file, source);
   const versions = latest.get(file) ?? [];
-  const known = versions.find((one) => one.source === source && one.settings === settings);
+  const known = versions.find((one) => one.source === source && one.declared === declared);
   if (known !== undefined) return known.compiled;
   const compiled = outsideProcess(() => compileSource(file, source, declared));
   if (latest.size === FILES_MAX) latest.clear();
-  latest.set(file, [{ source, settings, compiled }, ...versions].slice(0, VERSIONS_MAX));
+  latest.set(file, [{ source, declared, compiled }, ...versions].slice(0, VERSIONS_MAX));
   return compiled;
 }
 
@@ -85,8 +91,7 @@ export function declaredFormat(file: string, disk?: Disk): Format {
 
 function compileSource(file: string, source: string, declared: Format): CompiledFile {
   if (declared === 'json') return compileJson(file, source);
-  const plain = source.replace(/^#!/, '//');
-  const text = isTypeScript(file) ? stripTypes(file, plain, declared === 'module') : withCachedBcryptjs(plain);
+  const text = withCachedBcryptjs(source.replace(/^#!/, '//'));
   if (declared === 'module') return compileEsModule(file, text, false);
   try {
     return compileCommonJs(file, text);
@@ -143,6 +148,7 @@ function compile(file: string, prefix: string, code: string, parameters: string[
     // Node puts the position above the stack trace: "file:line", the line's text, and a row of carets.
     const [, line, indent] = /^.*:(\d+)\n.*\n(?:([ \t]*)\^)?/.exec(error.stack ?? '') ?? [];
     const column = indent === undefined ? undefined : indent.length + 1;
-    throw syntaxFailure(error.message, { file, line: line === undefined ? undefined : Number(line), column });
+    const position = line === undefined ? undefined : sourcePosition(file, Number(line), column ?? 1);
+    throw syntaxFailure(error.message, { file, line: position?.line, column: column && position?.column });
   }
 }

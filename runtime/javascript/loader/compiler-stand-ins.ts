@@ -15,9 +15,8 @@ const PRELOAD = [
   'sucrase/register/tsx?',
   'jiti/(register|lib/jiti-register)',
 ].join('|');
-const ENTRY = new RegExp(
-  `/node_modules/((?<api>${API})|${PRELOAD}|(?<cache>v8-compile-cache)/v8-compile-cache)\\.[cm]?js$`,
-);
+const UNNEEDED = 'v8-compile-cache/v8-compile-cache';
+const ENTRY = new RegExp(`/node_modules/((?<api>${API})|${PRELOAD}|(?<unneeded>${UNNEEDED}))\\.[cm]?js$`);
 
 /** Tools look at `require.extensions` and at this symbol to decide whether they may load `.ts` files. */
 const REGISTER = `function register() {
@@ -31,7 +30,7 @@ const REGISTER = `function register() {
 export const compilerStandIn = cachedByPath((file): string | undefined => {
   const groups = ENTRY.exec(file)?.groups;
   if (groups === undefined) return undefined;
-  if (groups['cache']) return '';
+  if (groups['unneeded']) return '';
   if (!groups['api']) return `${REGISTER} register();`;
   const functions = `${REGISTER}
     const load = (name, from) => process.getBuiltinModule('module').createRequire(from)(name);

@@ -121,9 +121,8 @@ export class EsModule extends ModuleRecord {
     );
   }
 
-  /** A file is compiled on its own, so the import of a type remains if it is exported again or a decorator records it. */
+  /** If a file is compiled on its own, the import of a type remains when it is exported again. */
   private mayBeType(entry: ImportEntry): boolean {
-    const { face, text } = this.compiled;
-    return isTypeScript(this.file) && ([...face.exports.values()].includes(entry) || text.includes('"design:'));
+    return isTypeScript(this.file) && [...this.compiled.face.exports.values()].includes(entry);
   }
 }

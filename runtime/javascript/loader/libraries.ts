@@ -1,13 +1,11 @@
 import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
 import type * as Lexer from 'cjs-module-lexer';
-import type * as Jiti from 'jiti';
 import type * as Sucrase from 'sucrase';
 
 interface Libraries {
   readonly acorn: typeof Acorn;
   readonly 'cjs-module-lexer': typeof Lexer;
-  readonly jiti: typeof Jiti;
   readonly sucrase: typeof Sucrase;
 }
 

@@ -2,6 +2,7 @@ import { UsageError } from '../../../engine/errors.js';
 import { framesOf } from '../../../engine/stack-frames.js';
 import { locationText } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { sourcePosition } from '../process/source-positions.js';
 
 /** A position in a source file. Lines and columns start at 1. */
 export interface Position {
@@ -53,10 +54,10 @@ export function syntaxFailure(message: string, position: Position, hint = 'corre
   return new LoadFailure(message, { code: 'SyntaxError', hint, position });
 }
 
-/** Returns the line and column of an offset in a file's text. */
+/** Returns the line and column of an offset in a file's JavaScript or JSON. */
 export function positionAt(file: string, text: string, offset: number): Position {
   const lines = text.slice(0, offset).split('\n');
-  return { file, line: lines.length, column: lines.at(-1)!.length + 1 };
+  return { file, ...sourcePosition(file, lines.length, lines.at(-1)!.length + 1) };
 }
 
 /** Converts a `LoadFailure` of `body` to the error that the program sees. */

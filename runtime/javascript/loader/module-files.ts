@@ -83,8 +83,7 @@ export class ModuleFiles {
   }
 
   unhookedSourceOf(id: string): ModuleSource | undefined {
-    const standIn = compilerStandIn(id);
-    const text = standIn ?? this.disk.writtenText(id);
+    const text = compilerStandIn(id) ?? this.disk.writtenText(id);
     return text === undefined ? undefined : { text, format: declaredFormat(id, this.disk) };
   }
 

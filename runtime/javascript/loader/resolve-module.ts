@@ -5,7 +5,7 @@ import { cachedByPath } from './file-cache.js';
 import { LoadFailure } from './load-failure.js';
 import { exportedTarget, importedTarget, type Mode } from './package-maps.js';
 import { isTypeScript, manifestOf, packageFolders, REAL_DISK, type Disk, type Manifest } from './source-files.js';
-import { aliasedPaths } from './tsconfig.js';
+import { aliasedPaths } from './typescript/tsconfig.js';
 
 // Node's own resolver cannot be used: it has no synchronous entry for `import`, and it never reads a package.json again.
 

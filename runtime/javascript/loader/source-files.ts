@@ -8,6 +8,7 @@ import { LoadFailure, positionAt, syntaxFailure } from './load-failure.js';
 export interface Manifest {
   readonly folder: string;
   readonly name?: unknown;
+  readonly version?: unknown;
   readonly type?: unknown;
   readonly main?: unknown;
   readonly exports?: unknown;
@@ -21,8 +22,9 @@ export interface Disk {
   realPath(path: string): string;
 }
 
+/** JSX counts too, because the same compiler handles it. */
 export function isTypeScript(path: string): boolean {
-  return /\.[cm]?ts$/.test(path);
+  return /\.([cm]?ts|[jt]sx)$/.test(path);
 }
 
 export const kindOf = cachedByPath((path): 'file' | 'folder' | undefined => {

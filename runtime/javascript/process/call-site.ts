@@ -2,6 +2,7 @@ import { relative, sep } from 'node:path';
 import realProcess from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { framesOf, type StackFrame } from '../../../engine/stack-frames.js';
+import { sourcePosition } from './source-positions.js';
 
 const FRAMES_MAX = 100;
 
@@ -43,14 +44,8 @@ export function programFrames(includesAwaiting: boolean, sites = stackSites(FRAM
     if (file === undefined || (site.isAsync() && !includesAwaiting)) return [];
     // The code that the loader puts in front of a module's first line has no column.
     if (site.getColumnNumber() === null) return [];
-    return [
-      {
-        function: site.getFunctionName() ?? undefined,
-        file,
-        line: site.getLineNumber()!,
-        column: site.getColumnNumber()!,
-      },
-    ];
+    const position = sourcePosition(file, site.getLineNumber()!, site.getColumnNumber()!);
+    return position === undefined ? [] : [{ function: site.getFunctionName() ?? undefined, file, ...position }];
   });
 }
 

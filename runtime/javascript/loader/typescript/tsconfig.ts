@@ -1,9 +1,14 @@
 import { dirname, join, resolve } from 'node:path';
-import { cachedByPath } from './file-cache.js';
-import { kindOf, packageFolders, parseJson, sourceText } from './source-files.js';
+import { cachedByPath } from '../file-cache.js';
+import { kindOf, packageFolders, parseJson, sourceText } from '../source-files.js';
 
-/** The options of `tsconfig.json` that change what a program does at run time. Folders are absolute. */
-interface CompilerOptions {
+/** The options of `tsconfig.json`. Only those that the loader reads are listed, and their paths are absolute. */
+export interface CompilerOptions {
+  readonly configFile?: string;
+  readonly module?: string;
+  readonly emitDecoratorMetadata?: boolean;
+  readonly isolatedModules?: boolean;
+  readonly verbatimModuleSyntax?: boolean;
   readonly baseUrl?: string;
   readonly paths?: Readonly<Record<string, readonly string[]>>;
   /** The folder of the file that sets `paths`. */
@@ -36,15 +41,10 @@ export function aliasedPaths(specifier: string, importer: string): string[] {
   );
 }
 
-/** True if class fields are assigned in the constructor, where their initialisers can read parameter properties. */
-export function assignsClassFields(file: string): boolean {
-  const { useDefineForClassFields, target = 'esnext' } = optionsIn(dirname(file));
-  return !(useDefineForClassFields ?? !/^es([356]|201\d|202[01])$/i.test(target));
-}
-
-const optionsIn: (folder: string) => CompilerOptions = cachedByPath((folder) => {
+/** Returns the options of the nearest `tsconfig.json`, and of the files that it extends. */
+export const optionsIn: (folder: string) => CompilerOptions = cachedByPath((folder) => {
   const file = join(folder, 'tsconfig.json');
-  if (kindOf(file) === 'file') return readOptions(file, []);
+  if (kindOf(file) === 'file') return { ...readOptions(file, []), configFile: file };
   return dirname(folder) === folder ? {} : optionsIn(dirname(folder));
 });
 

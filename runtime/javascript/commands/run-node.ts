@@ -26,5 +26,5 @@ export function runNode(process: SimulatedProcess, call: NodeCall): void {
   self.execArgv = [...call.execArgv];
   if (self.execArgv.some((flag) => /^--expose.gc$/.test(flag))) Object.assign(globalThis, { gc() {} });
   for (const flag of ignoredFlags) process.host.machine.reportNotChecked(`node ${flag}`, 'the flag has no effect');
-  runMain(process, file).catch((error: unknown) => process.uncaught(error));
+  runMain(process, file, call).catch((error: unknown) => process.uncaught(error));
 }

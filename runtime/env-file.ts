@@ -34,7 +34,10 @@ export function parseEnvFile(text: string, overrides: Variables = {}): Record<st
 /** @throws UsageError if the file cannot be read */
 export function readEnvFile(path: string, overrides?: Variables): Record<string, string> {
   try {
-    return parseEnvFile(readFileSync(path, 'utf8'), overrides);
+    const bytes = readFileSync(path);
+    // PowerShell writes UTF-16, with a byte-order mark.
+    const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8';
+    return parseEnvFile(new TextDecoder(encoding).decode(bytes), overrides);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const problem = code === 'ENOENT' ? 'there is no such file' : message;

@@ -11,6 +11,7 @@ import { invalidType, invalidValue } from '../globals/node-error.js';
 import { systemError } from '../net/system-errors.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { DISCARD, Pipe, stdioOf, type Sink, type Stdio } from './stdio.js';
+import { survey } from '../../system/survey.js';
 
 export const BUFFER_BYTES_DEFAULT = 1024 * 1024;
 
@@ -76,7 +77,7 @@ export class SpawnRequest {
   /** Returns the error for an executable or a working directory that does not exist. */
   whyMissing(call: string): Error | undefined {
     const { parent, context, argv, options } = this;
-    const isFound = isCommand(argv[0], context);
+    const isFound = isCommand(argv[0], context) || this.isExcused();
     if (!isFound) this.report(`${argv[0]}: command not found`);
     else if (!options.cwd || new Descriptors(parent).paths.probe(context.cwd) instanceof Directory) return undefined;
     return this.error('ENOENT', call);
@@ -91,6 +92,7 @@ export class SpawnRequest {
     return runLine(this.argv.map(quote).join(' '), this.context, {
       print,
       fail: ({ message, status }, { outputs }) => {
+        if (this.isExcused()) return 0;
         this.report(message);
         print(outputs[2], `sh: ${message}\n`);
         return status;
@@ -120,8 +122,15 @@ export class SpawnRequest {
     }) as Stdio;
   }
 
+  private get name(): string {
+    return posix.basename(this.command.trim().split(/\s/)[0]!);
+  }
+
+  private isExcused(): boolean {
+    return survey.current?.excuses(this.parent.host, 'executable', this.name) === true;
+  }
+
   private report(problem: string): void {
-    const name = posix.basename(this.command.trim().split(/\s/)[0]!);
-    this.parent.host.machine.reportNotChecked(`the command ${name}`, `it fails on a simulated host (${problem})`);
+    this.parent.host.machine.reportNotChecked(`the command ${this.name}`, `it fails on a simulated host (${problem})`);
   }
 }

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { kindOf, manifestIn } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import { CommandError, sourcePath, type CommandContext } from './command.js';
+import { hidesEnvFiles, isPrivateEnvFile } from '../fs/private-env.js';
 
 const flagsOf = (names: string): RegExp => new RegExp(`^--?(${names.trim().replace(/\s+/g, '|')})$`);
 
@@ -63,12 +64,15 @@ export function nodeCall(tool: string, words: readonly string[], context: Comman
   const values = (...names: string[]): string[] =>
     flags.flatMap(({ name, value }) => (names.includes(name) ? value : []));
   const paths = (name: string): string[] => values(name).map((path) => sourcePath(context, path));
-  const missing = paths('--env-file').find((path) => kindOf(path) !== 'file');
+  // A fresh checkout has no private `.env`, and the scenario takes its place.
+  const missing = paths('--env-file').find((path) => kindOf(path) !== 'file' && !isPrivateEnvFile(path));
   if (missing !== undefined)
     throw new CommandError(`there is no file ${shownPath(missing)} for --env-file`, undefined, 9);
   const [printed] = values('-p', '-pe', '--print');
   const code = printed === undefined ? values('-e', '--eval')[0] : `console.log(eval(${JSON.stringify(printed)}))`;
-  const envFiles = flags.filter(({ name }) => name.startsWith('--env-file'));
+  const envFiles = flags.filter(
+    ({ name, value }) => name.startsWith('--env-file') && !(hidesEnvFiles(context.env) && isPrivateEnvFile(value)),
+  );
   return {
     ...(code === undefined
       ? { file: mainFile(tool, args.shift(), context) }

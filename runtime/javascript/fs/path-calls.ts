@@ -11,13 +11,15 @@ import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 import { Errno } from '../../system/fs/system-error.js';
 import { trackAccess } from './file-races.js';
+import { hidesEnvFiles, withoutEnvFiles } from './private-env.js';
 
 /** The system calls of one process that work on paths. They fail with an `Errno`, in the same cases as on Linux. */
 export class PathCalls {
   readonly tree: FileTree;
 
   constructor(private readonly process: SimulatedProcess) {
-    this.tree = process.host.device(FileSystem).mount(hostImage(ProjectImage.of(process.program), process));
+    const image = hostImage(ProjectImage.of(process.program), process);
+    this.tree = process.host.device(FileSystem).mount(hidesEnvFiles(process.root.env) ? withoutEnvFiles(image) : image);
   }
 
   /** Makes a path absolute, without looking it up. */

@@ -6,6 +6,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { exitMembers } from './process-exit.js';
 import { outputOf, standardInput } from './standard-streams.js';
 import { constantUsage } from '../process/limits.js';
+import { survey } from '../../system/survey.js';
 
 const MIB = 1024 * 1024;
 
@@ -143,10 +144,14 @@ function resources(process: SimulatedProcess) {
 }
 
 /** As in Node, an assigned value becomes a string. */
-function environment({ env, threadId }: SimulatedProcess): NodeJS.ProcessEnv {
+function environment({ env, threadId, host }: SimulatedProcess): NodeJS.ProcessEnv {
+  const get = (target: NodeJS.ProcessEnv, name: string): string | undefined => {
+    if (typeof name === 'string' && !target[name]) survey.current?.note(host, { kind: 'variable', name });
+    return target[name];
+  };
   return new Proxy(
     { ...(threadId === 0 && DEFAULT_ENV), ...env },
-    { set: (target, name, value) => Reflect.set(target, name, String(value)) },
+    { set: (target, name, value) => Reflect.set(target, name, String(value)), ...(survey.current && { get }) },
   );
 }
 

@@ -5,6 +5,7 @@ import { stdioOf, type Stdio } from '../children/stdio.js';
 import { trackCode } from '../process/code-tracker.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { Referenced } from '../process/timers.js';
+import { survey } from '../../system/survey.js';
 
 /** A trace keeps this many characters of what a process prints to one stream at one instant. */
 const BURST_CHARS_MAX = 1_000_000;
@@ -57,6 +58,7 @@ class Output {
   }
 
   private print(text: string): void {
+    survey.current?.note(this.process.host, { kind: 'output', text });
     const { cluster, machine } = this.process.host;
     if (this.burst.time !== cluster.now()) this.burst = { time: cluster.now(), chars: 0 };
     const room = BURST_CHARS_MAX - this.burst.chars;

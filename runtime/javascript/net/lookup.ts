@@ -8,6 +8,7 @@ import type { SimulatedProcess } from '../process/simulated-process.js';
 import { captureScope } from '../process/timers.js';
 import { canonical, isLoopback } from '../../system/net/addresses.js';
 import { errnoOf } from './system-errors.js';
+import { survey } from '../../system/survey.js';
 
 /** A failed query takes this long, so that a loop of retries lets time pass. A successful one takes no time. */
 const FAILURE_TIME: Micros = US_PER_MS;
@@ -19,7 +20,10 @@ export type QueryCallback = (error: Error | null, ...results: unknown[]) => void
 export function addressOf(host: Host, name: string, family: 4 | 6): string | undefined {
   const relative = name.replace(/\.$/, '');
   if (/(^|\.)localhost$/i.test(relative)) return family === 4 ? '127.0.0.1' : '::1';
-  return family === 4 && isIP(relative) === 0 ? host.lookup(relative) : undefined;
+  if (family === 6 || isIP(relative) !== 0) return undefined;
+  const address = host.lookup(relative);
+  if (address === undefined) survey.current?.note(host, { kind: 'connect', host: relative, error: 'ENOTFOUND' });
+  return address;
 }
 
 /** Returns the name of the host with an IP address. */

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type * as Dgram from 'node:dgram';
 import type * as Dns from 'node:dns';
+import { errorMonitor, type EventEmitter } from 'node:events';
 import type * as Net from 'node:net';
 import realProcess from 'node:process';
 import { patchFunction, refuseFunction, type Patch, type PatchedCall } from '../globals/patch.js';
@@ -17,6 +18,7 @@ import { listenSites, ServerHandle } from './server-handle.js';
 import { SocketHandle, type NodeSocket, type WriteCallback } from './socket-handle.js';
 import { listenError } from './system-errors.js';
 import { clusterMembership } from './shared-ports.js';
+import { survey } from '../../system/survey.js';
 
 type SocketCall = PatchedCall<NodeSocket>;
 type NetInternals = { _normalizeArgs(args: unknown[]): unknown[] };
@@ -86,7 +88,23 @@ function connect({ process, self, original }: SocketCall, installHandle: symbol,
     autoSelectFamilyAttemptTimeout: options.autoSelectFamilyAttemptTimeout ?? defaults.autoSelectFamilyAttemptTimeout,
   };
   given[0] = Object.setPrototypeOf(selection, options);
+  if (survey.current !== null && options.port) surveyConnection(process, self, options);
   return original.call(self, given);
+}
+
+function surveyConnection(
+  process: SimulatedProcess,
+  socket: EventEmitter,
+  { host, port }: Net.TcpSocketConnectOpts,
+): void {
+  const note = (error?: NodeJS.ErrnoException): void =>
+    survey.current?.note(process.host, {
+      kind: 'connect',
+      host: host || 'localhost',
+      port: Number(port),
+      error: error?.code ?? null,
+    });
+  socket.once('connect', note).once(errorMonitor, note);
 }
 
 /** Node creates a native handle to try the next address of a name. Such a handle has not opened a socket yet. */

@@ -8,6 +8,7 @@ import { callSite } from './call-site.js';
 import { LoopPosition } from './loop-position.js';
 import { drain } from './macrotask.js';
 import { Immediate, Timeout, Timers, type Callback } from './timers.js';
+import { survey } from '../../system/survey.js';
 
 /** After this many iterations of the event loop in one step, time passes, so that polling with immediates can end. */
 const ITERATIONS_MAX = 100;
@@ -128,6 +129,7 @@ export class SimulatedProcess extends Process {
     const prefix = this.main === this.root ? '' : `process ${this.pid}: `;
     this.timers = new Timers(host.machine, worker === undefined ? prefix : `${prefix}thread ${worker.id}: `);
     this.position = new LoopPosition(this.timers);
+    survey.current?.note(host, { kind: 'start' });
   }
 
   /** Completes a simulated system call later in this step, after the current callback's ticks and microtasks. */
@@ -224,7 +226,8 @@ export class SimulatedProcess extends Process {
 
   /** Ends the run with an error in the user's input, such as a file that does not exist. */
   abort(error: UsageError): UsageError {
-    this.end ??= { kind: 'refusal', error };
+    if (survey.current?.tolerates(this.host, error) === true) this.abortIfUncaught(error, () => error);
+    else this.end ??= { kind: 'refusal', error };
     return error;
   }
 

@@ -13,6 +13,7 @@ import {
 } from './addresses.js';
 import type { Segment } from './retransmitter.js';
 import { TcpConnection, type ConnectionStack } from './tcp-connection.js';
+import { survey } from '../survey.js';
 
 /** The arrival of a packet that does not concern the process. */
 const HANDLED: Arrival = { isOpening: false, deliver() {} };
@@ -49,6 +50,8 @@ export class TcpStack implements Device, ConnectionStack {
     const listener = { ...wanted, port };
     if (this.listeners.some((other) => conflict(listener, other))) return 'EADDRINUSE';
     this.listeners.push(listener);
+    if (port !== UNIX_PORT)
+      survey.current?.note(this.host, { kind: 'listen', port, isLoopback: isLoopback(wanted.address) });
     return listener;
   }
 

@@ -1,8 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { cachedByPath } from '../loader/file-cache.js';
-import { realPath } from '../loader/resolve-module.js';
-import { kindOf, manifestIn, manifestOf, packageFolders, type Manifest } from '../loader/source-files.js';
+import { kindOf, manifestIn, manifestOf, packageFolders, realPath, type Manifest } from '../loader/source-files.js';
 import { sourcePath, type CommandContext } from './command.js';
 
 export const SCRIPT_EXTENSION = /\.([cm]?[jt]s|[jt]sx)$/;

@@ -1,4 +1,4 @@
-import { kindOf, parseJson, readSource } from '../loader/source-files.js';
+import { kindOf, parseJson, sourceText } from '../loader/source-files.js';
 import { cachedByPath } from '../loader/file-cache.js';
 import { sourcePath, type CommandContext } from './command.js';
 import { packageAt } from './executables.js';
@@ -13,7 +13,7 @@ interface Settings {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-const settingsIn = cachedByPath((file) => (kindOf(file) === 'file' ? parseJson(file, readSource(file)) : undefined));
+const settingsIn = cachedByPath((file) => (kindOf(file) === 'file' ? parseJson(file, sourceText(file)) : undefined));
 
 /** Returns the command that nodemon supervises. nodemon itself would hide a failure, and wait for an edit. */
 export function supervisedCommand(words: readonly string[], context: CommandContext): Script {

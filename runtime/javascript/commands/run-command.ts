@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import { processTable } from '../children/process-table.js';
 import { connectStdio, redirected, stdioOf } from '../children/stdio.js';
-import { ProjectImage, WORKING_DIRECTORY } from '../fs/project-image.js';
+import { ProjectImage } from '../fs/project-image.js';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 import type { CommandContext, Variables } from './command.js';
@@ -9,7 +9,7 @@ import type { Execution } from './shell.js';
 
 /** Returns the real folder that the working directory shows to a program. */
 export function projectOf(program: string): string {
-  return ProjectImage.of(program).sourceOf(`${WORKING_DIRECTORY}/.`) ?? outsideProcess(() => dirname(resolve(program)));
+  return ProjectImage.of(program).project ?? outsideProcess(() => dirname(resolve(program)));
 }
 
 /** Returns the context of a command that a process starts. */

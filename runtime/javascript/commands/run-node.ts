@@ -2,13 +2,13 @@ import util from 'node:util';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { cachedByPath } from '../loader/file-cache.js';
 import { runMain } from '../loader/module-loader.js';
-import { readSource } from '../loader/source-files.js';
+import { sourceText } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { Variables } from './command.js';
 import type { NodeCall } from './node-arguments.js';
 
-const variablesIn = cachedByPath((file) => util.parseEnv(readSource(file)));
+const variablesIn = cachedByPath((file) => util.parseEnv(sourceText(file)));
 
 export function environmentOfCall({ envFiles, context }: NodeCall): Variables {
   return Object.assign({}, ...envFiles.map(variablesIn), context.env) as Variables;

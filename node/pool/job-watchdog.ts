@@ -12,6 +12,8 @@ const HANG_MS_DEFAULT = 10_000;
 export const HANG_MS = hangMs(process.env['SPLITBRAIN_HANG_MS']);
 /** Loading gets a longer limit, because it may compile TypeScript. */
 export const LOADING_MS = 5 * HANG_MS;
+/** A step that hashes passwords gets a longer limit too, because it may register many users at once. */
+const HASHING_MS = 30 * HANG_MS;
 export const POLL_MS = Math.min(250, HANG_MS / 4);
 
 /** Watches a job from the main thread, and notices if it hangs or exceeds its budget. */
@@ -19,6 +21,7 @@ export class JobWatchdog {
   private readonly memory: MemoryWatch;
   private readonly stopping: StepWatch;
   private readonly steps = new StepWatch(HANG_MS);
+  private readonly hashing = new StepWatch(HASHING_MS);
   private readonly loading = new StepWatch(LOADING_MS);
   private readonly share = new ShareOfProcess();
   private sampledAt = performance.now();
@@ -51,8 +54,10 @@ export class JobWatchdog {
     if (this.memory.isOverLimit(busy)) throw this.ranOut();
     if (this.stopping.look(this.at(SHARED.stop), use, observedMs) !== null)
       throw new WorkerFailure(`the ${this.job.kind} did not stop when it was cancelled`, 0);
+    const isHashing = handler > 0 && this.at(SHARED.hashing) === step + 1;
     const lost =
-      this.steps.look(handler > 0 ? step + 1 : 0, use, observedMs) ??
+      this.hashing.look(isHashing ? step + 1 : 0, use, observedMs) ??
+      this.steps.look(handler > 0 && !isHashing ? step + 1 : 0, use, observedMs) ??
       this.loading.look(handler === LOADING ? 1 : 0, use, observedMs);
     // A debugger can also attach to a process that is already running.
     if (lost === null || isDebugged()) return;

@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { hashActivity } from '../../runtime/system/tool-activity.js';
 import { ReadRecorder } from '../loading/read-recorder.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
@@ -31,6 +32,7 @@ function print(text: string): void {
 const context = jobContext(progress, post, { now: performance.now.bind(performance) });
 
 Atomics.store(progress, SHARED.thread, threadId());
+hashActivity.subscribe(() => void Atomics.store(progress, SHARED.hashing, Atomics.load(progress, SHARED.steps) + 1));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
 watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
 listenForLateHandlers();

@@ -305,7 +305,9 @@ export const SHARED = {
   stop: 3,
   /** The operating system's id for the worker thread, or 0 if unknown. */
   thread: 4,
-  length: 5,
+  /** One more than the number of the latest step that has computed a password hash, or 0. */
+  hashing: 5,
+  length: 6,
 } as const;
 
 export const LOADING = -1;

@@ -49,7 +49,8 @@ class WatchedWorker {
   async run<J extends Job>(job: J, options: SubmitOptions): Promise<ResultOf<J>> {
     this.pool.closed.throwIfAborted();
     const worker = (this.worker ??= startThread(new URL(this.file, import.meta.url), { progress: this.shared }));
-    for (const field of [SHARED.handler, SHARED.seed, SHARED.stop]) Atomics.store(this.shared, field, 0);
+    for (const field of [SHARED.handler, SHARED.seed, SHARED.stop, SHARED.hashing])
+      Atomics.store(this.shared, field, 0);
     return new Promise((resolve, reject) => this.follow(worker, job, options, resolve as Settle, reject));
   }
 

@@ -5,3 +5,6 @@ import { channel } from 'node:diagnostics_channel';
  * minutes, which a watchdog must not mistake for a scenario file that hangs.
  */
 export const toolActivity = channel('splitbrain:tool');
+
+/** Publishes a message when a step starts to compute a password hash, which can take many seconds by design. */
+export const hashActivity = channel('splitbrain:hash');

@@ -1,6 +1,14 @@
-const NAMES = ['better-sqlite3', 'sqlite3', 'libsql', 'bcrypt', 'argon2', '@node-rs/argon2', '@node-rs/bcrypt'];
+import { argon2 } from '../hashing/argon2.js';
+import { bcrypt } from '../hashing/bcrypt.js';
+import { nodeRsArgon2, nodeRsBcrypt } from '../hashing/node-rs.js';
+import { betterSqlite } from '../sqlite/better/addon.js';
+import { libsql } from '../sqlite/libsql.js';
+import { sqlite3 } from '../sqlite/sqlite3/addon.js';
+import type { Addon } from './addon.js';
+
+export const ADDONS: readonly Addon[] = [betterSqlite, sqlite3, libsql, bcrypt, argon2, nodeRsArgon2, nodeRsBcrypt];
 
 /** True if the native addon of the package with this name works in a simulation. */
 export function isAddonSupported(packageName: string): boolean {
-  return NAMES.includes(packageName);
+  return ADDONS.some(({ packages }) => packages.test(packageName));
 }

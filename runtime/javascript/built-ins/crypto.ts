@@ -5,6 +5,8 @@ import { requireFunction } from '../globals/node-error.js';
 import { patchFunction, patchValue, type Patch } from '../globals/patch.js';
 import { fillRange, randomBytes, randomInt, randomUuid } from '../globals/randomness.js';
 import { afterJob } from '../globals/thread-pool.js';
+import { withHashCache } from '../hashing/hash-cache.js';
+import { asSaltIfNamed } from '../hashing/salts.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { generateKeyPair, KEY_ADVICE, requireDeterministicSignature } from './crypto-keys.js';
 import { moduleCopy, refusedMembers } from './module-copy.js';
@@ -25,7 +27,11 @@ export function cryptoModule(process: SimulatedProcess): object {
     (twin: AnyFunction) =>
     (...args: unknown[]): unknown =>
       typeof args.at(-1) === 'function' ? later(twin)(...args) : twin(...(args as never[]));
-  const bytes = eitherWay((size: number) => randomBytes(process, size));
+  const bytes: AnyFunction = eitherWay((size: number) => asSaltIfNamed(process, randomBytes(process, size), bytes));
+  const passwordHashes = ['pbkdf2', 'scrypt', 'argon2'].flatMap((name) => {
+    const twin = withHashCache(name, Reflect.get(crypto, `${name}Sync`) as () => Buffer);
+    return Object.entries<AnyFunction>({ [name]: later(twin), [`${name}Sync`]: twin });
+  });
   const randomFillSync = (...args: [ArrayBufferView, number?, number?]): unknown => fillRange(process, ...args);
   const webcrypto = process.local(webCrypto);
   return moduleCopy('crypto', {
@@ -36,10 +42,8 @@ export function cryptoModule(process: SimulatedProcess): object {
     randomUUID: () => randomUuid(process),
     randomUUIDv7: () => randomUuid(process, 7),
     ...{ webcrypto, subtle: webcrypto.subtle, getRandomValues: webcrypto.getRandomValues },
-    pbkdf2: later(crypto.pbkdf2Sync),
-    scrypt: later(crypto.scryptSync),
+    ...Object.fromEntries(passwordHashes),
     hkdf: later(crypto.hkdfSync),
-    argon2: later(Reflect.get(crypto, 'argon2Sync') as AnyFunction),
     checkPrime: later(crypto.checkPrimeSync),
     diffieHellman: eitherWay(crypto.diffieHellman),
     verify: eitherWay(crypto.verify),

@@ -2,6 +2,8 @@ import crypto, { type KeyObject, type webcrypto } from 'node:crypto';
 import { types } from 'node:util';
 import { bytesOf, fillRandomly, randomBytes, randomUuid } from '../globals/randomness.js';
 import { afterJob } from '../globals/thread-pool.js';
+import { withHashCache } from '../hashing/hash-cache.js';
+import { asSaltIfNamed } from '../hashing/salts.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { generateKeyPair, requireDeterministicSignature } from './crypto-keys.js';
 import { refusedMembers } from './module-copy.js';
@@ -29,6 +31,7 @@ interface Algorithm {
 type Named = string | Algorithm;
 
 const RANDOM_BYTES_MAX = 65_536;
+const pbkdf2 = withHashCache('pbkdf2', crypto.pbkdf2Sync);
 
 /** The value of the global `crypto` in a program. */
 export function webCrypto(process: SimulatedProcess) {
@@ -37,7 +40,7 @@ export function webCrypto(process: SimulatedProcess) {
     subtle: subtleCrypto(process),
     CryptoKey: Reflect.get(globalThis, 'CryptoKey') as unknown,
     randomUUID: () => randomUuid(process),
-    getRandomValues: <T>(array: T): T => {
+    getRandomValues: function getRandomValues<T>(array: T): T {
       if (!types.isTypedArray(array) || types.isFloat32Array(array) || types.isFloat64Array(array)) {
         throw new DOMException('The data argument must be an integer-type TypedArray', 'TypeMismatchError');
       }
@@ -45,7 +48,7 @@ export function webCrypto(process: SimulatedProcess) {
         throw new DOMException('The requested length exceeds 65,536 bytes', 'QuotaExceededError');
       }
       fillRandomly(process, bytesOf(array));
-      return array;
+      return asSaltIfNamed(process, array, getRandomValues);
     },
   };
 }
@@ -163,7 +166,7 @@ function aes(process: SimulatedProcess, usage: Usage, [algorithm, key]: [Algorit
 function derive([algorithm, key]: [Algorithm, KeyObject], bits: number | null | undefined): Uint8Array {
   const { name, hash, salt, info, iterations } = algorithm;
   const size = (bits ?? 0) / 8;
-  if (name === 'PBKDF2') return crypto.pbkdf2Sync(key.export(), bytesOf(salt), iterations, size, hashName(hash));
+  if (name === 'PBKDF2') return pbkdf2(key.export(), bytesOf(salt), iterations, size, hashName(hash));
   if (name === 'HKDF') return bytesOf(crypto.hkdfSync(hashName(hash), key, bytesOf(salt), bytesOf(info), size));
   const shared = crypto.diffieHellman({ privateKey: key, publicKey: crypto.KeyObject.from(algorithm.public) });
   return shared.subarray(0, size || undefined);

@@ -1,5 +1,9 @@
 import { isBuiltin } from 'node:module';
 import { dirname } from 'node:path';
+import type { StackFrame } from '../../../engine/stack-frames.js';
+import type { Addons } from '../addons/addons.js';
+import { compiledFrames } from '../addons/fallbacks.js';
+import { RecoveringModule } from '../addons/recovering-module.js';
 import { realModule } from '../built-ins/built-in-module.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import type { CompiledEsModule } from './compile-file.js';
@@ -19,6 +23,7 @@ import { isTypeScript } from './source-files.js';
 export interface CommonJsSide {
   readonly process: SimulatedProcess;
   readonly mainFile: string | undefined;
+  readonly addons: Addons;
   readonly files: ModuleFiles;
   readonly hooks: RegisteredHooks;
   /** Resolves an import of a TypeScript file as `require` would. */
@@ -58,9 +63,10 @@ export class EsModuleLoader {
 
   /** Runs a module, and returns its namespace. */
   async import(request: Request, importer: Importer): Promise<unknown> {
+    const frames = compiledFrames();
     if (this.commonJs.hooks.hasAsynchronous) await this.prefetch(request, importer, new Set());
     const record = this.link(importer, (added) => this.request(request, importer, added));
-    await this.evaluate(record);
+    await this.evaluate(record, frames);
     return record.namespace().read();
   }
 
@@ -84,10 +90,10 @@ export class EsModuleLoader {
       : createNamespace(record, { __esModule: true });
   }
 
-  private async evaluate(record: ModuleRecord): Promise<void> {
+  private async evaluate(record: ModuleRecord, importFrames: readonly StackFrame[]): Promise<void> {
     // As in Node, modules run in a microtask. By then, the generators of asynchronous modules have reached their `yield`.
     await Promise.resolve();
-    return this.evaluator.evaluate(record);
+    return this.commonJs.addons.importing(importFrames, () => this.evaluator.evaluate(record));
   }
 
   /** Runs the asynchronous hooks for a graph of modules. */
@@ -194,7 +200,8 @@ export class EsModuleLoader {
     if (known !== undefined) return known;
     const { isCommonJsLike, usesImportMeta } = compiled;
     const importer = { file, query, isCommonJsLike };
-    const module = new EsModule(file, compiled, [
+    const recover = (error: unknown): unknown => this.commonJs.addons.recover(error, file, this.commonJs.mainFile);
+    const module = new RecoveringModule(recover, file, compiled, [
       this.dynamicImport(importer),
       usesImportMeta ? this.importMeta(importer, query) : undefined,
       ...(isCommonJsLike ? this.commonJs.scopeOf(file) : []),

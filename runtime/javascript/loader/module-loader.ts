@@ -61,7 +61,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
   private readonly esModules = new EsModuleLoader(this);
   /** The `module` variable of each TypeScript file that has one although it is loaded as an ES module. */
   private readonly typeScriptModules = new Map<string, CommonJsModule>();
-  private readonly addons: Addons;
+  readonly addons: Addons;
   private readonly originals = this.statics();
   /** The loader of asynchronous hooks. As on Node's hooks thread, they have their own instances of modules. */
   private hookLoader: ModuleLoader | undefined;
@@ -204,7 +204,7 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
       delete Module._cache[id];
       if (parent?.children) parent.children = parent.children.filter((child) => child !== module);
       if (id.endsWith('.node')) throw error;
-      return this.addons.recover(error, id, importer);
+      return this.addons.recover(error, id, this.mainFile);
     }
     return module.exports;
   }

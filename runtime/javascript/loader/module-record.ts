@@ -3,8 +3,16 @@ export class Binding {
   private value: unknown;
   private readonly setters: ((value: unknown) => void)[] = [];
 
-  /** @param read returns the variable, and throws if it has not been initialised yet */
-  constructor(readonly read: () => unknown) {}
+  /** @param get returns the variable, and throws if it has not been initialised yet */
+  constructor(private get: () => unknown) {}
+
+  readonly read = (): unknown => this.get();
+
+  /** Exports a constant in place of the variable. */
+  replace(value: unknown): void {
+    this.get = () => value;
+    this.publish();
+  }
 
   subscribe(set: (value: unknown) => void): void {
     this.setters.push(set);

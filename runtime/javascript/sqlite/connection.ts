@@ -12,6 +12,8 @@ export type ErrorFactory = (library: SqliteLibrary, code: number, message: strin
 export interface ConnectionOptions {
   readonly flags: number;
   readonly busyTimeoutMs: number;
+  /** True if `SQLITE_BUSY` comes when it would in production, because the API waits by itself or not at all. */
+  readonly isBusyExact?: boolean;
   readonly switches: Partial<Record<keyof typeof SWITCH, boolean>>;
   readonly toError: ErrorFactory;
 }
@@ -22,7 +24,7 @@ const MISSING_FEATURE =
 const DESERIALIZE = { freeOnClose: 1, resizeable: 2, readOnly: 4 };
 export const EXTENSION_ADVICE = 'native code cannot run in simulations: define the functions in JavaScript';
 
-/** A `sqlite3` object, with the operations that better-sqlite3 and `node:sqlite` have in common. */
+/** A `sqlite3` object, with the operations that all APIs have in common. */
 export class Connection {
   readonly library: SqliteLibrary;
   readonly c: CApi;
@@ -35,12 +37,17 @@ export class Connection {
   /** Runs before each statement is compiled or started. */
   beforeStatement: (() => void) | null = null;
   private readonly toError: ErrorFactory;
+  private readonly isBusyExact: boolean;
 
-  constructor(process: SimulatedProcess, path: string, { flags, busyTimeoutMs, switches, toError }: ConnectionOptions) {
+  constructor(
+    process: SimulatedProcess,
+    path: string,
+    { flags, busyTimeoutMs, isBusyExact = false, switches, toError }: ConnectionOptions,
+  ) {
     const library = process.local(sqliteLibrary);
     const { c, heap, output } = library;
-    [this.library, this.c, this.toError] = [library, c, toError];
-    // Only `node:sqlite` passes this flag. The addon of better-sqlite3 has no shared cache either.
+    [this.library, this.c, this.toError, this.isBusyExact] = [library, c, toError, isBusyExact];
+    // better-sqlite3 never passes this flag, and its addon has no shared cache either.
     const target = flags & OPEN.uri ? withSharedCache(process, path) : path;
     const code = library.withString(target, (name) => c.open_v2(name, output, flags, 0));
     this.handle = heap.int(output);
@@ -57,6 +64,17 @@ export class Connection {
 
   get isInTransaction(): boolean {
     return this.isOpen && this.c.get_autocommit(this.handle) === 0;
+  }
+
+  /** Asks SQLite, because a pragma can change the timeout. The query is not traced. */
+  get busyTimeoutMs(): number {
+    const { c, heap, output } = this.library;
+    this.library.withString('PRAGMA busy_timeout', (sql) => c.prepare_v2(this.handle, sql, -1, output, 0));
+    const query = heap.int(output);
+    c.step(query);
+    const timeoutMs = c.value_double(c.column_value(query, 0));
+    c.finalize(query);
+    return timeoutMs;
   }
 
   set(name: keyof typeof SWITCH, isOn: boolean): void {
@@ -76,13 +94,19 @@ export class Connection {
     });
   }
 
-  /** Runs a script. */
-  execute(sql: string, beforeEach?: (statement: Statement) => void): void {
+  /**
+   * Runs a script.
+   * @param progress the length of the statements that have succeeded, which another attempt skips
+   */
+  execute(sql: string, beforeEach?: (statement: Statement) => void, progress = { bytes: 0 }): void {
     this.library.withString(sql, (address) => {
-      for (let [statement, rest] = this.compile(address); statement !== null; [statement, rest] = this.compile(rest)) {
+      for (;;) {
+        const [statement, rest] = this.compile(address + progress.bytes);
+        if (statement === null) return;
         try {
           beforeEach?.(statement);
           while (statement.step());
+          progress.bytes = rest - address;
         } finally {
           statement.finalize();
         }
@@ -131,7 +155,7 @@ export class Connection {
     if (feature !== undefined)
       return library.process.refuse(`SQLite's ${feature}`, 'skip it in simulations; FTS5 and R*Tree are available');
     const code = c.extended_errcode(this.handle);
-    if (code === RESULT.busy) noteLimit(library.process, 'SQLite busy timeout');
+    if (code === RESULT.busy && !this.isBusyExact) noteLimit(library.process, 'SQLite busy timeout');
     return this.toError(library, code, message);
   }
 

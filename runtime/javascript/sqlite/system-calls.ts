@@ -137,14 +137,18 @@ function descriptorCalls(files: Descriptors, heap: Heap): Imports {
   };
 }
 
+/** The clock that advances only when SQLite sleeps. Use it as `process.local(sleepClock)`. */
+export function sleepClock(): { ms: number } {
+  return { ms: 0 };
+}
+
 function clockCalls(process: SimulatedProcess, heap: Heap): Imports {
-  let sleptMs = 0;
   return {
     emscripten_date_now: () => process.wallMs(),
     clock_time_get: (_: number, __: bigint, result: number) =>
       void heap.bytes.writeBigInt64LE(BigInt(process.wallMs()) * 1_000_000n, result),
     // `sleep` polls this clock. No lock can be released during a step, so a busy timeout expires at once.
-    emscripten_get_now: () => (sleptMs += DAY_MS),
+    emscripten_get_now: () => (process.local(sleepClock).ms += DAY_MS),
     // The time zone is UTC, and the fields for it are already zero.
     _tzset_js() {},
     _localtime_js(seconds: bigint, result: number) {

@@ -1,3 +1,4 @@
+import type { Addon } from '../../addons/addon.js';
 import { processObject } from '../../globals/process-globals.js';
 import { sharedObjects } from '../../globals/shared-objects.js';
 import type { SimulatedProcess } from '../../process/simulated-process.js';
@@ -8,20 +9,12 @@ import { Session } from './session.js';
 import { Statement } from './statement.js';
 import { useNormalSyncInWalMode } from './wal-default.js';
 
-const PACKAGE_FILE = /[/\\]better-sqlite3[/\\]lib[/\\][^/\\]+$/;
-
-/**
- * Replaces the native addon of better-sqlite3, which need not have been built. The package's JavaScript runs unchanged.
- * @returns the result of a `require` by which the package finds its addon, or undefined for any other
- */
-export function betterSqliteBinding(process: SimulatedProcess, specifier: unknown, importer: string): unknown {
-  if (typeof specifier !== 'string' || !PACKAGE_FILE.test(importer)) return undefined;
-  const getBinding = (): object => process.local(addon);
-  // Version 12 uses the package `bindings`, and version 13 has a module of its own.
-  if (specifier === 'bindings') return getBinding;
-  if (specifier === './binding') return { getBinding };
-  return specifier.endsWith('.node') ? getBinding() : undefined;
-}
+export const betterSqlite: Addon = {
+  packages: /^better-sqlite3$/,
+  create: (process) => process.local(addon),
+  // Version 13 finds its addon with a module of its own.
+  modules: { './binding': (_, getBinding) => ({ getBinding }) },
+};
 
 function addon(process: SimulatedProcess): object {
   let SqliteError: new (message: string, code: string) => Error;

@@ -6,6 +6,8 @@ import { US_PER_MS, type Micros } from '../engine/time.js';
 import { decoderFormat } from './decoder-format.js';
 import { forgetFiles } from './javascript/loader/file-cache.js';
 import { runMain } from './javascript/loader/module-loader.js';
+import { whyNoReplacement } from './javascript/loader/replacements.js';
+import { realPath } from './javascript/loader/source-files.js';
 import { shownPath } from './javascript/process/call-site.js';
 import type { Program } from './program.js';
 import type { StartableProgram } from './startable-program.js';
@@ -51,6 +53,10 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
     (value) =>
       isRecord(value) && Object.values(value).every((one) => ['string', 'number', 'boolean'].includes(typeof one)),
   ],
+  replace: [
+    'an object with a file for each package',
+    (value) => isRecord(value) && Object.values(value).every(isString),
+  ],
   envFile: ['a file', isString],
   addresses: [
     'an object with a node for each address',
@@ -82,6 +88,7 @@ export class ProgramTable {
   /** The formats of the decoders, by port. */
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
+  private readonly replacements = new Map<string, string>();
   /** The variables of `envFile` and `env`. */
   readonly env: NonNullable<ProgramsDefinition['env']>;
   private readonly byPattern: readonly (readonly [pattern: string, StartableProgram])[];
@@ -91,6 +98,7 @@ export class ProgramTable {
     forgetFiles();
     const { programs, client, onFailure, restartDelayMs = RESTART_DELAY_MS } = definition;
     this.env = this.readEnvironment();
+    for (const [name, file] of Object.entries(definition.replace ?? {})) this.addReplacement(name, this.resolve(file));
     this.addresses = new AddressMap(definition.addresses);
     const entries = isString(programs) || isBuiltIn(programs) ? [['*', programs] as const] : Object.entries(programs);
     this.workload = this.workloadOf([...entries.map(([, program]) => program), client]);
@@ -124,10 +132,18 @@ export class ProgramTable {
     );
   }
 
-  /** Applies the settings that concern a host's network. */
+  /** Applies the settings that concern a whole host. */
   configure(host: Host): void {
+    host.replacements = this.replacements;
     host.addresses = this.addresses;
     if (!host.machine.isClient) host.decoders = this.decoders;
+  }
+
+  private addReplacement(name: string, file: string): void {
+    const problem = whyNoReplacement(name, file);
+    if (problem !== null) throw new UsageError('programs', `replace: ${name}: ${problem}`);
+    this.replacements.set(name, realPath(file));
+    this.files.push(file);
   }
 
   private readEnvironment(): ProgramTable['env'] {

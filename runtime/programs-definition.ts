@@ -45,6 +45,8 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly env?: Readonly<Record<string, string | number | boolean>>;
   /** A `.env` file with further variables. Those in `env` take precedence. */
   readonly envFile?: string;
+  /** Files that are loaded in place of packages, such as `{ sharp: './sharp.cjs' }`. The packages need not be installed. */
+  readonly replace?: Readonly<Record<string, string>>;
   /**
    * The node, or `node:port`, that programs reach at each further address: `{ 'localhost:5432': 'db' }`. A key is a
    * host name, `*.domain` or an IP address, with or without a port.

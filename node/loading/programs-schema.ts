@@ -39,6 +39,7 @@ export const programsSchema = z.strictObject({
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
     .optional()
     .describe('Environment variables of the programs. options and nodeOptions can override them'),
+  replace: z.record(z.string(), file).optional().describe('For each package, a file that is loaded in its place'),
   envFile: file.optional().describe('A .env file with further variables. Those in env take precedence'),
   addresses: z
     .record(z.string(), z.string())

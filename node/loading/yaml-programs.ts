@@ -4,6 +4,7 @@ import type { Problem } from '../../harness/schema/problems.js';
 import type { ProgramSource } from '../../harness/schema/program-settings.js';
 import { ScenarioError } from '../../harness/schema/scenario.js';
 import { definePrograms, type Program, type ProgramsDefinition } from '../../runtime/index.js';
+import { whyNoReplacement } from '../../runtime/javascript/loader/replacements.js';
 import { isPort } from '../../runtime/program-table.js';
 import { SERVICES } from '../../runtime/services/all-services.js';
 import { serviceProgram } from '../../runtime/services/service.js';
@@ -57,6 +58,10 @@ function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): An
   for (const [from, to] of Object.entries(fields.addresses ?? {})) {
     const message = whyNoMapping(from, to);
     if (message !== null) problems.push({ path: ['addresses', from], message });
+  }
+  for (const [name, file] of Object.entries(fields.replace ?? {})) {
+    const message = whyNoReplacement(name, resolve(base, '..', file));
+    if (message !== null) problems.push({ path: ['replace', name], message });
   }
   if (problems.length > 0) throw new ScenarioError(shown(base), problems);
   return definePrograms({

@@ -27,6 +27,9 @@ export interface ChildSetup {
     | undefined;
   readonly isClient: boolean;
   readonly env: Readonly<Record<string, string>>;
+  readonly replacements: Readonly<Record<string, string>>;
+  /** A JSON file with the JavaScript of each file that tsc has compiled. */
+  readonly compilerOutputs: string;
   readonly hostName: string;
   readonly hostAddress: string;
   /** The real directory that stands for the host's `/`. */

@@ -1,4 +1,5 @@
 import type * as Dgram from 'node:dgram';
+import { writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -9,6 +10,7 @@ import { US_PER_MS } from '../../engine/time.js';
 import { builtIn } from '../../runtime/javascript/built-ins/built-ins.js';
 import { WORKING_DIRECTORY } from '../../runtime/javascript/fs/project-image.js';
 import { programHooks } from '../../runtime/javascript/process/hooks.js';
+import { compilerOutputs } from '../../runtime/javascript/process/source-positions.js';
 import type { ClientContext } from '../../runtime/program.js';
 import { Bridge } from './bridge.js';
 import {
@@ -56,10 +58,26 @@ export class NodeProcess extends RealProcess {
   /** Starts the process, which loads its program and then waits until `attach` has been called. */
   spawn(): void {
     const { run, launch } = this;
-    const { program, host, seed, env, command } = launch;
+    const { program, host, seed, env, command, replacements } = launch;
     const root = run.workspace.rootOf(host.index);
     const { name: hostName, address: hostAddress, isClient } = host;
-    const setup: ChildSetup = { file: program.file!, command, isClient, env, hostName, hostAddress, root, seed };
+    const outputs = run.workspace.newPath('json');
+    writeFileSync(
+      outputs,
+      JSON.stringify(Object.fromEntries([...compilerOutputs].map(([file, { code }]) => [file, code]))),
+    );
+    const setup: ChildSetup = {
+      file: program.file!,
+      command,
+      isClient,
+      env,
+      hostName,
+      hostAddress,
+      root,
+      seed,
+      replacements,
+      compilerOutputs: outputs,
+    };
     // As in a simulation, packages fall back to JavaScript. An addon could also bypass the proxy.
     const child = run.workspace.spawn(process.execPath, ['--no-addons', fileURLToPath(ENTRY)], {
       cwd: join(root, WORKING_DIRECTORY),

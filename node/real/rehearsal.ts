@@ -21,6 +21,7 @@ export interface Launch {
     readonly isClient: boolean;
   };
   readonly env: Readonly<Record<string, string>>;
+  readonly replacements: ChildSetup['replacements'];
   readonly command?: ChildSetup['command'];
   /** The seed of the process's randomness, if it is known. */
   readonly seed: string | undefined;
@@ -75,7 +76,13 @@ export async function rehearse(scenario: Scenario, options: RunOptions): Promise
 
 export function launchOf(program: StartableProgram, { host, env, seed }: SimulatedProcess): Launch {
   const { index, isClient } = host.machine;
-  const launch = { program, host: { name: host.name, address: host.address, index, isClient }, env, seed };
+  const launch = {
+    program,
+    host: { name: host.name, address: host.address, index, isClient },
+    env,
+    seed,
+    replacements: Object.fromEntries(host.replacements),
+  };
   if (program.command === undefined) return launch;
   const { projectFile, callsWith } = program.command;
   const [call, ...others] = outsideProcess(() => callsWith(env));

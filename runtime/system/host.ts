@@ -63,6 +63,8 @@ export class Host {
   decoders: ReadonlyMap<number, WireFormat> = new Map();
   /** The scenario's further addresses of nodes. */
   addresses = new AddressMap();
+  /** The real files that the scenario puts in place of packages. */
+  replacements: ReadonlyMap<string, string> = new Map();
   readonly trouble: TroubleLog = new TroubleLog(this);
   private readonly byClass = new Map<DeviceClass, Device>();
   private readonly resolved = new Map<string, Host>();

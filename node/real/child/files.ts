@@ -1,9 +1,8 @@
 import fs from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ProjectImage } from '../../../runtime/javascript/fs/project-image.js';
+import type { ProjectImage } from '../../../runtime/javascript/fs/project-image.js';
 import { DEVICE_NAMES } from '../../../runtime/system/fs/inodes.js';
-import type { ChildSetup } from '../calls.js';
 import type { HostLink } from './host-link.js';
 import { handlePrototype, override } from './override.js';
 
@@ -27,14 +26,13 @@ const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
  * Gives the process the file system of its simulated host: `/data/x` and `/tmp/x` are below `root`, and a file of the
  * project is read in place until the program changes it, when it is copied below `root` too.
  */
-export function redirectFiles(link: HostLink, { file, command, root }: ChildSetup): void {
-  const image = ProjectImage.of(command?.projectFile ?? file);
+export function redirectFiles(link: HostLink, root: string, image: ProjectImage): void {
   let isMapping = false;
 
   function realPathOf(absolute: string, isWrite: boolean): string {
     const path = `${absolute}/`.startsWith(`${root}/`) ? absolute.slice(root.length) || '/' : absolute;
     if (DEVICE_NAMES.some((name) => path === `/dev/${name}`)) return path;
-    const own = join(root, path);
+    const own = join(root, (path.startsWith(`${image.project}/`) && image.aliasOf(path)) || path);
     // Earlier incarnations are still at work while this process loads.
     if (isWrite || !CODE.test(path)) link.awaitStart();
     if (fs.existsSync(own)) return own;

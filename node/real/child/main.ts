@@ -2,6 +2,7 @@
 
 import Module, { createRequire, syncBuiltinESMExports } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { ProjectImage } from '../../../runtime/javascript/fs/project-image.js';
 import { SETUP_VARIABLE, type ChildSetup } from '../calls.js';
 import { sentError } from '../channel.js';
 import { followClock } from './clock.js';
@@ -10,6 +11,7 @@ import { redirectDns } from './dns.js';
 import { redirectFiles } from './files.js';
 import { realHooks, serve } from './hooks.js';
 import { HostLink } from './host-link.js';
+import { redirectModules, typeScriptLoader } from './modules.js';
 import { answerProbes } from './probes.js';
 import { seedRandomness } from './randomness.js';
 import { redirectTcp } from './tcp.js';
@@ -18,17 +20,19 @@ import { redirectUdp } from './udp.js';
 const setup = JSON.parse(process.env[SETUP_VARIABLE]!) as ChildSetup;
 delete process.env[SETUP_VARIABLE];
 const { file, command, hostAddress } = setup;
-const isTypeScript = /\.[cm]?ts$/.test(file);
-const load = isTypeScript ? await typeScriptLoader() : (): Promise<unknown> => import(pathToFileURL(file).href);
+const isTypeScript = /\.([cm]?ts|[jt]sx)$/.test(file);
+const load = isTypeScript ? await typeScriptLoader(setup) : (): Promise<unknown> => import(pathToFileURL(file).href);
 process.argv.splice(1, Infinity, file, ...(command?.args ?? []));
 // Node has started without these variables, so `NODE_OPTIONS` has no effect, as in a simulation.
 Object.assign(process.env, setup.env);
 
+const image = ProjectImage.of(command?.projectFile ?? file);
+redirectModules(setup, image.project);
 const link = new HostLink();
 redirectTcp(link, hostAddress);
 redirectUdp(link, hostAddress);
 redirectDns(link);
-redirectFiles(link, setup);
+redirectFiles(link, setup.root, image);
 imitateComputer(link, setup);
 if (setup.seed !== undefined) seedRandomness(setup.seed);
 answerProbes(link, followClock(link));
@@ -55,12 +59,4 @@ async function importAll(specifiers: readonly string[], folder: string): Promise
   const { createJiti } = await import('jiti');
   const jiti = createJiti(`${folder}/`, { fsCache: false });
   for (const specifier of specifiers) await import(jiti.esmResolve(specifier));
-}
-
-async function typeScriptLoader(): Promise<() => Promise<unknown>> {
-  const { createJiti } = await import('jiti');
-  const jiti = createJiti(file, { fsCache: false, tsconfigPaths: true, interopDefault: true });
-  // The compiler is loaded on first use, which must not count as the program's time.
-  jiti.transform({ source: '', ts: true });
-  return () => jiti.import(file);
 }

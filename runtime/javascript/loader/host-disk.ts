@@ -48,7 +48,7 @@ export class HostDisk implements Disk {
 
   /** Loading must not create the device, because the order of a host's devices affects a run. */
   private get tree(): FileSystem['tree'] | undefined {
-    return this.process.host.devices.find((device) => device instanceof FileSystem)?.tree;
+    return this.process.host.usedDevice(FileSystem)?.tree;
   }
 
   private find(given: string): { inode: Inode | undefined; path: string; source: string } {

@@ -50,6 +50,8 @@ export class ModuleFiles {
     extensions = EXTENSIONS,
     folders?: readonly string[],
   ): string {
+    const replacement = this.process.host.replacements.get(specifier);
+    if (replacement !== undefined && replacement !== importer) return replacement;
     try {
       // The real disk may have a `/data` or a `/tmp/x.js` of its own.
       if (folders === undefined && !specifier.startsWith('/') && !specifier.startsWith('file:'))

@@ -42,6 +42,18 @@ function marksIn(file: string): string[] {
 }
 
 describe('replay --real', () => {
+  it('loads replacements, paths under the working directory and the output of tsc', async () => {
+    place.write('p.cjs', 'exports.v = 1;');
+    place.write('tsconfig.json', '{ "compilerOptions": { "target": "es2021" } }');
+    place.write(
+      'main.ts',
+      `import { v } from 'p'; class A { a?: 1 } if (v && !('a' in new A())) require('./app.cjs');`,
+    );
+    const app = `if (require('p') === require(process.cwd() + '/p.cjs')) import('p').then(({ v }) => process.exit(v + 6));`;
+    writeRepro({ app }, { programs: './main.ts', replace: { p: './p.cjs' } }, 'no-exceptions');
+    expect(await replayReal()).toMatchObject({ status: 1 });
+  });
+
   it('confirms a retry that is applied twice, and does not confirm the fix', async () => {
     const server = `const list = [];
       require('node:http').createServer((request, response) => {

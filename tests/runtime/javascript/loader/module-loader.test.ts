@@ -60,6 +60,20 @@ describe('the modules of a program', () => {
     ]);
   });
 
+  test('can be replaced with files, which can import the original', async () => {
+    const files = {
+      'main.mjs': `import p from 'p'; import user from 'user'; import { v } from '@absent/q'; console.log(p, user, v);`,
+      'p.cjs': `module.exports = 'wrapped ' + require('p');`,
+      'q.ts': 'export const v: number = 1;',
+      'node_modules/p/index.js': `module.exports = 'p';`,
+      'node_modules/user/index.js': `module.exports = require('p');`,
+    };
+    const run = (replace: Record<string, string>) => runPrograms(files, { define: { replace } });
+    expect(printed(await run({ p: './p.cjs', '@absent/q': 'q.ts' }))).toEqual(['wrapped p wrapped p 1']);
+    expect(() => run({ p: './none.js' })).toThrow(/replace: p: there is no file .*none\.js/);
+    expect(() => run({ './p': './p.cjs' })).toThrow('expected the name of a package');
+  });
+
   test('know the main module', async () => {
     const files = {
       'main.js': `console.log(require.main === module, module.id, module.parent); require('./a');`,

@@ -1,0 +1,58 @@
+import { readFileSync } from 'node:fs';
+import Module from 'node:module';
+import { pathToFileURL } from 'node:url';
+import type { ChildSetup } from '../calls.js';
+import { override } from './override.js';
+
+type Next = (specifier: string) => unknown;
+
+/** The hook for `import`. Node runs it on another thread, from its text, so it must not refer to anything outside. */
+function resolveHook(urls: Readonly<Record<string, string>>) {
+  return (specifier: string, { parentURL }: { readonly parentURL?: string | undefined }, next: Next): unknown =>
+    next(Object.hasOwn(urls, specifier) && urls[specifier] !== parentURL ? urls[specifier]! : specifier);
+}
+
+/**
+ * Applies the scenario's `replace`, and lets `require` find the project under the working directory.
+ *
+ * @param project the real folder that the working directory shows
+ */
+export function redirectModules({ replacements }: ChildSetup, project: string | undefined): void {
+  const cwd = process.cwd();
+  override(Module, '_resolveFilename', (resolve, _, request: string, parent?: Module, ...rest: unknown[]) => {
+    if (Object.hasOwn(replacements, request) && replacements[request] !== parent?.filename)
+      return replacements[request];
+    try {
+      return resolve(request, parent, ...rest);
+    } catch (error) {
+      if (project === undefined || !`${request}/`.startsWith(`${cwd}/`)) throw error;
+      return resolve(project + request.slice(cwd.length), parent, ...rest);
+    }
+  });
+  const urls = Object.entries(replacements).map(([name, file]) => [name, pathToFileURL(file).href]);
+  if (urls.length === 0) return;
+  const code = `export const resolve = (${String(resolveHook)})(${JSON.stringify(Object.fromEntries(urls))});`;
+  Module.register(`data:text/javascript,${encodeURIComponent(code)}`);
+}
+
+/** Returns the function that runs a TypeScript program. Files that tsc compiled for the simulation run as that output. */
+export async function typeScriptLoader({
+  file,
+  replacements,
+  compilerOutputs,
+}: ChildSetup): Promise<() => Promise<unknown>> {
+  const { createJiti } = await import('jiti');
+  const outputs = JSON.parse(readFileSync(compilerOutputs, 'utf8')) as Record<string, string>;
+  const options = { fsCache: false, tsconfigPaths: true, interopDefault: true, alias: replacements };
+  const compile = createJiti(file, options).options.transform!;
+  const jiti = createJiti(file, {
+    ...options,
+    transform(input) {
+      const source = outputs[input.filename ?? ''];
+      return compile(source === undefined ? input : { ...input, source, ts: false });
+    },
+  });
+  // The compiler is loaded on first use, which must not count as the program's time.
+  jiti.transform({ source: '', ts: true });
+  return () => jiti.import(file);
+}

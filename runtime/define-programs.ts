@@ -15,7 +15,7 @@ import { ProgramTable } from './program-table.js';
 import type { ProgramsDefinition, ProgramsShape } from './programs-definition.js';
 import { mainRealmFactory } from './realms/from-main-realm.js';
 import { maelstromKind } from './services/maelstrom/maelstrom-node.js';
-import { SETUP_NODE, simulateSetup } from './simulate-setup.js';
+import { exitingWhenIdle, SETUP_NODE, simulateSetup } from './simulate-setup.js';
 import type { Preparation } from './startable-program.js';
 
 type AnyNode = Node<ProgramsShape>;
@@ -69,7 +69,9 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       files: table.files,
       addressedNodes: table.addresses.nodes,
       isService: (node) => table.programOf(node).isService === true,
-      ...(table.all.some((program) => 'prepare' in program) && { prepare: (machine) => prepare(table, machine) }),
+      ...(table.all.some((program) => 'prepare' in program) && {
+        prepare: (machine) => prepare(definition as ProgramsDefinition, table, machine),
+      }),
       client: client && ((machine, call) => ProgramSystem.entered.call(machine, call, table)),
     } satisfies NodeKind,
     volatile: () => ({}),
@@ -91,15 +93,29 @@ export function definePrograms<State extends object = Record<string, Plain>>(
   return defineProtocol<ProgramsShape<State>>(protocol as never);
 }
 
-function prepare(table: ProgramTable, machine: Machine): void {
+function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: Machine): void {
   const { name: node } = machine;
   const env = machine.options() as Preparation['env'];
   table.programOf(node).prepare?.({
     node,
     env,
-    simulate(server, file, defaults) {
-      const programs = { [node]: server, [SETUP_NODE]: file };
-      simulateSetup(definePrograms({ programs, env: { ...defaults, ...env } }), node, file);
+    simulate(server, command, defaults) {
+      // A service that needs a preparation of its own could depend on this one.
+      const services = machine.members().flatMap((name) => {
+        const program = table.programOf(name);
+        return program.isService === true && program.prepare === undefined ? [[name, program] as const] : [];
+      });
+      const { client: _client, maelstrom: _workload, ...shared } = definition;
+      const setup = exitingWhenIdle(new ProgramTable({ ...shared, programs: command }).programOf(SETUP_NODE));
+      const programs = { [node]: server, [SETUP_NODE]: setup, ...Object.fromEntries(services) };
+      const protocol = definePrograms({
+        ...shared,
+        programs,
+        env: { ...defaults, ...env },
+        invariants: [],
+        onFailure: 'violation',
+      });
+      simulateSetup(protocol, [node, ...services.map(([name]) => name)], command, server);
     },
   });
 }

@@ -38,13 +38,20 @@ export type BoundProgram = Pick<StartableProgram, 'start' | 'inputs' | 'invarian
 
 type Environment = Readonly<Record<string, string | number | boolean>>;
 
+/** A service while a command sets it up. */
+export interface SetupServer extends StartableProgram {
+  readonly wasUsed: () => boolean;
+  /** True if a request has not been answered. */
+  readonly isWaiting: () => boolean;
+}
+
 export interface Preparation {
   readonly node: string;
   readonly env: Environment;
   /**
-   * Runs a separate simulation, in which the node runs `server` and another node runs a file.
-   * @param defaults the variables that the file gets unless `env` has them
-   * @throws UsageError if the file fails
+   * Runs a separate simulation, in which the node runs `server` and another node runs a file or a command line.
+   * @param defaults the variables that the command gets unless `env` has them
+   * @throws UsageError if the command fails
    */
-  readonly simulate: (server: StartableProgram, file: string, defaults: Environment) => void;
+  readonly simulate: (server: SetupServer, command: string, defaults: Environment) => void;
 }

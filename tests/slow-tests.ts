@@ -205,6 +205,7 @@ const LONG_RUNNING = [
   'tests/runtime/javascript/threads/like-node.test.ts',
   'tests/runtime/services/postgres/command.test.ts',
   'tests/runtime/services/postgres/commits.test.ts',
+  'tests/runtime/services/postgres/init.test.ts',
   'tests/runtime/services/postgres/isolation.test.ts',
   'tests/runtime/services/postgres/races.test.ts',
   'tests/runtime/services/postgres/server.test.ts',

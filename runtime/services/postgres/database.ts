@@ -1,40 +1,28 @@
 import type { Device, Host } from '../../system/host.js';
 import { EPOCH_MS } from '../../system/process.js';
 import { US_PER_MS } from '../../../engine/time.js';
+import { DatabaseNames } from './database-names.js';
+import type { InitialState } from './init/initial-state.js';
 import { Inspector } from './inspector.js';
 import type { QueryChecks, RunQuery } from './invariants.js';
 import { LimitNotes } from './limits/limit-notes.js';
-import { readSchemaSummary, type SchemaSummary } from './limits/schema-summary.js';
+import { readSchemaSummary } from './limits/schema-summary.js';
+import { Observers } from './observers.js';
 import { acquireCluster, releaseCluster } from './real/cluster-pool.js';
 import type { RealCluster } from './real/cluster.js';
 import type { Snapshot } from './real/data-directory.js';
 import type { RealSession } from './real/real-session.js';
 import { RunningCluster } from './real/running-cluster.js';
-
-/**
- * The session for invariants and for the inspector must not disturb the programs. No other session runs meanwhile, so a
- * lock that is not free at once would never be granted, and this real timeout is deterministic.
- */
-const OBSERVER = {
-  lock_timeout: '1',
-  // A default role of the database could be subject to row-level security.
-  role: 'none',
-  default_transaction_isolation: 'read committed',
-  default_transaction_read_only: 'on',
-  client_encoding: 'UTF8',
-};
+import type { Refusal } from './sql/refusals.js';
 
 const DEFAULT_CONNECTIONS_MAX = 100;
-/** The monitor and the observer. */
-const OWN_CONNECTIONS = 2;
 /** The default of `superuser_reserved_connections`. */
 const RESERVED_CONNECTIONS = 3;
 const LISTEN = /\blisten\b/i;
 
-export interface DatabaseSetup {
-  /** The state at the start of the run, and after the disk is wiped. */
-  readonly initial: Snapshot;
-  readonly schema: SchemaSummary;
+export interface DatabaseSetup extends InitialState {
+  /** The option `database`. */
+  readonly declared: string | undefined;
   readonly maxConnections?: number | undefined;
   readonly checks?: QueryChecks;
   /** Receives the state at the end of the run. */
@@ -49,11 +37,10 @@ export class Database implements Device {
   hasListeningRoutine = false;
   /** The number of sessions that have been opened, in all incarnations. */
   sessionCount = 0;
-  /** The name other than `postgres` by which programs know the database. */
-  alias: string | undefined;
+  private names: DatabaseNames | undefined;
   private cluster: RealCluster | undefined;
   private running: RunningCluster | undefined;
-  private observer: RealSession | undefined;
+  private observers: Observers | undefined;
 
   constructor(private readonly host: Host) {}
 
@@ -76,7 +63,13 @@ export class Database implements Device {
     });
     // Another session would change the names of temporary schemas in a stored repro.
     this.limits = new LimitNotes(this.host.machine, setup.schema, () =>
-      this.hasOldRules ? undefined : readSchemaSummary(this.observe().connection),
+      this.hasOldRules
+        ? undefined
+        : readSchemaSummary(
+            this.observe()
+              .all()
+              .map(({ connection }) => connection),
+          ),
     );
     for (const code of setup.schema.routines.values()) this.noteDefinition(code);
   }
@@ -85,16 +78,36 @@ export class Database implements Device {
     this.hasListeningRoutine ||= !this.hasOldRules && LISTEN.test(sql);
   }
 
-  /** Opens the observer when the programs near their limit, so that they get exactly the remaining connections. */
+  /** Returns the real name of the database to which a program connects. */
+  route(name: string, user: string): string | Refusal {
+    const { declared, hasMainSchema } = this.setup;
+    const hasRealNames = this.host.cluster.runtimeVersion > 3;
+    this.names ??= new DatabaseNames(declared, hasMainSchema || !hasRealNames, hasRealNames, (one) =>
+      this.observe().hasObjects(one),
+    );
+    const route = this.names.resolve(this.start(), name, user);
+    if ('what' in route) return route;
+    if (route.isMain) this.limits.reachedMainDatabase(name);
+    this.observers?.notice(route.database);
+    return route.database;
+  }
+
+  /** Prepares for a program's `CREATE DATABASE`, whose source must have no sessions. */
+  expectNewDatabase(): void {
+    this.observers?.close();
+    this.start().provideTemplate();
+  }
+
+  /** Opens the observers when the programs near their limit, so that they get exactly the remaining connections. */
   reserveConnection(openSessions: number): void {
     const { maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
-    if (!this.hasOldRules && openSessions >= maxConnections - RESERVED_CONNECTIONS) this.observe();
+    if (!this.hasOldRules && openSessions >= maxConnections - RESERVED_CONNECTIONS) this.observe().all();
   }
 
   /** Starts the real server, if it is not running. After a crash, that includes its recovery. */
   start(): RunningCluster {
     const { hasOldRules } = this;
-    const { initial, schema, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
+    const { initial, schema, databaseCount, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
     this.cluster ??= acquireCluster(initial);
     return (this.running ??= new RunningCluster(
       this.cluster,
@@ -104,7 +117,8 @@ export class Database implements Device {
         // backend is known.
         hasGate: !hasOldRules && keep === undefined && schema.loginTriggers.size === 0,
         hasFrozenClock: hasOldRules,
-        maxConnections: maxConnections + (hasOldRules ? 0 : OWN_CONNECTIONS),
+        // The monitor has a connection, and so has the observer of each database.
+        maxConnections: maxConnections + (hasOldRules ? 0 : 1 + databaseCount),
       },
     ));
   }
@@ -114,9 +128,9 @@ export class Database implements Device {
   }
 
   /** @param sender the session of the statements, if it can be asked about them */
-  inspector(sender?: RealSession): Inspector {
+  inspector(database: string, sender?: RealSession): Inspector {
     return new Inspector(
-      () => (this.hasOldRules ? undefined : sender) ?? this.observe(),
+      () => (this.hasOldRules ? undefined : sender) ?? this.observe().of(database),
       (value) => this.limits.passedClockValue(value),
     );
   }
@@ -138,7 +152,7 @@ export class Database implements Device {
   wiped(): void {
     this.end('discard');
     if (this.cluster !== undefined) releaseCluster(this.cluster);
-    this.cluster = undefined;
+    this.cluster = this.names = undefined;
   }
 
   release(): void {
@@ -153,19 +167,24 @@ export class Database implements Device {
     }
   }
 
-  private readonly query: RunQuery = (statement) => {
-    const [running, session] = [this.start(), this.observe()];
-    session.beginStatement(running.wall(), true);
-    return running.runAlone(session, this.inspector().withVirtualConstants(statement, session));
+  private readonly query: RunQuery = (statement, only) => {
+    const [running, observers] = [this.start(), this.observe()];
+    const { databases } = observers;
+    return (only === undefined ? observers.inUse() : databases.filter((name) => name === only)).map((name) => {
+      const session = observers.of(name);
+      session.beginStatement(running.wall(), true);
+      const result = running.runAlone(session, this.inspector(name).withVirtualConstants(statement, session));
+      return { result, database: databases.length > 1 ? name : undefined };
+    });
   };
 
-  private observe(): RealSession {
-    return (this.observer ??= this.start().openOwn(OBSERVER));
+  private observe(): Observers {
+    return (this.observers ??= new Observers(this.start()));
   }
 
   private end(how: 'stop' | 'crash' | 'discard'): void {
     const { running } = this;
-    this.running = this.observer = undefined;
+    this.running = this.observers = undefined;
     running?.end(how);
   }
 }

@@ -11,6 +11,8 @@ const INVALID_DATETIME_FORMAT = '22007';
 const INVALID_TEXT_REPRESENTATION = '22P02';
 /** The commands whose constants get their types when the statement is parsed. */
 const ANALYZED_COMMAND = /^(select|insert|update|delete|merge|with|values|declare|explain|call)$/;
+/** The definitions that are run on trial, to find out whether `'now'` in them is text or the label of an enum. */
+const DEFINITION = /^(create|alter)\s+((or\s+replace|unique|unlogged)\s+)?(table|domain|index|view|policy|trigger)\b/i;
 const PROBE = 'splitbrain_probe';
 
 /**
@@ -37,9 +39,9 @@ export class Inspector {
     for (const { kind, value, start, end } of tokensOf(rewritten).reverse()) {
       if (kind !== 'string' || !isClockValue(value)) continue;
       const withValue = (text: string): string => `${rewritten.slice(0, start)}'${text}'${rewritten.slice(end)}`;
-      const isTime = ANALYZED_COMMAND.test(statement.command)
-        ? this.rejectsAsTime(withValue(value.replace(CLOCK_ELEMENTS, '?')))
-        : undefined;
+      const trial = withValue(value.replace(CLOCK_ELEMENTS, '?'));
+      if (/now(?!\()/i.test(value) && DEFINITION.test(trial) && isTimeError(this.errorOf(trial)) === false) continue;
+      const isTime = ANALYZED_COMMAND.test(statement.command) ? isTimeError(this.describe(trial).error) : undefined;
       const replacement = this.replacementOf(value, isTime, sender);
       if (replacement === undefined) refusal ??= refusalOfValue(value);
       else if (replacement !== value) rewritten = withValue(replacement);
@@ -89,11 +91,10 @@ export class Inspector {
     return value.replace(CLOCK_ELEMENTS, time!.slice(1, -1).replace('T', ' '));
   }
 
-  /** True if the server rejects a statement for an invalid time, and undefined if another error hides the answer. */
-  private rejectsAsTime(probe: string): boolean | undefined {
-    const { error } = this.describe(probe);
-    if (error === undefined || error === INVALID_TEXT_REPRESENTATION) return false;
-    return error === INVALID_DATETIME_FORMAT ? true : undefined;
+  /** Runs a statement, rolls it back, and returns the SQLSTATE of its error. */
+  private errorOf(sql: string): string | undefined {
+    const error = this.probe(execution(sql)).get('E');
+    return error && errorFields(error)['C'];
   }
 
   /** Parses a statement without running it, and returns the types of its parameters, or the SQLSTATE of its error. */
@@ -113,7 +114,7 @@ export class Inspector {
     const replies = new Map<string, Buffer>();
     connection.send(...execution(begin), ...execution('set local lock_timeout = 1'), ...requests, message('S'));
     connection.readUntilReady('parse a statement', ({ type, body }) => replies.set(type, body));
-    connection.send(message('C', `S${PROBE}`), ...end.flatMap(execution), message('S'));
+    connection.send(message('C', `P${PROBE}`), message('C', `S${PROBE}`), ...end.flatMap(execution), message('S'));
     connection.readUntilReady('roll back', () => {});
     return replies;
   }
@@ -128,4 +129,10 @@ function execution(sql: string): WireMessage[] {
     message('C', `P${PROBE}`),
     message('C', `S${PROBE}`),
   ];
+}
+
+/** True if the server has rejected a statement for an invalid time, and undefined if another error hides the answer. */
+function isTimeError(code: string | undefined): boolean | undefined {
+  if (code === undefined || code === INVALID_TEXT_REPRESENTATION) return false;
+  return code === INVALID_DATETIME_FORMAT ? true : undefined;
 }

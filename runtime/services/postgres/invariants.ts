@@ -1,4 +1,3 @@
-import { Buffer } from 'node:buffer';
 import { shorten } from '../../../engine/content/format-plain.js';
 import { UsageError } from '../../../engine/errors.js';
 import type { Invariant } from '../../../engine/index.js';
@@ -7,15 +6,21 @@ import type { QueryResult } from './real/connection.js';
 import type { RunningCluster } from './real/running-cluster.js';
 import { refusalError } from './refusal-error.js';
 import { rewrite, type Statement } from './sql/rewrite.js';
-import { readable } from './wire.js';
+import { onWire, readable, type ErrorFields } from './wire.js';
 
 const ROWS_SHOWN_MAX = 3;
 const VALUE_MAX = 40;
 const LOCK_NOT_AVAILABLE = '55P03';
 /** A missing table, schema or column, which a program may yet create, and a table that a program has locked. */
 const TEMPORARY_ERROR = /^(42P01|3F000|42703|55P03)$/;
+/** A missing table, schema, column, function or type, which shows that a query is meant for another database. */
+const OTHER_SCHEMA = /^(42P01|3F000|42703|42883|42704)$/;
 
-export type RunQuery = (statement: Statement) => ReturnType<RunningCluster['runAlone']>;
+/** Runs a query in one database, or else in all that are in use. An answer names its database if the node has several. */
+export type RunQuery = (
+  statement: Statement,
+  only: string | undefined,
+) => { readonly result: ReturnType<RunningCluster['runAlone']>; readonly database: string | undefined }[];
 
 interface FinalAccess {
   readonly query: RunQuery;
@@ -62,11 +67,12 @@ export class QueryChecks {
     const { query, releaseLocks } = this.database;
     this.database = undefined;
     try {
-      this.run('end', (statement) => {
-        const result = query(statement);
-        if ('refusal' in result || result.error?.['C'] !== LOCK_NOT_AVAILABLE) return result;
+      this.run('end', (statement, only) => {
+        const answers = query(statement, only);
+        if (answers.every(({ result }) => 'refusal' in result || result.error?.['C'] !== LOCK_NOT_AVAILABLE))
+          return answers;
         releaseLocks();
-        return query(statement);
+        return query(statement, only);
       });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
@@ -74,12 +80,21 @@ export class QueryChecks {
     }
   }
 
-  private check({ name, query: sql }: SqlInvariant, query: RunQuery): Finding {
-    const [statement] = rewrite(Buffer.from(sql).toString('latin1')).statements;
-    const result = query(statement!);
-    if ('refusal' in result) throw refusalError(`the invariant "${name}"`, result.refusal, statement);
-    const { error, rows } = result;
-    if (error === undefined) return { violation: rows.length === 0 ? null : `${this.node} has ${rowsText(result)}` };
+  private check({ name, query: sql, database: only }: SqlInvariant, query: RunQuery): Finding {
+    const [statement] = rewrite(onWire(sql)).statements;
+    const answers = query(statement!, only && onWire(only));
+    if (answers.length === 0) return { obstacle: `database "${only}" does not exist`, isLocked: false };
+    const errors: ErrorFields[] = [];
+    for (const { result, database } of answers) {
+      if ('refusal' in result) throw refusalError(`the invariant "${name}"`, result.refusal, statement);
+      const owner = database === undefined ? this.node : `the database ${readable(database)} of ${this.node}`;
+      if (result.error !== undefined) errors.push(result.error);
+      else if (result.rows.length > 0) return { violation: `${owner} has ${rowsText(result)}` };
+    }
+    const error =
+      errors.find(({ C: code = '' }) => !OTHER_SCHEMA.test(code)) ??
+      (errors.length < answers.length ? undefined : errors[0]);
+    if (error === undefined) return { violation: null };
     const problem = readable(error['M']!);
     if (TEMPORARY_ERROR.test(error['C'] ?? ''))
       return { obstacle: problem, isLocked: error['C'] === LOCK_NOT_AVAILABLE };

@@ -1,18 +1,17 @@
-import { UsageError } from '../../../engine/errors.js';
 import type { Micros } from '../../../engine/time.js';
-import { shownPath } from '../../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { BoundProgram, Preparation } from '../../startable-program.js';
 import { defineService } from '../service.js';
 import { Database, type DatabaseSetup } from './database.js';
-import { initFiles, isProgramFile, runSqlFiles, summaryOf } from './init.js';
+import { firstSnapshot, runFiles, stateOf, type InitOptions } from './init/initial-state.js';
+import { initSteps, type Step } from './init/steps.js';
 import { engineInvariants, QueryChecks } from './invariants.js';
 import { POSTGRES_PROTOCOL } from './labels.js';
 import { optionsSchema, type PostgresOptions } from './options.js';
 import { DATABASE, SUPERUSER } from './real/catalog.js';
-import { emptySnapshot } from './real/cluster-pool.js';
 import type { Snapshot } from './real/data-directory.js';
 import { PostgresServer } from './server.js';
+import { onWire, readable } from './wire.js';
 
 const DEFAULT_PORT = 5432;
 const FAR_FUTURE: Micros = 1e15;
@@ -29,79 +28,95 @@ export const postgres = defineService<PostgresOptions>({
   name: 'postgres',
   options: optionsSchema,
   wireFormat: POSTGRES_PROTOCOL,
-  bind({ init = [], invariants = [], port = DEFAULT_PORT, maxConnections }, resolve): BoundProgram {
-    const files = [init].flat().flatMap((path) => initFiles(resolve(path)));
-    /** The initial states. A migration program can depend on its environment and on the node's name. */
-    const snapshots = new Map<string, Snapshot>();
+  bind(
+    { init = [], invariants = [], port = DEFAULT_PORT, maxConnections, database, user = SUPERUSER },
+    resolve,
+  ): BoundProgram {
+    const { steps, inputs } = initSteps([init].flat(), resolve);
+    const options = { declared: database && onWire(database), user: onWire(user), base: resolve('.') };
+    /** The initial states. A step can depend on its environment, and a command also on the node's name. */
+    const setups = new Map<string, DatabaseSetup>();
     const byNode = new Map<string, DatabaseSetup>();
     let started: QueryChecks | undefined;
     return {
-      inputs: files,
+      inputs,
       invariants: engineInvariants(invariants, () => {
         const checks = started;
         started = undefined;
         return checks;
       }),
       prepare(preparation) {
-        const { node, env } = preparation;
-        const key = files.some(isProgramFile) ? JSON.stringify([node, env]) : '';
-        if (!snapshots.has(key)) snapshots.set(key, initialState(files, port, preparation));
-        const initial = snapshots.get(key)!;
-        byNode.set(node, { initial, schema: summaryOf(initial), maxConnections });
+        const { node } = preparation;
+        const env = Object.fromEntries(
+          Object.entries(preparation.env).map(([name, value]) => [name, onWire(String(value))]),
+        );
+        const key = JSON.stringify([steps.some((step) => 'command' in step) && node, env]);
+        if (!setups.has(key)) setups.set(key, initialState(steps, { ...options, env }, port, preparation));
+        byNode.set(node, { ...setups.get(key)!, maxConnections });
       },
       start(process) {
         const { name, machine } = process.host;
         // A run ends as soon as no event is pending, but a final query may compare times with the planned end.
         if (invariants.some(({ when }) => when === 'end')) machine.after(FAR_FUTURE, () => {});
-        started = serve(process, port, {
+        serve(process, port, {
           ...byNode.get(name)!,
           checks: new QueryChecks(invariants, name),
-        }).checks;
+        });
+        started = process.host.device(Database).setup.checks;
       },
     };
   },
 });
 
 /** @param setup applies only to the node's first start in a run */
-function serve(process: SimulatedProcess, port: number, setup: DatabaseSetup): DatabaseSetup {
+function serve(process: SimulatedProcess, port: number, setup: DatabaseSetup): PostgresServer {
   const database = process.host.device(Database);
   if (process.host.starts === 1) database.install(setup);
-  new PostgresServer(process, database).listen(port);
-  return database.setup;
+  const server = new PostgresServer(process, database);
+  server.listen(port);
+  return server;
 }
 
-function initialState(files: readonly string[], port: number, preparation: Preparation): Snapshot {
-  let snapshot = emptySnapshot();
-  for (let first = 0; first < files.length;) {
-    const rest = files.slice(first);
-    const sqlCount = rest.some(isProgramFile) ? rest.findIndex(isProgramFile) : rest.length;
+function initialState(
+  steps: readonly Step[],
+  options: InitOptions,
+  port: number,
+  preparation: Preparation,
+): DatabaseSetup {
+  const { declared, user } = options;
+  let [snapshot, position] = [firstSnapshot(options), 0];
+  const setup = (): DatabaseSetup => ({ ...stateOf(snapshot, declared), declared });
+  for (const step of steps) {
     snapshot =
-      sqlCount > 0
-        ? runSqlFiles(snapshot, rest.slice(0, sqlCount), first)
-        : migrate(snapshot, rest[0]!, port, preparation);
-    first += Math.max(1, sqlCount);
+      'files' in step
+        ? runFiles(snapshot, step.files, position, options)
+        : migrate(setup(), step.command, readable(user), port, preparation);
+    position += 'files' in step ? step.files.length : 1;
   }
-  return snapshot;
+  return setup();
 }
 
-/** Runs a migration program in a simulation of its own, so that it sees the same time and randomness in every thread. */
-function migrate(initial: Snapshot, file: string, port: number, { node, simulate }: Preparation): Snapshot {
+/** Runs a command in a simulation of its own, so that it sees the same time and randomness in every thread. */
+function migrate(
+  setup: DatabaseSetup,
+  command: string,
+  user: string,
+  port: number,
+  { node, simulate }: Preparation,
+): Snapshot {
   let result: Snapshot | undefined;
-  let database: Database | undefined;
-  const schema = summaryOf(initial);
+  let running: PostgresServer | undefined;
   const server = {
     name: 'postgres',
     start(process: SimulatedProcess) {
-      serve(process, port, { initial, schema, keep: (snapshot) => (result = snapshot) });
-      database = process.host.device(Database);
+      running = serve(process, port, { ...setup, keep: (snapshot) => (result = snapshot) });
     },
+    wasUsed: () => running!.wasUsed,
+    isWaiting: () => running!.isWaiting,
   };
-  const url = `postgres://${SUPERUSER}@${node}:${port}/${DATABASE}`;
-  simulate(server, file, { DATABASE_URL: url, PGHOST: node, PGPORT: port, PGUSER: SUPERUSER });
-  if (database!.sessionCount > 0) return result!;
-  throw new UsageError(
-    'postgres',
-    `the init program ${shownPath(file)} never connected to ${node}`,
-    `it must do its work when it is run with node, and connect to DATABASE_URL or to ${url}`,
-  );
+  const name = readable(setup.main);
+  const url = `postgres://${encodeURIComponent(user)}@${node}:${port}/${encodeURIComponent(name)}`;
+  const defaults = { DATABASE_URL: url, PGHOST: node, PGPORT: port, PGUSER: user };
+  simulate(server, command, name === DATABASE ? defaults : { ...defaults, PGDATABASE: name });
+  return result!;
 }

@@ -7,14 +7,13 @@ import type { SimulatedProcess } from '../../javascript/process/simulated-proces
 import { Backend, type BackendHost } from './backend.js';
 import type { Database } from './database.js';
 import { Lockstep } from './lockstep.js';
-import { DATABASE, SUPERUSER } from './real/catalog.js';
+import { SUPERUSER } from './real/catalog.js';
 import { RealSession } from './real/real-session.js';
 import type { RunningCluster } from './real/running-cluster.js';
 import { refusalError } from './refusal-error.js';
 import { Session, type SessionHost } from './session.js';
 import type { Refusal } from './sql/refusals.js';
 import type { Statement } from './sql/rewrite.js';
-import { literal } from './sql/tokens.js';
 import { realParameters, startupParameters } from './startup.js';
 import { bodyOf, encode, fatalError, message, MessageReader, PROTOCOL_3, REQUEST, type WireMessage } from './wire.js';
 
@@ -41,6 +40,14 @@ export class PostgresServer {
   ) {
     this.cluster = database.start();
     this.lockstep = new Lockstep(this.cluster, process.host.machine, (isCertain) => database.committed(isCertain));
+  }
+
+  get wasUsed(): boolean {
+    return this.database.sessionCount > 0;
+  }
+
+  get isWaiting(): boolean {
+    return [...this.sessions.values()].some(({ backend }) => backend.state !== 'idle');
   }
 
   listen(port: number): void {
@@ -138,18 +145,14 @@ export class PostgresServer {
     if (!/^(false|off|no|0)$/.test(parameters.get('replication') ?? 'off'))
       refuse({ what: 'a replication connection', advice: 'poll a table, or use LISTEN' });
     const user = parameters.get('user') ?? SUPERUSER;
-    const name = parameters.get('database');
-    if (name !== undefined && name !== DATABASE && name !== user && (database.alias ??= name) !== name)
-      refuse({ what: `a second database (${name}, after ${database.alias})`, advice: 'give each its own node' });
-    const [role] =
-      user === SUPERUSER
-        ? [[]]
-        : cluster.monitor.rows(`select rolpassword is not null from pg_authid where rolname = ${literal(user)}`);
-    database.limits.connected(name ?? user, user, role && { hasPassword: role[0] === 't' });
+    const name = database.route(parameters.get('database') || user, user);
+    if (typeof name !== 'string') return refuse(name);
+    const role = cluster.role(user);
+    database.limits.connected(user, role);
     database.reserveConnection(this.sessions.size);
     const number = ++database.sessionCount;
     const real = cluster.open(
-      { ...realParameters(parameters), user: role === undefined ? SUPERUSER : user },
+      { ...realParameters(parameters), database: name, user: role === undefined ? SUPERUSER : user },
       number,
       process.random(),
     );
@@ -158,7 +161,7 @@ export class PostgresServer {
       encode(greeting.map((one) => (one.type === 'K' ? { ...one, body: bodyOf(number, CANCEL_KEY) } : one))),
     );
     if (!(real instanceof RealSession)) return void socket.destroySoon();
-    const host = this.hostOf(real, refuse);
+    const host = this.hostOf(real, name, refuse);
     const session = new Session(new Backend(real, host), socket, host);
     this.numbers.set(pid, number);
     this.sessions.set(number, session);
@@ -167,7 +170,7 @@ export class PostgresServer {
     return session;
   }
 
-  private hostOf(real: RealSession, refuse: SessionHost['refuse']): BackendHost & SessionHost {
+  private hostOf(real: RealSession, name: string, refuse: SessionHost['refuse']): BackendHost & SessionHost {
     const { process, cluster, database } = this;
     const { machine } = process.host;
     const after: SessionHost['after'] = (delay, what, action) => process.after(delay, () => this.guarded(action), what);
@@ -192,10 +195,11 @@ export class PostgresServer {
         }),
       refuse,
       filter(isAskable) {
-        const inspector = database.inspector(isAskable ? real : undefined);
+        const inspector = database.inspector(name, isAskable ? real : undefined);
         return {
           statement(given) {
             if (given.command === 'create' || given.command === 'do') database.noteDefinition(given.text);
+            if (given.createsDatabase) database.expectNewDatabase();
             const statement = inspector.withVirtualConstants(given, real);
             return statement.refusal === undefined ? statement : refuse(statement.refusal, statement);
           },
@@ -205,7 +209,8 @@ export class PostgresServer {
           },
         };
       },
-      wouldCatch: (canceled, condition, statements) => database.inspector().wouldCatch(canceled, condition, statements),
+      wouldCatch: (canceled, condition, statements) =>
+        database.inspector(name).wouldCatch(canceled, condition, statements),
       ended: () => {
         this.sessions.delete(real.number);
         cluster.forget(real);

@@ -52,6 +52,11 @@ export function readable(text: string): string {
   return Buffer.from(text, 'latin1').toString();
 }
 
+/** The inverse of `readable`. */
+export function onWire(text: string): string {
+  return Buffer.from(text).toString('latin1');
+}
+
 /** Reads a count and that many values, as in DataRow and Bind. It stops at the end of the bytes. */
 export function valuesAt(bytes: Buffer, start: number): (string | null)[] {
   const values: (string | null)[] = [];

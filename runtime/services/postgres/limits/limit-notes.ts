@@ -43,9 +43,12 @@ export class LimitNotes {
     this.reported.add(check);
   }
 
-  connected(database: string, user: string, role: { readonly hasPassword: boolean } | undefined): void {
+  reachedMainDatabase(database: string): void {
     if (this.databases.add(readable(database)).size > 1)
       this.report('separate databases', `${[...this.databases].sort().join(' and ')} are one database here`);
+  }
+
+  connected(user: string, role: { readonly hasPassword: boolean } | undefined): void {
     if (role === undefined) this.userWithoutRole ??= user;
     else if (role.hasPassword) this.report('SQL passwords', `any password is accepted for the role ${readable(user)}`);
     this.examineSecurity();

@@ -13,6 +13,10 @@ const dependencies = (catalog: string, oid: string): string => `(
   select string_agg(quote_ident(relname), ' ') from pg_depend join pg_class used on used.oid = refobjid
   where classid = '${catalog}'::regclass and objid = ${oid})`;
 
+/** A condition that is true unless the database is empty. */
+export const HAS_OBJECTS = `exists (select from pg_catalog.pg_namespace n where n.oid >= ${FIRST_OID} and nspname !~ '^pg_'
+  or nspname = 'public' and exists (select from pg_catalog.pg_depend where refclassid = n.tableoid and refobjid = n.oid))`;
+
 /** Each query returns names, and optionally SQL text. None of them locks a table of the programs. */
 const QUERIES = {
   tables: `relname, '' from pg_class where oid >= ${FIRST_OID} and relkind in ('r', 'p') and relpersistence <> 't'`,
@@ -31,16 +35,16 @@ const QUERIES = {
     and exists (select from pg_depend join pg_proc p on p.oid = objid where refobjid = e.oid and probin is not null)`,
 } as const;
 
-/** The objects of a database, by name without schema. A view has its tables, and a routine or a table's triggers their code. */
+/** The objects of all databases, by name without schema. A view has its tables, and a routine or a table's triggers their code. */
 export type SchemaSummary = Readonly<Record<keyof typeof QUERIES, ReadonlyMap<string, string>>>;
 
 /** Returns undefined if a program has locked the catalog. */
-export function readSchemaSummary(connection: RealConnection): SchemaSummary | undefined {
+export function readSchemaSummary(connections: readonly RealConnection[]): SchemaSummary | undefined {
   const parts = Object.entries(QUERIES).map(([kind, sql]) => `select '${kind}', ${sql}`);
-  const { rows, error } = connection.query(`${parts.join(' union all ')} order by 2`);
-  if (error !== undefined) return undefined;
+  const results = connections.map((connection) => connection.query(`${parts.join(' union all ')} order by 2`));
+  if (results.some(({ error }) => error !== undefined)) return undefined;
   const summary = Object.fromEntries(Object.keys(QUERIES).map((kind) => [kind, new Map<string, string>()]));
-  for (const [kind, name, text] of rows)
+  for (const [kind, name, text] of results.flatMap(({ rows }) => rows))
     summary[kind!]!.set(name!, `${summary[kind!]!.get(name!) ?? ''};${text ?? ''}`);
   return summary as Record<keyof SchemaSummary, Map<string, string>>;
 }

@@ -53,9 +53,9 @@ const REFUSED_FUNCTIONS = [
 ].join('|');
 /** The statistics that `track_counts` does not turn off. */
 const REFUSED_VIEWS = 'archiver|bgwriter|checkpointer|database|gssapi|io|recovery_prefetch|slru|ssl|wal';
-const REFUSED_EXTENSION_FUNCTIONS = 'uuid_generate_v1(mc)?|pgp_(sym|pub)_encrypt(_bytea)?';
-const REFUSED_EXTENSIONS =
-  'dblink|\\w+_fdw|pg_cron|pg_net|http|pg_stat_statements|pg_buffercache|pg_background|tsm_\\w+';
+const REFUSED_EXTENSION_FUNCTIONS =
+  'uuid_generate_v1(mc)?|pgp_(sym|pub)_encrypt(_bytea)?|pg_(stat_statements|buffercache)\\w*';
+const REFUSED_EXTENSIONS = 'dblink|\\w+_fdw|pg_cron|pg_net|http|pg_background|tsm_\\w+';
 const REPLACED_FUNCTIONS = [
   'now|(transaction|statement|clock)_timestamp|timeofday|pg_postmaster_start_time|pg_sleep|pg_backend_pid',
   'gen_random_uuid|uuidv4|uuidv7|set_config|current_setting|pg_(terminate|cancel)_backend|pg_blocking_pids',
@@ -280,7 +280,7 @@ begin
   perform splitbrain_refuse('the extension ' || extname) from pg_extension where extname ~ '^(${REFUSED_EXTENSIONS})$';
   for one in
     select p.oid, proname, nspname, pronargs from pg_proc p join pg_namespace n on n.oid = pronamespace
-    where probin ~ '(^|/)(pgcrypto|uuid-ossp|moddatetime|tablefunc)$' order by p.oid
+    where probin ~ '(^|/)(pgcrypto|uuid-ossp|moddatetime|tablefunc|pg_stat_statements|pg_buffercache)$' order by p.oid
   loop
     if one.proname in ('gen_random_uuid', 'uuid_generate_v4') then
       execute format($$create or replace function %I.%I() returns uuid language sql as 'select pg_catalog.gen_random_uuid()'$$,
@@ -311,8 +311,11 @@ begin
 end $trigger$;
 create event trigger splitbrain on ddl_command_end when tag in ('CREATE EXTENSION') execute function splitbrain_extension();`;
 
-/** Returns the SQL that changes the programs' database. */
-export function catalogChanges(version: number): string {
+/**
+ * Returns the SQL that changes a database for programs.
+ * @param isFirst true if the catalogs that all databases share must change too
+ */
+export function catalogChanges(version: number, isFirst = true): string {
   return `
 set allow_system_table_mods = on;
 do $$
@@ -326,7 +329,7 @@ end $$;
 ${HELPERS}
 ${REPLACEMENTS}
 ${version >= 18 ? UUID_FUNCTIONS : ''}
-${version >= 15 ? SETTING_GRANTS : ''}
+${version >= 15 && isFirst ? SETTING_GRANTS : ''}
 ${REFUSALS}
 ${SESSION_VIEWS}
 ${EXTENSION_TRIGGER}`;

@@ -94,8 +94,11 @@ export class RealConnection {
     });
   }
 
-  /** Runs SQL that does not wait for other sessions. */
-  query(sql: string, onNotice?: (notice: ErrorFields) => void): QueryResult {
+  /**
+   * Runs SQL that does not wait for other sessions.
+   * @param copyData returns the input of `COPY FROM STDIN`
+   */
+  query(sql: string, onNotice?: (notice: ErrorFields) => void, copyData?: () => string): QueryResult {
     const rows: (string | null)[][] = [];
     let columns: string[] = [];
     let error: ErrorFields | undefined;
@@ -105,6 +108,7 @@ export class RealConnection {
       else if (type === 'D') rows.push(valuesAt(body, 0));
       else if (type === 'E') error ??= errorFields(body);
       else if (type === 'N') onNotice?.(errorFields(body));
+      else if (type === 'G' && copyData) this.send(message('d', Buffer.from(copyData(), 'latin1')), message('c'));
       else if (type === 'G') this.send(message('f', 'there is no data to copy'));
     });
     if (this.hasEnded) error ??= { M: 'the server closed the connection' };

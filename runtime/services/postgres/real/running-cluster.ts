@@ -2,9 +2,11 @@ import { readdirSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Micros } from '../../../../engine/time.js';
 import { outsideProcess } from '../../../javascript/process/simulated-process.js';
+import { isTemplate, TEMPLATE } from '../sql/create-database.js';
 import { refusalOfObject, type Refusal } from '../sql/refusals.js';
 import type { Statement } from '../sql/rewrite.js';
-import { DATABASE, MONITOR_DATABASE, SUPERUSER } from './catalog.js';
+import { literal, quotedName } from '../sql/tokens.js';
+import { catalogChanges, MONITOR_DATABASE, SUPERUSER } from './catalog.js';
 import type { RealCluster } from './cluster.js';
 import { acknowledgeCommits, awaitGate, GATE_SETTINGS, NO_GATE } from './commit-gate.js';
 import type { QueryResult, RealConnection } from './connection.js';
@@ -77,9 +79,47 @@ export class RunningCluster {
     this.clock.write(this.wall(), this.startedAt, this.monitor.pid, Number(this.options.hasFrozenClock ?? false));
   }
 
+  /** Returns the names of the databases that accept sessions, oldest first and without the templates. */
+  databases(): string[] {
+    const rows = this.monitor.rows('select datname from pg_database where datallowconn order by oid');
+    return rows.map(([name]) => name!).filter((name) => !isTemplate(name));
+  }
+
+  /** Creates the template if it does not exist. Most clusters need none, and its files would slow down each reset. */
+  provideTemplate(): void {
+    if (this.monitor.rows(`select from pg_database where datname = '${TEMPLATE}'`).length > 0) return;
+    this.monitor.rows(`create database ${TEMPLATE} is_template true`);
+    const connection = this.cluster.connect({ user: SUPERUSER, database: TEMPLATE, ...NO_GATE });
+    connection.rows(catalogChanges(this.cluster.binaries.version, false));
+    connection.close();
+  }
+
+  createDatabase(name: string): void {
+    this.provideTemplate();
+    this.monitor.rows(`create database ${quotedName(name)} template ${TEMPLATE}`);
+  }
+
+  /** Unlike `ALTER DATABASE`, this works while the database has sessions. */
+  renameDatabase(from: string, to: string): void {
+    this.monitor.rows(`update pg_database set datname = ${literal(to)} where datname = ${literal(from)}`);
+  }
+
+  /** Returns undefined if there is no such role, or if it only stands in for one that a dump has named. */
+  role(name: string): { readonly hasPassword: boolean } | undefined {
+    if (name === SUPERUSER) return { hasPassword: false };
+    const [row] = this.monitor.rows(`select rolpassword is not null from pg_authid
+      where rolname = ${literal(name)} and (rolcanlogin or rolconnlimit <> 0)`);
+    return row && { hasPassword: row[0] === 't' };
+  }
+
+  /** Creates a role that privileges and policies can name, and that `role` does not report. */
+  createPlaceholderRole(session: RealSession, name: string): void {
+    session.connection.rows(`create role ${quotedName(name)} nologin connection limit 0`);
+  }
+
   /** Opens a session, or returns the connection if the server has refused it. */
   open(parameters: Readonly<Record<string, string>>, number: number, seed: number): RealSession | RealConnection {
-    const connection = this.cluster.connect({ ...parameters, database: DATABASE });
+    const connection = this.cluster.connect(parameters);
     if (connection.hasEnded) return connection;
     const session = new RealSession(this.cluster, connection, number, seed, this.wall());
     this.sessions.add(session);
@@ -87,24 +127,38 @@ export class RunningCluster {
   }
 
   /** Opens a session for `runAlone`. */
-  openOwn(parameters: Readonly<Record<string, string>> = {}, seed = 0): RealSession {
+  openOwn(parameters: Readonly<Record<string, string>>, seed = 0): RealSession {
     const session = this.open({ user: SUPERUSER, ...NO_GATE, ...parameters }, 0, seed);
     if (session instanceof RealSession) return session;
     throw this.cluster.failure('PostgreSQL refused a connection');
   }
 
   /** Runs a statement while all other sessions stand still. It takes no virtual time, even if it calls `pg_sleep`. */
-  runAlone(session: RealSession, statement: Statement): QueryResult | { readonly refusal: Refusal } {
+  runAlone(
+    session: RealSession,
+    statement: Statement,
+    copyData?: () => string,
+  ): QueryResult | { readonly refusal: Refusal } {
     let { refusal } = statement;
     if (refusal !== undefined) return { refusal };
     this.updateClock();
     session.beginStatement(this.wall(), true);
-    const result = session.connection.query(statement.rewritten, ({ C: code, M: text }) => {
-      if (code === NOTICE.sleep) session.wake();
-      else if (code === NOTICE.clock) this.noteClockReading(Number(text));
-      else if (code === NOTICE.refusal) refusal ??= refusalOfObject(text!);
-    });
+    const result = session.connection.query(
+      statement.rewritten,
+      ({ C: code, M: text }) => {
+        if (code === NOTICE.sleep) session.wake();
+        else if (code === NOTICE.clock) this.noteClockReading(Number(text));
+        else if (code === NOTICE.refusal) refusal ??= refusalOfObject(text!);
+      },
+      copyData,
+    );
     return refusal === undefined ? result : { refusal };
+  }
+
+  /** Ends an idle session. */
+  close(session: RealSession): void {
+    session.connection.close();
+    this.forget(session);
   }
 
   /** Call this when a session's backend has exited. */

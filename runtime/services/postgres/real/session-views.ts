@@ -6,7 +6,7 @@ const SESSIONS = `
 create view pg_catalog.splitbrain_sessions as
   select splitbrain_field(pid::text, 1)::int as number, * from (
     select * from splitbrain_real_pg_stat_activity
-    where datname = current_database()
+    where datname <> 'template1'
     offset 0) activity
   where splitbrain_field(pid::text, 1) > 0;`;
 

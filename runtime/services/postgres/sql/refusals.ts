@@ -18,7 +18,7 @@ const STATEMENTS: readonly (readonly [pattern: RegExp, what: string, advice: str
     'COPY with a file or a program',
     'use COPY FROM STDIN or COPY TO STDOUT',
   ],
-  [/^(create|drop) database /, 'CREATE or DROP DATABASE', 'every name reaches the one database of the node'],
+  [/^drop database /, 'DROP DATABASE', 'only a SQL file in init can drop one'],
   [/^create tablespace /, 'a tablespace', OUTSIDE],
   [/^alter system /, 'ALTER SYSTEM', 'use ALTER ROLE ALL SET, or SET'],
   [/^load '/, 'LOAD', 'use CREATE EXTENSION'],

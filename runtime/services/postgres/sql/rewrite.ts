@@ -1,3 +1,4 @@
+import { rewriteCreateDatabase } from './create-database.js';
 import {
   CLOCK_ELEMENTS,
   isClockValue,
@@ -22,6 +23,7 @@ export interface Statement {
   readonly refusal: Refusal | undefined;
   /** True if the statement has a string constant such as `'now'`, whose type only the server knows. */
   readonly hasClockValue: boolean;
+  readonly createsDatabase: boolean;
 }
 
 export interface RewrittenSql {
@@ -41,6 +43,8 @@ const TIME_TYPE = /^(timestamp(tz)?|time(tz)?|date|(ts|tstz|date)(multi)?range)$
 const HAS_BODY = /^(do |create (or replace )?(function|procedure) )/;
 /** The words of PL/pgSQL after which a statement begins. */
 const BLOCK_WORD = /^(begin|then|else|loop)$/;
+/** The statements whose strings are never times. */
+const HAS_LABELS = /(^| )((create|alter) type .* (as enum|add value|rename value)|comment on) /;
 const QUERY = /^\s*(select|insert\s+into|update|delete\s+from|with)\s/i;
 const SPACES: Readonly<Record<string, string>> = { '\\n': '\n', '\\r': '\r', '\\t': '\t' };
 
@@ -114,9 +118,11 @@ class StatementRewriter {
         this.refusal ??= refusalOfStatement(outlineOf(tokens.slice(i + 1, i + 20)));
     });
     const span = { start: tokens[0]!.start, end: tokens.at(-1)!.end };
+    const createsDatabase = this.depth === 0 && outline.startsWith('create database ');
     return {
       text: sql.slice(span.start, span.end),
-      rewritten: edited(sql, span, this.edits),
+      rewritten: createsDatabase ? rewriteCreateDatabase(sql, tokens) : edited(sql, span, this.edits),
+      createsDatabase,
       start: span.start,
       command: tokens.find(({ kind }) => kind === 'word')?.value ?? '',
       effect: this.effect,
@@ -137,10 +143,18 @@ class StatementRewriter {
 
   /** The function has the keyword's name, so a column that has no alias keeps its name too. */
   private rewriteKeyword(i: number): void {
-    if (this.word(i - 1) === '.' || this.word(i - 1) === 'as') return;
+    if (this.word(i - 1) === '.' || this.word(i - 1) === 'as' || this.isVariable(i)) return;
     // Without the space, `"column"CURRENT_DATE` would become one name.
     const space = this.sql[this.tokens[i]!.start - 1] === '"' ? ' ' : '';
     this.replace(i, i, `${space}"${this.word(i)}"${this.word(i + 1) === '(' ? '' : '()'}`);
+  }
+
+  /** PL/pgSQL can declare a variable with a keyword's name, and select into it. In an expression, the name is still the keyword. */
+  private isVariable(i: number): boolean {
+    if (this.depth === 0 || !/\bdeclare\b/i.test(this.sql)) return false;
+    let first = i;
+    while (this.word(first - 1) === ',') first -= 2;
+    return i === 0 || /^(declare|into|strict)$/.test(this.word(first - 1));
   }
 
   private rewriteBody(i: number): void {
@@ -161,7 +175,7 @@ class StatementRewriter {
 
   private rewriteValue(i: number): void {
     const { value } = this.tokens[i]!;
-    if (!isClockValue(value)) return;
+    if (!isClockValue(value) || HAS_LABELS.test(this.outline)) return;
     // pg_dump writes an old form of a default as `('now'::text)::date`.
     const cast = outlineOf(this.tokens.slice(i + 1, i + 8));
     const [, viaText, type] = /^(: : text (?:\) )?)?(?:: :|as) (\w+)/.exec(cast) ?? [];
@@ -190,11 +204,10 @@ class StatementRewriter {
     if (!isVirtualSetting(name)) return;
     const isStatement = i === 0 || (depth > 0 && BLOCK_WORD.test(this.word(i - 1)));
     const isDefault = /^alter (role|user|database) /.test(outline);
-    if (
-      !isDefault &&
-      verb !== 'show' &&
-      (isStatement ? depth > 0 : /^\w+ (or replace )?(function|procedure|routine) /.test(outline))
-    )
+    const isClause = !isStatement && /^\w+ (or replace )?(function|procedure|routine) /.test(outline);
+    if (isClause) this.replace(at, at, `splitbrain.${name}`);
+    // The timer of a statement has started before its functions run, so their statement_timeout has no effect.
+    if (!isDefault && verb !== 'show' && (isStatement ? depth > 0 : isClause && name !== 'statement_timeout'))
       this.refusal ??= { what: `SET ${name} in a function`, advice: `call set_config('${name}', …, true) instead` };
     if (!isStatement && !isDefault) return;
     const given = tokens.slice(at + 2).map(({ value }) => value);

@@ -17,13 +17,19 @@ const COMMENT_BRACKET = /\/\*|\*\//g;
 /** Returns the tokens without comments. An unterminated string or comment extends to the end. */
 export function tokensOf(sql: string): Token[] {
   const tokens: Token[] = [];
-  for (let offset = 0; offset < sql.length;) {
+  for (let token = nextToken(sql, 0); token !== undefined; token = nextToken(sql, token.end)) tokens.push(token);
+  return tokens;
+}
+
+/** Returns the first token that starts at or after an offset. */
+export function nextToken(sql: string, start: number): Token | undefined {
+  for (let offset = start; offset < sql.length;) {
     const space = matchAt(SPACE, sql, offset);
     if (space !== undefined) offset += space.length;
     else if (sql.startsWith('/*', offset)) offset = commentEnd(sql, offset);
-    else offset = tokens[tokens.push(tokenAt(sql, offset)) - 1]!.end;
+    else return tokenAt(sql, offset);
   }
-  return tokens;
+  return undefined;
 }
 
 function tokenAt(sql: string, start: number): Token {
@@ -58,7 +64,7 @@ function commentEnd(sql: string, start: number): number {
   return sql.length;
 }
 
-function matchAt(pattern: RegExp, sql: string, offset: number): string | undefined {
+export function matchAt(pattern: RegExp, sql: string, offset: number): string | undefined {
   pattern.lastIndex = offset;
   return pattern.exec(sql)?.[0];
 }
@@ -66,18 +72,30 @@ function matchAt(pattern: RegExp, sql: string, offset: number): string | undefin
 /** Divides tokens into statements, without their semicolons. The server skips empty statements, and so does this. */
 export function splitStatements(tokens: readonly Token[]): Token[][] {
   const statements: Token[][] = [[]];
-  let [parentheses, blocks] = [0, 0];
+  const isEnd = statementEnds();
   for (const token of tokens) {
-    const current = statements.at(-1)!;
+    if (isEnd(token)) statements.push([]);
+    else statements.at(-1)!.push(token);
+  }
+  return statements.filter(({ length }) => length > 0);
+}
+
+/** Returns a function that is called with each token in turn, and is true for a semicolon that ends a statement. */
+export function statementEnds(): (token: Token) => boolean {
+  let [parentheses, blocks, previous] = [0, 0, ''];
+  return (token) => {
     const text = token.kind === 'word' || token.kind === 'symbol' ? token.value : '';
     if (text === '(' || text === ')') parentheses += text === '(' ? 1 : -1;
     // The body of a function can be `BEGIN ATOMIC …; …; END`, in which `CASE` has an `END` too.
-    else if ((text === 'atomic' && current.at(-1)?.value === 'begin') || (text === 'case' && blocks > 0)) blocks++;
+    else if ((text === 'atomic' && previous === 'begin') || (text === 'case' && blocks > 0)) blocks++;
     else if (text === 'end' && blocks > 0) blocks--;
-    if (text === ';' && parentheses <= 0 && blocks === 0) statements.push([]);
-    else current.push(token);
-  }
-  return statements.filter(({ length }) => length > 0);
+    previous = text;
+    return text === ';' && parentheses <= 0 && blocks === 0;
+  };
+}
+
+export function quotedName(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
 }
 
 /** Returns a string constant with this value. */

@@ -381,6 +381,7 @@ describe.skipIf(lacksPostgres)('init', () => {
     ['a.sql', '\ncreate server s foreign data wrapper w;', /a\.sql:2 uses a foreign data wrapper/],
     ['a.sql', 'begin; create table t ();', /a\.sql ends inside a transaction/],
     ['a.mjs', migration, /the init program .*a\.mjs of db failed: .*relation "log" does not exist/],
+    ['a.mjs', "setInterval(() => console.log('retrying'), 9000)", /a\.mjs of db did not end within 600 s/],
     ['a.mjs', 'export const up = () => {};', /a\.mjs never connected to db/],
   ])('reports a mistake in %s: %#', async (init, text, error) => {
     await expect(runScript('', { files: { [init]: text }, db: { init } })).rejects.toThrow(error);
@@ -410,10 +411,7 @@ describe.skipIf(lacksPostgres)('refusals', () => {
     expect(await linesOf(script)).toEqual(['TODAY,now']);
   });
 
-  test('a second database, and a deadlock that the server would resolve', async () => {
-    await expect(runScript("await connect({ database: 'x' }); await connect({ database: 'y' })")).rejects.toThrow(
-      'app uses a second database (y, after x)',
-    );
+  test('a deadlock that the server would resolve', async () => {
     const soft = `${TABLE}
       await a.query('begin; select from t');
       await c.query('begin; select pg_advisory_lock(1)');

@@ -1,0 +1,115 @@
+import { assert } from '../../../../engine/errors.js';
+import { US_PER_MS } from '../../../../engine/time.js';
+import { EPOCH_MS } from '../../../system/process.js';
+import { mainDatabase } from '../database-names.js';
+import { readSchemaSummary, type SchemaSummary } from '../limits/schema-summary.js';
+import { Observers } from '../observers.js';
+import { DATABASE, SUPERUSER } from '../real/catalog.js';
+import { acquireCluster, emptySnapshot, releaseCluster } from '../real/cluster-pool.js';
+import type { Snapshot } from '../real/data-directory.js';
+import { RunningCluster } from '../real/running-cluster.js';
+import { quotedName } from '../sql/tokens.js';
+import { clientTools } from './client-tools.js';
+import type { InitContext } from './init-session.js';
+import { needsTransaction, upSection } from './migrations.js';
+import { Psql } from './psql.js';
+import { readScript } from './script.js';
+import { Shell } from './shell.js';
+
+/** The step between the seeds of a file's sessions. It is irrational, so no seed of another file comes up. */
+const SEED_STEP = Math.SQRT1_2;
+
+export interface InitialState {
+  /** The files at the start of a run, and after the disk is wiped. */
+  readonly initial: Snapshot;
+  readonly schema: SchemaSummary;
+  readonly databaseCount: number;
+  /** The name of the main database. */
+  readonly main: string;
+  readonly hasMainSchema: boolean;
+}
+
+export type InitOptions = Omit<InitContext, 'cluster' | 'nextSeed'>;
+
+const states = new WeakMap<Snapshot, InitialState>();
+
+/** Returns the state before the first step, with the database and the user that Docker's entrypoint would create. */
+export function firstSnapshot({ user, declared = user }: InitOptions): Snapshot {
+  if (user === SUPERUSER && declared === DATABASE) return emptySnapshot();
+  return changed(emptySnapshot(), (cluster) => {
+    if (user !== SUPERUSER) cluster.monitor.rows(`create user ${quotedName(user)} superuser createdb createrole`);
+    cluster.monitor.rows(`alter database ${DATABASE} owner to ${quotedName(user)}`);
+    cluster.renameDatabase(DATABASE, declared);
+  });
+}
+
+/**
+ * Runs SQL files and shell scripts, each in sessions of its own, at the virtual time at which runs start.
+ * @param step the position of the first file among all steps, which seeds its random functions
+ * @throws UsageError with the file and the line, if a statement fails
+ */
+export function runFiles(before: Snapshot, files: readonly string[], step: number, options: InitOptions): Snapshot {
+  return changed(before, (cluster) =>
+    files.forEach((file, i) => {
+      let sessions = 0;
+      const nextSeed = (): number => 1 / (step + i + 1 + SEED_STEP * sessions++);
+      const { declared, user } = options;
+      const env = {
+        POSTGRES_DB: mainDatabase(cluster.databases(), declared),
+        POSTGRES_USER: user,
+        // The scenario's PGDATABASE is meant for its programs.
+        ...Object.fromEntries(Object.entries(options.env).filter(([name]) => name !== 'PGDATABASE')),
+        ...(declared !== undefined && { POSTGRES_DB: declared }),
+        ...(user !== SUPERUSER && { POSTGRES_USER: user }),
+      };
+      runFile(file, { ...options, cluster, env, nextSeed });
+    }),
+  );
+}
+
+/** Describes a snapshot once for all runs, most of which then need no session of their own for it. */
+export function stateOf(initial: Snapshot, declared: string | undefined): InitialState {
+  if (states.has(initial)) return states.get(initial)!;
+  const cluster = acquireCluster(initial);
+  const running = new RunningCluster(cluster, () => EPOCH_MS * US_PER_MS);
+  try {
+    const observers = new Observers(running);
+    const { databases } = observers;
+    const schema = readSchemaSummary(observers.all().map(({ connection }) => connection));
+    assert(schema !== undefined, 'the catalog cannot be read');
+    const main = mainDatabase(databases, declared);
+    const state = { initial, schema, databaseCount: databases.length, main, hasMainSchema: observers.hasObjects(main) };
+    states.set(initial, state);
+    return state;
+  } finally {
+    running.end('discard');
+    releaseCluster(cluster);
+  }
+}
+
+function runFile(file: string, context: InitContext): void {
+  const script = readScript(file);
+  if (file.endsWith('.sh'))
+    return void new Shell(file, context.base, context.env, clientTools(context)).substitute(script);
+  const psql = new Psql(context, script);
+  const isAtomic = needsTransaction(upSection(script.text));
+  if (isAtomic) psql.send({ ...script, text: 'begin' });
+  psql.run(script);
+  if (isAtomic) psql.send({ ...script, text: 'commit' });
+  psql.close();
+}
+
+function changed(before: Snapshot, change: (cluster: RunningCluster) => void): Snapshot {
+  const cluster = acquireCluster(before);
+  try {
+    const running = new RunningCluster(cluster, () => EPOCH_MS * US_PER_MS);
+    try {
+      change(running);
+    } finally {
+      running.end('stop');
+    }
+    return cluster.data.snapshot();
+  } finally {
+    releaseCluster(cluster);
+  }
+}

@@ -1,0 +1,171 @@
+// The real psql cannot run these scripts: their statements must be rewritten, and `\!` must not reach a real shell.
+
+import { dirname } from 'node:path';
+import type { QueryResult } from '../real/connection.js';
+import { literal } from '../sql/tokens.js';
+import { readable, type ErrorFields } from '../wire.js';
+import { InitSession, type InitContext } from './init-session.js';
+import { upSection } from './migrations.js';
+import { PsqlScanner, type PsqlCommand } from './psql-scanner.js';
+import { lineBreaksIn, readNamedFile, scriptError, ServerError, type Location, type Script } from './script.js';
+import { Shell } from './shell.js';
+
+const INCLUDE_DEPTH_MAX = 32;
+const DUMP = /^(-- PostgreSQL database (cluster )?dump|SELECT pg_catalog\.set_config\('search_path', '', false\);)$/m;
+/** The commands that only affect what psql prints or permits. */
+const IGNORED =
+  /^((un)?restrict|q?echo|warn|timing|pset|[aCfHtTxz]|o|out|p|print|conninfo|errverbose|(d[a-zA-Z]{0,3}|l|list|s[fv])\+?);?$/;
+const COPY_FROM = /^([^(]+?(?:\([^)]*\))?\s*\bfrom)\s+(?:'([^']*)'|([^\s;]+))(.*)$/i;
+
+/** An open `\if`: its current branch runs, a later one may, or none will. */
+interface Conditional extends Location {
+  state: 'active' | 'waiting' | 'done';
+}
+
+/** One run of psql. Unlike the real one, it stops at an error unless `ON_ERROR_STOP` is turned off. */
+export class Psql {
+  readonly variables = new Map<string, string>();
+  /** The rows of all queries, as `psql -At` prints them. */
+  output = '';
+  private session!: InitSession;
+  private previous: Script | undefined;
+  private isDump = false;
+
+  /** @param target the name of a database, a URL or a connection string */
+  constructor(
+    private readonly context: InitContext,
+    private readonly start: Location,
+    target?: string,
+    user = context.user,
+  ) {
+    this.connect(target, user, start);
+  }
+
+  run(script: Script, depth = 0): void {
+    const { context, variables, isDump: wasDump } = this;
+    this.isDump = DUMP.test(script.text);
+    const open: Conditional[] = [];
+    const isActive = (): boolean => open.every(({ state }) => state === 'active');
+    const scanner = new PsqlScanner(this.isDump ? script : { ...script, text: upSection(script.text) }, {
+      variables,
+      isActive,
+      substitute: (command) => new Shell(command.file, context.base, context.env).substitute(command),
+    });
+    let command;
+    while ((command = scanner.next()) !== undefined) {
+      if (/^(if|elif|else|endif)$/.test(command.name)) branch(open, command, isActive());
+      else if (isActive() && /^q(uit)?$/.test(command.name)) break;
+      else if (isActive()) this.perform(command, scanner, depth);
+    }
+    if (command === undefined && open.length > 0) throw scriptError(open.at(-1)!, '\\if has no \\endif');
+    this.send(scanner.takeQuery());
+    this.isDump = wasDump;
+  }
+
+  send(query: Script, copyData?: () => string): QueryResult {
+    const result = this.session.run(query, this.isDump, copyData);
+    const { error, rows } = result;
+    if (error !== undefined && isTrue(this.variables.get('ON_ERROR_STOP') || 'on', query))
+      throw queryError(query, error);
+    this.variables.set('ERROR', String(error !== undefined)).set('SQLSTATE', error?.['C'] ?? '00000');
+    for (const row of rows) this.output += `${row.join('|')}\n`;
+    return result;
+  }
+
+  close(): void {
+    this.session.close(this.start.file);
+  }
+
+  private perform(command: PsqlCommand, scanner: PsqlScanner, depth: number): void {
+    const { variables, context, session } = this;
+    const { name, args, file } = command;
+    const [first = '', ...rest] = args;
+    const folders = /^i(r|nclude_relative)$/.test(name)
+      ? [dirname(file)]
+      : [context.base, dirname(file), dirname(this.start.file)];
+    if (/^(;|g|gx|gset|gexec);?$/.test(name)) this.sendBuffer(command, scanner);
+    else if (name === 'set') variables.set(first, rest.join(''));
+    else if (name === 'unset' && first === 'ON_ERROR_STOP') variables.set(first, 'off');
+    else if (name === 'unset') variables.delete(first);
+    else if (name === 'getenv') {
+      if (Object.hasOwn(context.env, rest.join(''))) variables.set(first, context.env[rest.join('')]!);
+    } else if (name === 'encoding') this.send({ ...command, text: first && `set client_encoding = ${literal(first)}` });
+    else if (/^r(eset)?$/.test(name)) scanner.takeQuery();
+    else if (/^c(onnect)?$/.test(name)) {
+      const [target, user] = args.filter((one) => !one.startsWith('-reuse-previous')).map(connectArgument);
+      session.close(file);
+      this.connect(target ?? session.database, user ?? session.user, command);
+    } else if (/^(ir?|include(_relative)?)$/.test(name)) {
+      if (depth === INCLUDE_DEPTH_MAX)
+        throw scriptError(command, `${first} is included more than ${depth} levels deep`);
+      this.run(readNamedFile(first.replace(/;+$/, ''), folders, command), depth + 1);
+    } else if (name === 'copy') {
+      const [, head, quoted, source = quoted, options] = COPY_FROM.exec(first) ?? [];
+      if (source === undefined || /^program$/i.test(source))
+        throw scriptError(command, `expected \\copy TABLE from a file or stdin, got \\copy ${first}`);
+      const data = /^stdin$/i.test(source) ? scanner.takeCopyData() : readNamedFile(source, folders, command).text;
+      this.send({ ...command, text: `copy ${head} stdin ${options}` }, () => data);
+    } else if (name === '!') new Shell(file, context.base, context.env).substitute({ ...command, text: first });
+    else if (!IGNORED.test(name)) throw scriptError(command, `the command \\${name} of psql is not supported`);
+  }
+
+  private sendBuffer(command: PsqlCommand, scanner: PsqlScanner): void {
+    const { name, args } = command;
+    const buffer = scanner.takeQuery();
+    // After `select …;`, a command such as `\gexec` sends that query again.
+    const query = (this.previous = buffer.text === '' && name !== ';' ? (this.previous ?? buffer) : buffer);
+    // The server's files are those that a container would have mounted, so they are read as `\copy` reads them.
+    if (/^copy\s[^']*\bfrom\s+'/i.test(query.text))
+      return this.perform({ ...query, name: 'copy', args: [query.text.slice(5).replaceAll('\n', ' ')] }, scanner, 0);
+    const { rows, columns } = this.send(query, () => scanner.takeCopyData());
+    if (name.startsWith('gexec')) for (const text of rows.flat()) this.send({ ...query, text: text ?? '' });
+    if (!name.startsWith('gset')) return;
+    if (rows.length !== 1) throw scriptError(command, `\\gset expected one row, got ${rows.length}`);
+    rows[0]!.forEach((value, i) => {
+      const variable = (args[0] ?? '') + columns[i]!;
+      if (value === null) this.variables.delete(variable);
+      else this.variables.set(variable, value);
+    });
+  }
+
+  /** A host or a port in the target is ignored. */
+  private connect(target: string | undefined, user: string, at: Location): void {
+    const url = /^postgres(?:ql)?:\/\/(?:([^:@/]*)[^@/]*@)?[^/]*\/?([^?]*)/.exec(target ?? '');
+    const field = (key: string): string | undefined =>
+      new RegExp(`\\b${key}=('(?:\\\\.|[^'\\\\])*'|\\S+)`).exec(target ?? '')?.[1]!.replace(/\\(.)|'/g, '$1');
+    const database = url?.[2] ?? (target?.includes('=') ? field('dbname') : target);
+    this.session = new InitSession(this.context, database || undefined, url?.[1] ?? field('user') ?? user, at);
+    this.variables.set('DBNAME', this.session.database).set('USER', this.session.user);
+  }
+}
+
+function connectArgument(written: string): string | undefined {
+  return written.replace(/;+$|^-$/, '').replace(/"("?)/g, '$1') || undefined;
+}
+
+function branch(open: Conditional[], command: PsqlCommand, isActive: boolean): void {
+  const { name, args } = command;
+  if (name === 'if') open.push({ ...command, state: isActive ? 'waiting' : 'done' });
+  const last = open.at(-1);
+  if (last === undefined) throw scriptError(command, `\\${name} has no \\if`);
+  if (name === 'endif') open.pop();
+  else if (last.state !== 'waiting') last.state = 'done';
+  else if (name === 'else' || isTrue(args.join(' '), command)) last.state = 'active';
+}
+
+function isTrue(value: string, at: Location): boolean {
+  if (/^(t|true|y|yes|on|1)$/i.test(value)) return true;
+  if (/^(f|false|n|no|off|0)$/i.test(value)) return false;
+  throw scriptError(at, `expected a Boolean such as on or off, got "${value}"`);
+}
+
+function queryError(
+  { file, line, text }: Script,
+  { M: problem = '', P: position = '1', W: context = '', H, D }: ErrorFields,
+): Error {
+  const row = /\bstdin$/i.test(text) ? /^COPY .*?, line (\d+)/.exec(context)?.[1] : undefined;
+  const lines = row ? lineBreaksIn(text) + Number(row) : lineBreaksIn(readable(text).slice(0, Number(position) - 1));
+  const missing = /^(role|database) ".*" does not exist$/.exec(problem)?.[1];
+  const advice = missing && `create it in an earlier step, or name it in the option ${missing.replace('role', 'user')}`;
+  return new ServerError({ file, line: line + lines }, problem, advice ?? H ?? D ?? (context || undefined));
+}

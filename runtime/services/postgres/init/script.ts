@@ -1,0 +1,92 @@
+import { isUtf8, type Buffer } from 'node:buffer';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { UsageError } from '../../../../engine/errors.js';
+import { locationText, shownPath } from '../../../javascript/process/call-site.js';
+import { findBinaries } from '../real/binaries.js';
+import { onWire, readable } from '../wire.js';
+
+/** A script is held in one string, and V8 allows about twice this length. */
+const SCRIPT_BYTES_MAX = 2 ** 28;
+const NAMES_ENCODING = /^\s*(set\s+(client_encoding|names)|\\encoding)\b/im;
+
+export interface Location {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** A file or a part of one. As on the wire, each character of the text stands for a byte. */
+export interface Script extends Location {
+  readonly text: string;
+}
+
+export function scriptError({ file, line }: Location, problem: string, hint?: string): UsageError {
+  return new UsageError('postgres', `${locationText(file, line)}: ${readable(problem)}`, hint && readable(hint));
+}
+
+/** An error that the server has reported. Unlike an unsupported feature, it can be handled by a shell script. */
+export class ServerError extends UsageError {
+  constructor(
+    readonly at: Location,
+    readonly problem: string,
+    hint?: string,
+  ) {
+    super('postgres', scriptError(at, problem).message, hint && readable(hint));
+  }
+}
+
+export function lineBreaksIn(text: string): number {
+  return text.split('\n').length - 1;
+}
+
+/** Reads a file, which may be compressed, an archive of pg_dump, or saved in an encoding of Windows. */
+export function readScript(file: string): Script {
+  try {
+    return { file, line: 1, text: decoded(unpacked(readFileSync(file))).replaceAll('\r\n', '\n') };
+  } catch (error) {
+    throw new UsageError('postgres', `cannot read ${shownPath(file)}: ${(error as Error).message.trim()}`);
+  }
+}
+
+function unpacked(bytes: Buffer): Buffer {
+  const start = bytes.toString('latin1', 0, 7);
+  if (start.startsWith('\x1f\x8b')) return unpacked(gunzipSync(bytes, { maxOutputLength: SCRIPT_BYTES_MAX }));
+  if (/^(\xfd7zXZ|\(\xb5\/\xfd)/.test(start)) throw new Error('expected plain text or gzip, but it has xz or zstd');
+  if (!/^(PGDMP|toc\.dat)/.test(start)) return bytes;
+  // Without a database, pg_restore only prints the script.
+  const options = { input: bytes, maxBuffer: SCRIPT_BYTES_MAX, stdio: 'pipe' } as const;
+  return execFileSync(join(findBinaries().folder, 'pg_restore'), ['--file=-'], options);
+}
+
+function decoded(bytes: Buffer): string {
+  const text = bytes.toString('latin1');
+  // Without `stream`, some versions of Node decode Windows-1252 as Latin-1.
+  const from = (encoding: string): string => onWire(new TextDecoder(encoding).decode(bytes, { stream: true }));
+  if (text.startsWith('\xfe\xff') || bytes[0] === 0) return from('utf-16be');
+  if (text.startsWith('\xff\xfe') || bytes[1] === 0) return from('utf-16le');
+  return isUtf8(bytes) || NAMES_ENCODING.test(text) ? text.replace(/^\xef\xbb\xbf/, '') : from('windows-1252');
+}
+
+/** Finds a file that a script names. A path in a container, such as `/docker-entrypoint-initdb.d/a.sql`, is found by its end. */
+export function findFile(name: string, folders: readonly string[]): string | undefined {
+  const parts = readable(name).split('/');
+  const tails = parts.map((_, i) => parts.slice(i).join('/')).slice(0, name.startsWith('/') ? undefined : 1);
+  return tails.flatMap((tail) => folders.map((folder) => resolve(folder, tail))).find(isFile);
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** @throws UsageError if `findFile` finds nothing */
+export function readNamedFile(name: string, folders: readonly string[], at: Location): Script {
+  const file = findFile(name, folders);
+  if (file === undefined) throw scriptError(at, `there is no file ${name}`);
+  return readScript(file);
+}

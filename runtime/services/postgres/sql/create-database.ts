@@ -1,0 +1,28 @@
+import type { Token } from './tokens.js';
+
+/** The template of new databases. It stands for `template1` too, which belongs to the monitor. */
+export const TEMPLATE = 'template0';
+
+/** All databases have one encoding and one collation, so that results do not depend on the machine's locales. */
+const IGNORED_OPTION = /^(encoding|lc_\w+|\w*locale\w*|icu_rules|collation_version|strategy)$/;
+
+export function isTemplate(name: string): boolean {
+  return /^template[01]$/.test(name);
+}
+
+/** Rewrites the tokens of `CREATE DATABASE`, so that the new database has the replaced functions. */
+export function rewriteCreateDatabase(sql: string, tokens: readonly Token[]): string {
+  const written = ({ start, end }: Token): string => sql.slice(start, end);
+  const kept = tokens.slice(0, 3);
+  const options = tokens.slice(3).filter((token) => written(token) !== '=');
+  let template = TEMPLATE;
+  for (let option; (option = options.shift()) !== undefined;) {
+    const isName = kept.at(-1)!.value !== 'owner' && options.length > 0;
+    if (isName && option.value === 'template') {
+      const source = options.shift()!;
+      if (!isTemplate(source.value) && source.value !== 'default') template = written(source);
+    } else if (isName && IGNORED_OPTION.test(option.value)) options.shift();
+    else kept.push(option);
+  }
+  return `${kept.map(written).join(' ')} template ${template}`;
+}

@@ -1,0 +1,199 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, test } from 'vitest';
+import { postgres, redis } from '../../../../runtime/index.js';
+import { initSteps } from '../../../../runtime/services/postgres/init/steps.js';
+import { runFiles } from '../../../../runtime/services/postgres/init/initial-state.js';
+import {
+  acquireCluster,
+  emptySnapshot,
+  releaseCluster,
+} from '../../../../runtime/services/postgres/real/cluster-pool.js';
+import { folderWith, printed } from '../../programs.js';
+import { lacksPostgres, linesOf, runScript } from './script.js';
+
+const FIXTURES = fileURLToPath(new URL('fixtures', import.meta.url));
+const NAMES = 'one,two';
+const query = (sql: string, config = {}): string =>
+  `await show((await connect(${JSON.stringify(config)})).query("${sql}"));`;
+
+/** Runs real client programs against a private server, whose database `postgres` is an unmodified one. */
+function realOutput(commands: string): string {
+  const cluster = acquireCluster(emptySnapshot());
+  try {
+    cluster.start();
+    const connection = cluster.connect({ user: 'postgres', database: 'template1' });
+    connection.rows('drop database postgres');
+    connection.rows('create database postgres');
+    const env = {
+      PATH: `${cluster.binaries.folder}:/usr/bin:/bin`,
+      PGHOST: dirname(cluster.data.path),
+      PSQLRC: '/dev/null',
+      PGUSER: 'postgres',
+      POSTGRES_USER: 'postgres',
+      POSTGRES_DB: 'postgres',
+      NAMES,
+    };
+    return execFileSync('bash', ['-ec', commands], {
+      env,
+      cwd: FIXTURES,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+  } finally {
+    releaseCluster(cluster);
+  }
+}
+
+describe.skipIf(lacksPostgres)('scripts', () => {
+  test('an entrypoint script, and dumps of its result, give the rows that bash and psql give', async () => {
+    const folder = folderWith({ 'role.sql': 'create user two' });
+    const real = realOutput(`bash entrypoint.sh >/dev/null
+      psql -qc 'alter table log owner to one; grant select on log to two; create policy p on log to three using (true)'
+      pg_dump --clean | gzip >${folder}/plain.sql.gz
+      pg_dump -Fc >${folder}/custom.dump
+      pg_dumpall --clean | grep -v 'ON PARAMETER' >${folder}/all.sql
+      psql -Atc "select string_agg(line, ' ') from log"`);
+    expect(real).toContain('nownow35s');
+    const rows = (user: string, ...init: string[]) =>
+      linesOf(query('select * from log', { user }), { db: { init }, define: { env: { NAMES } } });
+    expect(await rows('postgres', `${FIXTURES}/entrypoint.sh`)).toEqual([real.trim()]);
+    expect(await rows('two', `${folder}/plain.sql.gz`, `${folder}/role.sql`)).toEqual([real.trim()]);
+    expect(await rows('three', `${folder}/custom.dump`)).toEqual([real.trim()]);
+    expect(await rows('one', `${folder}/all.sql`)).toEqual([real.trim()]);
+  });
+
+  test('newer dumps, encodings, transactions of migrations, and features that nothing uses', async () => {
+    const insert = "insert into t values ('é€');\r\n";
+    const utf16 = () => Buffer.from(`\ufeff${insert}`, 'utf16le');
+    const folder = folderWith({
+      '1.sql': `-- PostgreSQL database dump\nSET transaction_timeout = 0; SET newer = 1; CREATE TABLE t (a text);
+        GRANT SELECT,MAINTAIN ON TABLE t TO reader; CREATE EXTENSION pg_stat_statements;
+        CREATE FUNCTION f() RETURNS int LANGUAGE sql SET lock_timeout = 1 AS 'select 1';`,
+      '2.sql': '-- migrate:up\nlock t;\n-- migrate:down\ndrop table t;',
+      '3.sql': 'begin; grant all on database shop to public; commit; insert into t select current_database()',
+    });
+    const encoded = [utf16(), utf16().swap16(), Buffer.from(insert.replace('€', '\x80'), 'latin1'), gzipSync(insert)];
+    encoded.forEach((bytes, i) => writeFileSync(join(folder, `1${i}.sql`), bytes));
+    const setup = { db: { init: folder } };
+    expect(await linesOf(query('table t'), setup)).toEqual(['shop é€ é€ é€ é€']);
+    await expect(runScript(query('select f()'), setup)).rejects.toThrow('uses SET lock_timeout in a function');
+    await expect(runScript(query('table pg_stat_statements'), setup)).rejects.toThrow(
+      'the function pg_stat_statements',
+    );
+  });
+
+  test.each([
+    ['a.sql', 'create table t (n int);\ncopy t from stdin;\n1\nx\n\\.', 'a.sql:4: invalid input syntax'],
+    ['a.sql', '\n\\i a.sql', 'a.sql:2: a.sql is included more than 32'],
+    ['a.sql', '\\if on\n', 'a.sql:1: \\if has no \\endif'],
+    ['a.sql', 'grant all on schema public to typo', 'a.sql:1: role "typo" does not exist'],
+    ['a.sql', '\\! touch FILE', 'a.sql:1: the command "touch'],
+    ['a.sql', "\\copy t from program 'touch FILE'", 'a.sql:1: expected \\copy TABLE from a file'],
+    ['a.sh', '\necho > FILE || true', 'a.sh:2: the script cannot write'],
+    ['a.sh', '\npsql <<E\nbegin;\nselect x;\nE', 'a.sh:4: column "x" does not exist'],
+  ])('%s with %j is an error', (name, text, error) => {
+    const base = folderWith({});
+    const [file, outside] = [join(base, name), join(base, 'outside')];
+    writeFileSync(file, text.replace('FILE', outside));
+    expect(() =>
+      runFiles(emptySnapshot(), [file], 0, { base, declared: undefined, user: 'postgres', env: {} }),
+    ).toThrow(error);
+    expect(existsSync(outside)).toBe(false);
+  });
+});
+
+describe.skipIf(lacksPostgres)('databases', () => {
+  test('each name is a database of its own, except in stored repros', async () => {
+    const script = ['orders', 'billing']
+      .map((user) => query('select current_database(), pg_try_advisory_lock(1)', { user }))
+      .join('');
+    expect(await linesOf(script)).toEqual(['orders,t', 'billing,t']);
+    expect(printed(await runScript(script, {}, { runtimeVersion: 3 }), 'app')).toEqual([
+      'postgres,t',
+      'postgres,f',
+      'done',
+    ]);
+  });
+
+  test('undeclared names reach the schema of init', async () => {
+    const setup = { files: { 'a.sql': 'create table t as select 1' }, db: { init: 'a.sql' } };
+    const script = [{}, { database: 'x' }, { user: 'web' }]
+      .map((one) => query('select current_database() from t', one))
+      .join('');
+    const run = await runScript(script, setup);
+    expect(printed(run, 'app')).toEqual(['postgres', 'x', 'x', 'done']);
+    expect(run.result.reportedNotChecked).toMatchObject([{ check: 'separate databases' }]);
+    await expect(runScript(script + query('', { database: 'y' }), setup)).rejects.toThrow('a second name (y, after x)');
+  });
+
+  test('clocks, commits, crashes and invariants work in each', async () => {
+    const run = await runScript(
+      `await show(connect({ database: 'late' }));
+      ${query("create database late with encoding 'UTF8' locale = 'xx_XX' template = template1", { database: 'shop' })}
+      ${query('select * from owner', { database: 'shop' })}
+      for (const database of ['billing', 'late']) {
+        const [a, b] = [await connect({ database }), await connect({ database })];
+        await a.query('create table t (n int, day date default current_date)');
+        for (let n = 0; n < 6; n++)
+          await Promise.all([a, b].map((one) => one.query('insert into t select $1 where not exists (select from t where n = $1)', [n])));
+        await a.query('begin; delete from t');
+      }
+      await sleep(3000);
+      ${['billing', 'late'].map((database) => query('select count(*) > 6, min(day) from t', { database })).join('')}
+      ${query('insert into t values (-1)', { database: 'late' })}`,
+      {
+        files: {
+          'db/1.sh': 'createdb -O "$POSTGRES_USER" billing',
+          'db/2.sql': 'create table owner as select user, current_database()',
+        },
+        faults: [{ do: 'crash', target: 'db', scope: 'process', at: '1s', for: '1s' }],
+        db: {
+          init: 'db',
+          database: 'shop',
+          user: 'app',
+          invariants: [
+            { name: 'billing', query: 'select n from t where n < 0', database: 'billing' },
+            { name: 'all', query: 'select n from t where n < 0' },
+          ],
+        },
+      },
+    );
+    expect(printed(run, 'app')).toEqual(['3D000', 'CREATE', 'app,shop', 't,2030-01-01', 't,2030-01-01']);
+    expect(run.violations).toMatchObject([
+      { property: 'all', message: expect.stringContaining('the database late of db has a row') },
+    ]);
+  });
+});
+
+test.skipIf(lacksPostgres)(
+  'a command has the environment, the addresses and the services of the scenario',
+  async () => {
+    const files = {
+      'package.json': '{ "scripts": { "migrate": "node tool.mjs one && node tool.mjs $SECOND" } }',
+      'sample.env': 'SECOND=two',
+      'migrations/1.sql': 'create table if not exists t (line text)',
+      'tool.mjs': `
+      import { once } from 'node:events';
+      import fs from 'node:fs';
+      import net from 'node:net';
+      import pg from 'pg';
+      const [count] = await once(net.connect(6379, 'cache').end('INCR n\\r\\n'), 'data');
+      const pool = new pg.Pool({ host: 'localhost' });
+      await pool.query(fs.readFileSync('migrations/1.sql', 'utf8'));
+      await pool.query('insert into t values ($1)', [process.argv[2] + String(count).trim()]);
+      await pool.end();`,
+    };
+    const programs = { app: 'app.mjs', cache: redis(), db: postgres({ init: 'npm run migrate', database: 'shop' }) };
+    const define = { programs, envFile: 'sample.env', addresses: { 'localhost:5432': 'db' } };
+    const setup = { files, define, nodes: Object.keys(programs) };
+    expect(await linesOf(query('table t', { database: 'shop' }), setup)).toEqual(['one:1 two:2']);
+    const folder = folderWith(files);
+    expect(initSteps(['npm run migrate'], (path) => join(folder, path)).inputs).toContain(
+      join(folder, 'migrations/1.sql'),
+    );
+  },
+);

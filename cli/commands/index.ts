@@ -29,6 +29,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   study: async () => (await import('./study.js')).addStudy,
   capacity: async () => (await import('./capacity.js')).addCapacity,
   export: async () => (await import('./export.js')).addExport,
+  init: async () => (await import('./init.js')).addInit,
   new: async () => (await import('./new.js')).addNew,
 };
 

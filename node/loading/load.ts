@@ -22,7 +22,7 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
  * that exports one. A file may import `splitbrain` even if the package is not installed next to it.
  *
  * @param target a catalogue name, a path, or `-` to parse `source`
- * @param source YAML text, used only if `target` is `-`
+ * @param source YAML text, which replaces the content of a YAML file or of standard input
  * @throws UsageError if the name is unknown or the file is invalid
  * @example
  * ```ts
@@ -35,7 +35,7 @@ export type LoadScenario = (target: string, source?: string) => Promise<Scenario
 export async function loadScenario(target: string, source?: string): Promise<Scenario | Experiment> {
   checkArgument('target', target, rules.string);
   if (target === STDIN) return loadYaml(source ?? '', 'standard input');
-  if (isYaml(target)) return loadYaml(readText(target), shown(target));
+  if (isYaml(target)) return loadYaml(source ?? readText(target), shown(target));
   if (isCode(target)) return withReplaceableParts(await (await import('./load-code.js')).loadCode(target));
   try {
     return await withReplaceableParts(await shippedScenario(target));

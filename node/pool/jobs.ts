@@ -22,6 +22,7 @@ import type { MutantList } from '../../search/mutate/mutant.js';
 import type { Trial, TrialOutcome } from '../../search/mutate/trial.js';
 import type { ModelSource } from '../explore/load-model.js';
 import type { Assignment, Findings } from '../grade/assignment.js';
+import type { TrialStart } from '../init/trial-start.js';
 import type { FileReads } from '../loading/file-reads.js';
 import type { MaelstromOptions } from '../maelstrom/options.js';
 import type { LogFlags } from '../maelstrom/trace-log.js';
@@ -96,6 +97,13 @@ export type Job =
   /** Lists the parts of a scenario. */
   | { readonly kind: 'load-trial'; readonly target: string; readonly settings: Settings; readonly seed: string }
   | { readonly kind: 'part-names'; readonly target: string; readonly settings: Settings }
+  /** Starts an application for `init`. The `excused` modules and executables get substitutes if they are missing. */
+  | {
+      readonly kind: 'trial-start';
+      readonly target: string;
+      readonly source: string;
+      readonly excused: readonly string[];
+    }
   /** Lists the files of a scenario's programs. */
   | { readonly kind: 'program-files'; readonly target: string }
   | { readonly kind: 'repros'; readonly repros: readonly Repro[] }
@@ -258,6 +266,7 @@ export interface JobResults {
   /** The digest of the run, or null if the execution modes disagree. */
   confirm: string | null;
   counterexample: Confirmation;
+  'trial-start': TrialStart;
   verify: VerifyReport;
   check: CheckedHistory;
   cap: CapReport;

@@ -9,6 +9,7 @@ import { capacityShape } from '../../report/json/capacity-report.js';
 import { followShape } from '../../report/json/follow-report.js';
 import { genericZooShape } from '../../report/json/generic-zoo-report.js';
 import { gradeShape } from '../../report/json/grade-report.js';
+import { initShape } from '../../report/json/init-report.js';
 import { maelstromShape } from '../../report/json/maelstrom-report.js';
 import { mutateShape } from '../../report/json/mutate-report.js';
 import {
@@ -47,6 +48,7 @@ const shapes = {
   script: scriptShape,
   follow: followShape,
   import: importShape,
+  init: initShape,
   study: studyShape,
 } as const;
 

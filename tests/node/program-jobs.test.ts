@@ -44,6 +44,7 @@ const JOBS: {
   event: [({ repro }) => ({ repro, event: 2 }), 'setTimeout'],
   confirm: [({ repro }) => ({ repro }), '"'],
   verify: [({ target }) => ({ target, ...ONE }), 'boom'],
+  'trial-start': [({ target }) => ({ target, source: YAML, excused: [] }), 'boom'],
   script: [({ folder }) => ({ file: `${folder}/script.txt` }), 'boom'],
   measure: [({ target }) => ({ target, listedAs: 'scenario', timers: [], ...ONE }), 'violation'],
   'program-files': [({ target }) => ({ target }), 'main.js'],

@@ -7,6 +7,7 @@ import { installBcryptjsHooks } from './bcryptjs.js';
 import { compiledFrames, hasFallback, loadingFile } from './fallbacks.js';
 import { placeholder } from './placeholder.js';
 import { ADDONS } from './supported-addons.js';
+import { survey } from '../../system/survey.js';
 
 /** The modules through which packages find their addons, each with its replacement. */
 const LOCATORS: readonly (readonly [specifier: RegExp, replace: (binding: () => object) => object])[] = [
@@ -84,8 +85,9 @@ export class Addons {
     }
     if (owner !== undefined) this.incomplete.add(owner);
     const onUse = (): void => {
-      if (!this.incomplete.has(packageOf(loadingFile(compiledFrames()))))
-        throw this.process.abort(this.refusal(file, owner));
+      if (this.incomplete.has(packageOf(loadingFile(compiledFrames())))) return;
+      const refusal = this.refusal(file, owner);
+      if (survey.current?.tolerates(this.process.host, refusal) !== true) throw this.process.abort(refusal);
     };
     if (!this.placeholders.has(file)) this.placeholders.set(file, placeholder(onUse));
     return this.placeholders.get(file)!;

@@ -1,6 +1,8 @@
 import { sharedObjects } from '../globals/shared-objects.js';
 import { realModule } from './built-in-module.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
+import { survey } from '../../system/survey.js';
+import { placeholder } from '../addons/placeholder.js';
 
 /** The properties of a real module: those that a spread can copy, and the others. */
 interface Layout {
@@ -62,10 +64,12 @@ export function refusedMembers(
   owner: string,
   names: string,
   advice: string,
-): Record<string, () => never> {
+): Record<string, () => object> {
   const refused = (name: string) =>
-    function (): never {
-      throw process.refuse(`${owner}.${name}`, advice);
+    function (): object {
+      const refusal = process.refusal(`${owner}.${name}`, advice);
+      if (survey.current?.tolerates(process.host, refusal) === true) return placeholder(() => {});
+      throw process.abort(refusal);
     };
   return Object.fromEntries(names.split(' ').map((name) => [name, refused(name)]));
 }

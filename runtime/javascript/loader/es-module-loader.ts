@@ -18,6 +18,7 @@ import { queryOf, urlOf, type HookRequest, type RegisteredHooks, type Resolution
 import { isPath } from './resolve-module.js';
 import { withFunctionConstructor } from './rewrite-module.js';
 import { isTypeScript } from './source-files.js';
+import { excusedModule } from './excused-module.js';
 
 /** The operations of the CommonJS loader that ES modules need. */
 export interface CommonJsSide {
@@ -165,7 +166,10 @@ export class EsModuleLoader {
   }
 
   private request(request: Request, importer: Importer, added: Map<string, EsModule>): ModuleRecord {
-    const { files, hooks } = this.commonJs;
+    const { files, hooks, process } = this.commonJs;
+    const inert = excusedModule(process, request.specifier, () => this.resolveUnhooked(request.specifier, importer));
+    if (inert)
+      return new ForeignModule({ load: () => inert, names: () => new Set(), isReal: () => true, isLenient: true });
     const resolution = this.resolve(request, importer);
     const { id, query } = resolution;
     const known = this.records.get(id + query);

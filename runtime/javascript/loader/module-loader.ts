@@ -27,6 +27,7 @@ import { ModuleFiles } from './module-files.js';
 import { RegisteredHooks, urlOf, type AsyncHooks, type Hooks } from './registered-hooks.js';
 import { RequireResolver } from './require-resolver.js';
 import { isBuiltIn } from './resolve-module.js';
+import { excusedModule } from './excused-module.js';
 
 /** The tracing packages, whose asynchronous hooks need a thread of their own and would wrap every module at each start. */
 const INSTRUMENTATION =
@@ -133,7 +134,9 @@ class ModuleLoader implements CommonJsLoader, CommonJsSide {
     };
     return {
       _extensions: Object.setPrototypeOf(extensions, null) as typeof extensions,
-      _load: (request, parent, isMain) => this.require(request, parent, isMain),
+      _load: (request, parent, isMain) =>
+        excusedModule(this.process, request, () => this.resolver.resolveFilename(request, parent)) ??
+        this.require(request, parent, isMain),
       _resolveFilename: (request, parent, isMain, options) =>
         attempt(this.process, parent?.filename ?? request, () =>
           this.resolver.resolveFilename(request, parent, isMain, options),

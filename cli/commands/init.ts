@@ -1,0 +1,24 @@
+import type { Command } from 'commander';
+import { init } from '../../node/init/init.js';
+import { initLines } from '../../report/text/init-lines.js';
+import type { CommandContext } from '../context.js';
+import { EXIT, type ExitCode } from '../exit.js';
+
+export function addInit(program: Command, { terminal, pool }: CommandContext, done: (code: ExitCode) => void): void {
+  program
+    .command('init')
+    .summary('write a scenario for an existing application, and try to start it')
+    .description(
+      'Reads package.json, the compose file and the sample .env, and writes a scenario and a client to the folder splitbrain/. Starts the application in the simulator, and lists the obstacles with their remedies. Existing files are kept, so run it again to check your edits.',
+    )
+    .argument('[folder]', "the folder with the application's package.json", '.')
+    .option('--json', 'print the result as JSON')
+    .addHelpText('after', '\nExamples:\n  splitbrain init\n  splitbrain init apps/api')
+    .action(async (folder: string, flags: { readonly json?: boolean }) => {
+      terminal.progress('starting the application in the simulator');
+      const report = await init(folder, pool);
+      terminal.settle();
+      terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));
+      done(report.obstacles.length > 0 ? EXIT.violation : EXIT.ok);
+    });
+}

@@ -1,0 +1,210 @@
+import { unescape } from 'node:querystring';
+import {
+  API_HOSTS,
+  backendAt,
+  backendNamed,
+  BACKENDS,
+  POSTGRES,
+  SQLITE_DRIVERS,
+  unsupportedRemedy,
+  type Backend,
+} from './backends.js';
+import type { ComposeService } from './compose.js';
+import { isLocal, type Draft, type ServiceNode } from './draft.js';
+import { isPlaceholder } from './made-up-values.js';
+
+const DATABASE = /(^|_)(DB|DATABASE|TYPEORM)(_|$)/;
+const DIALECT = /(^|_)(DB|DATABASE|TYPEORM)(_(CLIENT|TYPE|DIALECT|DRIVER|CONNECTION|ENGINE|PROVIDER|VENDOR))?$/;
+const URL_NAME = /_(URL|URI|DSN|CONNECTION_STRING)$/;
+const HOST_NAME = /HOST(NAME)?$/;
+/** Variables with these words name the application itself, or a page that only browsers open. */
+const OWN_URL =
+  /^(BASE_|SERVER_|ROOT_)?URL$|(^|_)(APP|SITE|PUBLIC|FRONTEND|BACKEND|CLIENT|WEB|NEXTAUTH|CORS|ORIGINS?|DOMAIN|CALLBACK|REDIRECT|DOCS|LOGO)(_|$)/;
+
+/** Returns the backend whose URL a variable such as `REDIS_URL` or `DATABASE_URL` should hold. */
+export function backendOfUrl({ project }: Draft, name: string): Backend | undefined {
+  if (!URL_NAME.test(name) || /TEST|REPLICA|SHADOW/.test(name)) return undefined;
+  const usual = DATABASE.test(name) && project.uses(...POSTGRES.drivers) ? POSTGRES : undefined;
+  return backendNamed(...name.split('_').slice(-2)) ?? usual;
+}
+
+/** True if a variable belongs to a feature that is switched off, as `MAIL_HOST` does with `MAIL_ENABLED=false`. */
+export function isSwitchedOff({ variables }: Draft, name: string): boolean {
+  const [feature] = name.split('_');
+  const switches = [`${feature}_ENABLED`, `ENABLE_${feature}`, `USE_${feature}`];
+  return switches.some((one) => /^(false|0|no|off)$/i.test(variables.get(one) ?? ''));
+}
+
+/** Finds the servers to which the application connects, and adds a node or an obstacle for each. */
+export class Connections {
+  private readonly nodes = new Map<ComposeService, ServiceNode>();
+  /** The unsupported backends that a variable selects. */
+  private readonly selected = new Map<Backend, readonly [name: string, value: string]>();
+  private readonly avoided = new Set<Backend>();
+
+  /** @param services the services of the compose file, except the application */
+  constructor(
+    private readonly draft: Draft,
+    private readonly services: readonly ComposeService[],
+  ) {}
+
+  connect(): void {
+    const { draft } = this;
+    for (const service of this.services) if (service.backend?.service) this.addService(service, service.backend);
+    for (const [name, value] of draft.variables) if (DATABASE.test(name)) this.steer(name, value);
+    const variables = [...draft.variables].filter(([name]) => !isSwitchedOff(draft, name) && !/(^|_)TEST_/.test(name));
+    for (const [name, value] of variables) {
+      if (value.includes('://')) this.followUrl(name, value);
+      else if (HOST_NAME.test(name)) this.followHost(name, value);
+    }
+    for (const [name] of variables) this.fillUrl(name, draft.variables.get(name)!);
+    if (draft.project.uses(...POSTGRES.drivers) && !draft.project.uses(...SQLITE_DRIVERS) && !draft.find(POSTGRES))
+      draft.route('localhost', POSTGRES.ports[0]!, draft.add(POSTGRES));
+    for (const [{ ports }, node] of this.nodes) {
+      const port = ports.find(({ target }) => node.backend.ports.includes(target));
+      if (!node.isReached && port !== undefined) draft.route('localhost', port.published, node);
+    }
+    for (const [name, host] of Object.entries(API_HOSTS)) if (draft.project.uses(name)) draft.stub(host);
+    for (const backend of BACKENDS) if (backend.service === undefined) this.reportUnsupported(backend);
+  }
+
+  private get dialect(): string {
+    const isDialect = (value: string): boolean => value.includes('sqlite') || backendNamed(value) !== undefined;
+    return [...this.draft.variables].find(([name, value]) => DIALECT.test(name) && isDialect(value))?.[1] ?? '';
+  }
+
+  private addService(service: ComposeService, backend: Backend): void {
+    const { draft } = this;
+    const node = draft.add(backend, service.name);
+    this.nodes.set(service, node);
+    const password = /--requirepass\s+["']?([^\s"']+)/.exec(service.command ?? '')?.[1];
+    const user = service.env.get('POSTGRES_USER');
+    configure(node, user, password, service.env.get('POSTGRES_DB') || user);
+    const scripts = service.mounts
+      .filter(({ source, target }) => target.startsWith('/docker-entrypoint-initdb.d') && draft.project.has(source))
+      .sort((a, b) => (a.target < b.target ? -1 : 1));
+    if (scripts.length > 0) node.options.init = scripts.map(({ source }) => draft.pathTo(source));
+  }
+
+  /** Changes a variable that selects an unsupported database, if the application has a driver for a supported one. */
+  private steer(name: string, value: string): void {
+    const { draft } = this;
+    const isUrl = value.includes('://');
+    const backend = isUrl || DIALECT.test(name) ? backendNamed(value.split('://')[0]!) : undefined;
+    if (backend?.isDatabase !== true || backendNamed(...name.split('_')) === backend) return;
+    const sqlite = SQLITE_DRIVERS.find((driver) => draft.project.uses(driver));
+    // Knex names its dialects after their drivers.
+    const isKnex = name.endsWith('CLIENT') && draft.project.uses('knex');
+    if (draft.project.uses(...POSTGRES.drivers))
+      draft.set(name, isUrl ? draft.urlOf(POSTGRES) : isKnex ? 'pg' : 'postgres');
+    else if (sqlite !== undefined) draft.set(name, isUrl ? 'sqlite:app.sqlite' : isKnex ? sqlite : 'sqlite');
+    else return void this.selected.set(backend, [name, value]);
+    this.avoided.add(backend);
+    draft.notes.push(
+      `${backend.title} is not supported, so the scenario sets ${name} to ${draft.variables.get(name)}.`,
+    );
+  }
+
+  private followUrl(name: string, value: string): void {
+    const { draft } = this;
+    const scheme = value.split('://')[0]!;
+    const backend = backendNamed(scheme);
+    if (backend !== undefined && backend.service === undefined) return void this.selected.set(backend, [name, value]);
+    const url = URL.canParse(value) && !isPlaceholder(value) ? new URL(value) : undefined;
+    if (url === undefined || !/^([\w.-]+|\[::1\])$/.test(url.hostname))
+      return backend && draft.set(name, draft.urlOf(backend));
+    const port = Number(url.port) || undefined;
+    if (backend !== undefined) {
+      const ports = port !== undefined ? [port] : scheme.startsWith('smtp') ? backend.ports.slice(0, 3) : backend.ports;
+      const [user, password, database] = [url.username, url.password, url.pathname.slice(1)].map((part) =>
+        unescape(part),
+      );
+      for (const one of ports) configure(this.reach(backend, url.hostname, one), user, password, database);
+    } else if (
+      /^https?$/.test(scheme) &&
+      !isLocal(url.hostname) &&
+      !OWN_URL.test(name) &&
+      !draft.nodes.includes(url.hostname)
+    )
+      draft.stub(url.hostname, port);
+  }
+
+  private followHost(name: string, value: string): void {
+    const { draft, dialect } = this;
+    const prefix = name.replace(HOST_NAME, '');
+    const sibling = (...ends: string[]): string | undefined =>
+      ends.map((end) => draft.variables.get(prefix + end)).find(Boolean);
+    const [host = '', written = sibling('PORT')] = value.split(/:(?=\d+$)/);
+    const port = Number(written) || undefined;
+    const isDatabase = DATABASE.test(name);
+    if (isDatabase && dialect.includes('sqlite')) return;
+    const backend =
+      backendNamed(...prefix.split('_')) ??
+      (isDatabase ? backendNamed(dialect) : undefined) ??
+      this.serviceAt(host, port)?.backend ??
+      backendAt(port) ??
+      (isDatabase && draft.project.uses(...POSTGRES.drivers) ? POSTGRES : undefined);
+    if (backend === undefined || (host === '' && backend !== POSTGRES)) return;
+    if (backend.service === undefined)
+      return void this.selected.set(backend, this.selected.get(backend) ?? [name, value]);
+    const isUsable = /^[\w.-]+$/.test(host) && !isPlaceholder(host);
+    if (!isUsable) draft.set(name, 'localhost');
+    const node = this.reach(backend, isUsable ? host : 'localhost', port ?? backend.ports[0]!);
+    configure(node, sibling('USER', 'USERNAME'), sibling('PASSWORD', 'PASS'), sibling('NAME', 'DATABASE', 'DB'));
+  }
+
+  /** Gives a value to an empty URL, unless other variables configure the connection or the backend is optional. */
+  private fillUrl(name: string, value: string): void {
+    const { draft } = this;
+    const backend = value === '' || isPlaceholder(value) ? backendOfUrl(draft, name) : undefined;
+    if (backend?.service === undefined) return;
+    const node = draft.find(backend);
+    const isNeeded = node ? !node.isReached : backend === POSTGRES && !this.dialect.includes('sqlite');
+    if (isNeeded || value !== '') draft.set(name, draft.urlOf(backend));
+  }
+
+  private serviceAt(host: string, port: number | undefined): ComposeService | undefined {
+    return this.services.find(({ hosts, ports }) =>
+      isLocal(host) ? ports.some(({ published }) => published === port) : hosts.includes(host),
+    );
+  }
+
+  private reach(backend: Backend, host: string, port: number): ServiceNode {
+    const { draft } = this;
+    const service = this.serviceAt(host, port);
+    const node = service?.backend === backend ? this.nodes.get(service)! : (draft.find(backend) ?? draft.add(backend));
+    draft.route(host, port, node);
+    return node;
+  }
+
+  private reportUnsupported(backend: Backend): void {
+    const { project, obstacles, notes } = this.draft;
+    const packages = backend.drivers.filter((driver) => project.uses(driver));
+    const service = this.services.find((one) => one.backend === backend);
+    const variable = this.selected.get(backend);
+    const signs = [
+      packages[0] && `the package ${packages[0]}`,
+      service && `the compose service ${service.name}`,
+      variable?.[0],
+    ].filter(Boolean);
+    if (signs.length === 0 || this.avoided.has(backend)) return;
+    const message = `${backend.title} is not supported (${signs.join(', ')})`;
+    const hasAlternative = project.uses(...POSTGRES.drivers, ...SQLITE_DRIVERS);
+    if (signs.length === 1 && (!backend.isDatabase || hasAlternative))
+      notes.push(`${message}, but seems to be optional.`);
+    else
+      obstacles.push({
+        kind: 'unsupported',
+        message,
+        remedy: unsupportedRemedy(backend, packages[0]),
+        packages,
+        ...(variable && { variable }),
+      });
+  }
+}
+
+function configure({ backend, options }: ServiceNode, user?: string, password?: string, database?: string): void {
+  if (backend.service!.name === 'redis' && password) options.password = password;
+  if (backend === POSTGRES && database) options.database ??= database;
+  if (backend === POSTGRES && user) options.user ??= user;
+}

@@ -1,0 +1,92 @@
+import { isMap, parseDocument, visit, type Document } from 'yaml';
+import type { Obstacle } from '../../report/json/init-report.js';
+import { RunawayHandler, type Executor } from '../pool/executor.js';
+import { diagnose, hasFailed, missingCode, missingVariables } from './diagnose.js';
+import { plausibleValue } from './made-up-values.js';
+import { emptyTrialStart, type TrialStart } from './trial-start.js';
+
+const STARTS_MAX = 16;
+
+/** A scenario under trial. */
+export interface Candidate {
+  readonly nodes: readonly string[];
+  text(): string;
+  /** Adapts the scenario to a trial, and returns true if that has changed it. */
+  learn(trial: TrialStart): boolean;
+}
+
+/** Starts an application until nothing new shows. After an obstacle that ends a start, the next start avoids it. */
+export class Trials {
+  readonly obstacles: Obstacle[] = [];
+  /** The missing modules and executables for which a start gets substitutes. */
+  readonly excused = new Set<string>();
+  /** The commands that run in place of others. */
+  readonly commands = new Map<string, string>();
+  private readonly variables = new Set<string>();
+  private readonly failedStages = new Set<TrialStart['stage']>();
+
+  constructor(
+    private readonly file: string,
+    private readonly executor: Executor,
+  ) {}
+
+  /** Returns the last start. */
+  async run(candidate: Candidate): Promise<TrialStart> {
+    for (let starts = 1; ; starts++) {
+      const text = candidate.text();
+      const [source, excused] = [this.patched(text), [...this.excused]];
+      const trial = await this.start(source, excused);
+      if (starts < STARTS_MAX && candidate.learn(trial)) continue;
+      const found = diagnose(trial, candidate.nodes, source !== text || excused.length > 0);
+      this.obstacles.push(...found.filter((one) => !this.obstacles.some((known) => isSame(known, one))));
+      this.avoid(trial);
+      if (starts === STARTS_MAX || (this.patched(text) === source && this.excused.size === excused.length))
+        return trial;
+    }
+  }
+
+  private async start(source: string, excused: readonly string[]): Promise<TrialStart> {
+    try {
+      return await this.executor.submit({ kind: 'trial-start', target: this.file, source, excused });
+    } catch (error) {
+      if (!(error instanceof RunawayHandler)) throw error;
+      return { ...emptyTrialStart(), stage: 'run', crash: error.message };
+    }
+  }
+
+  private avoid(trial: TrialStart): void {
+    const known = this.excused.size + this.variables.size;
+    for (const name of missingCode(trial)) this.excused.add(name);
+    for (const name of missingVariables(trial)) this.variables.add(name);
+    if (hasFailed(trial) && known === this.excused.size + this.variables.size) this.failedStages.add(trial.stage);
+  }
+
+  /** Returns the text itself if nothing applies, so that errors have its line numbers. */
+  private patched(text: string): string {
+    const document: Document = parseDocument(text);
+    const programs = document.get('programs');
+    if (document.errors.length > 0 || !isMap(programs)) return text;
+    const before = JSON.stringify(document);
+    const { failedStages } = this;
+    if (!isMap(document.get('env')) && this.variables.size > 0) document.delete('env');
+    for (const name of this.variables) document.setIn(['env', name], plausibleValue(name));
+    visit(programs, {
+      Pair: (_, { key }) =>
+        String(key) === 'init' && (failedStages.has('load') || failedStages.has('prepare')) ? visit.REMOVE : undefined,
+      Scalar: (key, node) => {
+        if (key !== 'value' || typeof node.value !== 'string') return;
+        const all = node.value.split(' && ').map((command) => this.commands.get(command) ?? command);
+        const isKept = (command: string, i: number): boolean =>
+          failedStages.size === 0 || i === all.length - 1 || !/migrat|seed/.test(command);
+        node.value = all.filter(isKept).join(' && ');
+      },
+    });
+    return JSON.stringify(document) === before ? text : document.toString();
+  }
+}
+
+/** A patched scenario has other line numbers, so only its first error counts. */
+function isSame(a: Obstacle, b: Obstacle): boolean {
+  if (a.kind === 'scenario' && b.kind === 'scenario') return true;
+  return a.message === b.message && a.output?.at(-1) === b.output?.at(-1);
+}

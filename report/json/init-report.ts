@@ -1,0 +1,27 @@
+import { z } from 'zod';
+import { strings } from './fields.js';
+
+const obstacleShape = z.object({
+  kind: z.enum([
+    ...(['manifest', 'install', 'build', 'start', 'unsupported', 'scenario', 'module', 'refusal', 'host'] as const),
+    ...(['connection', 'variable', 'migration', 'crash', 'listen', 'request'] as const),
+  ]),
+  message: z.string(),
+  remedy: z.string(),
+  output: strings.optional().describe("The program's last lines of output"),
+});
+
+/** The output of `init --json`. */
+export const initShape = z.object({
+  scenario: z.string().nullable().describe('The scenario file; null if no way to start the application was found'),
+  read: strings.describe('The files from which the scenario is derived'),
+  written: strings.describe('The files that were created'),
+  kept: strings.describe('The files that already existed, and are unchanged'),
+  listening: z.array(z.object({ node: z.string(), port: z.int() })).describe('The ports that the application opened'),
+  served: strings.describe("The client's requests that succeeded at least once"),
+  obstacles: z.array(obstacleShape),
+  notes: strings.describe('Choices that were made, and limits that did not affect the start'),
+});
+
+export type InitReport = z.infer<typeof initShape>;
+export type Obstacle = z.infer<typeof obstacleShape>;

@@ -1,0 +1,32 @@
+import type { InitReport } from '../json/init-report.js';
+import { shellWord } from '../reproduce.js';
+import { many, prose, wrapped } from './layout.js';
+import { legibleReport } from './legible-report.js';
+import type { Terminal } from './terminal.js';
+
+export function initLines(report: InitReport, terminal: Terminal): string[] {
+  const { scenario, read, written, kept, listening, served, obstacles, notes } = legibleReport(report);
+  const { paint } = terminal;
+  const lists = { read, wrote: written, kept, listens: listening.map(({ node, port }) => `${node}:${port}`), served };
+  const isReady = obstacles.length === 0;
+  return [
+    isReady
+      ? `${paint('green', '✓')} the application starts in the simulator`
+      : `${paint('red', '✗')} ${many(obstacles.length, 'obstacle')}`,
+    ...Object.entries(lists).flatMap(([name, items]) => (items.length > 0 ? wrapped(name, items, terminal) : [])),
+    ...notes.flatMap((note) => prose('note', note, terminal)),
+    ...obstacles.flatMap(({ message, remedy, output = [] }, i) => [
+      '',
+      `${i + 1}. ${paint('bold', message)}`,
+      ...output.map((line) => paint('dim', `   | ${line}`)),
+      `   remedy: ${remedy}`,
+    ]),
+    '',
+    ...(isReady
+      ? [
+          "Next, put the application's requests in the client and the scenario, and then:",
+          `  npx splitbrain fuzz ${shellWord(scenario!)}`,
+        ]
+      : ['Apply the remedies, and run this command again. It keeps your edits.']),
+  ];
+}

@@ -16,6 +16,8 @@ export interface CommandContext {
   readonly outputs: Outputs;
   /** True if no command can follow, so that this one takes over the shell's process. */
   readonly isLast: boolean;
+  /** True if the command is expected to exit, because it comes before `&&` or is a `pre` script. */
+  readonly isAwaited?: boolean;
   /** The scenario's folder, for a command that is written in the scenario itself. */
   readonly base?: string | undefined;
   /** The names of the package scripts that have led to the command, outermost first. */

@@ -49,4 +49,10 @@ export function runCommand(process: SimulatedProcess, execution: Execution, stat
     },
   );
   connectStdio(child, stdio);
+  const since = process.host.cluster.now();
+  const reason = 'it has not exited, so the next command cannot start';
+  if (call.context.isAwaited === true)
+    child.waitSources.add(() => [
+      { id: 'exit', kind: 'hang', subject: `the command ${child.title}`, since, reason, stack: [] },
+    ]);
 }

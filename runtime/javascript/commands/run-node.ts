@@ -1,7 +1,7 @@
 import util from 'node:util';
 import { processObject, workingDirectory } from '../globals/process-globals.js';
 import { cachedByPath } from '../loader/file-cache.js';
-import { runMain } from '../loader/module-loader.js';
+import { startMain } from '../loader/module-loader.js';
 import { sourceText } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
@@ -26,5 +26,6 @@ export function runNode(process: SimulatedProcess, call: NodeCall): void {
   self.execArgv = [...call.execArgv];
   if (self.execArgv.some((flag) => /^--expose.gc$/.test(flag))) Object.assign(globalThis, { gc() {} });
   for (const flag of ignoredFlags) process.host.machine.reportNotChecked(`node ${flag}`, 'the flag has no effect');
-  runMain(process, file, call).catch((error: unknown) => process.uncaught(error));
+  const loading = startMain(process, file, call);
+  if (loading instanceof Promise) loading.catch((error: unknown) => process.uncaught(error));
 }

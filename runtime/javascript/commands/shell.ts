@@ -74,6 +74,7 @@ export function* runLine(line: string, inherited: CommandContext, shell: Shell):
   for (const [index, { operator, syntax }] of commands.entries()) {
     if (operator === (status === 0 ? '||' : '&&')) continue;
     const context = { ...state, isLast: state.isLast && index === commands.length - 1 };
+    context.isAwaited ||= commands[index + 1]?.operator === '&&';
     try {
       context.outputs = redirect(syntax, state.outputs);
       const { words, variables } = expand(syntax, lookup);
@@ -115,7 +116,9 @@ function* runScripts(scripts: readonly Script[], shell: Shell): Execution {
   for (const [index, { line, context }] of scripts.entries()) {
     if (context.scripts.length > NESTING_MAX) throw new CommandError('the script calls itself without end');
     const isLast = context.isLast && index === scripts.length - 1;
-    const status = yield* runLine(line, { ...context, isLast, base: undefined }, shell);
+    const isAwaited =
+      context.isAwaited || context.scripts.at(-1) === `pre${scripts[index + 1]?.context.scripts.at(-1)}`;
+    const status = yield* runLine(line, { ...context, isLast, isAwaited, base: undefined }, shell);
     if (status !== 0) return status;
   }
   return 0;

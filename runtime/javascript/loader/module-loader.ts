@@ -286,5 +286,10 @@ function workerThreads(process: SimulatedProcess): object {
 
 /** Starts a file as the main module of a process, and returns its exports once any top-level `await` has finished. */
 export async function runMain(process: SimulatedProcess, path: string, startup: Startup = {}): Promise<unknown> {
+  return startMain(process, path, startup);
+}
+
+/** Like `runMain`, but creates no promise for a CommonJS file, so that it can run while its parent is blocked. */
+export function startMain(process: SimulatedProcess, path: string, startup: Startup): unknown {
   return new ModuleLoader(process).start(path, startup);
 }

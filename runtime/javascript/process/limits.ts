@@ -15,7 +15,7 @@ export const LIMITS = {
   'hangs of HTTP/2 handlers': 'a stream was closed without a response, and its handler may still be waiting',
   'listen backlog': 'a server accepts any number of pending connections',
   'UDP overflow': 'a socket received more at once than its buffer holds, but lost nothing',
-  'file races': 'threads share a file, but the synchronous calls of one callback are never interleaved',
+  'file races': 'threads or processes share a file, but the synchronous calls of one callback are never interleaved',
   'file owners': "the owner's permissions apply, even if a file belongs to another user",
   'blocking syncs': 'synchronous calls and SQLite take no time, however slow the disk is',
   'garbage collection': 'a WeakRef never loses its target, and finalizers never run',

@@ -62,6 +62,9 @@ function claim(files: Descriptors, fd: number): number {
     [...open.values()].some((other) => other.inode === inode && other.thread !== process && other.thread.end === null)
   )
     process.refuse(`the SQLite database ${path} in two threads at once`, 'send all its queries to one thread');
+  const others = [process.root, ...process.root.descendants].filter((one) => one !== process.main && one.end === null);
+  if (others.some((one) => [...one.local(openFiles).values()].some((other) => other.inode === inode)))
+    process.refuse(`the SQLite database ${path} in two processes at once`, 'send all its queries to one process');
   open.set(fd, { thread: process, inode });
   return fd;
 }
@@ -130,7 +133,7 @@ function descriptorCalls(files: Descriptors, heap: Heap): Imports {
       const { inode } = files.get(fd);
       if (files.beginCall('setattr', inode)) inode.permissions = mode;
     },
-    // A host has one process, so every lock is free. SQLite arbitrates between the connections of a process itself.
+    // Only one process has the file open, so every lock is free. SQLite arbitrates between the connections of a process itself.
     __syscall_fcntl64(_: number, command: number, lock: number) {
       if (command === F_GETLK) heap.bytes.writeInt16LE(F_UNLCK, heap.int(lock));
     },

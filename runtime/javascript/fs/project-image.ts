@@ -18,6 +18,8 @@ const RESOURCE_NAME = /^\.env|^package\.json$|config|settings|schema|openapi/;
 const RESOURCE_EXTENSION =
   /\.([cm]?[jt]s|lua|wasm|html|css|ejs|hbs|md|sql|proto|graphql|ya?ml|toml|ini|conf|pem|crt|key)$/;
 const CODE = /\.([cm]?[jt]s|sql)$|^\.(git)?(keep|ignore)$/;
+/** Tools such as knex list the working directory to find these. */
+const TOOL_CONFIGURATION = /^package\.json$|^\w[\w.-]*(file|config)\.[cm]?[jt]s$/;
 const CODE_DEPTH_MAX = 3;
 
 const images = new Map<string, ProjectImage>();
@@ -33,7 +35,7 @@ export class ProjectImage implements BaseImage {
   /** The real directory from which the program would normally be started. */
   readonly project: string | undefined;
 
-  private constructor(file: string) {
+  private constructor(private readonly file: string) {
     if (realStat(file)?.isFile() !== true) return;
     const paths = [...new Set([file, realpathSync(file)])];
     const roots = paths.map(projectRoots);
@@ -87,6 +89,9 @@ export class ProjectImage implements BaseImage {
 
   /** Lists a directory. The directories that only lead to the project are left out: they differ between machines. */
   list(path: string): string[] {
+    // The program of a command line such as `knex migrate:latest` is its package.
+    if (path === WORKING_DIRECTORY && basename(this.file) === 'package.json' && this.project !== undefined)
+      return this.list(this.project).filter((name) => TOOL_CONFIGURATION.test(name));
     const source = this.isMounted(path) ? path : this.inProject(path);
     if (source !== undefined && realStat(source)?.isDirectory() === true)
       return outsideProcess(() => readdirSync(source));

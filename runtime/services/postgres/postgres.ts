@@ -1,3 +1,4 @@
+import { UsageError } from '../../../engine/errors.js';
 import type { Micros } from '../../../engine/time.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { BoundProgram, Preparation } from '../../startable-program.js';
@@ -117,6 +118,12 @@ function migrate(
   const name = readable(setup.main);
   const url = `postgres://${encodeURIComponent(user)}@${node}:${port}/${encodeURIComponent(name)}`;
   const defaults = { DATABASE_URL: url, PGHOST: node, PGPORT: port, PGUSER: user };
-  simulate(server, command, name === DATABASE ? defaults : { ...defaults, PGDATABASE: name });
+  try {
+    simulate(server, command, name === DATABASE ? defaults : { ...defaults, PGDATABASE: name });
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.code !== 'not-simulated') throw error;
+    const hints = [error.hint, `if "${command}" only applies SQL files, as drizzle-kit does, give init their folder`];
+    throw new UsageError(error.code, error.message, hints.filter(Boolean).join('\n  '));
+  }
   return result!;
 }

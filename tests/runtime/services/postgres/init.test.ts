@@ -174,6 +174,7 @@ test.skipIf(lacksPostgres)(
   async () => {
     const files = {
       'package.json': '{ "scripts": { "migrate": "node tool.mjs one && node tool.mjs $SECOND" } }',
+      'toolfile.js': '',
       'sample.env': 'SECOND=two',
       'migrations/1.sql': 'create table if not exists t (line text)',
       'tool.mjs': `
@@ -181,6 +182,7 @@ test.skipIf(lacksPostgres)(
       import fs from 'node:fs';
       import net from 'node:net';
       import pg from 'pg';
+      if (!fs.readdirSync('.').includes('toolfile.js')) throw new Error('no configuration');
       const [count] = await once(net.connect(6379, 'cache').end('INCR n\\r\\n'), 'data');
       const pool = new pg.Pool({ host: 'localhost' });
       await pool.query(fs.readFileSync('migrations/1.sql', 'utf8'));

@@ -36,7 +36,7 @@ describe.skipIf(lacksPackages)('password hashes', () => {
   ])('differ between calls, nodes and restarts, but cost nothing in a second seed: %s', async (code) => {
     const program = `const node = require('crypto'), hash = async () => ${code};
       hash().then(console.log).then(hash).then(console.log);`;
-    const setup = { nodes: 2, faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' }] } as const;
+    const setup = { nodes: 2, faults: [{ do: 'crash', target: 'n1', at: '1s', for: '1s' } as const] };
     const computed = watchHashes();
     for (const seed of ['1', '2']) {
       const lines = printed(await runPrograms(program, setup, { seed }));

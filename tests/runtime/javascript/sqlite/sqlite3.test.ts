@@ -26,7 +26,7 @@ describe.skipIf(lacksPackages)('sqlite3', () => {
   test('keeps only the committed rows in a crash', async () => {
     const program = `${OPEN} db.exec('CREATE TABLE IF NOT EXISTS t (x); INSERT INTO t VALUES (1); BEGIN; INSERT INTO t VALUES (2)')
       .get('SELECT group_concat(x) AS xs FROM t', (_, { xs }) => console.log(xs));`;
-    const faults = [{ do: 'crash', scope: 'process', target: 'n1', at: '1s', for: '1s' }] as const;
+    const faults = [{ do: 'crash', scope: 'process', target: 'n1', at: '1s', for: '1s' } as const];
     expect(printed(await runPrograms(program, { faults }))).toEqual(['1,2', '1,1,2']);
   });
 });

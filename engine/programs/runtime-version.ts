@@ -5,7 +5,8 @@
  *   and a process handles its events in their order of arrival.
  * - Up to version 2, a commit in PostgreSQL is visible at once.
  * - Up to version 2, protocols have their `formerOptions`.
- * - Up to version 3, clients without a list of targets also call services such as Redis.
+ * - Up to version 3, clients without a list of targets also call services such as Redis, and the salts of
+ *   passwords depend on the seed.
  */
 export type RuntimeVersion = 1 | 2 | 3 | 4;
 

@@ -1,5 +1,4 @@
 import type { AddressInfo } from 'node:net';
-import type { Host } from '../host.js';
 
 /** An IP address and a port. A Unix socket has its path as the address, and `UNIX_PORT` as the port. */
 export interface SocketAddress {
@@ -56,13 +55,13 @@ export function destinationOf(given: string): string {
 }
 
 /** Returns the address from which a host sends to `destination`. */
-export function sourceFor(host: Host, destination: string): string {
+export function sourceFor(host: Pick<SocketAddress, 'address'>, destination: string): string {
   if (!isLoopback(destination)) return host.address;
   return isIpv6(destination) ? '::1' : '127.0.0.1';
 }
 
 /** True if a socket of the host may be bound to the address. */
-export function isOwnAddress(host: Host, address: string): boolean {
+export function isOwnAddress(host: Pick<SocketAddress, 'address'>, address: string): boolean {
   return isWildcard(address) || isLoopback(address) || address === host.address;
 }
 

@@ -6,6 +6,7 @@ import type { TrialStart } from './trial-start.js';
 
 const OUTPUT_LINES_MAX = 12;
 const LINE_CHARS_MAX = 300;
+const FRAME = /^\s+at /;
 const COMPLAINT =
   /missing|required|must|not (set|defined|exist|provided)|undefined|empty|invalid|please|\bset\b|failed/i;
 
@@ -75,7 +76,7 @@ export function missingCode(trial: TrialStart): string[] {
 }
 
 function complaints({ output, crash }: TrialStart): string[] {
-  return `${output}\n${crash ?? ''}`.split('\n').filter((line) => !/^\s+at /.test(line));
+  return `${output}\n${crash ?? ''}`.split('\n').filter((line) => !FRAME.test(line));
 }
 
 /**
@@ -119,7 +120,10 @@ export function diagnose(trial: TrialStart, nodes: readonly string[], isPatched:
 }
 
 function lastLines(output: string): string[] {
-  const lines = output.split(/\r?\n/).filter((line) => !/^\s*$|^\s+at .*(node_modules|node:)/.test(line));
+  // One frame of each stack is enough.
+  const lines = output
+    .split(/\r?\n/)
+    .filter((line, i, all) => line.trim() !== '' && !(FRAME.test(line) && FRAME.test(all[i - 1] ?? '')));
   return lines.slice(-OUTPUT_LINES_MAX).map((line) => shorten(line, LINE_CHARS_MAX));
 }
 

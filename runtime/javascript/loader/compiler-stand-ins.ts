@@ -16,6 +16,8 @@ const PRELOAD = [
   'jiti/(register|lib/jiti-register)',
 ].join('|');
 const UNNEEDED = 'v8-compile-cache/v8-compile-cache';
+/** Next.js compiles `next.config.ts` with SWC at each start. */
+const NEXT_CONFIG = '/node_modules/next/dist/build/next-config-ts/transpile-config.js';
 const ENTRY = new RegExp(`/node_modules/((?<api>${API})|${PRELOAD}|(?<unneeded>${UNNEEDED}))\\.[cm]?js$`);
 
 /** Tools look at `require.extensions` and at this symbol to decide whether they may load `.ts` files. */
@@ -28,6 +30,7 @@ const REGISTER = `function register() {
 
 /** Returns the code that runs in place of a file of such a package, or undefined for any other file. */
 export const compilerStandIn = cachedByPath((file): string | undefined => {
+  if (file.endsWith(NEXT_CONFIG)) return 'exports.transpileConfig = async (given) => require(given.nextConfigPath);';
   const groups = ENTRY.exec(file)?.groups;
   if (groups === undefined) return undefined;
   if (groups['unneeded']) return '';

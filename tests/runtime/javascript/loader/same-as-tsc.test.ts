@@ -92,3 +92,14 @@ test('a package that registers a compiler only makes JavaScript find TypeScript 
   });
   expect(printed(await run(folder, 'main.js'))).toEqual(['1 true']);
 });
+
+test('Next.js reads its configuration without SWC', async () => {
+  const compiler = 'next/dist/build/next-config-ts/transpile-config.js';
+  const folder = folderWith({
+    'main.js': `require('${compiler}').transpileConfig({ nextConfigPath: '/data/next.config.ts' })
+      .then((config) => console.log(config.default));`,
+    'next.config.ts': 'export default 1 as number;',
+    [`node_modules/${compiler}`]: 'throw new Error()',
+  });
+  expect(printed(await run(folder, 'main.js'))).toEqual(['1']);
+});

@@ -57,7 +57,7 @@ function unpacked(bytes: Buffer): Buffer {
   if (!/^(PGDMP|toc\.dat)/.test(start)) return bytes;
   // Without a database, pg_restore only prints the script.
   const options = { input: bytes, maxBuffer: SCRIPT_BYTES_MAX, stdio: 'pipe' } as const;
-  return execFileSync(join(findBinaries().folder, 'pg_restore'), ['--file=-'], options);
+  return execFileSync(join(findBinaries().folder, 'pg_restore'), ['-f', '-'], options);
 }
 
 function decoded(bytes: Buffer): string {

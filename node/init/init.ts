@@ -92,8 +92,12 @@ async function recheck(text: string, draft: Draft, trials: Trials, write: WriteF
   const { nodes } = editsIn(text);
   write(SCENARIO, text);
   if (text.includes(`./${CLIENT}`)) write(CLIENT, clientText(draft.port));
-  const trial = await trials.run({ nodes, text: () => text, learn: () => false });
-  const hosts = new Set(unreachable(trial).flatMap(({ host, needsStub }) => (needsStub ? [host] : [])));
+  const hosts = new Set<string>();
+  const learn = (trial: TrialStart): boolean => {
+    for (const { host, needsStub } of unreachable(trial)) if (needsStub) hosts.add(host);
+    return false;
+  };
+  const trial = await trials.run({ nodes, text: () => text, learn });
   for (const host of hosts) write(`${stubName(host, nodes)}.mjs`, stubText(host));
   return trial;
 }

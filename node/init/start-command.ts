@@ -19,8 +19,9 @@ const MAIN_FILES = ['', 'src/'].flatMap((folder) =>
     ['js', 'mjs', 'cjs', 'ts'].map((end) => `${folder}${name}.${end}`),
   ),
 );
-/** Tools that watch, build or supervise. A simulation needs the server itself. */
-const WRAPPER = /\b(pm2|forever|concurrently|turbo|lerna|nx|docker|tsc|nest start|next dev|vite|workspaces?|filter)\b/;
+/** Tools that build, supervise or need a native executable. A simulation needs the server itself. */
+const WRAPPER =
+  /\b(pm2|forever|concurrently|turbo|lerna|nx|docker|tsc|prisma (migrate|generate|db)|drizzle-kit|nest (start|build)|next build|npm .* -w|next dev|vite|workspaces?|filter)\b/;
 const SCRIPT_CALL = /\b(?:npm|pnpm|yarn)\s+(?:run(?:-script)?\s+)?([\w:.-]+)/g;
 const BUILT_FILE = /(?:^|\s)["']?(?:\.\/)?((?:dist|build|out|lib|\.output|\.next)(?:\/[\w./-]*)?)(?=["'\s]|$)/;
 
@@ -54,7 +55,11 @@ export function withScripts(project: Project, line: string): string {
 
 export function findStart(project: Project): Start | undefined {
   const { scripts, main, bin } = project.manifest;
-  const commands = START_SCRIPTS.filter((name) => name in scripts).map(runScript);
+  const commands = START_SCRIPTS.filter((name) => name in scripts).flatMap((name) => [
+    runScript(name),
+    // The server of `tsc && node dist/main` can run by itself.
+    ...(scripts[name]!.match(/(?<=^|&& )(\w+=\S+ )*(node|next start)\b[^&]*$/g) ?? []),
+  ]);
   const plain = commands.find((command) => !WRAPPER.test(withScripts(project, command)));
   const wrapped = commands.flatMap(
     (command) => withScripts(project, command).match(/[\w./-]+(?<!config)\.[cm]?[jt]s\b/g) ?? [],

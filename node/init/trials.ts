@@ -1,11 +1,14 @@
-import { isMap, parseDocument, visit, type Document } from 'yaml';
+import { isMap, isSeq, parseDocument, visit, type Document } from 'yaml';
 import type { Obstacle } from '../../report/json/init-report.js';
+import { whyNoMapping } from '../../runtime/system/net/address-map.js';
 import { RunawayHandler, type Executor } from '../pool/executor.js';
-import { diagnose, hasFailed, missingCode, missingVariables } from './diagnose.js';
+import { diagnose, hasFailed, missingCode, missingVariables, unreachable } from './diagnose.js';
+import { stubAddress } from './draft.js';
 import { plausibleValue } from './made-up-values.js';
 import { emptyTrialStart, type TrialStart } from './trial-start.js';
 
 const STARTS_MAX = 16;
+const STUB_NODE = 'trial-stub';
 
 /** A scenario under trial. */
 export interface Candidate {
@@ -22,6 +25,7 @@ export class Trials {
   readonly excused = new Set<string>();
   /** The commands that run in place of others. */
   readonly commands = new Map<string, string>();
+  private readonly addresses = new Map<string, string>();
   private readonly variables = new Set<string>();
   private readonly failedStages = new Set<TrialStart['stage']>();
 
@@ -55,10 +59,15 @@ export class Trials {
   }
 
   private avoid(trial: TrialStart): void {
-    const known = this.excused.size + this.variables.size;
+    const count = (): number => this.excused.size + this.variables.size + this.addresses.size;
+    const known = count();
+    for (const { host, port, backend } of hasFailed(trial) ? unreachable(trial) : []) {
+      const entry = stubAddress(host, port, STUB_NODE);
+      if (backend === undefined && whyNoMapping(...entry) === null) this.addresses.set(...entry);
+    }
     for (const name of missingCode(trial)) this.excused.add(name);
     for (const name of missingVariables(trial)) this.variables.add(name);
-    if (hasFailed(trial) && known === this.excused.size + this.variables.size) this.failedStages.add(trial.stage);
+    if (hasFailed(trial) && known === count()) this.failedStages.add(trial.stage);
   }
 
   /** Returns the text itself if nothing applies, so that errors have its line numbers. */
@@ -70,6 +79,12 @@ export class Trials {
     const { failedStages } = this;
     if (!isMap(document.get('env')) && this.variables.size > 0) document.delete('env');
     for (const name of this.variables) document.setIn(['env', name], plausibleValue(name));
+    if (this.addresses.size > 0 && isSeq(document.get('nodes'))) {
+      document.addIn(['nodes'], STUB_NODE);
+      programs.set(STUB_NODE, { http: {} });
+      if (!isMap(document.get('addresses'))) document.delete('addresses');
+      for (const [from, to] of this.addresses) document.setIn(['addresses', from], to);
+    }
     visit(programs, {
       Pair: (_, { key }) =>
         String(key) === 'init' && (failedStages.has('load') || failedStages.has('prepare')) ? visit.REMOVE : undefined,

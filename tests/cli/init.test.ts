@@ -93,6 +93,16 @@ it('reports a server that never listens, in the only application of a workspace'
   expect(await place.refusal(['init', 'apps'])).toContain('there is no file apps/package.json');
 });
 
+it('names every new host of an edited scenario, and writes its stub', async () => {
+  const place = application({
+    [SCENARIO]: 'name: a\nsummary: A.\nnodes: [web]\nprograms: { web: npm start }\nuntil: 1s',
+    'server.js': "fetch('https://one.test').then(() => fetch('http://two.test:81'));",
+  });
+  const report = await init(place);
+  expect(summary(report)).toMatch(/host: .*one.test.*host: .*two.test/s);
+  expect(report.written).toEqual(['splitbrain/one.mjs', 'splitbrain/two.mjs']);
+});
+
 it('looks past missing packages and a missing build', async () => {
   const place = application({
     'package.json': '{ "scripts": { "start": "node dist/main", "build": "tsc" }, "dependencies": { "absent": "1" } }',

@@ -133,6 +133,7 @@ it.each([
     { command: 'npm run start:prod', unbuilt: 'dist/main', fromSource: '../src/main.ts' },
   ],
   [{ start: 'pm2 start src/main.ts' }, { command: '../src/main.ts' }],
+  [{ start: 'drizzle-kit migrate && A=1 node src/main.ts' }, { command: 'A=1 node src/main.ts' }],
   [{ start: 'next start' }, { command: 'npm start', unbuilt: '.next/BUILD_ID' }],
 ])('finds the start command in %j', (scripts, start) => {
   expect(findStart(projectWith('', { 'src/main.ts': '' }, scripts))).toEqual(start);

@@ -1,7 +1,7 @@
 // Measures what a scenario's programs cost each seed to start, relative to loading their packages in real Node.
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runScenario, withSettings, type Scenario } from '../harness/index.js';
@@ -83,18 +83,19 @@ function loadInNode(modules: Modules): { readonly ms: number; readonly failed: n
 
 function commandMs(file: string, seeds: number): number {
   const settings = Object.entries(WITHOUT_CLIENTS).flatMap(([name, value]) => ['--set', `${name}=${value}`]);
-  return (
-    1000 * timedCommand(CHECKOUT, '.', ['run', file, '--seeds', `${seeds}`, '--workers', '1', ...settings]).seconds
-  );
+  return 1000 * timedCommand(CHECKOUT, '.', ['run', file, '--seeds', `${seeds}`, ...settings]).seconds;
 }
 
 const [file, count = '20'] = process.argv.slice(2);
 if (file === undefined || file.startsWith('-') || !/^[1-9]\d*$/.test(count))
   exitWithUsage('usage: npm run bench:application -- <scenario file> [seeds]');
+if (availableParallelism() > 1) execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', '0', `${process.pid}`]);
 const processes = await loadedModules(file);
 const loads = processes.map(loadInNode);
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 const nodeMs = sum(loads.map(({ ms }) => ms));
+// This fills the caches on disk.
+commandMs(file, 1);
 const warmUpMs = commandMs(file, WARM_UP_SEEDS);
 const seedMs = (commandMs(file, WARM_UP_SEEDS + Number(count)) - warmUpMs) / Number(count);
 print(

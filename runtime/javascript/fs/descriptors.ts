@@ -98,7 +98,7 @@ export class Descriptors {
    * Returns a view of at most `length` bytes, which is valid until the next write.
    * @param position null to use and advance the descriptor's position
    */
-  read(fd: number, length: number, position: number | null): Uint8Array {
+  read(fd: number, length: number, position: number | null, target?: Uint8Array): Uint8Array {
     const open = this.get(fd);
     const { inode } = open;
     if ((open.flags & ACCESS_MODE) === O_WRONLY) throw new Errno('EBADF');
@@ -106,7 +106,7 @@ export class Descriptors {
       return (fd === 0 && this.process.local(stdioOf)[0]?.read(length)) || this.readDevice(inode, length);
     if (!(inode instanceof RegularFile)) throw new Errno('EISDIR');
     trackAccess(this.process, inode, 'read');
-    const bytes = inode.read(position ?? open.position, length);
+    const bytes = inode.read(position ?? open.position, length, target);
     if (position === null) open.position += bytes.length;
     return bytes;
   }

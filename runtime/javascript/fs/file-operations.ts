@@ -241,7 +241,9 @@ function* writeBytes(files: Descriptors, fd: number, bytes: Uint8Array, position
 
 function readInto(files: Descriptors, fd: number, views: readonly Uint8Array[], position: number | null): number {
   const length = views.reduce((sum, view) => sum + view.length, 0);
-  const bytes = systemCall('read', () => files.read(fd, length, position));
+  const target = views.length === 1 ? views[0] : undefined;
+  const bytes = systemCall('read', () => files.read(fd, length, position, target));
+  if (bytes.buffer === target?.buffer && bytes.byteOffset === target.byteOffset) return bytes.length;
   let offset = 0;
   for (const view of views) view.set(bytes.subarray(offset, (offset += view.length)));
   return bytes.length;

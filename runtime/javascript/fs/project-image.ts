@@ -1,6 +1,17 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync, type Stats } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+  type Stats,
+} from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { cachedByPath } from '../loader/file-cache.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { DEVICE_NAMES, type BaseEntry, type BaseImage, type DeviceName } from '../../system/fs/inodes.js';
 
@@ -41,7 +52,8 @@ export class ProjectImage implements BaseImage {
     const roots = paths.map(projectRoots);
     this.project = roots[0]![0];
     const installed = paths.flatMap(ancestors).flatMap((directory) => packageFolders(join(directory, 'node_modules')));
-    this.mounts = [...new Set([...paths, ...roots.flat(), ...installed])];
+    const all = new Set([...paths, ...roots.flat(), ...installed]);
+    this.mounts = [...all].filter((path) => !ancestors(path).some((outer) => all.has(outer)));
   }
 
   /** @param program a path relative to the real working directory, or the name of a built-in program */
@@ -54,7 +66,7 @@ export class ProjectImage implements BaseImage {
   }
 
   find(path: string): BaseEntry | undefined {
-    if (this.isMounted(path)) return realEntry(path);
+    if (this.isMounted(path)) return path.includes('/node_modules/') ? cachedEntry(path) : realEntry(path);
     if (SYSTEM_DIRECTORIES.includes(path)) return { kind: 'system directory' };
     if (SYSTEM_PATHS.includes(path)) return { kind: 'device', name: basename(path) as DeviceName };
     if (this.mounts.some((mount) => isWithin(mount, path))) return { kind: 'system directory' };
@@ -102,13 +114,13 @@ export class ProjectImage implements BaseImage {
   private isWithheld(name: string): boolean {
     const [top = '', inner] = name.split('/');
     const path = `${this.project}/${top}`;
-    const kind = realEntry(path)?.kind;
+    const kind = cachedEntry(path)?.kind;
     if (kind === 'file') return !RESOURCE_NAME.test(top) && !RESOURCE_EXTENSION.test(top);
     if (kind === undefined || !STATE_DIRECTORY.test(top)) return false;
     return isState(path) || (inner !== undefined && isState(`${path}/${inner}`));
   }
 
-  private isMounted(path: string): boolean {
+  isMounted(path: string): boolean {
     return this.mounts.some((mount) => isWithin(path, mount));
   }
 
@@ -124,8 +136,19 @@ function realEntry(path: string): BaseEntry | undefined {
   const stats = realStat(path);
   if (stats?.isDirectory() === true) return { kind: 'directory' };
   if (stats?.isFile() !== true) return undefined;
-  return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(path)) };
+  const readInto = (target: Uint8Array, start: number): number =>
+    outsideProcess(() => {
+      const fd = openSync(path, 'r');
+      try {
+        return readSync(fd, target, 0, target.length, start);
+      } finally {
+        closeSync(fd);
+      }
+    });
+  return { kind: 'file', size: stats.size, load: () => outsideProcess(() => readFileSync(path)), readInto };
 }
+
+const cachedEntry = cachedByPath(realEntry);
 
 /** True for a real file that is not code, and for a real directory without any. */
 function isState(path: string, depth = 0): boolean {

@@ -11,6 +11,7 @@ import { clockPatches } from './clocks.js';
 import { garbageCollectionPatches } from './garbage-collection.js';
 import { globalValuePatches } from './global-values.js';
 import { guardPatches } from './guards.js';
+import { largeBufferPatches } from './large-buffers.js';
 import { localePatches } from './locale.js';
 import { ownGlobalPatches, shadowGlobals } from './own-globals.js';
 import type { Patch } from './patch.js';
@@ -30,6 +31,7 @@ function prepare(): Patch[] {
     schedulingPatches,
     clockPatches,
     localePatches,
+    largeBufferPatches,
     globalValuePatches,
     garbageCollectionPatches,
     webAssemblyPatches,

@@ -7,14 +7,24 @@ import { noteCompilerOutput, sourcePosition } from '../process/source-positions.
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, syntaxFailure } from './load-failure.js';
 import { ModuleInterface } from './module-interface.js';
-import { DYNAMIC_IMPORT, MODULE_PARAMETERS, rewriteCommonJs, rewriteModule } from './rewrite-module.js';
+import {
+  DYNAMIC_IMPORT,
+  MODULE_PARAMETERS,
+  mayImport,
+  REWRITER_CODE,
+  rewriteCommonJs,
+  rewriteModule,
+} from './rewrite-module.js';
 import { isTypeScript, manifestOf, parseJson, sourceText, type Disk } from './source-files.js';
+import { storedResult } from './stored-result.js';
 import { parse } from './syntax-tree.js';
 import { toJavaScript } from './typescript/to-javascript.js';
 
 const COMMONJS_PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname'];
 /** V8's messages for code that is valid only in an ES module. */
 const MODULE_SYNTAX = /import statement outside|token 'export'|'import\.meta' outside|await is only valid/;
+const PACKAGE_CHARS_MIN = 500;
+const BUNDLE_CHARS_MIN = 50_000;
 
 type Wrapper = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -30,7 +40,7 @@ export interface CompiledEsModule {
   readonly text: string;
   /** Takes `MODULE_PARAMETERS`, then those of CommonJS if `isCommonJsLike`, and returns a generator function. */
   readonly instantiate: Wrapper;
-  readonly face: ModuleInterface;
+  readonly face: Pick<ModuleInterface, 'requests' | 'imports' | 'exports' | 'stars'>;
   readonly isAsync: boolean;
   readonly usesImportMeta: boolean;
   /** True for TypeScript outside `"type": "module"`, which tsc and tsx would convert to CommonJS. */
@@ -112,7 +122,8 @@ function compileSource(file: string, source: string, declared: Format): Compiled
 
 function compileJson(file: string, text: string): CompiledFile {
   // V8 copies an object literal eight times faster than it parses JSON, but in a literal this key sets the prototype.
-  const isLiteral = !JSON.stringify(parseJson(file, text)).includes('"__proto__"');
+  const isLiteral = !/__proto__|\\u00[5-7]/.test(text);
+  parseJson(file, text);
   return {
     format: 'json',
     create: isLiteral ? compile(file, '', `return (${text})`, []) : () => JSON.parse(text) as unknown,
@@ -124,19 +135,35 @@ function compileCommonJs(file: string, text: string): CompiledCommonJs {
   const parameters = [...COMMONJS_PARAMETERS, DYNAMIC_IMPORT];
   // V8 checks the syntax first: it rejects an ES module at its first import, with a message that names the cause.
   const unchanged = compile(file, '', text, parameters);
-  const code = rewriteCommonJs(file, text);
+  const code = mayImport(text) ? rewritten(file, text, () => rewriteCommonJs(file, text)) : text;
   return { format: 'commonjs', text, run: code === text ? unchanged : compile(file, '', code, parameters) };
 }
 
 function compileEsModule(file: string, text: string, isCommonJsLike: boolean): CompiledEsModule {
-  const program = parse(file, text, 'module');
-  const face = new ModuleInterface(program);
-  const { prefix, code, isAsync, usesImportMeta } = rewriteModule(text, program, face);
+  const { prefix, code, isAsync, usesImportMeta, requests, stars, imports, exports } = rewritten(file, text, () => {
+    const program = parse(file, text, 'module');
+    const found = new ModuleInterface(program);
+    const lists = {
+      requests: found.requests,
+      stars: found.stars,
+      imports: [...found.imports],
+      exports: [...found.exports],
+    };
+    return { ...rewriteModule(text, program, found), ...lists };
+  });
+  const face = { requests, stars, imports: new Map(imports), exports: new Map(exports) };
   const instantiate = compile(file, prefix, code, [
     ...MODULE_PARAMETERS,
     ...(isCommonJsLike ? COMMONJS_PARAMETERS : []),
   ]);
   return { format: 'module', text, instantiate, face, isAsync, usesImportMeta, isCommonJsLike };
+}
+
+/** Parsing takes a third of an application's first start, so the results for packages and bundles are kept on disk. */
+function rewritten<T>(file: string, text: string, rewrite: () => T): T {
+  const isStored =
+    !isTypeScript(file) && text.length >= (file.includes('/node_modules/') ? PACKAGE_CHARS_MIN : BUNDLE_CHARS_MIN);
+  return isStored ? storedResult(file + String(rewrite) + REWRITER_CODE, text, rewrite) : rewrite();
 }
 
 function compile(file: string, prefix: string, code: string, parameters: string[]): Wrapper {

@@ -13,7 +13,7 @@ export function forgetFiles(): void {
  * outside the process. If it throws a `LoadFailure`, that is cached too.
  */
 export function cachedByPath<T>(compute: (path: string) => T): (path: string) => T {
-  const entries = new Map<string, { readonly value: T } | LoadFailure>();
+  const entries = new Map<string, { readonly value: T; readonly failure: LoadFailure | null }>();
   let filledIn = generation;
   return (path) => {
     if (filledIn !== generation) entries.clear();
@@ -21,14 +21,14 @@ export function cachedByPath<T>(compute: (path: string) => T): (path: string) =>
     let entry = entries.get(path);
     if (entry === undefined) {
       try {
-        entry = { value: outsideProcess(() => compute(path)) };
+        entry = { value: outsideProcess(() => compute(path)), failure: null };
       } catch (error) {
         if (!(error instanceof LoadFailure)) throw error;
-        entry = error;
+        entry = { value: undefined as T, failure: error };
       }
       entries.set(path, entry);
     }
-    if (entry instanceof LoadFailure) throw entry;
+    if (entry.failure !== null) throw entry.failure;
     return entry.value;
   };
 }

@@ -36,7 +36,8 @@ export class HostDisk implements Disk {
 
   /** Returns the text of a file, if a program has written it. */
   writtenText(path: string): string | undefined {
-    if (!this.tree?.usage.bytes && kindOf(path) === 'file') return undefined;
+    const { tree, image } = this;
+    if (!tree || (!tree.usage.isBaseChanged && kindOf(path) === 'file' && image.isMounted(path))) return undefined;
     const { inode } = this.find(path);
     return isWritten(inode)
       ? inode

@@ -1,9 +1,10 @@
 import { builtinModules } from 'node:module';
-import { dirname, isAbsolute, join } from 'node:path';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { realModule } from '../built-ins/built-in-module.js';
 import { nodeError } from '../globals/node-error.js';
 import { sharedObjects } from '../globals/shared-objects.js';
+import { cachedByPath } from './file-cache.js';
 import { isBuiltIn, isPath } from './resolve-module.js';
 import { packageFolders } from './source-files.js';
 
@@ -119,7 +120,7 @@ function bareClass(loader: CommonJsLoader): new (id: string, parent?: Parent) =>
       public id = '',
       parent?: Parent,
     ) {
-      this.path = dirname(id);
+      this.path = partsOf(id).folder;
       this.#parent = parent;
       parent?.children?.push(this);
     }
@@ -139,8 +140,9 @@ function bareClass(loader: CommonJsLoader): new (id: string, parent?: Parent) =>
     load(file: string): void {
       const { _extensions } = loader.Module;
       this.filename = file;
-      this.paths = loader.Module._nodeModulePaths(dirname(file));
-      _extensions[longestExtension(file, _extensions)]!(this, file);
+      const { folder, extensions } = partsOf(file);
+      this.paths = loader.Module._nodeModulePaths(folder);
+      _extensions[extensions.find((one) => _extensions[one]) ?? '.js']!(this, file);
       this.loaded = true;
     }
 
@@ -150,11 +152,11 @@ function bareClass(loader: CommonJsLoader): new (id: string, parent?: Parent) =>
   };
 }
 
-function longestExtension(file: string, handlers: object): string {
-  for (let dot = file.lastIndexOf('/') + 1; (dot = file.indexOf('.', dot + 1)) >= 0;)
-    if (Reflect.get(handlers, file.slice(dot))) return file.slice(dot);
-  return '.js';
-}
+/** Returns a file's folder and its possible extensions, longest first. */
+const partsOf = cachedByPath((file) => {
+  const name = basename(file);
+  return { folder: dirname(file), extensions: [...name.matchAll(/(?!^)\./g)].map(({ index }) => name.slice(index)) };
+});
 
 function checked(request: unknown): string {
   if (typeof request === 'string' && request !== '') return request;

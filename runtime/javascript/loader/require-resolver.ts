@@ -11,6 +11,8 @@ const usualFolders = cachedByPath((file) => packageFolders(dirname(file)));
 /** Implements `Module._resolveFilename` and `Module._findPath`. */
 export class RequireResolver {
   private readonly originals: Pick<ModuleClass, '_findPath' | '_resolveLookupPaths'>;
+  /** A new string would have to be hashed for each lookup. */
+  private latestExtensions = { keys: [] as string[], list: '' };
 
   constructor(
     private readonly Module: ModuleClass,
@@ -65,7 +67,11 @@ export class RequireResolver {
   }
 
   private extensions(): string {
-    return Object.keys(this.Module._extensions).join();
+    const keys = Object.keys(this.Module._extensions);
+    const known = this.latestExtensions.keys;
+    if (keys.length !== known.length || keys.some((key, i) => key !== known[i]))
+      this.latestExtensions = { keys, list: keys.join() };
+    return this.latestExtensions.list;
   }
 
   private hasUsualFolders(parent: Parent, importer: string): boolean {

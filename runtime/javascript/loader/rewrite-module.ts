@@ -8,7 +8,7 @@ import type {
   VariableDeclaration,
 } from 'acorn';
 import { outsideProcess } from '../process/simulated-process.js';
-import { DEFAULT_VARIABLE, type ModuleInterface } from './module-interface.js';
+import { DEFAULT_VARIABLE, ModuleInterface } from './module-interface.js';
 import { Edits, forEachChild, parse, variablesIn } from './syntax-tree.js';
 
 // An ES module becomes a generator function. Its first step hands out getters for the exported variables and setters
@@ -65,14 +65,18 @@ export function rewriteModule(text: string, program: Program, face: ModuleInterf
   return { prefix, code: `${edits.apply()}\n}`, isAsync, usesImportMeta };
 }
 
-/** Redirects the `import()` calls of a CommonJS module. Most modules have none, and are not parsed. */
-export function rewriteCommonJs(file: string, text: string): string {
+/** False if the text certainly has no `import()`, so that it need not be parsed. */
+export function mayImport(text: string): boolean {
   const mayBeCall = ({ index }: { readonly index: number }): boolean => {
     // JSDoc types often contain `import('…')`.
     const before = text.slice(text.lastIndexOf('\n', index) + 1, index);
     return !/^\s*(\* |\/\/|\/\*)/.test(before) || before.includes('*/');
   };
-  if (![...text.matchAll(/\bimport\s*(\(|\/\*)/g)].some(mayBeCall)) return text;
+  return [...text.matchAll(/\bimport\s*(\(|\/\*)/g)].some(mayBeCall);
+}
+
+/** Redirects the `import()` calls of a CommonJS module. */
+export function rewriteCommonJs(file: string, text: string): string {
   const rewriter = new Rewriter(text, new Map());
   rewriter.rewrite(parse(file, text, 'commonjs'));
   return rewriter.edits.apply();
@@ -228,3 +232,6 @@ class Rewriter {
     return start + pattern.exec(this.edits.source)![0].length;
   }
 }
+
+/** Stored results are valid only for the code that has produced them. */
+export const REWRITER_CODE = [rewriteModule, Rewriter, ModuleInterface, Edits].map(String).join();

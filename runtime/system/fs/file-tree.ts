@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
 import { CharacterDevice, Directory, Symlink, type BaseEntry, type BaseImage, type Inode } from './inodes.js';
-import { RegularFile } from './regular-file.js';
+import { RegularFile, type DiskUsage } from './regular-file.js';
 import { Errno } from './system-error.js';
 import { UnsyncedLog } from './unsynced-log.js';
 import { Watches } from './watches.js';
@@ -37,8 +37,7 @@ export interface TreeChange {
 /** The directories of one disk. As in ext4, their changes go through one journal, and reach the disk in order. */
 export class FileTree {
   readonly journal = new UnsyncedLog<TreeChange>(COMMIT_INTERVAL);
-  /** The total size of the files that programs have written. */
-  readonly usage = { bytes: 0 };
+  readonly usage: DiskUsage = { bytes: 0, isBaseChanged: false };
   readonly watches = new Watches();
   private readonly root = new Directory(1, 0o755, BASE_TIME_MS);
   /** The directories of the base image that have been looked up, by their path in it. */
@@ -156,6 +155,7 @@ export class FileTree {
     const twin = this.twinOf(directory, name);
     const changed = twin === undefined ? [directory] : [directory, twin];
     const old = directory.entries.get(name);
+    if (old?.birthtimeMs === BASE_TIME_MS) this.usage.isBaseChanged = true;
     old?.addLinks(-1);
     inode?.addLinks(1);
     if (old?.entry?.name === name && changed.includes(old.entry.parent)) old.entry = null;
@@ -201,6 +201,7 @@ export class FileTree {
           size: entry.size,
           storedBytes: entry.size,
           load: entry.load,
+          readInto: entry.readInto,
         })
       : this.baseDirectory(number, basePath);
   }

@@ -92,7 +92,10 @@ export type BaseEntry =
   /** The project has this entry, but the working directory does not offer it. */
   | { readonly kind: 'withheld'; readonly name: string }
   | { readonly kind: 'device'; readonly name: DeviceName }
-  | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer };
+  | { readonly kind: 'file'; readonly size: number; readonly load: () => Buffer; readonly readInto?: ReadInto };
+
+/** Reads from an offset of a file, and returns the number of bytes. */
+export type ReadInto = (target: Uint8Array, start: number) => number;
 
 /** The files of a new machine. The file tree copies an entry when it is first looked up. */
 export interface BaseImage {

@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { US_PER_MS, type Micros } from '../../../engine/time.js';
-import { Inode } from './inodes.js';
+import { Inode, type ReadInto } from './inodes.js';
 import { Errno } from './system-error.js';
 import { UnsyncedLog } from './unsynced-log.js';
 
@@ -8,7 +8,15 @@ import { UnsyncedLog } from './unsynced-log.js';
 export const SECTOR_BYTES = 512;
 /** Linux writes dirty pages back after this time (`vm.dirty_expire_centisecs`). */
 const WRITEBACK_DELAY: Micros = 30_000 * US_PER_MS;
+const DIRECT_READ_BYTES_MIN = 1 << 20;
 const EMPTY = Buffer.alloc(0);
+
+export interface DiskUsage {
+  /** The total size of the files that programs have written. */
+  bytes: number;
+  /** True once a program has changed, moved or removed an entry of the base image. */
+  isBaseChanged: boolean;
+}
 
 /** The undo record of a write or a truncation. */
 export interface FileChange {
@@ -28,9 +36,10 @@ export class RegularFile extends Inode {
   storedBytes = 0;
   readonly unsynced = new UnsyncedLog<FileChange>(WRITEBACK_DELAY);
   /** The total size of the host's files. It is null for a file of the project until the program changes it. */
-  usage: { bytes: number } | null = null;
+  usage: DiskUsage | null = null;
   /** Reads the content of a file of the project, on first use. */
   load: (() => Buffer) | null = null;
+  readInto: ReadInto | undefined;
   /** The index of a sector that cannot be read until it is written again. */
   badSector: number | null = null;
   lastWriteStart = 0;
@@ -47,8 +56,13 @@ export class RegularFile extends Inode {
     return this.buffer.subarray(0, this.storedBytes);
   }
 
-  /** Returns at most `length` bytes, which are valid until the next change. */
-  read(start: number, length: number): Buffer {
+  /**
+   * Returns at most `length` bytes, which are valid until the next change.
+   * @param target a buffer of that length. A large read of a file of the project goes straight into it.
+   */
+  read(start: number, length: number, target?: Uint8Array): Buffer {
+    if (target && length >= DIRECT_READ_BYTES_MIN && this.load !== null && this.readInto)
+      return Buffer.from(target.buffer, target.byteOffset, this.readInto(target, start));
     const bytes = this.content().subarray(start, start + length);
     if (this.hasBadSector(start, start + bytes.length)) throw new Errno('EIO');
     const count = Math.min(length, this.size - start);
@@ -90,8 +104,11 @@ export class RegularFile extends Inode {
   }
 
   /** Counts the file towards a total, for as long as it has a name. */
-  chargeTo(usage: { bytes: number }): void {
-    if (this.usage === null && this.links > 0) usage.bytes += this.storedBytes;
+  chargeTo(usage: DiskUsage): void {
+    if (this.usage === null && this.links > 0) {
+      usage.bytes += this.storedBytes;
+      usage.isBaseChanged = true;
+    }
     this.usage = usage;
   }
 

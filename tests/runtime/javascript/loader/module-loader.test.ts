@@ -74,6 +74,17 @@ describe('the modules of a program', () => {
     expect(() => run({ './p': './p.cjs' })).toThrow('expected the name of a package');
   });
 
+  test('can read a large table into a buffer, which starts empty in every run', async () => {
+    const files = {
+      'main.js': `const fs = require('fs'), table = Buffer.alloc(9e6), fd = fs.openSync(__dirname + '/table', 'r+');
+        const read = () => console.log(table[1], fs.readSync(fd, table, 1, 8e6, 2), table.toString('latin1', 1, 3));
+        read(); fs.writeSync(fd, 'X', 2); read();`,
+      table: 'abcd',
+    };
+    for (const seed of ['1', '2'])
+      expect(printed(await runPrograms(files, {}, { seed })).slice(-2)).toEqual(['0 2 cd', '99 2 Xd']);
+  });
+
   test('know the main module', async () => {
     const files = {
       'main.js': `console.log(require.main === module, module.id, module.parent); require('./a');`,

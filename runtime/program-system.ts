@@ -13,8 +13,10 @@ import type {
   Packet,
   WaitingEvent,
 } from '../engine/programs/operating-system.js';
+import type { StateAccess } from '../engine/programs/stored-state.js';
 import type { ProgramTrouble } from '../engine/programs/wait.js';
 import { WIRE_FORMATS } from './services/all-services.js';
+import { ClusterState } from './state/cluster-state.js';
 import { FileSystem } from './system/fs/file-system.js';
 import { asAddressSpaceError } from './system/address-space.js';
 import { requestTermination, SIGTERM_STATUS, termination } from './javascript/globals/process-exit.js';
@@ -48,6 +50,7 @@ let entered: ProgramSystem | null = null;
 /** The hosts and processes of one run. In a composed system, each part that runs programs has its own table. */
 export class ProgramSystem implements OperatingSystem {
   private readonly hosts: Host[] = [];
+  readonly state: StateAccess = new ClusterState(this.hosts);
   /** The live process of each host, by the index of its machine. */
   private readonly processes: (SimulatedProcess | undefined)[] = [];
   /** The table from which each node's process was started, by the index of its machine. */

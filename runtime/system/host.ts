@@ -1,6 +1,7 @@
 import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs/operating-system.js';
 import type { WireFormat } from './labels/wire-format.js';
 import type { Loopback } from './net/loopback.js';
+import type { Store } from './store.js';
 import { TroubleLog } from './trouble-log.js';
 import { AddressMap } from './net/address-map.js';
 
@@ -17,6 +18,8 @@ export interface Arrival {
  * `receive` and `flush` are called during a step; the other methods must not run program code.
  */
 export interface Device {
+  /** The data of a service. The files of its host are then not read or restored. */
+  readonly store?: Store;
   /** Handles a packet whose `via` field names this device. */
   receive?(packet: Packet, from: Host): void;
   /** Takes the place of `receive` if the process is paused or busy, and does all that needs no process. */

@@ -10,6 +10,7 @@ export type CApi = Readonly<
     | ('open_v2' | 'close_v2' | 'exec' | 'serialize' | 'deserialize' | 'db_name' | 'db_filename' | 'get_autocommit')
     | ('busy_timeout' | 'extended_result_codes' | 'set_authorizer' | '_wasm_db_config_ip')
     | ('libversion' | 'libversion_number' | 'sourceid' | 'limit')
+    | ('txn_state' | 'file_control')
     | ('errmsg' | 'errstr' | 'extended_errcode' | '_wasm_enum_json')
     | ('prepare_v2' | 'step' | 'reset' | 'finalize' | 'clear_bindings' | 'sql' | 'expanded_sql' | 'stmt_readonly')
     | ('create_function_v2' | 'create_window_function' | 'user_data' | 'aggregate_context' | 'result_error'),

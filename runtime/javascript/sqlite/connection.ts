@@ -1,6 +1,7 @@
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { OPEN, RESULT, SWITCH, type CApi } from './c-api.js';
 import { sqliteLibrary, type SqliteLibrary } from './library.js';
+import { trackConnection } from './state/open-connections.js';
 import { sqlText } from './statement-tracer.js';
 import { Statement } from './statement.js';
 import { noteLimit } from '../process/limits.js';
@@ -56,6 +57,7 @@ export class Connection {
       this.close();
       throw error;
     }
+    trackConnection(this, target);
     c.busy_timeout(this.handle, busyTimeoutMs);
     for (const [name, isOn] of Object.entries(switches)) this.set(name as keyof typeof SWITCH, isOn);
     // This is the default of the native builds. It has no effect on an existing database.

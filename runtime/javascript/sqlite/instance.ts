@@ -19,6 +19,11 @@ interface Exports {
   _emscripten_stack_restore(pointer: number): void;
 }
 
+interface User {
+  readonly process: { refuse(what: string, advice: string): Error };
+  readonly calls: Imports;
+}
+
 const PREFIX = 'sqlite3_';
 const IDLE_MAX = 8;
 
@@ -47,7 +52,7 @@ export class SqliteInstance {
   private readonly initialStackPointer: number;
   private readonly initialTableLength: number;
   private tableLength: number;
-  private user: { readonly process: SimulatedProcess; readonly calls: Imports } | null = null;
+  private user: User | null = null;
 
   constructor() {
     compiled ??= outsideProcess(() => new Module(readFileSync(binaryFile())));
@@ -75,7 +80,12 @@ export class SqliteInstance {
   start(process: SimulatedProcess): void {
     const { heap, exports } = this;
     const allocatePages = (length: number): number => exports.emscripten_builtin_memalign(WASM_PAGE_BYTES, length);
-    this.user = { process, calls: systemCalls(process, heap, allocatePages) };
+    this.reset({ process, calls: systemCalls(process, heap, allocatePages) });
+  }
+
+  reset(user: User): void {
+    const { heap, exports } = this;
+    this.user = user;
     heap.bytes.fill(0, initialBytes!.length).set(initialBytes!);
     exports._emscripten_stack_restore(this.initialStackPointer);
     exports.__wasm_call_ctors();

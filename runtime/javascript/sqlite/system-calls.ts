@@ -45,7 +45,7 @@ export function systemCalls(process: SimulatedProcess, heap: Heap, allocatePages
     };
     return [name, attempt] as const;
   });
-  return { ...Object.fromEntries(calls), ...clockCalls(process, heap), ...memoryCalls(heap, allocatePages) };
+  return { ...Object.fromEntries(calls), ...clockCalls(process, heap), ...memoryCalls(files, heap, allocatePages) };
 }
 
 /** The thread and the file of each descriptor that SQLite has open in a process. */
@@ -165,21 +165,27 @@ function clockCalls(process: SimulatedProcess, heap: Heap): Imports {
   };
 }
 
-function memoryCalls(heap: Heap, allocatePages: (length: number) => number): Imports {
+/** The `-shm` file of each WAL index, by the address of its start. Use it as `process.local(walIndexes)`. */
+export function walIndexes(): Map<number, Inode> {
+  return new Map();
+}
+
+function memoryCalls(files: Descriptors, heap: Heap, allocatePages: (length: number) => number): Imports {
   return {
     emscripten_get_heap_max: () => HEAP_BYTES_MAX,
     emscripten_resize_heap: (size: number) => Number(heap.growTo(size >>> 0)),
     // Only the index of a write-ahead log (`-shm`) is mapped. A process maps it once for all its connections, and
     // rebuilds it from the log if no other process has it open, so its content need not reach the file.
-    _mmap_js(length: number, _: number, __: number, ___: number, ____: bigint, isAllocated: number, result: number) {
+    _mmap_js(length: number, _: number, __: number, fd: number, offset: bigint, isAllocated: number, result: number) {
       const address = allocatePages(length);
       if (address === 0) return -ENOMEM;
       heap.view(address, length).fill(0);
+      if (offset === 0n) files.process.local(walIndexes).set(address, files.get(fd).inode);
       heap.bytes.writeInt32LE(1, isAllocated);
       heap.bytes.writeInt32LE(address, result);
       return 0;
     },
-    _munmap_js() {},
+    _munmap_js: (address: number) => void files.process.local(walIndexes).delete(address),
   };
 }
 

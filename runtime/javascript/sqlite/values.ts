@@ -19,7 +19,7 @@ export function isSqlValue(value: unknown): value is SqlValue {
 }
 
 /** Reads a `sqlite3_value`. */
-export function readValue({ c, heap }: SqliteLibrary, value: number, format: ValueFormat): unknown {
+export function readValue({ c, heap }: Pick<SqliteLibrary, 'c' | 'heap'>, value: number, format: ValueFormat): unknown {
   switch (c.value_type(value)) {
     case TYPE.integer:
       return format.integer(c.value_int64(value));

@@ -14,6 +14,7 @@ import type { Snapshot } from './real/data-directory.js';
 import type { RealSession } from './real/real-session.js';
 import { RunningCluster } from './real/running-cluster.js';
 import type { Refusal } from './sql/refusals.js';
+import { PostgresStore } from './state/postgres-store.js';
 
 const DEFAULT_CONNECTIONS_MAX = 100;
 /** The default of `superuser_reserved_connections`. */
@@ -31,6 +32,7 @@ export interface DatabaseSetup extends InitialState {
 
 /** The real cluster of one node in one run. Its files outlive the node's processes. */
 export class Database implements Device {
+  readonly store = new PostgresStore(() => this.running && this.observe());
   setup!: DatabaseSetup;
   limits!: LimitNotes;
   /** True if a routine may run LISTEN, so that any session may be a listener. */

@@ -11,7 +11,7 @@ import { noteLimitAtCrash } from '../../javascript/process/limits.js';
 
 const DIRECTORY = '/data';
 const NAME = 'appendonly.aof';
-const PATH = `${DIRECTORY}/${NAME}`;
+export const APPEND_ONLY_PATH = `${DIRECTORY}/${NAME}`;
 const TEMPORARY_PATH = `${DIRECTORY}/temp-rewriteaof.aof`;
 /** The interval of syncs with `everysec`, and of further attempts after a failed write. */
 const INTERVAL = 1000 * US_PER_MS;
@@ -34,7 +34,7 @@ export class AppendOnlyFile implements Persistence {
     private readonly policy: 'always' | 'everysec',
   ) {
     this.fs = builtIn(process, 'fs') as typeof Fs;
-    process.host.device(FileSystem).lostByDefault.add(PATH);
+    process.host.device(FileSystem).lostByDefault.add(APPEND_ONLY_PATH);
     noteLimitAtCrash(process, 'Redis everysec', (scope) => scope === 'process' && this.wouldPostpone);
   }
 
@@ -42,7 +42,7 @@ export class AppendOnlyFile implements Persistence {
     const { fs } = this;
     this.orExit(`Can't open the append-only file ${NAME}`, () => this.open());
     const bytes = this.orExit(`Unrecoverable error reading the append only file ${NAME}`, () =>
-      fs.readFileSync(PATH, 'latin1'),
+      fs.readFileSync(APPEND_ONLY_PATH, 'latin1'),
     );
     let length: number;
     try {
@@ -81,11 +81,11 @@ export class AppendOnlyFile implements Persistence {
 
   rewrite(snapshot: string[]): void {
     const { fs } = this;
-    const record = encode([...snapshot, checksumOf(snapshot)]);
+    const record = snapshotRecord(snapshot);
     this.orExit('Write error writing to the DB dump file needed for MASTER <-> REPLICA synchronization', () =>
       fs.writeFileSync(TEMPORARY_PATH, record, { encoding: 'latin1', flush: true }),
     );
-    fs.renameSync(TEMPORARY_PATH, PATH);
+    fs.renameSync(TEMPORARY_PATH, APPEND_ONLY_PATH);
     fs.closeSync(this.fd);
     this.open();
     this.unwritten = '';
@@ -100,7 +100,7 @@ export class AppendOnlyFile implements Persistence {
 
   private open(): void {
     const { fs } = this;
-    this.fd = fs.openSync(PATH, 'a');
+    this.fd = fs.openSync(APPEND_ONLY_PATH, 'a');
     const directory = fs.openSync(DIRECTORY, 'r');
     fs.fsyncSync(directory);
     fs.closeSync(directory);
@@ -179,6 +179,10 @@ export function replayRecords(bytes: string, replay: (record: string[]) => void)
     length += encode(record).length;
   }
   return length;
+}
+
+export function snapshotRecord(snapshot: string[]): string {
+  return encode([...snapshot, checksumOf(snapshot)]);
 }
 
 function checksumOf(record: string[]): string {

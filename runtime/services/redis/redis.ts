@@ -14,6 +14,7 @@ import type { Environment, Link, Receiver } from './environment.js';
 import { keyView } from './key-view.js';
 import { RESP } from './labels.js';
 import { realRedis } from './real-redis.js';
+import { RedisStore } from './redis-store.js';
 import { RedisServer } from './server.js';
 import { noteLimit } from '../../javascript/process/limits.js';
 
@@ -131,6 +132,7 @@ function start(process: SimulatedProcess, settings: Settings): void {
     refuse: (what, advice) => process.refuse(what, advice),
   };
   const server = new RedisServer(env, settings, allCommands());
+  host.device(RedisStore).server = server;
   // A client that closes its side still gets the replies that wait for a sync.
   net
     .createServer({ allowHalfOpen: true }, (socket) => attach(socket, (link) => server.accept(link, peerOf(socket))))

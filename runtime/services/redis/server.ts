@@ -311,6 +311,15 @@ export class RedisServer implements DatabaseOwner, Follower {
     return encode(['FULLRESYNC', String(this.offset), serialize(contents)]);
   }
 
+  /** Replaces all data between steps. Watchers, waiters and the expiry cycle learn of it in the next turn. */
+  restore(contents: ReadonlyMap<number, Contents>): void {
+    for (const index of new Set([...this.databases.keys(), ...contents.keys()])) {
+      const db = this.database(index);
+      [db.values, db.deadlines] = contents.get(index) ?? [new Map<string, never>(), new Map<string, never>()];
+      this.events.push(() => db.replace([db.values, db.deadlines]));
+    }
+  }
+
   apply(record: string[]): void {
     const { file } = this.env;
     // The default of `replica-ignore-disk-write-errors` is `no`.

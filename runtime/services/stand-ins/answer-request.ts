@@ -1,10 +1,9 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Plain } from '../../../engine/index.js';
-import type { Inbox } from './inbox.js';
+import { READING_METHODS, type Inbox } from './inbox.js';
 
 export const HTTPS_PORT = 443;
-const READING_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 
 export type StandInHandler = (request: Request, context: { readonly state: object }) => unknown;
 

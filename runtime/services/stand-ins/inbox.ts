@@ -6,10 +6,13 @@ import { builtIn } from '../../javascript/built-ins/built-ins.js';
 import { programHooks } from '../../javascript/process/hooks.js';
 import type { SimulatedProcess } from '../../javascript/process/simulated-process.js';
 import type { Device, Host } from '../../system/host.js';
+import type { Store } from '../../system/store.js';
+import { saveObject } from './save-object.js';
 
 /** The port at which clients can fetch a stand-in's messages. */
 const INBOX_PORT = 8025;
 const VALUE_MAX = 60;
+export const READING_METHODS: readonly Plain[] = ['GET', 'HEAD', 'OPTIONS'];
 
 export type ReceivedMessage = Readonly<Record<string, Plain>>;
 
@@ -48,6 +51,22 @@ export class Inbox implements Device {
   private readonly idempotencyKeys = new Map<string, string | undefined>();
   private rule: UniqueRule | undefined;
   private duplicate: string | null = null;
+
+  readonly store: Store = {
+    read: () => {
+      const writes = this.received.filter(({ method }) => !READING_METHODS.includes(method));
+      return [{ kind: 'inbox', name: 'received', rows: writes.map(({ headers: _, ...row }) => row) }];
+    },
+    save: () => {
+      const { state, received, idempotencyKeys, duplicate } = this;
+      const restore = saveObject({ state, received, idempotencyKeys });
+      return () => {
+        restore();
+        this.duplicate = duplicate;
+        return true;
+      };
+    },
+  };
 
   constructor(private readonly host: Host) {}
 

@@ -39,13 +39,15 @@ export class FileTree {
   readonly journal = new UnsyncedLog<TreeChange>(COMMIT_INTERVAL);
   readonly usage: DiskUsage = { bytes: 0, isBaseChanged: false };
   readonly watches = new Watches();
+  /** Each entry that programs have changed, as it was before its first change. */
+  readonly firstChanges = new Map<string, Location>();
   private readonly root = new Directory(1, 0o755, BASE_TIME_MS);
   /** The directories of the base image that have been looked up, by their path in it. */
   private readonly baseDirectories = new Map<string, Directory>();
   private inodeCount = 1;
 
   constructor(
-    private readonly base: BaseImage,
+    readonly base: BaseImage,
     private readonly print: (text: string) => void,
   ) {
     this.root.basePath = '/';
@@ -129,6 +131,10 @@ export class FileTree {
       0,
     );
     this.journal.add({ description, locations }, now, heldBytes);
+    for (const location of locations) {
+      const key = `${location.parent.basePath ?? location.parent.number}/${location.name}`;
+      if (!this.firstChanges.has(key)) this.firstChanges.set(key, location);
+    }
     for (const [{ parent, name }, inode] of updates) {
       for (const directory of this.setEntry(parent, name, inode)) {
         directory.touch(wallMs);
@@ -141,7 +147,7 @@ export class FileTree {
     }
   }
 
-  undo({ locations }: TreeChange): void {
+  undo({ locations }: Pick<TreeChange, 'locations'>): void {
     for (const { parent, name, inode } of locations) this.setEntry(parent, name, inode ?? null);
   }
 
@@ -202,6 +208,7 @@ export class FileTree {
           storedBytes: entry.size,
           load: entry.load,
           readInto: entry.readInto,
+          original: entry.load,
         })
       : this.baseDirectory(number, basePath);
   }

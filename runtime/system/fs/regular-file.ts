@@ -40,6 +40,8 @@ export class RegularFile extends Inode {
   /** Reads the content of a file of the project, on first use. */
   load: (() => Buffer) | null = null;
   readInto: ReadInto | undefined;
+  /** Reads the content that a file of the project had at first. */
+  original: (() => Buffer) | null = null;
   /** The index of a sector that cannot be read until it is written again. */
   badSector: number | null = null;
   lastWriteStart = 0;
@@ -89,6 +91,16 @@ export class RegularFile extends Inode {
     if (oldBytes.length === 0) return;
     this.store(start + oldBytes.length);
     this.buffer.set(oldBytes, start);
+  }
+
+  /** Sets the content durably, without a system call. */
+  replace(bytes: Uint8Array, size = bytes.length): void {
+    this.store(bytes.length);
+    this.buffer.set(bytes);
+    this.setStored(bytes.length);
+    this.size = size;
+    this.badSector = null;
+    this.unsynced.commit(this.unsynced.mark);
   }
 
   /** Makes sure that the bytes before `end` are stored, without an undo record. New bytes are zero. */

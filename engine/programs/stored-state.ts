@@ -1,0 +1,33 @@
+import type { Plain } from '../protocol/shape.js';
+
+export type StoredRow = Readonly<Record<string, Plain>>;
+
+/** One collection of a node's data: a SQL table, some Redis keys, its files, or the messages that a stand-in received. */
+export interface StoredTable {
+  readonly node: string;
+  readonly kind: 'table' | 'keys' | 'files' | 'inbox';
+  /** Unique within the node. */
+  readonly name: string;
+  /** The order has no meaning. */
+  readonly rows: readonly StoredRow[];
+  /** The columns that hold numbers from a sequence, directly or as a foreign key, each with the name of that sequence. */
+  readonly sequences?: Readonly<Record<string, string>>;
+}
+
+/** The committed data of all nodes at one moment. Empty tables are left out. */
+export interface StoredState {
+  readonly tables: readonly StoredTable[];
+  /** The data that exists but could not be read. */
+  readonly unread: readonly { readonly name: string; readonly reason: string }[];
+}
+
+/** Access to the data of programs from outside, between steps. */
+export interface StateAccess {
+  /** Takes no virtual time, and does not affect the rest of the run. */
+  read(): StoredState;
+  /**
+   * Returns a function that puts the present data back, any number of times, while the programs keep running. That
+   * function returns false if it could not restore everything.
+   */
+  save(): () => boolean;
+}

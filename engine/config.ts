@@ -318,6 +318,18 @@ export interface SimulationConfig {
   readonly bugUntil?: number;
   /** The version of the rules by which programs run. Default: the latest. */
   readonly runtimeVersion?: RuntimeVersion;
+  /**
+   * Keeps the result of every operation, for a comparison with other runs.
+   *
+   * @internal
+   */
+  readonly keepsReplies?: boolean;
+  /**
+   * Changes the salts of password hashes, which the seed does not.
+   *
+   * @internal
+   */
+  readonly saltPrefix?: string;
   /** The seed from which all random choices are derived. */
   readonly seed: string;
   readonly network?: NetworkConfig;

@@ -94,12 +94,21 @@ export class Simulation {
   }
 
   /**
+   * Lets the processes outlive the run, for a caller that advances it to its end before `runAndExamine`.
+   *
+   * @internal
+   */
+  keepProcesses(): void {
+    this.driver.keepsProcesses = true;
+  }
+
+  /**
    * Like `runToEnd`, but keeps the processes of programs while `examine` runs. A live run cannot be continued.
    *
    * @internal
    */
   runAndExamine<T>(isComplete: boolean, examine: (aftermath: Aftermath) => T): T {
-    this.driver.keepsProcesses = true;
+    this.keepProcesses();
     try {
       return examine(new Aftermath(this.system, this.driver, this.runToEnd(isComplete)));
     } finally {

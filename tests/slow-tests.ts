@@ -247,6 +247,7 @@ const LONG_RUNNING = [
   'tests/search/planner-3.test.ts',
   'tests/search/program-story.test.ts',
   'tests/search/repro-yaml.test.ts',
+  'tests/search/self.test.ts',
   'tests/search/shrink.test.ts',
   'tests/search/swarm-of-parts.test.ts',
   'tests/search/swarm.test.ts',

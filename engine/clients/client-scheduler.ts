@@ -62,7 +62,7 @@ export class ClientScheduler {
     }
   }
 
-  private schedule(scripted: ScriptedOperation): void {
+  schedule(scripted: ScriptedOperation): void {
     const index = this.pool.indexOf(scripted.client);
     routeOf(this.kernel, scripted);
     const at = Math.max(scripted.at, this.kernel.setupEnd);

@@ -23,12 +23,24 @@ import { WarmUp } from './warm-up.js';
 import { RequestGenerator } from './workload.js';
 import { SetupPhase } from './setup-phase.js';
 
+/** A completed operation. Unlike the history, it has the result of every request. */
+export interface Reply {
+  readonly operation: ScriptedOperation;
+  readonly process: number;
+  readonly endedAt: Micros;
+  readonly type: Completion['type'];
+  readonly result: Plain;
+  readonly error: string | undefined;
+}
+
 /**
  * The client processes of a run and the history of their operations. A process has at most one open operation. If the
  * outcome of that operation is unknown, the process is retired and replaced by a new one, as in Jepsen.
  */
 export class Clients {
   readonly seen: ClientHistory;
+  /** Filled only with `keepsReplies`. */
+  readonly replies: Reply[] = [];
   readonly setup: SetupPhase | undefined;
   readonly warmUp: WarmUp | undefined;
   /** Called after each operation. */
@@ -61,8 +73,10 @@ export class Clients {
       isOpen,
       (name, client) => kernel.os?.variable(name, client),
     ));
+    const { keepsReplies = false } = kernel.config;
     this.operations = new ClientOperations(kernel, config, this.pool, workload, this.seen, (completion) => {
       this.scheduler.afterCompletion(completion.open.client, completion.event);
+      if (keepsReplies) this.keepReply(completion);
       this.warmUp?.completed(completion);
       this.onCompletion?.(completion);
     });
@@ -80,6 +94,25 @@ export class Clients {
   /** True if some client has an open operation. */
   get isBusy(): boolean {
     return this.clients.some(({ open }) => open.size > 0);
+  }
+
+  /** Returns the names of the nodes that the first client may call. */
+  targets(): string[] {
+    const { groups, ids } = this.kernel.nodes;
+    return this.pool.phase.targets.allowed(groups.ofClient(0)).map((node) => ids[node]!);
+  }
+
+  /** Adds an operation to the script. */
+  schedule(operation: ScriptedOperation): void {
+    this.scheduler.schedule(operation);
+  }
+
+  private keepReply({ open, type, error }: Completion): void {
+    const { kernel } = this;
+    const { request, args, keep } = open.operation;
+    const [client, target] = [kernel.clientNames[open.client]!, kernel.endpointName(open.asked)];
+    const operation = { at: open.startedAt, client, request, args, target, ...(keep !== undefined && { keep }) };
+    this.replies.push({ operation, process: open.process, endedAt: kernel.now, type, result: open.result, error });
   }
 
   /** Ends the workload and the script. Open operations continue. */

@@ -1,4 +1,4 @@
-import type { Clients } from '../clients/clients.js';
+import type { Clients, Reply } from '../clients/clients.js';
 import type { Silence, UnknownOutcome } from '../clients/operation-ledger.js';
 import type { Probes } from '../clients/probes.js';
 import { UsageError } from '../errors.js';
@@ -11,6 +11,7 @@ import type { System } from '../system.js';
 import { US_PER_MS, US_PER_SECOND, type Micros } from '../time.js';
 import type { Violation } from '../trace/record.js';
 import type { Driver } from './driver.js';
+import type { StoredState } from '../programs/stored-state.js';
 
 /** Linux gives up retransmitting after about 15 minutes, which is the longest timeout that programs commonly rely on. */
 const DURATION_MAX: Micros = 20 * 60 * US_PER_SECOND;
@@ -27,6 +28,11 @@ export interface Trouble extends ProgramTrouble {
   readonly settledAt: ReadonlyMap<EventId, Micros>;
   readonly silences: readonly Silence[];
   readonly open: ReturnType<Clients['openOperations']>;
+}
+
+export interface Observation {
+  readonly replies: readonly Reply[];
+  readonly state: StoredState;
 }
 
 export type ProbeResults = Readonly<Pick<Probes, 'completed' | 'servedAt'>>;
@@ -51,6 +57,14 @@ export class Aftermath {
     /** A continuation replaces this with a copy, because the original shares the engine's lists. */
     public result: RunResult,
   ) {}
+
+  /** Returns the replies and the stored data. It is undefined if the programs are gone, or an operation is still open. */
+  observe(): Observation | undefined {
+    const { os, clients } = this.system;
+    const access = os?.state;
+    if (access === undefined || clients.isBusy) return undefined;
+    return { replies: [...clients.replies], state: os!.around(() => access.read()) };
+  }
 
   trouble(): Trouble {
     const { kernel, clients, faults, os } = this.system;

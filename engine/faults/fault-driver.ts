@@ -111,6 +111,14 @@ export class FaultDriver {
     options.faults.forEach((fault, number) => this.plan(fault, number));
   }
 
+  /** Adds a fault to the plan. Returns a function that counts the events that have matched its trigger. */
+  add(fault: Fault): () => number {
+    const number = this.injectionCounts.push(0) - 1;
+    this.triggers.arm(fault, number);
+    this.plan(fault, number);
+    return () => this.triggers.of(number)?.seen ?? 0;
+  }
+
   /** The time at which the last fault began or ended. While a fault is prolonged, this is the current time. */
   get quietSince(): Micros {
     return this.isActive ? this.kernel.now : this.lastChange;

@@ -47,7 +47,7 @@ export class Triggers {
     sent: [],
     delivered: [],
   };
-  private readonly awaitingCalls: Armed[];
+  private readonly awaitingCalls: Armed[] = [];
   /** The system calls of the latest instant that had any, counted by node and kind. */
   private readonly latestCalls = { time: -1, counts: new Map<string, number>() };
   private isDisarmed = false;
@@ -57,19 +57,23 @@ export class Triggers {
     faults: readonly Fault[],
     private readonly contextOf: (subject: Endpoint, peer: Endpoint) => TargetContext,
   ) {
-    faults.forEach((fault, number) => {
-      if (fault.when === undefined) return;
-      const { until = Infinity } = fault.when;
-      const from = Math.max(fault.when.from ?? 0, kernel.setupEnd);
-      this.armed.push({ fault, number, from, until, came: 0, seen: 0, left: fault.times ?? 1 });
-    });
-    this.awaitingCalls = this.armed.filter(({ fault }) => fault.when!.systemCall !== undefined);
-    if (this.armed.length > 0)
-      kernel.recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
+    faults.forEach((fault, number) => this.arm(fault, number));
+  }
+
+  /** Makes a fault wait for its trigger, if it has one. */
+  arm(fault: Fault, number: number): void {
+    if (fault.when === undefined) return;
+    const { recorder, setupEnd } = this.kernel;
+    const { from = 0, until = Infinity, systemCall } = fault.when;
+    const armed = { fault, number, from: Math.max(from, setupEnd), until, came: 0, seen: 0, left: fault.times ?? 1 };
+    if (this.armed.push(armed) === 1)
+      recorder.watch((kind, node, peer, name, event) => this.notice(kind, node, peer, name, event));
+    if (systemCall !== undefined) this.awaitingCalls.push(armed);
+    for (const waiting of Object.values(this.byName)) waiting.length = 0;
   }
 
   /** Returns the state of a fault's trigger, or undefined for a timed fault. */
-  of(number: number): Readonly<Pick<Armed, 'came' | 'left'>> | undefined {
+  of(number: number): Readonly<Pick<Armed, 'came' | 'seen' | 'left'>> | undefined {
     return this.armed.find((armed) => armed.number === number);
   }
 

@@ -6,6 +6,7 @@ import type { DecodedMessage } from '../trace/decoded-message.js';
 import type { ProgramEffects } from '../trace/program-effects.js';
 import type { SystemCall } from './system-calls.js';
 import type { ProgramTrouble } from './wait.js';
+import type { StateAccess } from './stored-state.js';
 
 /** In `onMessage`, a trigger or a link rule's `types`, this name stands for every message type. */
 export const ANY_MESSAGE = '*';
@@ -130,6 +131,7 @@ export interface Cluster {
   readonly isTraced: boolean;
   readonly disk: DiskConfig | undefined;
   readonly runtimeVersion: number;
+  readonly saltPrefix: string;
   /** The ids of the waits whose code this run must locate, which is too slow to do for all. */
   readonly locatedWaits: ReadonlySet<string> | undefined;
   /** True if `codeReporter` may return a function. */
@@ -172,6 +174,7 @@ export interface OperatingSystem {
     /** Removes the event that the node handles next, and returns its id. A crash removes all events. */
     take(node: Machine): number;
   };
+  readonly state?: StateAccess;
   /** Called between steps, after the run has ended. */
   trouble?(): ProgramTrouble;
   crashed(node: Machine, scope: CrashScope): void;

@@ -80,6 +80,10 @@ export class ProgramBridge implements OsHooks, MachineContext {
     this.machines.length = 0;
   }
 
+  get state(): OperatingSystem['state'] {
+    return this.booted?.state;
+  }
+
   trouble(): ProgramTrouble | undefined {
     return this.booted?.trouble?.();
   }
@@ -219,6 +223,7 @@ export class ProgramBridge implements OsHooks, MachineContext {
     return {
       nodes: nodes.ids.filter((_, node) => this.runsOn(node)),
       runtimeVersion: this.runtimeVersion,
+      saltPrefix: kernel.config.saltPrefix ?? '',
       isTraced: kernel.trace !== null,
       disk: protocol.faultModel?.disk === false ? { loseUnsynced: false, ...disk } : disk,
       locatedWaits: kernel.config.host?.locatedWaits,

@@ -71,6 +71,8 @@ export interface NodeKind {
   readonly hasFinalReads?: boolean;
   /** True if the nodes are real processes, so that a seed does not determine the run. */
   readonly isRealTime?: boolean;
+  /** For real processes: the kind that simulates the same programs. */
+  readonly simulated?: NodeKind;
   /** True if even a short run is slow, because it starts processes. The fuzzer and the shrinker then save runs. */
   readonly isCostly?: boolean;
   /** Creates the variables that one run's requests can use in addition to the built-in ones. */

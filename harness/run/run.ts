@@ -18,9 +18,12 @@ import { withEnvironment } from '../swarm/swarm-environment.js';
 import type { Scenario } from '../schema/scenario.js';
 import { measuredSummary, summarize, type WorkloadSummary } from './summary.js';
 import { Watch } from '../check/watch.js';
-import { account, withStallWarnings, type Repeat } from '../warnings/account.js';
+import { account, applyStrict, withStallWarnings, type Repeat } from '../warnings/account.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import { applyChecks, bugOf } from './apply-checks.js';
+import type { Observation } from '../../engine/control/aftermath.js';
+import { withOutcomeCheck } from '../self/check-run.js';
+import { hasExperiments, plainRun } from '../self/experiment.js';
 
 /**
  * Builds the engine configuration for one run of a scenario.
@@ -46,6 +49,8 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
     // The engine distinguishes a missing option from an undefined one.
     ...definedFields(environment, ['groupSize', 'standby', 'zones', 'options', 'nodeOptions', 'clocks', 'clients']),
     ...definedFields(environment, ['survivable', 'budget', 'history', 'latencyWindow', 'runtimeVersion']),
+    // The operations only say which requests there are.
+    ...(scenario.selfCheck && { clients: { ...environment.clients!, stop: 0 }, keepsReplies: true }),
     ...definedFields({ network, disk, script, bug, finalPhase: finalReads && finalPhaseOf(environment, finalReads) }),
     ...definedFields(options, [
       'bugUntil',
@@ -85,7 +90,9 @@ function checkBugName({ protocol, versions }: Scenario, bug: string): void {
  * run.verdict; // => "ok"
  * ```
  */
-export function runScenario(scenario: Scenario, options: RunOptions): ScenarioRun {
+export function runScenario(scenario: Scenario, given: RunOptions): ScenarioRun {
+  const needsScript = hasExperiments(scenario) && given.script === undefined;
+  const options = needsScript ? { requireChecks: true, ...plainRun(scenario, given.seed), ...given } : given;
   const choices = repeatable(options.choices);
   const { watch, config } = watched(scenario, { ...options, choices: choices() });
   try {
@@ -172,7 +179,7 @@ export function judge(
   watch?: Pick<Watch, 'events' | 'findings'> & Partial<Pick<Watch, 'hasRecovered'>>,
   explored?: ExploredFindings,
 ): ScenarioRun {
-  return withStallWarnings(applyChecks(scenario, options, result, watch, explored), options);
+  return conclude(withStallWarnings(applyChecks(scenario, options, result, watch, explored)), scenario, options);
 }
 
 /**
@@ -186,10 +193,20 @@ export function finishRun(
   watchOf?: (result: RunResult) => Parameters<typeof judge>[3],
   explored?: ExploredFindings,
 ): ScenarioRun {
-  return simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
-    const run = applyChecks(scenario, options, aftermath.result, watchOf?.(aftermath.result), explored);
-    return account(run, options, aftermath, repeater(scenario, options));
+  const [run, seen] = simulation.runAndExamine(!explored?.cutShort, (aftermath) => {
+    const observed = scenario.selfCheck && aftermath.observe();
+    const judged = applyChecks(scenario, options, aftermath.result, watchOf?.(aftermath.result), explored);
+    return [account(judged, options, aftermath, repeater(scenario, options)), observed] as const;
   });
+  return conclude(run, scenario, options, seen);
+}
+
+/** The serial runs of `model: self` come after the run has released its real servers. */
+function conclude(run: ScenarioRun, scenario: Scenario, options: RunOptions, seen?: Observation): ScenarioRun {
+  return applyStrict(
+    scenario.selfCheck ? withOutcomeCheck(run, seen, simulationConfig(scenario, options), options) : run,
+    options,
+  );
 }
 
 /** Returns the names of all clients, including those that appear only in a script or an intervention. */

@@ -4,7 +4,7 @@ import { fault, intervention } from './fault-schema.js';
 import type { WithTarget } from '../../engine/faults/target-key.js';
 import { nodeCount, plain, runtimeVersion } from './schema-parts.js';
 import { network } from './network-schema.js';
-import { clocks, disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
+import { disk, planSchema, type PlanSize, type ScenarioInput } from './schema.js';
 import { RECOVERY_SEED } from '../recovery-seed.js';
 
 /** The value of `format` in a repro file. */
@@ -52,7 +52,7 @@ export const reproSchema = z.strictObject({
     .pick({ target: true, calls: true, opening: true })
     .optional()
     .describe("Overrides these fields of the scenario's clients"),
-  clocks: clocks.optional().describe("Overrides individual fields of the scenario's clocks"),
+  clocks: planSchema.shape.clocks.describe("Overrides individual fields of the scenario's clocks"),
   until: planSchema.shape.until.optional().describe("Overrides the scenario's length"),
   survivable: z.literal(true).optional().describe('Skips any fault that would leave no healthy, connected majority'),
   overrides: z

@@ -23,6 +23,7 @@ import {
 import { protocolsOf } from '../../engine/parts/parts-of.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { setupProblems, withSetupTime } from './setup-time.js';
+import { selfCheckProblems, withSelfCheck } from './self-check.js';
 
 /** A validated scenario: a protocol, its environment and workload, the faults to inject, and the checks to run. */
 export interface Scenario extends ScenarioData {
@@ -179,7 +180,7 @@ export function makeScenario(
 function checkedScenario(input: ScenarioInput, parts: Pick<Scenario, 'protocol'> & Optional<ScenarioParts>): Scenario {
   const parsed = parseWith(scenarioSchema, input);
   if ('problems' in parsed) throw new ScenarioError(parts.file ?? nameOf(input), parsed.problems);
-  const data = withSetupTime(parsed.data as ScenarioData);
+  const data = withSelfCheck(withSetupTime(parsed.data as ScenarioData));
   const problems = crossProblems(data, parts.protocol, parts.versions ?? {});
   if (problems.length > 0)
     throw new ScenarioError(
@@ -230,6 +231,7 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   const problems = [...entryProblems(data, protocol), ...unconnectedPorts(protocol, {}, ['protocol'])];
   if (problems.length > 0) return problems;
   problems.push(...requestProblems(data, protocol), ...loadProblems(data, protocol), ...setupProblems(data, protocol));
+  problems.push(...selfCheckProblems(data, protocol, nodesOf(data)));
   const bugs = [protocol, ...versions].flatMap((one) => Object.keys(one.bugs));
   if (data.bug !== undefined && data.bug !== NO_BUG && !Object.hasOwn(protocol.bugs, data.bug))
     problems.push(...unknownName(data.bug, ['bug'], { what: 'planted bug', owner: protocol.name, known: bugs }));

@@ -35,13 +35,14 @@ import {
 } from './schema-parts.js';
 import { swarm } from './swarm-schema.js';
 import { WARNING_KINDS } from '../warnings/warning.js';
+import { selfCheckFields, type SelfCheck } from './self-check-schema.js';
 
 /*
  * The scenario schema, used for both TypeScript and YAML. Durations are strings such as `'150ms'` or integer
  * microseconds, and are parsed to microseconds. All objects are strict: an unknown key is an error.
  */
 
-export const clocks = z.strictObject({
+const clocks = z.strictObject({
   offsetMax: duration.optional(),
   driftPpmMax: z
     .number()
@@ -103,13 +104,16 @@ const operationsCheck = z.strictObject({
     .enum(CONSISTENCY_LEVELS as readonly [ConsistencyLevel, ...ConsistencyLevel[]])
     .describe('The consistency level to check; `splitbrain list --json` describes each level'),
   model: name,
+  ...selfCheckFields,
   staleness: z
     .strictObject({ versions: z.int().min(0).optional(), time: duration.optional() })
     .optional()
     .describe('For bounded-staleness: the maximum staleness of a read'),
   settle: duration
     .optional()
-    .describe('For eventual consistency: how soon after the last write to a key all reads must agree'),
+    .describe(
+      'For eventual consistency: how soon after the last write to a key all reads must agree. For the model self: the time that background work needs',
+    ),
   online: z
     .boolean()
     .optional()
@@ -321,6 +325,8 @@ export interface ScenarioData extends Omit<
   Parsed,
   'network' | 'clocks' | 'disk' | 'clients' | 'script' | 'faults' | 'budget'
 > {
+  /** Takes the place of `check` if its model is `self`. */
+  readonly selfCheck?: SelfCheck;
   readonly network?: NetworkConfig;
   readonly clocks?: ClockConfig & {
     readonly perNode?: Readonly<Record<string, { driftPpm?: number; offset?: Micros }>>;

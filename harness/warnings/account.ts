@@ -28,7 +28,7 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
   const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
   const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
   if (!isWanted) return { ...run, warnings: [] };
-  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first))) return withStallWarnings(run, options);
+  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first))) return withStallWarnings(run);
   const locate = options.host?.locate ?? ((frame) => frame);
   const follow = (one: Aftermath): Findings => followUp(run, one, locate);
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
@@ -44,12 +44,12 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
   const warnings = inOrder(findWarnings({ ...findings, run: { ...run, stalls } }));
   const violations = run.violations.map((one) => (one === first ? withDiagnosis(one, warnings, findings) : one));
   const coverage = [...run.coverage, ...limitsOf(findings)];
-  return withWarnings({ ...run, result: aftermath.result, violations, stalls, coverage }, options, warnings);
+  return { ...run, result: aftermath.result, violations, stalls, coverage, warnings };
 }
 
 /** Completes a run that cannot be continued. */
-export function withStallWarnings(run: JudgedRun, options: RunOptions): ScenarioRun {
-  return withWarnings(run, options, run.stalls.map(stallWarning));
+export function withStallWarnings(run: JudgedRun): ScenarioRun {
+  return { ...run, warnings: run.stalls.map(stallWarning) };
 }
 
 /** The processes of a live run are gone once it has reached its end, so only a repetition can show their waits. */
@@ -119,17 +119,15 @@ function withDiagnosis(
 }
 
 /** Turns the warnings that the scenario forbids into violations, unless the run has already failed. */
-function withWarnings(
-  run: JudgedRun,
-  { sought, warnings: areWanted }: RunOptions,
-  all: readonly Warning[],
-): ScenarioRun {
+export function applyStrict(run: ScenarioRun, { sought, warnings: areWanted }: RunOptions): ScenarioRun {
+  const { warnings: all } = run;
+  if (all.length === 0) return run;
   const { strict = false } = areWanted === false ? {} : run.scenario;
   const kinds = WARNING_KINDS.filter(
     (kind) => kind !== sought && (typeof strict === 'boolean' ? strict : strict.includes(kind)),
   );
   const forbidden = [sought, ...kinds].flatMap((kind) => all.filter((one) => one.kind === kind));
-  if (forbidden.length === 0 || run.verdict === 'violation') return { ...run, warnings: all };
+  if (forbidden.length === 0 || run.verdict === 'violation') return run;
   const violations = forbidden.map(({ kind, ...fields }) => ({ property: strictProperty(kind), ...fields }));
   const expected = asExpected(run.scenario, 'violation', violations);
   const warnings = all.filter((one) => !forbidden.includes(one));

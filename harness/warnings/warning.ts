@@ -1,7 +1,17 @@
 import type { Micros, StackFrame } from '../../engine/index.js';
 
 /** The kinds of warning. A run lists its warnings in this order, in which causes usually precede their symptoms. */
-export const WARNING_KINDS = ['assertion', 'hang', 'stall', 'queue', 'leak', 'late', 'error', 'timeout'] as const;
+export const WARNING_KINDS = [
+  'assertion',
+  'hang',
+  'stall',
+  'queue',
+  'leak',
+  'late',
+  'error',
+  'timeout',
+  'side-effect',
+] as const;
 
 /** A kind of warning. The page "Warnings" of the reference defines each. */
 export type WarningKind = (typeof WARNING_KINDS)[number];

@@ -1,4 +1,4 @@
-import { byCause } from '../../search/fuzz/causes.js';
+import { byRankedCause } from '../../search/fuzz/causes.js';
 import { whyCampaignUndecided } from '../../search/fuzz/check-tally.js';
 import type { CampaignState } from '../../search/index.js';
 import { notCheckedIn } from '../../harness/check/coverage.js';
@@ -45,7 +45,7 @@ export function fuzzReport(
         ...(shrunk === undefined ? {} : { small: shrunk }),
       };
     }),
-    causes: byCause(failures).map((alike) => {
+    causes: byRankedCause(failures).map((alike) => {
       const [{ property, message, file }] = alike;
       const seeds = alike.map(({ seed }) => seed);
       const counted = seeds.reduce((sum, seed) => sum + (tally.alike?.[seed] ?? 0), 0);

@@ -1,4 +1,4 @@
-import { byCause } from '../../search/fuzz/causes.js';
+import { byRankedCause } from '../../search/fuzz/causes.js';
 import type { ShrinkState } from '../../search/index.js';
 import { SHRINK_RUNS } from '../defaults.js';
 import type { Task } from '../task.js';
@@ -25,7 +25,7 @@ export async function shrinkFailures(
   const small = new Map<SavedFailure, SmallFailure>();
   // A failure without a digest comes from a run that never finished.
   const ended = failures.filter(({ digest }) => digest !== null);
-  for (const [failure] of byCause(ended).slice(0, CAUSES_MAX)) {
+  for (const [failure] of byRankedCause(ended).slice(0, CAUSES_MAX)) {
     if (failure.repro === null || task.signal.aborted) continue;
     const shrunk = await shrinkOnWorkers(failure.repro, SHRINK_RUNS, task).catch(ignoreRunaway);
     if (shrunk === null) continue;

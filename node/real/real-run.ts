@@ -18,6 +18,7 @@ import { RunClock } from './run-clock.js';
 import { ServerProcess } from './server-process.js';
 import { realTime, Sleeper } from './sleeper.js';
 import { Workspace } from './workspace.js';
+import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 
 const TICK: Micros = TICK_MS * US_PER_MS;
 /** The time that processes get to load their programs, and to handle the events of one instant. */
@@ -68,9 +69,14 @@ export class RealRun implements RunContext {
   async run(given: Scenario, options: RunOptions, onTick: (time: Micros) => void): Promise<RealOutcome> {
     this.signal.addEventListener('abort', this.workspace.kill);
     try {
-      const scenario = withNodeKind(given, { boot: (cluster) => this.boot(cluster, given.until), isRealTime: true });
+      const scenario = withNodeKind(given, {
+        boot: (cluster) => this.boot(cluster, given.until),
+        isRealTime: true,
+        simulated: nodeKindOf(given.protocol),
+      });
       const { watch, config } = watched(scenario, { ...options, observer: this.notePauses });
       const simulation = new Simulation(config);
+      if (scenario.selfCheck !== undefined) simulation.keepProcesses();
       await this.proxy.open();
       await this.loadPrograms();
       await this.followClock(simulation, onTick);

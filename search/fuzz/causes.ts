@@ -2,6 +2,7 @@ import { groupBy } from '../../checkers/maps.js';
 import type { CampaignTally } from './campaign-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { campaignCause, type GroupedFailure } from '../shrink/cause.js';
+import { FINDING_KINDS } from '../../harness/schema/self-check-schema.js';
 
 /** Groups failures by cause, in the order in which the causes were first found. */
 export function byCause<Failure extends GroupedFailure>(
@@ -9,6 +10,14 @@ export function byCause<Failure extends GroupedFailure>(
 ): (readonly [Failure, ...Failure[]])[] {
   const causes = groupBy(failures, campaignCause);
   return [...causes.values()] as [Failure, ...Failure[]][];
+}
+
+/** Like `byCause`, but with the findings of `model: self` in the order of their harm. */
+export function byRankedCause<Failure extends GroupedFailure>(
+  failures: readonly Failure[],
+): (readonly [Failure, ...Failure[]])[] {
+  const rankOf = ({ cause }: Failure): number => FINDING_KINDS.findIndex((kind) => cause?.startsWith(`${kind} in `));
+  return byCause(failures).sort(([a], [b]) => rankOf(a) - rankOf(b));
 }
 
 /**

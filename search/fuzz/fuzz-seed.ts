@@ -9,12 +9,14 @@ import { atFullLength, type Swarm } from '../../harness/swarm/swarm-plan.js';
 import { totalsOfRun, type CheckTotal } from './check-tally.js';
 import { comparedSpeeds } from './determinism.js';
 import { endAtCrash } from './end-at-crash.js';
-import { faultOutcome, type FaultOutcome } from './fault-tally.js';
+import { faultOutcome, NO_FAULTS, type FaultOutcome } from './fault-tally.js';
 import { HandlerCoverage, type Missed } from './missed.js';
 import { spreadCalls, violatesSafety } from './spread-calls.js';
 import { makeRepro, type Repro } from '../repro/repro.js';
 import { diagnosed } from '../../harness/warnings/warning-text.js';
 import { warningsOfSeed, type WarnedRuns } from './warned-runs.js';
+import { hasExperiments } from '../../harness/self/experiment.js';
+import { trySubject, type SubjectResult } from '../self/try-subject.js';
 
 /**
  * The outcome of running one seed. It holds only a summary of the run, because a campaign may run a very large number
@@ -75,6 +77,7 @@ export interface FuzzOptions {
 export function fuzzSeed(scenario: Scenario, seed: string, given: FuzzOptions): SeedOutcome {
   const notes = new HandlerCoverage(given.host);
   const options = { ...given, host: notes.host };
+  if (hasExperiments(scenario)) return subjectOutcome(trySubject(scenario, seed, notes.host), seed, options, notes);
   const online = nodeKindOf(scenario.protocol).isCostly === true && canCheckOnline(scenario, options.bug);
   const [swarm, first] = firstRun(scenario, seed, options, online);
   const again = (one: Swarm): ScenarioRun => runSwarm(scenario, seed, one, options, 'direct');
@@ -190,6 +193,22 @@ function canCheckOnline({ expects, protocol, properties = [], check }: Scenario,
   const level = check !== undefined && 'model' in check ? check.consistency : undefined;
   const sought = [typeof expects === 'object' ? expects.violation : undefined, bug && protocol.bugs[bug]?.property];
   return sought.every((property) => property === undefined || (property === level && !areCheckedOnline(properties)));
+}
+
+function subjectOutcome(
+  { run, coverage, family }: SubjectResult,
+  seed: string,
+  { settings }: FuzzOptions,
+  notes: HandlerCoverage,
+): SeedOutcome {
+  const checks = totalsOfRun(coverage);
+  const nothing = { property: null, message: null, digest: '', events: 0, faults: NO_FAULTS, marks: {}, repro: null };
+  if (run === undefined) return { ...nothing, seed, verdict: 'ok', checks };
+  const families = family === undefined ? [] : [family];
+  return {
+    ...outcome(run, { allowed: families, families, drawn: families, added: run.added }, settings, notes),
+    checks,
+  };
 }
 
 function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: HandlerCoverage): SeedOutcome {

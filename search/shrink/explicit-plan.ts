@@ -14,6 +14,7 @@ import { runRepro } from '../repro/run-repro.js';
 import { asPlanEntry } from './system-call-triggers.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
+import { hasExperiments } from '../../harness/self/experiment.js';
 
 /**
  * Matches the names of protocol options that the shrinker may reduce. Other numeric options are left unchanged, because
@@ -53,6 +54,8 @@ export interface WrittenOut {
    * by name or because they have a unique role.
    */
   readonly special: readonly string[];
+  /** True for a run of `model: self`, whose few operations and triggers were chosen with care. */
+  readonly isExperiment?: boolean;
   /** True if a plan without the clients' random workload would fail whatever the cause of this failure. */
   readonly needsWorkload?: boolean;
   /** See `NodeKind.isCostly`. */
@@ -91,6 +94,7 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
       ...nodesWithUniqueRole(run.scenario, repro),
     ],
     needsWorkload,
+    isExperiment: hasExperiments(scenario),
     isCostly: nodeKindOf(scenario.protocol).isCostly === true,
   };
 }

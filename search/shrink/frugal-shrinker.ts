@@ -49,6 +49,7 @@ export class FrugalShrinker {
   /** Returns true if the result is small. Otherwise the search is left where a thorough one should start. */
   async shrink(): Promise<boolean> {
     const { search } = this;
+    if (this.found.isExperiment === true) return this.trimExperiment();
     const start = search.checkpoint();
     let isRobust = await this.takeExplicitPlan();
     if (isRobust) await search.checkingLast(async () => (isRobust = await this.removeAndSimplify()), true);
@@ -60,6 +61,14 @@ export class FrugalShrinker {
     const { online, ...offline } = search.best;
     if (online !== start.best.online) await search.take([offline]);
     return entryCount(search.best) <= SMALL;
+  }
+
+  /** Only removes entries. Other times would need new serial runs, and a trigger also works on real processes. */
+  private async trimExperiment(): Promise<boolean> {
+    const { plan, drawn } = this.found;
+    if (!(await this.takeInTurn([this.search.withPlan({ ...drawn, clients: plan.clients! })]))) return false;
+    if (entryCount(this.search.best) > 2) await this.removeEntries();
+    return true;
   }
 
   /** Returns false as soon as the failure turns out to depend on the timing of many entries. */

@@ -23,7 +23,10 @@ class SaltCounter implements Device {
  */
 export function asSalt<T extends ArrayBufferView>({ host }: SimulatedProcess, random: T): T {
   if (host.cluster.runtimeVersion < 4 || random.byteLength < SALT_BYTES_MIN) return random;
-  const source = seededSource(`salt ${host.name} ${host.device(SaltCounter).count++}`, () => 0);
+  const source = seededSource(
+    `${host.cluster.saltPrefix}salt ${host.name} ${host.device(SaltCounter).count++}`,
+    () => 0,
+  );
   fillRandomly(source, bytesOf(random));
   return random;
 }

@@ -1,0 +1,117 @@
+import { append, countEach, getOrInsert } from '../maps.js';
+import type { FieldRules } from './field-rules.js';
+import { flatRows, type Cell, type FlatRow, type ObservedOutcome } from './outcome.js';
+
+/** The rows that only the first outcome has, and those that only the second has. */
+export type RowDifference = readonly [readonly FlatRow[], readonly FlatRow[]];
+
+/** Bounds the cost for a long chain of rows that are equal but for their ids. */
+const ROUNDS_MAX = 16;
+/** Fields that may hold a sequence number although no foreign key says so, as in a reply. */
+const ID_FIELD = /(^|[._])(ids?|key|url|href|location|path)$|[a-z]I[dD]s?$/;
+
+/** A row without its ids. A nested row is linked to its parent as if by an id. */
+interface RowNode {
+  readonly row: FlatRow;
+  readonly shape: string;
+  readonly ids: readonly (string | FlatRow)[];
+}
+
+interface Colouring {
+  readonly difference: RowDifference | null;
+  /** For each outcome, a number for each id that stands for the id's role. */
+  readonly idColours: readonly ReadonlyMap<string | FlatRow, number>[];
+}
+
+/** Returns null if two outcomes are equal up to a consistent renaming of generated ids and sequence numbers. */
+export function compareOutcomes(
+  first: ObservedOutcome,
+  second: ObservedOutcome,
+  rules: FieldRules,
+): RowDifference | null {
+  const rows = [first, second].map(flatRows);
+  const compare = (renamed: Renaming): Colouring => refine(rows.map((some) => nodesOf(some, rules, renamed)));
+  const { difference } = compare(() => undefined);
+  if (difference === null || !rows[0]!.some(({ table }) => table.sequences !== undefined)) return difference;
+  const moved = movedNumbers(rows, rules);
+  return compare(
+    ({ sequence, field, path }, number) => sequence ?? (moved.has(number) && ID_FIELD.test(path) ? field : undefined),
+  ).difference;
+}
+
+/** Returns the name of the range within which a number in a cell may be renamed, if it may. */
+type Renaming = (cell: Cell, number: string) => string | undefined;
+
+/** Returns the sequence numbers that belong to different rows in the two outcomes. */
+function movedNumbers(rows: readonly FlatRow[][], rules: FieldRules): Set<string> {
+  const numbered = rows.map((some) => some.filter(({ table }) => table.sequences !== undefined));
+  const [one, other] = refine(numbered.map((some) => nodesOf(some, rules, ({ sequence }) => sequence))).idColours;
+  const cells = numbered.flat().flatMap((row) => row.cells.filter(({ sequence }) => sequence !== undefined));
+  const hasMoved = ({ sequence, text }: Cell): boolean =>
+    one!.get(`${sequence} ${text}`) !== other!.get(`${sequence} ${text}`);
+  return new Set(cells.filter(hasMoved).map(({ text }) => text));
+}
+
+function nodesOf(rows: readonly FlatRow[], rules: FieldRules, renamed: Renaming): RowNode[] {
+  const parents = new Set<FlatRow | undefined>();
+  // In reverse, a row comes after its nested rows. It counts if any of them has something to compare.
+  return rows
+    .toReversed()
+    .flatMap((row) => {
+      const { table, parent } = row;
+      const ids: (string | FlatRow)[] = [];
+      const texts = row.cells
+        .filter((cell) => rules.isCompared(cell))
+        .map((cell) => {
+          const pattern = rules.patternOf(cell);
+          for (const id of pattern.ids) ids.push(id);
+          const text = pattern.text.replace(/\b\d+\b/g, (number) => {
+            const range = renamed(cell, number);
+            return range === undefined ? number : (ids.push(`${range} ${number}`), '‹number›');
+          });
+          return [cell.path, cell.isString, text];
+        });
+      if (parents.has(row)) ids.push(row);
+      else if (texts.length === 0) return [];
+      if (parent !== undefined) ids.push(parent);
+      parents.add(parent);
+      return { row, ids, shape: JSON.stringify([table.node, table.name, texts]) };
+    })
+    .reverse();
+}
+
+/**
+ * Colour refinement (Weisfeiler and Leman, 1968) on the graph of rows and ids. A row's colour depends on the colours of
+ * its ids, and an id's colour on the rows in which it occurs, so a row that points to the wrong parent stands out.
+ * Equivalent outcomes always get equal colours. Only regular structures of otherwise equal rows can be confused, such as
+ * one cycle of six rows with two cycles of three.
+ */
+function refine(graphs: readonly (readonly RowNode[])[]): Colouring {
+  const palette = new Map<string, number>();
+  const colourOf = (description: string): number => getOrInsert(palette, description, () => palette.size);
+  let colours = graphs.map((nodes) => nodes.map(({ shape }) => colourOf(shape)));
+  for (let round = 1, classes = 0; ; round++) {
+    const idColours = graphs.map((nodes, side) => {
+      const uses = new Map<string | FlatRow, number[]>();
+      nodes.forEach(({ ids }, i) => ids.forEach((id, at) => append(uses, id, colourOf(`${colours[side]![i]}@${at}`))));
+      return new Map(Array.from(uses, ([id, all]) => [id, colourOf(all.sort((a, b) => a - b).join())]));
+    });
+    const [extra, missing] = graphs.map((nodes, side) => surplus(nodes, colours[side]!, colours[1 - side]!));
+    if (extra!.length + missing!.length > 0) return { difference: [extra!, missing!], idColours };
+    const before = classes;
+    classes = new Set(colours[0]).size;
+    if (classes === before || round === ROUNDS_MAX) return { difference: null, idColours };
+    colours = graphs.map((nodes, side) =>
+      nodes.map(({ ids }, i) => colourOf(`${colours[side]![i]}:${ids.map((id) => idColours[side]!.get(id)).join()}`)),
+    );
+  }
+}
+
+function surplus(nodes: readonly RowNode[], own: readonly number[], others: readonly number[]): FlatRow[] {
+  const left = countEach(others);
+  return nodes.flatMap(({ row }, i) => {
+    const count = left.get(own[i]!) ?? 0;
+    left.set(own[i]!, count - 1);
+    return count > 0 ? [] : row;
+  });
+}

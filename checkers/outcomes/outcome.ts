@@ -1,0 +1,84 @@
+import type { StoredTable } from '../../engine/programs/stored-state.js';
+import { getOrInsert } from '../maps.js';
+import { compareText } from '../values.js';
+
+/** A table of stored data, or the reply to one request. */
+export interface OutcomeTable extends Omit<StoredTable, 'kind'> {
+  readonly kind: StoredTable['kind'] | 'reply';
+}
+
+/** The replies to some requests, and the data that the system has stored afterwards. */
+export type ObservedOutcome = readonly OutcomeTable[];
+
+/** One scalar of a row. */
+export interface Cell {
+  /** The path in the row, without indexes: `body.tags`. */
+  readonly path: string;
+  /** The table's name and the path. */
+  readonly field: string;
+  readonly text: string;
+  readonly isString: boolean;
+  /** The sequence from which the number comes. */
+  readonly sequence: string | undefined;
+}
+
+export interface FlatRow {
+  readonly table: OutcomeTable;
+  readonly cells: Cell[];
+  /** Set for an object in a list, or for an entry of a map. Their order may follow random ids, so it is not compared. */
+  readonly parent: FlatRow | undefined;
+}
+
+/** Any other key may have been generated, and is treated as data. */
+const FIELD_NAME = /^[A-Za-z_$@][A-Za-z_ -]{0,39}\d?$/;
+
+const flattened = new WeakMap<OutcomeTable, FlatRow[]>();
+
+/** Splits an outcome into rows of scalars. A string that holds JSON is split too. */
+export function flatRows(outcome: ObservedOutcome): FlatRow[] {
+  return outcome.flatMap((table) => getOrInsert(flattened, table, () => flatten(table)));
+}
+
+function flatten(table: OutcomeTable): FlatRow[] {
+  const rows: FlatRow[] = [];
+  const newRow = (parent?: FlatRow): FlatRow => rows[rows.push({ table, cells: [], parent }) - 1]!;
+  const visit = (row: FlatRow, path: string, given: unknown): void => {
+    const value = parsed(given);
+    if (Array.isArray(value)) {
+      for (const item of value) visit(isObject(item) ? newRow(row) : row, path, item);
+    } else if (isObject(value)) {
+      for (const [key, item] of Object.entries(value).sort(([a], [b]) => compareText(a, b))) {
+        if (path === '' || FIELD_NAME.test(key)) visit(row, path === '' ? key : `${path}.${key}`, item);
+        else visit(newRow(row), path, { key, value: item });
+      }
+    } else if (value !== undefined) {
+      const { name, sequences = {} } = table;
+      const sequence =
+        value !== null && Object.hasOwn(sequences, path) ? `${table.node} ${sequences[path]}` : undefined;
+      row.cells.push({
+        path,
+        field: `${name}.${path}`,
+        text: String(value),
+        isString: typeof value === 'string',
+        sequence,
+      });
+    }
+  };
+  for (const row of table.rows) visit(newRow(), '', row);
+  return rows;
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function parsed(value: unknown): unknown {
+  if (value instanceof Map || value instanceof Set) return [...(value as Set<unknown>)];
+  if (value instanceof Uint8Array) return value.join('-');
+  if (typeof value !== 'string' || !/^[[{]/.test(value)) return value;
+  try {
+    return JSON.parse(value);
+  } catch {
+    return value;
+  }
+}

@@ -1,0 +1,26 @@
+/** The time within which a request must take effect. */
+export interface RequestSpan {
+  readonly from: number;
+  /** Infinity if the outcome is unknown. */
+  readonly to: number;
+  /** True if the request may have had no effect. */
+  readonly isOptional: boolean;
+}
+
+/**
+ * Lists the orders that respect real time (Herlihy and Wing, 1990), with and without each optional request. The order
+ * of `spans` comes first.
+ *
+ * @returns null if there are more than `limit`
+ */
+export function serialOrders<Span extends RequestSpan>(spans: readonly Span[], limit: number): Span[][] | null {
+  const orders: Span[][] = [];
+  const permute = (order: Span[], left: readonly Span[]): boolean => {
+    if (left.length === 0) return orders.push(order) <= limit;
+    const firstEnd = Math.min(...left.map(({ to }) => to));
+    return left.every((next, i) => next.from > firstEnd || permute([...order, next], left.toSpliced(i, 1)));
+  };
+  const choose = (kept: readonly Span[], [span, ...rest]: readonly Span[]): boolean =>
+    span === undefined ? permute([], kept) : choose([...kept, span], rest) && (!span.isOptional || choose(kept, rest));
+  return choose([], spans) ? orders : null;
+}

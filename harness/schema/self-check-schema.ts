@@ -1,0 +1,43 @@
+import { z } from 'zod';
+import type { Micros } from '../../engine/index.js';
+import { name } from './schema-parts.js';
+
+/** The kinds of finding, from the most harmful to the least. */
+export const FINDING_KINDS = [
+  'corrupted state',
+  'half-finished request',
+  'wrong reply',
+  'error',
+  'side effect',
+] as const;
+
+/** The settings of a check with `model: self`. */
+export interface SelfCheck {
+  /** Tables and fields that are not compared, such as `sessions` or `*.views`. */
+  readonly ignore?: readonly string[] | undefined;
+  /** Known findings, as reports print them. */
+  readonly accept?: readonly string[] | undefined;
+  /** The requests that must take effect once if they are sent again after an unknown outcome. */
+  readonly idempotent?: readonly string[] | undefined;
+  /** The stand-ins for which a missing or repeated message is a violation even after a fault. */
+  readonly exactlyOnce?: readonly string[] | undefined;
+  /** The time that background work needs. Default: 1 s, and 65 s after a fault. */
+  readonly settle?: Micros | undefined;
+}
+
+const finding = z
+  .string()
+  .regex(new RegExp(`^(${FINDING_KINDS.join('|')}) in .`), 'expected a finding such as "wrong reply in pay + pay"');
+
+export const selfCheckFields = {
+  ignore: z.array(name).optional().describe('For the model self: tables and fields that are not compared'),
+  accept: z.array(finding).optional().describe('For the model self: known findings, as reports print them'),
+  idempotent: z
+    .array(name)
+    .optional()
+    .describe('For the model self: requests that must take effect once if they are retried'),
+  exactlyOnce: z
+    .array(name)
+    .optional()
+    .describe('For the model self: stand-ins that must get each message once, even after a fault'),
+};

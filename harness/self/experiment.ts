@@ -1,0 +1,100 @@
+import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import { filledIn } from '../../engine/clients/template.js';
+import { usualArguments } from '../../engine/clients/workload.js';
+import type { Fault, Micros, ScriptedOperation } from '../../engine/index.js';
+import { seconds } from '../../engine/time.js';
+import type { Added } from '../run/added.js';
+import type { Scenario } from '../schema/scenario.js';
+import { SeededDraws } from '../swarm/seeded-draws.js';
+import { settleTime } from './check-run.js';
+import { GAP } from './find-serial-order.js';
+import { LATENCY } from './serial-runs.js';
+
+export type Step = Omit<ScriptedOperation, 'at'>;
+
+/** One request of the workload. */
+export interface RequestKind {
+  readonly name: string;
+  /**
+   * Returns the request, after those that precede it in its operation.
+   * @param instance equal instances have equal values for `$unique`
+   */
+  steps(client: string, instance: number): Step[];
+}
+
+/** A few operations and faults, with times that count from its start. */
+export interface Experiment {
+  readonly script: readonly ScriptedOperation[];
+  readonly faults: readonly Fault[];
+}
+
+/** True if experiments replace the workload. With a script, `model: self` checks that script instead. */
+export function hasExperiments({ selfCheck, clients, script = [] }: Scenario): boolean {
+  return selfCheck !== undefined && clients!.operations.length > 0 && script.length === 0;
+}
+
+export function requestKinds({ clients }: Scenario): RequestKind[] {
+  return clients!.operations.flatMap((first, index) => {
+    const course = [first, ...(first.then ?? [])];
+    return course.map(({ request: name }, position) => ({
+      name,
+      steps(client, instance) {
+        let unique = 100 * (index + 1) + 10 * instance;
+        return course.slice(0, position + 1).map(({ request, args = usualArguments(request, undefined), keep }) => ({
+          client,
+          request,
+          args: filledIn(args, (variable) => (variable === '$unique' ? ++unique : variable)),
+          ...(keep !== undefined && { keep }),
+        }));
+      },
+    }));
+  });
+}
+
+/** Returns the time of the first request. Without a set-up phase, the programs get a second to start. */
+export function firstRequestTime({ clients }: Scenario): Micros {
+  return clients?.start ?? seconds(1);
+}
+
+export function oneByOne(steps: readonly Step[], from: Micros, gap: Micros): ScriptedOperation[] {
+  return steps.map((step, i) => ({ ...step, at: from + i * gap }));
+}
+
+export function startingAt({ script, faults }: Experiment, start: Micros): Experiment {
+  return {
+    script: script.map((operation) => ({ ...operation, at: start + operation.at })),
+    faults: faults.map((fault) => ({
+      ...fault,
+      when: { ...fault.when, from: start, until: start + fault.when!.until! },
+    })),
+  };
+}
+
+/** Returns an ordinary run that sends `prefix` one request at a time, and then makes the experiment. */
+export function asRun(
+  scenario: Scenario,
+  prefix: readonly Step[],
+  gap: Micros,
+  experiment: Experiment,
+  settle: Micros,
+): Added {
+  const from = firstRequestTime(scenario);
+  const { script, faults } = startingAt(experiment, from + prefix.length * gap);
+  return {
+    script: [...oneByOne(prefix, from, gap), ...script],
+    faults,
+    until: Math.max(...script.map(({ at }) => at)) + (scenario.clients!.timeout ?? DEFAULT_TIMEOUT) + settle,
+    network: { latency: { constant: LATENCY } },
+    clocks: { offsetMax: 0, driftPpmMax: 0 },
+  };
+}
+
+/** Returns the run of a seed outside a campaign: each request once, and then two at the same time. */
+export function plainRun(scenario: Scenario, seed: string): Added {
+  const kinds = requestKinds(scenario);
+  const draws = new SeededDraws(seed);
+  const pair = ['c1', 'c2'].map((client) => draws.pick(client, kinds).steps(client, 1));
+  const prefix = [...kinds.map((kind) => kind.steps('c1', 0).at(-1)!), ...pair.flatMap((steps) => steps.slice(0, -1))];
+  const script = pair.map((steps) => ({ ...steps.at(-1)!, at: 0 }));
+  return asRun(scenario, prefix, GAP, { script, faults: [] }, settleTime(scenario.selfCheck!, false));
+}

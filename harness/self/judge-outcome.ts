@@ -1,0 +1,117 @@
+import type { OutcomeTable } from '../../checkers/outcomes/outcome.js';
+import { compareText } from '../../checkers/values.js';
+import type { Observation } from '../../engine/control/aftermath.js';
+import type { Micros, NotChecked } from '../../engine/index.js';
+import type { FINDING_KINDS, SelfCheck } from '../schema/self-check-schema.js';
+import { differenceLines } from './difference-text.js';
+import { findSerialOrder, type OrderAnswer, type OrderQuestion } from './find-serial-order.js';
+import { checkedRequests, errorOf, isSuccess, isUnknown, type CheckedRequest } from './requests.js';
+
+export type FindingKind = (typeof FINDING_KINDS)[number];
+
+export interface Finding {
+  readonly kind: FindingKind;
+  /** The entry of `check.accept` for this finding, such as `wrong reply in pay + pay`. */
+  readonly name: string;
+  readonly message: string;
+  readonly lines: readonly string[];
+  readonly involved: readonly CheckedRequest[];
+}
+
+export interface OutcomeVerdict {
+  readonly finding?: Finding | undefined;
+  /** The reason why the outcome could not be judged. */
+  readonly unjudged?: string | undefined;
+  /** False if something prevented the comparison, as opposed to there being nothing to compare. */
+  readonly isConclusive?: boolean;
+  /** True if the finding, even an accepted one, accounts for every error of the run. */
+  readonly coversErrors?: boolean;
+  /** The fields that differ between serial runs. */
+  readonly unstable: readonly string[];
+  readonly notChecked: readonly NotChecked[];
+}
+
+export interface Circumstances extends Pick<
+  OrderQuestion,
+  'settle' | 'restarted' | 'runner' | 'isThorough' | 'isCompared'
+> {
+  /** The time of the first fault, or Infinity. */
+  readonly faultsFrom: Micros;
+}
+
+const MESSAGES: Readonly<Record<FindingKind, string>> = {
+  'corrupted state': 'no serial order leaves the same data',
+  'half-finished request': 'a request has taken effect neither exactly once nor not at all',
+  'wrong reply': 'a serial order leaves the same data, but none gives the same replies',
+  error: 'no fault explains this',
+  'side effect': 'after a fault, a message to a stand-in is missing or repeated',
+};
+
+export function noVerdict(unjudged: string, isConclusive = false): OutcomeVerdict {
+  return { unjudged, isConclusive, unstable: [], notChecked: [] };
+}
+
+/** Compares the outcome of some requests with those of their serial orders. */
+export function judgeOutcome(
+  { replies, state }: Observation,
+  check: SelfCheck,
+  circumstances: Circumstances,
+): OutcomeVerdict {
+  const hasFaults = circumstances.faultsFrom < Infinity;
+  const requests = checkedRequests(replies, circumstances.faultsFrom, check.idempotent);
+  const involved = requests.filter(({ isDisturbed }) => isDisturbed);
+  if (involved.length === 0 && !hasFaults) return noVerdict('no requests overlapped', true);
+  // An email and a commit cannot be atomic.
+  const mayDiffer = ({ kind, node }: OutcomeTable): boolean =>
+    hasFaults && kind === 'inbox' && !check.exactlyOnce?.includes(node);
+  const question = { ...circumstances, requests, state, ignore: check.ignore };
+  const answer = findSerialOrder({
+    ...question,
+    isCompared: (table) => !mayDiffer(table) && question.isCompared(table),
+  });
+  if (typeof answer === 'string') return noVerdict(answer);
+  const finding = (kind: FindingKind, shown: OrderAnswer, detail = ''): Finding => {
+    const names = (involved.length > 0 ? involved : requests).map(({ reply }) => reply.operation.request);
+    const name = `${kind} in ${names.sort(compareText).join(' + ')}`;
+    return {
+      kind,
+      name,
+      message: `${name}: ${MESSAGES[kind]}${detail}`,
+      lines: differenceLines(involved, shown),
+      involved,
+    };
+  };
+  const firstFinding = (): Finding | undefined => {
+    if (answer.mismatches.some(({ isStateEqual }) => isStateEqual)) return finding('wrong reply', answer);
+    const isInterrupted = involved.some(({ isReplyCompared }) => !isReplyCompared);
+    if (answer.mismatches.length > 0)
+      return finding(isInterrupted ? 'half-finished request' : 'corrupted state', answer);
+    const failed = hasFaults ? undefined : involved.find(({ reply }) => isUnknown(reply));
+    if (failed !== undefined) return finding('error', answer, `: ${errorOf(failed.reply)}`);
+    const whole = hasFaults ? findSerialOrder(question) : answer;
+    return typeof whole === 'string' || whole.mismatches.length === 0 ? undefined : finding('side effect', whole);
+  };
+  const found = firstFinding();
+  const isAccepted = found !== undefined && check.accept?.includes(found.name) === true;
+  const unstable = [...answer.rules.unstable];
+  return {
+    finding: isAccepted ? undefined : found,
+    unjudged: found === undefined ? whyTooLittle(answer) : undefined,
+    coversErrors: found !== undefined && requests.every(({ reply, isDisturbed }) => isDisturbed || !isUnknown(reply)),
+    isConclusive: true,
+    unstable,
+    notChecked: [
+      ...unstable.map((field) => ({ check: field, reason: 'differs between two runs of the same serial order' })),
+      ...state.unread.map(({ name, reason }) => ({ check: name, reason })),
+      ...(check.ignore ?? []).map((name) => ({ check: name, reason: 'ignored by the scenario' })),
+      ...(isAccepted ? [{ check: found.name, reason: 'found, but accepted by the scenario' }] : []),
+    ],
+  };
+}
+
+function whyTooLittle({ observations, comparedCells }: OrderAnswer): string | undefined {
+  const replies = observations.flatMap((one) => one.replies);
+  if (!replies.some(isSuccess))
+    return `no request succeeded${replies.length === 0 ? '' : ` (${errorOf(replies[0]!)})`}`;
+  return comparedCells > 0 ? undefined : 'nothing could be compared: add a request that returns what the others change';
+}

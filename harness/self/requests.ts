@@ -1,0 +1,98 @@
+import { isRecord } from '../../engine/clients/operation-value.js';
+import type { Reply } from '../../engine/clients/clients.js';
+import { plainEquals } from '../../engine/content/plain.js';
+import type { Micros, ScriptedOperation } from '../../engine/index.js';
+import type { RequestSpan } from '../../checkers/outcomes/serial-orders.js';
+import type { OutcomeTable } from '../../checkers/outcomes/outcome.js';
+import { compareText } from '../../checkers/values.js';
+
+/** One request of the run that is being checked. */
+export interface CheckedRequest extends RequestSpan {
+  readonly reply: Reply;
+  /** The index of the first request of its group. The requests of a group overlap, directly or through others. */
+  readonly group: number;
+  /** The idle time before its group. */
+  readonly pause: Micros;
+  /** True if it overlapped another request or a fault. */
+  readonly isDisturbed: boolean;
+  readonly isReplyCompared: boolean;
+}
+
+/** Conflict, Locked and Too Many Requests: the client is expected to try again. */
+const CONFLICTS = [409, 423, 429];
+
+/** Returns the HTTP status in a result such as `{ status: 409 }`, or in an error such as `status 409`. */
+function statusOf({ result, error = '' }: Reply): number | undefined {
+  const status = isRecord(result) ? result['status'] : Number(/(?<![\w.:])[45]\d\d\b/.exec(error)?.[0]);
+  return typeof status === 'number' && status >= 100 && status < 600 ? status : undefined;
+}
+
+export function isUnknown(reply: Reply): boolean {
+  return reply.type === 'info' || (reply.type === 'ok' && (statusOf(reply) ?? 0) >= 500);
+}
+
+export function isSuccess(reply: Reply): boolean {
+  return reply.type === 'ok' && (statusOf(reply) ?? 0) < 400;
+}
+
+export function errorOf(reply: Reply): string {
+  return reply.error ?? `status ${statusOf(reply)}`;
+}
+
+/** A definite failure counts as a conflict unless its status says more, as 404 does. */
+function isConflict(reply: Reply): boolean {
+  const status = statusOf(reply) ?? 0;
+  return CONFLICTS.includes(status) || (reply.type === 'fail' && !(status >= 400 && status < 500));
+}
+
+/**
+ * Decides for each request when it must have taken effect, and whether it must have at all.
+ * @param faultsFrom the time of the first fault, or Infinity
+ */
+export function checkedRequests(
+  replies: readonly Reply[],
+  faultsFrom: Micros,
+  idempotent: readonly string[] = [],
+): CheckedRequest[] {
+  const sorted = replies.toSorted(
+    ({ operation: a }, { operation: b }) => a.at - b.at || compareText(a.client, b.client),
+  );
+  const requests: CheckedRequest[] = [];
+  let [busyUntil, group, pause] = [-1, 0, 0];
+  for (const [i, reply] of sorted.entries()) {
+    const { operation, endedAt } = reply;
+    if (operation.at >= busyUntil) [group, pause] = [i, i === 0 ? 0 : operation.at - busyUntil];
+    busyUntil = Math.max(busyUntil, endedAt);
+    const overlaps = group < i || (sorted[i + 1]?.operation.at ?? Infinity) < endedAt;
+    const mayFail = overlaps || endedAt >= faultsFrom;
+    const isLost = mayFail && isUnknown(reply);
+    const retried = idempotent.includes(operation.request)
+      ? requests.findIndex((one) => isRetriedBy(one, operation))
+      : -1;
+    // An attempt and its retry are one request, whose reply may say that it was already done.
+    const [first] = retried < 0 ? [] : requests.splice(retried, 1);
+    requests.push({
+      reply,
+      group,
+      pause,
+      from: first?.from ?? operation.at,
+      to: isLost ? Infinity : Math.max(operation.at, endedAt - 1),
+      isDisturbed: overlaps || first !== undefined || (mayFail && operation.at <= faultsFrom),
+      isOptional: isLost || (mayFail && isConflict(reply)) || (first !== undefined && !isSuccess(reply)),
+      isReplyCompared: !isLost && first === undefined,
+    });
+  }
+  return requests;
+}
+
+function isRetriedBy({ reply: { operation: first, endedAt }, to }: CheckedRequest, later: ScriptedOperation): boolean {
+  const isSame =
+    first.client === later.client && first.request === later.request && plainEquals(first.args, later.args);
+  return isSame && to === Infinity && endedAt <= later.at;
+}
+
+/** @param number identifies the request in all outcomes */
+export function replyTable({ operation, result, error }: Reply, number: number): OutcomeTable {
+  const row = error === undefined ? (isRecord(result) ? result : { result }) : { error };
+  return { kind: 'reply', node: `${operation.client} ${number}`, name: `reply to ${operation.request}`, rows: [row] };
+}

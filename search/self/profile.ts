@@ -1,0 +1,121 @@
+import { flatRows } from '../../checkers/outcomes/outcome.js';
+import type { Reply } from '../../engine/clients/clients.js';
+import { plainEquals } from '../../engine/content/plain.js';
+import { SteeredRun } from '../../engine/control/steered-run.js';
+import type { Micros, SimulationConfig, TraceEvent } from '../../engine/index.js';
+import { latin1 } from '../../engine/programs/payload-text.js';
+import type { StoredTable } from '../../engine/programs/stored-state.js';
+import type { Scenario } from '../../harness/index.js';
+import { firstRequestTime, requestKinds, type RequestKind, type Step } from '../../harness/self/experiment.js';
+import { GAP } from '../../harness/self/find-serial-order.js';
+import { runSerially, undisturbed } from '../../harness/self/serial-runs.js';
+
+/** A message that a request makes its server send to another node. */
+export interface Effect {
+  readonly peer: string;
+  readonly label: string;
+  /** Its position among the request's messages with this peer and label. */
+  readonly nth: number;
+  /** The words in its content, which include the names of its tables or keys. */
+  readonly words: ReadonlySet<string>;
+}
+
+/** The behaviour of a request when it runs alone. */
+export interface RequestProfile extends RequestKind {
+  readonly reply: Reply;
+  readonly duration: Micros;
+  readonly effects: readonly Effect[];
+  /** The times of the steps that no message has caused, such as the end of a file operation. */
+  readonly localSteps: readonly Micros[];
+  readonly systemCalls: number;
+  /** The names of the tables, keys and stand-ins that it changes. */
+  readonly writes: readonly string[];
+}
+
+export interface Profile {
+  readonly servers: readonly string[];
+  readonly requests: readonly RequestProfile[];
+}
+
+export function spaced(steps: readonly Step[]): Parameters<typeof runSerially>[1] {
+  return { steps: steps.map((operation) => ({ operation, pause: GAP })), settle: GAP };
+}
+
+/** Runs each request alone after the prefix, in one start. Returns null if that run fails. */
+export function profileRequests(scenario: Scenario, config: SimulationConfig, prefix: readonly Step[]): Profile | null {
+  return SteeredRun.open({ ...undisturbed(config, 'profile'), trace: 'events' }, (run) => {
+    run.advanceTo(firstRequestTime(scenario));
+    if (typeof runSerially(run, spaced(prefix)) === 'string') return null;
+    const restore = run.state.save();
+    const servers = run.targets;
+    const requests = requestKinds(scenario).flatMap(
+      (kind) => (restore(), profileRequest(run, kind, servers[0]!) ?? []),
+    );
+    return run.failure === null ? { servers, requests } : null;
+  });
+}
+
+function profileRequest(run: SteeredRun, kind: RequestKind, server: string): RequestProfile | null {
+  const steps = kind.steps('c1', 1).map((step) => ({ ...step, target: server }));
+  const before = runSerially(run, spaced(steps.slice(0, -1)));
+  const [trace, from] = [run.trace!, run.now];
+  const firstEvent = trace.length + 1;
+  const calls = run.inject({ do: 'crash', whom: server, when: { systemCall: '*', node: server, nth: Infinity } });
+  const after = runSerially(run, { steps: [{ operation: steps.at(-1)!, pause: 0 }], settle: GAP });
+  if (typeof before === 'string' || typeof after === 'string') return null;
+  const reply = after.replies[0]!;
+  const events = Array.from({ length: trace.length + 1 - firstEvent }, (_, i) => trace.event(firstEvent + i)).filter(
+    ({ node }) => node === server,
+  );
+  return {
+    ...kind,
+    reply,
+    duration: reply.endedAt - from,
+    effects: effectsIn(events),
+    localSteps: events.flatMap(({ kind: type, time }) =>
+      type === 'timer' && time <= reply.endedAt ? time - from : [],
+    ),
+    systemCalls: calls(),
+    writes: [
+      ...changedNames(before.state.tables, after.state.tables),
+      ...changedNames(after.state.tables, before.state.tables),
+    ],
+  };
+}
+
+function effectsIn(events: readonly TraceEvent[]): Effect[] {
+  const effects: Effect[] = [];
+  for (const { kind, peer = '', name: label = '', body } of events) {
+    const { data } = (body ?? {}) as { readonly data?: string | Uint8Array };
+    if (kind !== 'send' || data === undefined || peer === 'c1') continue;
+    const nth = effects.filter((other) => other.peer === peer && other.label === label).length + 1;
+    effects.push({
+      peer,
+      label,
+      nth,
+      words: new Set([peer, ...wordsOf(typeof data === 'string' ? data : latin1(data))]),
+    });
+  }
+  return effects;
+}
+
+function changedNames(tables: readonly StoredTable[], others: readonly StoredTable[]): string[] {
+  return tables.flatMap((table) => {
+    if (others.some((other) => other.name === table.name && plainEquals(other.rows, table.rows))) return [];
+    if (table.kind === 'inbox') return table.node;
+    const names =
+      table.name === 'keys'
+        ? flatRows([table]).flatMap(({ cells }) => cells.filter(({ path }) => path === 'key'))
+        : [{ text: table.name }];
+    return names.flatMap(({ text }) => wordsOf(text).slice(-1));
+  });
+}
+
+function wordsOf(text: string): string[] {
+  return text.toLowerCase().match(/\w+/g) ?? [];
+}
+
+/** True if a message names something that the request changes. */
+export function touches({ words }: Effect, { writes }: RequestProfile): boolean {
+  return writes.some((name) => words.has(name));
+}

@@ -1,0 +1,64 @@
+import { getOrInsert } from '../../checkers/maps.js';
+import { DEFAULT_TIMEOUT } from '../../engine/clients/client-phase.js';
+import type { Micros, SimulationConfig } from '../../engine/index.js';
+import type { Scenario } from '../../harness/index.js';
+import { firstRequestTime, requestKinds, type Step } from '../../harness/self/experiment.js';
+import { GAP } from '../../harness/self/find-serial-order.js';
+import { allowedFaults } from '../../harness/swarm/allowed-faults.js';
+import { PlanRandom } from '../../harness/swarm/plan-random.js';
+import { profileRequests } from './profile.js';
+import { faultSubjects, LOST_REPLY_DELAY, pairSubjects, type Round, type Subject } from './subjects.js';
+
+const PREFIX_MAX = 4;
+const ROUNDS_KEPT_MAX = 16;
+
+export interface PlannedRound extends Round {
+  readonly subjects: readonly Subject[];
+}
+
+/** A round depends only on the scenario and the code, so every worker plans the same one. */
+const planned = new WeakMap<Scenario, Map<number, PlannedRound | null>>();
+
+/**
+ * Returns a seed's round and subject, or null if the requests cannot even run one at a time. Seeds that end in
+ * consecutive numbers sweep the subjects of one round after another.
+ */
+export function subjectOf(scenario: Scenario, config: SimulationConfig): readonly [PlannedRound, Subject] | null {
+  const rounds = getOrInsert(planned, scenario, () => new Map());
+  if (rounds.size > ROUNDS_KEPT_MAX) rounds.clear();
+  const roundAt = (number: number): PlannedRound | null =>
+    getOrInsert(rounds, number, () => planRound(scenario, config, number));
+  const length = roundAt(0)?.subjects.length;
+  if (length === undefined) return null;
+  const index = Math.abs(Number(/\d{1,9}$/.exec(config.seed)?.[0] ?? 1) - 1);
+  const round = roundAt(Math.floor(index / length));
+  return round && [round, round.subjects[(index % length) % round.subjects.length]!];
+}
+
+/** Returns the time within which a lost reply arrives, and a crashed server starts again. */
+export function recoveryTime(scenario: Scenario): Micros {
+  return LOST_REPLY_DELAY + firstRequestTime(scenario) + (scenario.clients!.timeout ?? DEFAULT_TIMEOUT);
+}
+
+function planRound(scenario: Scenario, config: SimulationConfig, number: number): PlannedRound | null {
+  const random = new PlanRandom(`round ${number}`);
+  const prefix = prefixOf(scenario, number, random);
+  const profile = profileRequests(scenario, config, prefix);
+  if (profile === null) return null;
+  const gap = GAP * (1 + Math.round((3 * Math.max(...profile.requests.map(({ duration }) => duration))) / GAP));
+  const round = { ...profile, number, random, prefix, gap };
+  const families = scenario.swarm === undefined ? [] : allowedFaults(scenario).families;
+  const retryAt = (request: string): Micros | undefined =>
+    scenario.selfCheck!.idempotent?.includes(request) ? recoveryTime(scenario) : undefined;
+  const faults = faultSubjects(round, families, retryAt);
+  // A later round has only as many seeds as the first.
+  return { ...round, subjects: [...pairSubjects(round), ...(number === 0 ? faults : random.shuffled(faults))] };
+}
+
+/** The first round starts from the set-up, the second after the first request, and the others after a few random ones. */
+function prefixOf(scenario: Scenario, number: number, random: PlanRandom): Step[] {
+  const kinds = requestKinds(scenario);
+  if (number < 2) return number === 0 ? [] : kinds[0]!.steps('c1', 0);
+  const length = random.integer(0, PREFIX_MAX);
+  return Array.from({ length }, (_, i) => random.pick(kinds).steps(random.pick(['c1', 'c2']), 4 + i)).flat();
+}

@@ -1,0 +1,80 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { compareOutcomes } from '../../checkers/outcomes/compare-outcomes.js';
+import { FieldRules } from '../../checkers/outcomes/field-rules.js';
+import { serialOrders } from '../../checkers/outcomes/serial-orders.js';
+
+const table = (name, rows, sequences?) => ({ kind: 'table' as const, node: 'db', name, rows, sequences });
+const reply = (node, row) => ({ kind: 'reply' as const, node, name: 'reply', rows: [row] });
+
+describe('outcomes with random ids', () => {
+  const outcome = (run, { parent = 'ann', balance = 10 } = {}) => [
+    table(
+      'users',
+      ['ann', 'bob'].map((name) => ({ id: `${name}-id-${run}`, name, at: `2030-01-01T00:00:0${run}Z`, dice: run })),
+    ),
+    table('posts', [{ hash: `hash-of-${run}`, data: JSON.stringify({ owner: `${parent}-id-${run}` }) }]),
+    table('log', [{ line: `${1_893_456_000_000 + run} balance ${balance}` }]),
+  ];
+  const rules = (ignore?) => new FieldRules([[outcome(1), outcome(2)]], ignore);
+  const differing = (changes, ignore?) =>
+    compareOutcomes(outcome(3, changes), outcome(1), rules(ignore))?.[0].map((row) => row.table.name);
+
+  it('are equal up to renaming, without the fields that are simply random', () => {
+    expect([differing({}), [...rules().unstable]]).toEqual([undefined, ['users.dice']]);
+  });
+  it('differ if a row points to the wrong parent', () => expect(differing({ parent: 'bob' })).toContain('posts'));
+  it('differ in a quantity beside a time', () => expect(differing({ balance: 20 })).toEqual(['log']));
+  it.each(['log', 'log.line', '*.line'])('can ignore %s', (name) =>
+    expect(differing({ balance: 20 }, [name])).toBeUndefined(),
+  );
+});
+
+describe('outcomes with sequence numbers', () => {
+  const outcome = ([a, b], { owner = a, replies = [a, b], count = 2 } = {}) => [
+    table(
+      'users',
+      [
+        { id: a, name: 'a' },
+        { id: b, name: 'b' },
+      ],
+      { id: 'users' },
+    ),
+    table('posts', [{ id: 1, owner, count }], { id: 'posts', owner: 'users' }),
+    ...replies.map((id, i) => reply(`c${i}`, { id })),
+  ];
+
+  it.each([
+    ['a gap', [1, 3], {}, true],
+    ['crossed numbers', [2, 1], {}, true],
+    ['a wrong parent', [2, 1], { owner: 1 }, false],
+    ['one number in two replies', [2, 1], { replies: [2, 2] }, false],
+    ['a count that equals a renamed number', [1, 3], { count: 3 }, false],
+  ])('with %s', (_, ids, changes, isEqual) => {
+    expect(compareOutcomes(outcome(ids, changes), outcome([1, 2]), new FieldRules([])) === null).toBe(isEqual);
+  });
+});
+
+it('any rows equal themselves in another order, and differ from fewer rows', () => {
+  const holds = (values) => {
+    const rows = values.map((value) => ({ n: 1, value }));
+    const compare = (others) => compareOutcomes([table('t', rows)], [table('t', others)], new FieldRules([]));
+    return compare(rows.toReversed()) === null && compare(rows.slice(1)) !== null;
+  };
+  fc.assert(fc.property(fc.array(fc.oneof(fc.jsonValue(), fc.json()), { minLength: 1 }), holds), { seed: 1 });
+});
+
+it('serial orders respect real time, and may leave out optional requests', () => {
+  const spans = [
+    ['a', 0, 5],
+    ['b', 1, Infinity],
+    ['c', 6, 7],
+  ].map(([name, from, to]) => ({ name, from, to, isOptional: name === 'b' }));
+  expect(serialOrders(spans, 4).map((order) => order.map(({ name }) => name).join(''))).toEqual([
+    'abc',
+    'acb',
+    'bac',
+    'ac',
+  ]);
+  expect(serialOrders(spans, 3)).toBeNull();
+});

@@ -98,6 +98,9 @@ export class ProgramSystem implements OperatingSystem {
         process?.end === null ? familyOf(process).flatMap((one) => one.waits()) : [],
       ),
       assertions: this.hosts.flatMap(({ trouble }) => trouble.assertions),
+      childCrashes: this.hosts.flatMap(({ trouble }, index) =>
+        this.tables[index]?.restartDelay ? [] : (trouble.childCrash ?? []),
+      ),
       faultEffects: this.hosts.flatMap(({ trouble }) => trouble.faultEffects),
     };
   }

@@ -31,10 +31,14 @@ export interface FailedAssertion {
   readonly time: Micros;
 }
 
+/** An uncaught exception in a child process, whose parent may replace it without a word. */
+export type ChildCrash = Omit<FailedAssertion, 'calledAt'>;
+
 /** The trouble that an operating system has seen in its programs. */
 export interface ProgramTrouble {
   readonly waits: readonly Wait[];
   readonly assertions: readonly FailedAssertion[];
+  readonly childCrashes?: readonly ChildCrash[];
   /** The times at which a program met the late effect of a fault, such as a dead connection, or lost a packet. */
   readonly faultEffects: readonly Micros[];
 }

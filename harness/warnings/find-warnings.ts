@@ -33,6 +33,7 @@ export function findWarnings(findings: Findings): Warning[] {
     ...stalls(findings),
     ...stopped,
     ...queues(findings),
+    ...childCrashes(findings),
     ...unknownOutcomes(findings),
     ...lateViolation(findings),
   ];
@@ -73,6 +74,14 @@ function assertions(findings: Findings): Warning[] {
     const { at, ...stack } = located(frames, findings);
     const text = `an assertion failed in ${node}${all.length > 1 ? ` (${all.length} times in all)` : ''}${at}: ${oneLine(message)}`;
     return { kind: 'assertion', message: text, cause, node, time, ...stack };
+  });
+}
+
+function childCrashes(findings: Findings): Warning[] {
+  return (findings.trouble.childCrashes ?? []).map(({ node, message, time, stack: frames }) => {
+    const { at, ...stack } = located(frames, findings);
+    const text = `a child process crashed on ${node}${at}: ${oneLine(message)}`;
+    return { kind: 'error', message: text, cause: atLine(frames) || errorKey(message), node, time, ...stack };
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../engine/programs/operating-system.js';
-import type { FailedAssertion } from '../../engine/programs/wait.js';
+import type { ChildCrash, FailedAssertion } from '../../engine/programs/wait.js';
 import { US_PER_MS, type Micros } from '../../engine/time.js';
 
 const ASSERTIONS_MAX = 1000;
@@ -8,6 +8,8 @@ const EFFECT_INTERVAL_MIN: Micros = 10 * US_PER_MS;
 /** Keeps the parts of `ProgramTrouble` that must outlive the processes of a host. */
 export class TroubleLog {
   readonly assertions: FailedAssertion[] = [];
+  /** The first one. */
+  childCrash: ChildCrash | undefined;
   readonly faultEffects: Micros[] = [];
 
   constructor(private readonly host: { readonly name: string; readonly cluster: Cluster }) {}

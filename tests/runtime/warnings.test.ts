@@ -41,6 +41,14 @@ describe('an error', () => {
     ]);
   });
 
+  it.each([
+    ['violation', [expect.stringMatching(/^error: a child process crashed on n1, at child.js:1: .*Error: oops$/)]],
+    ['restart', []],
+  ])('in a child process counts with onFailure: %s', async (onFailure, expected) => {
+    const files = { 'main.js': 'require("child_process").fork("child.js");', 'child.js': 'throw new Error("oops");' };
+    expect(await warnings(runPrograms(files, { define: { onFailure } }))).toEqual(expected);
+  });
+
   it('is excused by a fault', async () => {
     const { result, warnings } = await run('response.end();', CLIENT, LOSS);
     expect([result.history.some(({ type }) => type === 'info'), warnings]).toEqual([true, []]);

@@ -6,10 +6,11 @@ import { readTree } from './repository.js';
 
 /** Flags of Node.js, npm, TypeScript and Cargo that the sources mention. */
 const FOREIGN =
-  /^--(?:max-old-space-size|no-addons|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|save-dev|prefix|target)$/;
+  /^--(?:max-old-space-size|no-addons|disable-wasm-trap-handler|(?:experimental-)?permission|allow-(?:fs-read|worker)|inspect(?:-port)?|input-type|loader|save-dev|prefix|target)$/;
 const SOURCE = /^(?!tests\/|bench\/|bin\/|tools\/)[^.]+\/.+\.tsx?$/;
 /** Files that hold the command line of another program, such as `redis-server` or `cargo`. */
-const OTHER_PROGRAM = /^runtime\/(services\/[\w-]+\/real[-/][\w-]+|wasm\/rust\/(asyncify|cargo-project))\.ts$/;
+const OTHER_PROGRAM =
+  /^runtime\/(javascript\/commands\/[\w-]+|services\/[\w-]+\/real[-/][\w-]+|wasm\/rust\/(asyncify|cargo-project))\.ts$/;
 const COMMENT = /^\s*(?:\/\/|\/?\*)/;
 /** Excludes decrements such as `a[--count]` and `--this.count`, CSS such as `var(--ink)`, and Mermaid's arrow `--x`. */
 const FLAG = /(?<![\w[-]|\w\()--[a-z][a-z\d-]+(?![\w-]|\.\w)/g;

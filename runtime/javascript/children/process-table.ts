@@ -7,6 +7,7 @@ import { endIfIdle } from '../process/natural-end.js';
 import { SimulatedProcess, type ProcessEnd } from '../process/simulated-process.js';
 import { captureScope, type Timeout } from '../process/timers.js';
 import { drawLatency, LATENCY } from '../threads/latency.js';
+import { thrownFrames } from '../process/call-site.js';
 
 const CHILDREN_MAX = 256;
 const START_TIME = { min: 5 * US_PER_MS, spread: 20 * US_PER_MS };
@@ -117,14 +118,14 @@ class ProcessTable {
   exitOf(child: SimulatedProcess): Exit {
     const end = child.end!;
     if (end.kind !== 'exception') return end as Exit;
-    const { cluster, machine } = child.host;
+    const { cluster, name, trouble } = child.host;
     const text = inspect(end.error);
     child.end = null;
     outputOf(child, 2).write(`${text}\n`);
     child.end = end;
     this.lastFailure = { child, time: cluster.now() };
-    const reason = `one is a violation only if the node's own process fails too; ${child.title} threw ${text.split('\n')[0]}`;
-    machine.reportNotChecked('exceptions in child processes', reason);
+    const message = `${child.title} threw ${text.split('\n')[0]}`;
+    trouble.childCrash ??= { node: name, message, stack: thrownFrames(end.error), time: cluster.now() };
     return { kind: 'exit', code: 1 };
   }
 

@@ -39,10 +39,10 @@ test("a crash can interrupt a child's step", async () => {
   expect(printed(run)).toEqual([expect.stringContaining('interrupted between create a and write a')]);
 });
 
-test("a child's exception is listed, and is named if the parent fails too", async () => {
+test("a child's exception is a warning, and is named if the parent fails too", async () => {
   const survived = await withChild("throw new Error('broken')");
   expect(survived.result.violations).toEqual([]);
-  expect(JSON.stringify(survived.coverage)).toContain('child.js threw Error: broken');
+  expect(JSON.stringify(survived.warnings)).toContain('child.js threw Error: broken');
   const failed = await withChild("throw new Error('broken')", {}, "child.on('exit', (code) => process.exit(code))");
   expect(failed.result.violations[0]!.message).toMatch(/main\.js exited with status 1, after .*child\.js.*broken/);
 });

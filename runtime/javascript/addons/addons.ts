@@ -15,6 +15,8 @@ const LOCATORS: readonly (readonly [specifier: RegExp, replace: (binding: () => 
   [/^(bindings|node-gyp-build(-optional-packages)?)$/, (binding) => binding],
   [/^(@[^/]+\/)?node-pre-gyp$/, () => ({ find: () => 'addon.node' })],
 ];
+/** The functions that only tune an unsupported addon. Applications call them at their start, even if they never use it. */
+const SETTINGS = new Map([['sharp', ['cache', 'concurrency', 'simd', 'block']]]);
 const REPLACED_MODULES = new Set(ADDONS.flatMap(({ modules = {} }) => Object.keys(modules)));
 
 /**
@@ -89,7 +91,7 @@ export class Addons {
       const refusal = this.refusal(file, owner);
       if (survey.current?.tolerates(this.process.host, refusal) !== true) throw this.process.abort(refusal);
     };
-    if (!this.placeholders.has(file)) this.placeholders.set(file, placeholder(onUse));
+    if (!this.placeholders.has(file)) this.placeholders.set(file, placeholder(onUse, SETTINGS.get(owner ?? '')));
     return this.placeholders.get(file)!;
   }
 

@@ -6,7 +6,8 @@ import { programFileOf, stackSites } from '../process/call-site.js';
 import { enclosingNodes, isFunction, treeOf } from './enclosing-nodes.js';
 
 const FRAMES_MAX = 500;
-const GIVES_UP = /\bthrow\b|\breject\b|\.(exit|exitCode|fatal)\b|console\.error/;
+const GIVES_UP =
+  /\bthrow\b|\breject\b|\.(exit|exitCode|fatal)\b|console\.error|\b(cb|callback|done|next)\((e|err|error)\)/;
 const LOADS_PACKAGE = /(require|import)\(\s*['"`][^./]/;
 
 const sourceOf = cachedByPath((file) => {

@@ -1,9 +1,12 @@
 /**
  * Returns a value that stands for anything that an addon exports. It has every property, and can be extended and
  * promisified. Calling it, or converting it to a primitive or a list, calls `onUse` first.
+ *
+ * @param settings the names of members that can be called without that
  */
-export function placeholder(onUse: () => void): object {
+export function placeholder(onUse: () => void, settings: readonly string[] = []): object {
   const members = new Map<PropertyKey, unknown>([
+    ...settings.map((name) => [name, () => placeholder(onUse)] as const),
     ['then', undefined],
     ['__esModule', true],
     [Symbol.toPrimitive, () => (onUse(), '')],

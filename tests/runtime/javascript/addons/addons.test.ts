@@ -33,6 +33,7 @@ describe.each(PACKAGES)('%s', (_, own) => {
     `Promise.resolve(require('p')).catch(() => {}); console.log('ok');`,
     `import 'p'; console.log('ok');`,
     `try { require('./wrapper'); console.log('ok'); } catch { process.exit(1); }`,
+    `((cb) => { try { require('./wrapper'); } catch (e) { return cb(e); } cb('ok'); })(console.log);`,
     `import('./wrapper.js').then(() => console.log('ok')).catch(console.error);`,
   ])('can be imported: %s', async (main) => {
     expect(printed(await run(main))).toEqual(['ok']);
@@ -54,6 +55,14 @@ describe.each(PACKAGES)('%s', (_, own) => {
       hint: expect.stringContaining("replace: { 'p':") as unknown,
     });
   });
+});
+
+test('the settings of sharp are ignored, but its work is refused', async () => {
+  const run = runPrograms({
+    'main.js': `const sharp = require('sharp'); sharp.cache(false); sharp.concurrency(1);\nsharp.pipeline();`,
+    'node_modules/sharp/index.js': `module.exports = require('./a.node');`,
+  });
+  await expect(run).rejects.toThrow('main.js:2: n1 uses the native addon of sharp');
 });
 
 test('the table of addons knows packages by name', () => {

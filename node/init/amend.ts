@@ -1,6 +1,7 @@
 import { US_PER_SECOND } from '../../engine/time.js';
-import { backendOfUrl } from './connections.js';
-import { hasFailed, missingVariables, unreachable } from './diagnose.js';
+import { POSTGRES, SQLITE_DRIVERS } from './backends.js';
+import { backendOfUrl, DIALECT } from './connections.js';
+import { hasFailed, missingCode, missingVariables, unreachable } from './diagnose.js';
 import { APP_NODE, SETUP_SECONDS, type Draft } from './draft.js';
 import { madeUpValue } from './made-up-values.js';
 import type { TrialStart } from './trial-start.js';
@@ -24,6 +25,9 @@ export function amend(draft: Draft, trial: TrialStart): void {
     const value = isWanted ? draft.urlOf(backend) : name === 'PORT' ? String(draft.port) : madeUpValue(name, '');
     if (value !== undefined) draft.set(name, value);
   }
+  // The application defaults to SQLite, but only the driver for PostgreSQL is installed.
+  if (draft.find(POSTGRES) && missingCode(trial).some((name) => SQLITE_DRIVERS.includes(name)))
+    for (const name of trial.missing.variable) if (DIALECT.exec(name)?.[3]) draft.set(name, 'postgres');
   const { listening } = trial;
   const listener =
     listening.find(({ port }) => port === draft.port) ?? listening.find((one) => !one.isLoopback) ?? listening[0];

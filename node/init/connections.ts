@@ -14,7 +14,7 @@ import { isLocal, type Draft, type ServiceNode } from './draft.js';
 import { isPlaceholder } from './made-up-values.js';
 
 const DATABASE = /(^|_)(DB|DATABASE|TYPEORM)(_|$)/;
-const DIALECT = /(^|_)(DB|DATABASE|TYPEORM)(_(CLIENT|TYPE|DIALECT|DRIVER|CONNECTION|ENGINE|PROVIDER|VENDOR))?$/;
+export const DIALECT = /(^|_)(DB|DATABASE|TYPEORM)(_(CLIENT|TYPE|DIALECT|DRIVER|CONNECTION|ENGINE|PROVIDER|VENDOR))?$/;
 const URL_NAME = /_(URL|URI|DSN|CONNECTION_STRING)$/;
 const HOST_NAME = /HOST(NAME)?$/;
 /** Variables with these words name the application itself, or a page that only browsers open. */
@@ -190,7 +190,9 @@ export class Connections {
     if (signs.length === 0 || this.avoided.has(backend)) return;
     const message = `${backend.title} is not supported (${signs.join(', ')})`;
     const hasAlternative = project.uses(...POSTGRES.drivers, ...SQLITE_DRIVERS);
-    if (signs.length === 1 && (!backend.isDatabase || hasAlternative))
+    // A compose file with several databases offers a choice.
+    const isChoice = backend.isDatabase && !variable && this.services.some((one) => one.backend === POSTGRES);
+    if ((signs.length === 1 || isChoice) && (!backend.isDatabase || hasAlternative))
       notes.push(`${message}, but seems to be optional.`);
     else
       obstacles.push({

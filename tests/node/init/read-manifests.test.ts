@@ -1,11 +1,13 @@
 import { symlinkSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { amend } from '../../../node/init/amend.js';
 import { parse } from 'yaml';
 import { interpolate } from '../../../node/init/interpolate.js';
 import { Project } from '../../../node/init/project.js';
 import { readManifests } from '../../../node/init/read-manifests.js';
 import { findStart } from '../../../node/init/start-command.js';
+import { emptyTrialStart } from '../../../node/init/trial-start.js';
 import { scenarioText } from '../../../node/init/templates.js';
 import { folderWith } from '../../runtime/programs.js';
 
@@ -109,6 +111,15 @@ it('writes any value as text', () => {
   );
 });
 
+it('selects PostgreSQL if a trial lacks the driver for SQLite', () => {
+  const { draft } = derive(projectWith('pg', {}));
+  const trial = { ...emptyTrialStart(), crash: "Cannot find module 'sqlite3'" };
+  trial.missing.module.add('sqlite3');
+  trial.missing.variable.add('DB_CLIENT').add('POSTGRES_DB');
+  amend(draft, trial);
+  expect([draft.env.get('DB_CLIENT'), draft.env.get('POSTGRES_DB')]).toEqual(['postgres', undefined]);
+});
+
 describe('unsupported servers', () => {
   const files = { '.env.sample': 'DB_CLIENT=mysql2\nDB_HOST=localhost\nDB_PORT=3306\nQUEUE=amqp://localhost' };
   it('are all named', () => {
@@ -119,6 +130,10 @@ describe('unsupported servers', () => {
       'MongoDB',
       'RabbitMQ',
     ]);
+  });
+  it('are optional if the compose file also offers PostgreSQL', () => {
+    const compose = { 'compose.yaml': 'services: { a: { image: mongo }, b: { image: postgres } }' };
+    expect(derive(projectWith('mongodb pg', compose)).draft.obstacles).toEqual([]);
   });
   it.each(['pg', 'sqlite3'])('give way to %s', (driver) => {
     const { draft } = derive(projectWith(`knex mysql2 ${driver}`, files));

@@ -42,7 +42,7 @@ const images = new Map<string, ProjectImage>();
  */
 export class ProjectImage implements BaseImage {
   /** The real files and directories that are visible. */
-  private readonly mounts: string[] = [];
+  readonly mounts: string[] = [];
   /** The real directory from which the program would normally be started. */
   readonly project: string | undefined;
 

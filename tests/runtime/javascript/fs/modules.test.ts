@@ -34,6 +34,13 @@ describe('the files of a new machine', () => {
     expect(await output(body, files)).toEqual(['<p> {}', "[ 'a.html' ] 2029-01-01T00:00:00.000Z", 'ws']);
   });
 
+  test('lead from the root to the project, for globs that walk there', async () => {
+    const body = `
+      const names = __filename.split('/').slice(1);
+      console.log(names.filter((name, i) => !fs.readdirSync('/' + names.slice(0, i).join('/')).includes(name)));`;
+    expect(await output(body, PACKAGE)).toEqual(['[]']);
+  });
+
   test('exclude the rest of the real disk, and the state of earlier real runs', async () => {
     const elsewhere = folderWith({ 'package.json': '{}' });
     const paths = [elsewhere, '/etc/passwd', '/proc/self', './data/log', 'likes.txt'];

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { SLOW_TESTS } from './tests/slow-tests.js';
+import { V8_FLAGS } from './tools/v8-flags.js';
 
 /** `SOAK` multiplies the size of randomized tests, and so the timeout. Timer delays are limited to 31 bits. */
 const testTimeout = Math.min(60_000 * Number(process.env['SOAK'] ?? 1), 2 ** 31 - 1);
@@ -29,12 +30,6 @@ delete process.env['SPLITBRAIN_TEST_REPORT'];
 
 // The launcher enables Node's compile cache, but most tests start their worker threads without the launcher.
 process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/node', import.meta.url));
-
-/**
- * Tests run much code briefly, so V8's slowest compiler would optimize many functions that are about to be left. Node
- * rejects V8 flags that it does not know, so the flag is limited to the version on which it was measured.
- */
-const V8_FLAGS = parseInt(process.versions.node) === 24 ? ['--invocation-count-for-turbofan=30000'] : [];
 
 /** The projects do not extend the root's options, because an inherited `maxWorkers` would override `--maxWorkers`. */
 const PROJECT_OPTIONS = {

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { V8_FLAGS } from './v8-flags.js';
 
 const root = fileURLToPath(new URL('../', import.meta.url));
 
@@ -15,13 +16,17 @@ function run(/** @type {string} */ command, /** @type {string[]} */ ...args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
+function node(/** @type {string[]} */ ...args) {
+  run(process.execPath, ...V8_FLAGS, ...args);
+}
+
 function modifiedMs(/** @type {string} */ path) {
   return statSync(root + path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
 if (modifiedMs('site/node_modules/.package-lock.json') < modifiedMs('site/package-lock.json'))
   run('npm', 'ci', '--prefix', 'site', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund');
-run(process.execPath, 'tools/build.js', 'code', 'page');
-run(process.execPath, '--import', './tools/register-typescript.js', 'site/generate.ts');
-run(process.execPath, 'site/node_modules/vitepress/bin/vitepress.js', 'build', 'site');
+node('tools/build.js', 'code', 'page');
+node('--import', './tools/register-typescript.js', 'site/generate.ts');
+node('site/node_modules/vitepress/bin/vitepress.js', 'build', 'site');
 console.log('The site is in site/dist. `npx splitbrain open` serves it.');

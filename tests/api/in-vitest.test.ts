@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from '../cli/workplace.js';
+import { ONE_PROCESS } from './vitest-flags.js';
 
 /*
  * An end-to-end test with a protocol that loses its value. The test fails, the seed is saved next to it, and the
@@ -24,7 +25,7 @@ function vitest(env: Readonly<Record<string, string>> = {}): {
   readonly status: number | null;
   readonly output: string;
 } {
-  const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--root', place.folder];
+  const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--root', place.folder, ...ONE_PROCESS];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: place.folder,
     encoding: 'utf8',

@@ -5,44 +5,54 @@ import type { Job, ResultOf } from '../../node/pool/jobs.js';
 
 const { WorkerPool } = (await import(new URL('../../dist/cli/main.js', import.meta.url).href)) as typeof Main;
 
+let log: (text: string) => void;
+
+/** Built-in code is never edited, so this pool keeps its optimized code for as long as the process lives. */
+const builtInPool = new WorkerPool({ onLog: (text) => log(text) });
+const BUILT_IN_KINDS: readonly Job['kind'][] = ['cap', 'zoo', 'generic-bug', 'generic-control'];
+const CATALOGUE_NAME = /^[\w-]+(\/[\w-]+)+$/;
+
 /** A pool that knows when its workers would behave differently from those of a new command. */
 class ReusablePool extends WorkerPool {
-  /** The version of each scenario that a worker may have cached. */
-  private readonly versions = new Map<string, string | undefined>();
+  /** The working directory and the version of each scenario that a worker may have cached. */
+  private readonly cached = new Map<string, { readonly folder: string; readonly version: string | undefined }>();
 
   override submit<J extends Job>(job: J, options?: SubmitOptions): Promise<ResultOf<J>> {
+    if (isBuiltIn(job)) return builtInPool.submit(job, options);
     for (const target of cachedTargets(job))
-      if (!this.versions.has(target)) this.versions.set(target, versionOf(target));
+      if (!this.cached.has(target)) this.cached.set(target, { folder: process.cwd(), version: codeVersion(target) });
     return super.submit(job, options);
   }
 
   get isStale(): boolean {
-    return [...this.versions].some(([target, version]) => versionOf(target) !== version);
+    // A scenario from another folder matters only if its path also names a file in this one.
+    return [...this.cached].some(
+      ([target, { folder, version }]) => codeVersion(target) !== (folder === process.cwd() ? version : undefined),
+    );
   }
+}
+
+function isBuiltIn(job: Job): boolean {
+  const targets = 'target' in job ? [job.target] : cachedTargets(job);
+  return targets.length === 0 ? BUILT_IN_KINDS.includes(job.kind) : targets.every((one) => CATALOGUE_NAME.test(one));
 }
 
 /** Returns the scenarios that a worker keeps loaded after this job. */
 function cachedTargets(job: Job): readonly string[] {
-  if (job.kind === 'seeds') return [job.target];
+  if (job.kind === 'seeds' || job.kind === 'planner') return [job.target];
+  if (job.kind === 'counterexample') return [job.source.target];
   if ('targets' in job) return job.targets;
   const repros = job.kind === 'repros' ? job.repros : 'repro' in job ? [job.repro] : [];
   return repros.map(({ file, scenario }) => file ?? scenario);
 }
 
-/** Identifies the code that a target refers to in the working directory. A catalogue name has no version. */
-function versionOf(target: string): string | undefined {
-  const version = codeVersion(target);
-  return version && `${process.cwd()} ${version}`;
-}
-
 let pool: ReusablePool | undefined;
-let log: (text: string) => void;
 /** A pool prints each warning only once, so it cannot serve another command after a warning. */
 let hasWarned = false;
 
 /**
  * Returns the worker pool for the next in-process command. Starting a worker takes about a second, so all tests in a
- * process share one pool. It is replaced when a scenario that it has cached is edited, or is in another folder.
+ * process share one pool. It is replaced when a scenario that it has cached has changed.
  *
  * @param onLog receives what the workers print during this command
  */

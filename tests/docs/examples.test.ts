@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ONE_PROCESS } from '../api/vitest-flags.js';
 import { readTree, type Tree } from '../tidy/repository.js';
 import { examplesOf } from './examples.js';
 import { ReaderProject, type Outcome } from './reader-project.js';
@@ -89,7 +90,7 @@ describe('the instructions for readers', () => {
   it('the tests of the tutorial and of `splitbrain new` pass', { timeout: TIMEOUT_MS }, () => {
     const tests = examples.filter(({ path }) => path.endsWith('.test.ts')).map(({ path }) => path);
     expect(tests.length).toBeGreaterThan(0);
-    const { status, output } = project.type(`npx vitest run my-register ${tests.join(' ')}`);
+    const { status, output } = project.type(['npx vitest run my-register', ...tests, ...ONE_PROCESS].join(' '));
     expect(status, output).toBe(0);
     expect(output).toMatch(new RegExp(`Test Files .*${tests.length + 1} passed`));
   });

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { V8_FLAGS } from '../../tools/v8-flags.js';
 import { observed } from './observed.js';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -41,7 +42,9 @@ export class ReaderProject {
       dependencies: Record<string, string>;
     };
     for (const name of [...Object.keys(dependencies), '@types', 'fast-check', 'typescript-native', 'vitest']) {
-      symlinkSync(join(root, 'node_modules', name), join(this.folder, 'node_modules', name));
+      const link = join(this.folder, 'node_modules', name);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(join(root, 'node_modules', name), link);
     }
     mkdirSync(join(this.folder, 'node_modules/.bin'));
     symlinkSync('../splitbrain/bin/splitbrain.js', join(this.folder, 'node_modules/.bin/splitbrain'));
@@ -77,7 +80,7 @@ export class ReaderProject {
     const names = new Map([...files.keys()].map((path) => [path, `ran/${path.replace(/\.tsx?$/, '.js')}`]));
     for (const [path, text] of files) this.write(names.get(path)!, observed(text));
     this.write('examples.json', JSON.stringify([...names.values()]));
-    this.must(process.execPath, [fileURLToPath(new URL('run-examples.js', import.meta.url)), this.folder]);
+    this.must(process.execPath, [...V8_FLAGS, fileURLToPath(new URL('run-examples.js', import.meta.url)), this.folder]);
     const outcomes = JSON.parse(readFileSync(join(this.folder, 'outcomes.json'), 'utf8')) as Record<string, Outcome>;
     return new Map([...names].map(([path, name]) => [path, outcomes[name]!]));
   }

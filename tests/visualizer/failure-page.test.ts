@@ -168,19 +168,12 @@ until: 9s`,
   });
 
   it('explains an explored counterexample, and names built-in sources as the terminal does', async () => {
-    const { stdout } = await place.run([
-      'explore',
-      'raft/happy-path',
-      '--bug',
-      'forgets-vote',
-      '--bound',
-      'requests=0',
-      '--workers',
-      '1',
-    ]);
+    // Written by `splitbrain explore raft/happy-path --bug forgets-vote --bound requests=0`.
+    const repro = place.write('explored.json', readFileSync(new URL('explored-repro.json', import.meta.url)));
+    const { stdout } = await place.run(['explain', repro]);
     expect(stdout).toContain(' splitbrain/protocols/raft/restart.ts:');
     expect(stdout).not.toContain(ROOT);
-    await open('replay', /replay (\S+)/.exec(stdout)![1]!);
+    await open('replay', repro);
     await click(/restarts after a crash/);
     expect(await region('Source').locator('header code').innerText()).toMatch(
       /^splitbrain\/protocols\/raft\/restart.ts:/,

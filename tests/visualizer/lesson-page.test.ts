@@ -13,7 +13,9 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
   beforeAll(async () => {
     const [launched, html] = await Promise.all([launchBrowser(), shippedPage()]);
     browser = launched;
-    opened = await openPage(browser, embedLesson(html, { file: 'mine.md', text: lessonToStart('mine') }));
+    // Each intervention repeats the run, and the lesson shows only its beginning.
+    const text = lessonToStart('mine').replace('seed: 1', '$&\nset: { until: 2 s }');
+    opened = await openPage(browser, embedLesson(html, { file: 'mine.md', text }));
     ({ page } = opened);
     await page.getByRole('heading', { name: 'Look' }).waitFor();
   });

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
-import { getOrInsert } from '../../checkers/maps.js';
 import { readRepro, runRepro } from '../../search/index.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { openRun, runScenario, traceFooter, traceHeader, type Scenario } from '../../harness/index.js';
@@ -14,8 +13,8 @@ import { Workplace } from '../cli/workplace.js';
 import {
   browserMissing,
   digestIn,
+  follow,
   launchBrowser,
-  openAddress,
   openPage,
   settle,
   shippedPage,
@@ -23,6 +22,8 @@ import {
 } from './page-browser.js';
 
 const scenario = scenarioNamed('raft/bug-stale-read') as Scenario;
+/** Keeps the Stage from playing by itself, which would occupy a core. */
+const STILL = { reducedMotion: 'reduce' } as const;
 
 function recordOfRun(seed: string): PageRecord {
   const run = openRun(scenario, { seed, bug: 'reads-local', trace: 'states', speed: 'recorded' }).finish();
@@ -36,16 +37,16 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   let html: string;
   let opened: OpenedPage;
 
-  const pages = new Map<string, string>();
-  const pageOf = (seed: string): string => getOrInsert(pages, seed, () => embedRun(html, recordOfRun(seed)));
-  const inspect = (seed: string, options = {}): Promise<OpenedPage> =>
-    openPage(browser, pageOf(seed), options, '#view=inspect');
+  const record = recordOfRun('2');
+  const inspect = (options = {}): Promise<OpenedPage> =>
+    openPage(browser, embedRun(html, record), options, '#view=inspect');
+  const reset = (address = '#view=inspect'): Promise<OpenedPage> => follow(opened.page, address).then(() => opened);
 
   beforeAll(async () => {
     [browser, html] = await Promise.all([launchBrowser(), shippedPage()]);
-    opened = await inspect('1');
+    opened = await inspect();
   });
-  afterAll(() => browser.close());
+  afterAll(() => opened.close().finally(() => browser.close()));
 
   const branches = (page: Page): Promise<string[]> => page.locator('.branch-list button').allInnerTexts();
   /** Waits until there are `count` branches and the newest is drawn. */
@@ -108,11 +109,10 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.getByRole('combobox', { name: 'request' }).selectOption('addServer');
     await page.getByRole('button', { name: 'send', exact: true }).click();
     expect(await page.getByRole('alert').innerText()).toBe('server: enter a value');
-    await opened.close();
   });
 
   it('updates all panels for a new branch', async () => {
-    const { page, complaints, close } = await inspect('2');
+    const { page, complaints } = await reset();
     const [from, to] = await Promise.all(
       [/^n2: leader/, /^n1: leader/].map((name) => page.getByRole('button', { name }).boundingBox()),
     );
@@ -145,11 +145,10 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
       await changed(page, count);
     }
     expect(complaints).toEqual([]);
-    await close();
   });
 
   it('applies the action of each fault key to the selected node', async () => {
-    const { page, close } = await inspect('2');
+    const { page } = await reset();
     const actions = { f: 'pause n2', x: 'partition {n2} | {n1 n3}', j: 'clock', w: 'crash n2' };
     await page.keyboard.press('2');
     for (const [i, [key, says]] of Object.entries(actions).entries()) {
@@ -158,11 +157,10 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
       expect((await branches(page))[i + 1], key).toContain(says);
       await page.getByRole('button', { name: 'original run' }).click();
     }
-    await close();
   });
 
   it('delivers, drops or duplicates a pending message', async () => {
-    const { page, close } = await inspect('2');
+    const { page } = await reset();
     await page.keyboard.press('Home');
     await page.getByRole('searchbox').fill('RequestVote kind:send');
     await page.getByRole('button', { name: 'next', exact: true }).click();
@@ -175,7 +173,6 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
       await page.getByRole('button', { name: 'original run' }).click();
     }
     expect(digests.size).toBe(4);
-    await close();
   });
 
   it('delays a message when its arrowhead is dragged to a later time', async () => {
@@ -183,9 +180,9 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     const { time, node } = [...result.trace!.events(['deliver'])].find(({ name }) => name === 'RequestVote')!;
     // Centre a 20 ms window on the delivery.
     const view = `at=${time}&axis=time&from=${time - 10_000}&to=${time + 10_000}`;
-    const { page, close } = await openAddress(browser, `#scenario=${scenario.name}&seed=2&${view}`);
+    const { page } = await reset(`#scenario=${scenario.name}&seed=2&${view}`);
     const box = (await page.locator('.space-time canvas').last().boundingBox())!;
-    const model = buildRunModel(recordOfRun('2'));
+    const model = buildRunModel(record);
     const axis = createAxis(model);
     axis.show(time - 10_000, time + 10_000);
     const geometry = geometryOf(model, axis, box.width, box.height);
@@ -200,22 +197,21 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     const { interventions } = readRepro(await readFile(await (await saved).path(), 'utf8'), 'saved.json');
     expect(interventions).toMatchObject([{ do: 'delay', message: expect.stringContaining('RequestVote') as string }]);
     expect(Math.abs((interventions![0] as { until: number }).until - time - 8_000)).toBeLessThan(100);
-    await close();
   });
 
   it('shows the same verdicts as Node for other seeds, and opens them', async () => {
-    const { page, close } = await inspect('2');
+    const { page } = await reset();
     await page.getByRole('button', { name: 'other seeds' }).click();
     const third = page.getByRole('link', { name: /^seed 3: / });
     const { verdict, result } = runScenario(scenario, { seed: '3', bug: 'reads-local' });
     expect(await third.getAttribute('aria-label')).toContain(`seed 3: ${verdict}`);
     await third.click();
     await expect.poll(() => digestIn(page), { timeout: 30_000 }).toBe(result.digest);
-    await close();
   });
 
   it('keeps menus on a phone screen and closes them; presentation mode shows the cluster', async () => {
-    const { page, close } = await inspect('2', { viewport: { width: 390, height: 844 } });
+    const { page } = await reset();
+    await page.setViewportSize({ width: 390, height: 844 });
     for (const [name, menu] of [
       ['export', '.menu ul'],
       ['other seeds', '.seeds ol'],
@@ -236,12 +232,11 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     );
     expect(picture!.height).toBeGreaterThan(150);
     expect(buttons!.y + buttons!.height).toBeLessThanOrEqual(panel!.y + panel!.height);
-    await close();
   });
 
   it('partitions on a horizontal swipe and scrolls on a vertical one', async () => {
     const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
-    const { page, close } = await inspect('2', phone);
+    const { page, close } = await inspect(phone);
     const touch = await page.context().newCDPSession(page);
     const swipe = async (along: (share: number) => { readonly x: number; readonly y: number }): Promise<void> => {
       await touch.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [along(0)] });
@@ -263,8 +258,8 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   it("runs a user's protocol and saves a branch that can be replayed", async () => {
     const place = new Workplace();
     await place.run(['new', 'my-register']);
-    await place.run(['run', 'my-register/scenario.ts', '--html', 'own.html']);
-    const { page, complaints, close } = await openPage(browser, await readFile(place.path('own.html'), 'utf8'));
+    await place.run(['run', 'my-register/scenario.ts', '--set', 'until=4s', '--html', 'own.html']);
+    const { page, complaints, close } = await openPage(browser, await readFile(place.path('own.html'), 'utf8'), STILL);
     await page.getByRole('button', { name: /^n2: / }).click();
     await page.keyboard.press('c');
     await changed(page, 2);
@@ -279,7 +274,7 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
   });
 
   it('shows the catalogue if no run is embedded, and restores the time from a link', async () => {
-    const { page, close } = await openPage(browser, html);
+    const { page, close } = await openPage(browser, html, STILL);
     await page.getByRole('searchbox').fill('two-generals lossy');
     await page.getByRole('link', { name: 'two-generals/lossy-messengers' }).click();
     await expect.poll(() => page.locator('h1').innerText(), { timeout: 30_000 }).toBe('two-generals/lossy-messengers');
@@ -291,7 +286,6 @@ describe.skipIf(browserMissing)('interactive runs in the visualizer', () => {
     await page.goto('about:blank');
     await page.goto(address);
     await expect.poll(() => page.locator('.clock').innerText(), { timeout: 30_000 }).toBe(instant);
-    await page.goto('about:blank');
     await page.goto(`${address.replace(/at=\d+/, 'at=99000000')}&node=n9`);
     await expect
       .poll(() => page.locator('.notices').allInnerTexts(), { timeout: 30_000 })

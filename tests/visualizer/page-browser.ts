@@ -40,6 +40,18 @@ export async function openAddress(browser: Browser, address: string): Promise<Op
   return opened;
 }
 
+/** Follows a link to a run within an open page. That resets the view, and is much cheaper than opening a new page. */
+export async function follow(page: Page, address: string): Promise<void> {
+  const old = await page.locator('main').elementHandle();
+  await page.evaluate((hash) => {
+    // The page may already have this address.
+    history.replaceState(null, '', '#');
+    location.hash = hash;
+  }, address);
+  await page.waitForFunction((main) => !main!.isConnected, old);
+  await settle(page);
+}
+
 /** Returns the digest of the displayed run. */
 export function digestIn(page: Page): Promise<string | null> {
   return page

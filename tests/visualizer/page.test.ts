@@ -1,7 +1,15 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Browser, Page } from 'playwright-core';
 import { embedRun, type PageRecord } from '../../report/embed/embed-run.js';
-import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
+import {
+  browserMissing,
+  follow,
+  launchBrowser,
+  openPage,
+  settle,
+  shippedPage,
+  type OpenedPage,
+} from './page-browser.js';
 import { recordedRun } from './recorded-run.js';
 
 const record = recordedRun();
@@ -10,19 +18,22 @@ const eventsInAll = record.events.length;
 describe.skipIf(browserMissing)('the visualizer', () => {
   let browser: Browser;
   let html: string;
+  let shared: OpenedPage;
 
   beforeAll(async () => {
     [browser, html] = await Promise.all([launchBrowser(), shippedPage()]);
+    shared = await open(record);
   });
-  afterAll(() => browser.close());
+  afterAll(() => shared.close().finally(() => browser.close()));
 
   const open = (record: PageRecord): Promise<OpenedPage> =>
     openPage(browser, embedRun(html, record), {}, '#view=inspect');
+  const reset = (): Promise<OpenedPage> => follow(shared.page, '#view=inspect').then(() => shared);
   const sentence = (page: Page): Promise<string> => page.getByTestId('event-sentence').innerText();
   const eventNumber = (page: Page): Promise<string> => page.getByTestId('event-number').innerText();
 
   it('loads from a file without console errors or network requests', async () => {
-    const { page, complaints, requests, close } = await open(record);
+    const { page, complaints, requests } = shared;
     await expect.poll(() => page.title()).toContain('raft/stale-read');
     expect(await page.getByTestId('verdict').innerText()).toMatch(/violation.*linearizable/s);
     await page.getByRole('button', { name: 'Play' }).click();
@@ -30,11 +41,10 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     expect(complaints).toEqual([]);
     // The only request is for the page itself.
     expect(requests).toHaveLength(1);
-    await close();
   });
 
   it('opens a failing run at its violation and shows the causal chain', async () => {
-    const { page, close } = await open(record);
+    const { page } = await reset();
     expect(await sentence(page)).toBe('c2 completes read x 1');
     const why = await page.locator('.why li .grow').allInnerTexts();
     expect(why).toEqual([
@@ -44,7 +54,6 @@ describe.skipIf(browserMissing)('the visualizer', () => {
       'because c2 sends request:read to n2',
       'because c2 invokes read x',
     ]);
-    await close();
   });
 
   it('limits panel heights on a narrow screen and does not overflow', async () => {
@@ -66,7 +75,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
   });
 
   it('steps forward and back by keyboard, showing each state and its changes', async () => {
-    const { page, close } = await open(record);
+    const { page } = await reset();
     await page.getByRole('button', { name: 'fields' }).click();
     await page.keyboard.press('Home');
     await settle(page);
@@ -74,7 +83,8 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     const seen: string[] = [];
     const look = async (): Promise<string> => {
       await settle(page);
-      return `${await eventNumber(page)} | ${await sentence(page)} | ${await page.locator('#state-panel').innerText()}`;
+      const parts = page.locator('[data-testid=event-number], [data-testid=event-sentence], #state-panel');
+      return (await parts.allInnerTexts()).join(' | ');
     };
     for (let step = 0; step < 20; step += 1) {
       await page.keyboard.press('ArrowRight');
@@ -91,11 +101,10 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     await page.keyboard.press('End');
     await settle(page);
     expect(await eventNumber(page)).toBe(`event ${eventsInAll} of ${eventsInAll}`);
-    await close();
   });
 
   it('plays and pauses with the space bar, also after a click', async () => {
-    const { page, close } = await open(record);
+    const { page } = await reset();
     await page.getByRole('button', { name: 'partition {n1 n2}' }).first().click();
     const before = await eventNumber(page);
     await page.keyboard.press(' ');
@@ -105,11 +114,10 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     const paused = await eventNumber(page);
     await page.waitForTimeout(100);
     expect(await eventNumber(page)).toBe(paused);
-    await close();
   });
 
   it('highlights the inconsistent operation in text and in the diagram', async () => {
-    const { page, close } = await open(record);
+    const { page } = await reset();
     const marked = page.getByTestId('marked-operations');
     expect(await marked.innerText()).toMatch(/read x → 1 by c2 is inconsistent/);
     await page.keyboard.press('Home');
@@ -117,7 +125,6 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     await settle(page);
     expect(await sentence(page)).toBe('c2 completes read x 1');
     expect(await markPixels(page)).toBeGreaterThan(20);
-    await close();
 
     const unmarked = await open({ ...record, footer: { ...record.footer, violations: [] } });
     await settle(unmarked.page);
@@ -143,7 +150,7 @@ describe.skipIf(browserMissing)('the visualizer', () => {
   });
 
   it("shows a node's final role", async () => {
-    const { page, complaints, close } = await open(record);
+    const { page, complaints } = await reset();
     await page.keyboard.press('End');
     await page.getByRole('button', { name: 'fields' }).click();
     await page.getByRole('tab', { name: 'n1' }).click();
@@ -151,7 +158,6 @@ describe.skipIf(browserMissing)('the visualizer', () => {
     const last = record.events.findLast(({ node, role }) => node === 'n1' && role !== undefined)?.role;
     expect(await page.locator('#state-panel').innerText()).toContain(`${last?.name}, term ${last?.term}`);
     expect(complaints).toEqual([]);
-    await close();
   });
 
   it('shows the reproduce command, and how to record missing states', async () => {

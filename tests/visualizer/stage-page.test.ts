@@ -3,7 +3,15 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runScenario, withSettings, type Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { accessibilityViolations } from './accessibility.js';
-import { browserMissing, digestIn, launchBrowser, openAddress, settle, type OpenedPage } from './page-browser.js';
+import {
+  browserMissing,
+  digestIn,
+  follow,
+  launchBrowser,
+  openAddress,
+  settle,
+  type OpenedPage,
+} from './page-browser.js';
 
 const SCREENS = [
   { width: 1280, height: 720 },
@@ -48,13 +56,6 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   const button = (name: string | RegExp) => page.getByRole('button', { name, exact: true });
   const clock = (): Promise<string> => page.locator('.clock').innerText();
   const poll = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
-
-  async function follow(hash: string): Promise<void> {
-    const old = (await page.locator('main').elementHandle())!;
-    await page.evaluate((hash) => (location.hash = hash), hash);
-    await poll(() => old.evaluate((main) => main.isConnected)).toBe(false);
-    await settle(page);
-  }
 
   async function onEachScreen(check: (isPhone: boolean) => Promise<void>): Promise<void> {
     for (const screen of SCREENS) {
@@ -106,7 +107,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   });
 
   it('keeps a request to a busy client when a crash is added next', async () => {
-    await follow('#scenario=raft/happy-path&seed=1&set.until=1500ms&view=stage&at=1000000');
+    await follow(page, '#scenario=raft/happy-path&seed=1&set.until=1500ms&view=stage&at=1000000');
     await page.keyboard.press('a');
     await page.getByRole('combobox', { name: 'request' }).selectOption('write');
     await page.getByRole('textbox', { name: 'value' }).fill('901');
@@ -118,7 +119,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   });
 
   it('shows all five Raft logs and covers no control', async () => {
-    await follow('#scenario=raft/intro&view=stage&at=600000');
+    await follow(page, '#scenario=raft/intro&view=stage&at=600000');
     await onEachScreen(async () => {
       expect(await page.locator('[data-log]:visible').count()).toBe(5);
       expect(await covered(page, '[data-log], .stage-caption', false)).toEqual([]);
@@ -138,7 +139,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   });
 
   it('covers no control in Inspect, even below a long description', async () => {
-    await follow('#scenario=outages/github-2018&set.until=12s&at=10500000&node=east');
+    await follow(page, '#scenario=outages/github-2018&set.until=12s&at=10500000&node=east');
     await onEachScreen(async (isPhone) => {
       expect(await button('crash').count()).toBe(1);
       expect(await covered(page, '.manual-controls button', isPhone)).toEqual([]);
@@ -147,7 +148,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   });
 
   it('covers no control in a lesson', async () => {
-    await follow('#lesson=a-commit&step=2');
+    await follow(page, '#lesson=a-commit&step=2');
     await page.keyboard.press('1');
     await button('crash').waitFor();
     await onEachScreen(async (isPhone) => {
@@ -157,14 +158,14 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   });
 
   it('reveals a violation only when playback reaches it', async () => {
-    await follow('#scenario=two-generals/intro');
+    await follow(page, '#scenario=two-generals/intro');
     expect(await page.locator('[data-testid=verdict], .track-violation').count()).toBe(0);
     await page.keyboard.press('End');
     expect(await page.getByTestId('verdict').innerText()).toContain('violated');
   });
 
   it('continues a run that has ended', async () => {
-    await follow('#scenario=raft/intro&set.until=300ms');
+    await follow(page, '#scenario=raft/intro&set.until=300ms');
     await page.keyboard.press('End');
     await button('run longer').click();
     await poll(() => page.url()).toMatch(/set\.until=600ms&view=stage&at=300000/);
@@ -173,7 +174,7 @@ describe.skipIf(browserMissing)('the Stage', { timeout: 60_000 }, () => {
   it('plays in an embedded page without taking the focus or scrolling', async () => {
     await page.emulateMedia({ reducedMotion: 'no-preference' });
     await page.setViewportSize({ width: 620, height: 460 });
-    await follow('#scenario=raft/intro&embed=1');
+    await follow(page, '#scenario=raft/intro&embed=1');
     await button('Pause').waitFor();
     expect(await page.locator('.stage-header').isVisible()).toBe(false);
     expect(await covered(page, `${CONTROLS}, [data-log]`, false)).toEqual([]);

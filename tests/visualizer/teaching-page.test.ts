@@ -1,11 +1,17 @@
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
+import { Workplace } from '../cli/workplace.js';
+import {
+  browserMissing,
+  follow,
+  launchBrowser,
+  openPage,
+  settle,
+  shippedPage,
+  type OpenedPage,
+} from './page-browser.js';
 
 const SCREEN = { width: 1280, height: 720 };
 const DARK_PANEL = [24, 30, 38];
@@ -14,10 +20,10 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   let browser: Browser;
   let opened: OpenedPage;
   let page: Page;
-  let folder: string;
+  let place: Workplace;
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'splitbrain-class-'));
+    place = new Workplace();
     browser = await launchBrowser();
     opened = await openPage(browser, await shippedPage(), {
       viewport: SCREEN,
@@ -29,7 +35,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   afterAll(async () => {
     await opened.close();
     await browser.close();
-    rmSync(folder, { recursive: true });
+    await place.remove();
   });
 
   const button = (name: string) => page.getByRole('button', { name, exact: true });
@@ -37,15 +43,8 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   const factsOf = (node: string): Promise<string[]> => texts(`.node[aria-label^="${node}:"] .node-fact`);
   const caption = (text: string): Promise<void> => page.locator('.stage-caption', { hasText: text }).waitFor();
 
-  async function follow(hash: string): Promise<void> {
-    const old = await page.locator('main').elementHandle();
-    await page.evaluate((hash) => (location.hash = hash), hash);
-    await page.waitForFunction((main) => !main!.isConnected, old);
-    await settle(page);
-  }
-
   it('shows the votes, and each leader’s indexes, during a partition', async () => {
-    await follow('#scenario=raft/bug-stale-read&view=stage&at=650000');
+    await follow(page, '#scenario=raft/bug-stale-read&view=stage&at=650000');
     expect(await texts('.node-fact')).toEqual(['voted for n1', 'voted for n2', 'voted for n2']);
     expect((await texts('.fact-tables :is(th, td)')).join(' ')).toBe(
       'leader n1 n2 n3 nextIndex 2 2 matchIndex 1 1 leader n2 n1 n3 nextIndex 3 4 matchIndex 0 3',
@@ -53,7 +52,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('shows Paxos’s ballots, and that both clients get the same value', async () => {
-    await follow('#lesson=paxos&step=4');
+    await follow(page, '#lesson=paxos&step=4');
     expect(await factsOf('n3')).toEqual(['promised 2.n2', 'accepted A in 1.n1']);
     await page.keyboard.press('End');
     await caption('The value A is chosen');
@@ -61,7 +60,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('shows each participant’s phase, even after it has forgotten the transaction', async () => {
-    await follow('#scenario=two-phase-commit/intro&view=stage&at=240000');
+    await follow(page, '#scenario=two-phase-commit/intro&view=stage&at=240000');
     expect(await factsOf('n2')).toEqual(['phase prepared']);
     await page.keyboard.press('End');
     await caption('the second aborted');
@@ -69,7 +68,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('plays Two Generals through to its lesson', async () => {
-    await follow('#scenario=two-generals/intro&view=stage&at=119000');
+    await follow(page, '#scenario=two-generals/intro&view=stage&at=119000');
     await button('Play').click();
     await page.getByText('slow motion').waitFor();
     await button('play again').waitFor();
@@ -77,12 +76,12 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('narrates the component of a lesson', async () => {
-    await follow('#lesson=resharding&step=4');
+    await follow(page, '#lesson=resharding&step=4');
     await caption('route-2 finds a tombstone');
   });
 
   it('fills the screen with large text when presenting', async () => {
-    await follow('#scenario=raft/intro&view=stage&at=520000');
+    await follow(page, '#scenario=raft/intro&view=stage&at=520000');
     await button('Present').click();
     await page.waitForFunction(() => document.fullscreenElement !== null);
     await settle(page);
@@ -114,7 +113,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('saves a GIF that the browser decodes, and that rests on the result', async () => {
-    await follow('#scenario=raft/intro&set.until=130ms&view=stage');
+    await follow(page, '#scenario=raft/intro&set.until=130ms&view=stage');
     const [download] = await Promise.all([page.waitForEvent('download'), button('Save GIF').click()]);
     const frames = await page.evaluate(
       async (base64) => {
@@ -142,13 +141,13 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
   });
 
   it('copies an iframe that shows the same run, with its interventions', async () => {
-    await follow('#scenario=raft/intro&set.until=400ms&view=stage&at=200000&node=n3');
+    await follow(page, '#scenario=raft/intro&set.until=400ms&view=stage&at=200000&node=n3');
     await button('crash').click();
     await caption('n3 crashes');
     await button('Copy iframe').click();
     await page.getByText('Copied the iframe').waitFor();
-    writeFileSync(join(folder, 'slide.html'), await page.evaluate(() => navigator.clipboard.readText()));
-    await page.goto(pathToFileURL(join(folder, 'slide.html')).href);
+    writeFileSync(place.path('slide.html'), await page.evaluate(() => navigator.clipboard.readText()));
+    await page.goto(pathToFileURL(place.path('slide.html')).href);
     await page.frameLocator('iframe').getByRole('slider').press('End');
     await page
       .frameLocator('iframe')
@@ -158,14 +157,13 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
 
   it('uses the narration of the manual’s example, also after an intervention', async () => {
     const manual = readFileSync(new URL('../../docs/reference/handlers.md', import.meta.url), 'utf8');
-    writeFileSync(join(folder, 'rumour.ts'), /\/\/ rumour\.ts.*?(?=```)/s.exec(manual)![0]);
+    writeFileSync(place.path('rumour.ts'), /\/\/ rumour\.ts.*?(?=```)/s.exec(manual)![0]);
     writeFileSync(
-      join(folder, 'run.yaml'),
+      place.path('run.yaml'),
       '{ name: rumour, summary: News., protocol: ./rumour.ts, nodes: 3, until: 1s }',
     );
-    const launcher = fileURLToPath(new URL('../../bin/splitbrain.js', import.meta.url));
-    execFileSync(process.execPath, [launcher, 'run', 'run.yaml', '--html', 'run.html'], { cwd: folder });
-    await page.goto(`${pathToFileURL(join(folder, 'run.html')).href}#view=stage`);
+    expect((await place.run(['run', 'run.yaml', '--html', 'run.html'])).status).toBe(0);
+    await page.goto(`${pathToFileURL(place.path('run.html')).href}#view=stage`);
     await page.locator('.node').first().waitFor();
     expect(await factsOf('n2')).toEqual(['heard from nobody']);
     await page.keyboard.press('3');

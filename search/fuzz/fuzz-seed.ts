@@ -65,6 +65,8 @@ export interface FuzzOptions {
   readonly both?: boolean;
 }
 
+type SwarmRunOptions = Pick<FuzzOptions, 'bug' | 'host'> & { readonly warnings?: boolean };
+
 /**
  * Runs one seed, with the random faults and settings that swarm testing generates from that seed.
  *
@@ -130,7 +132,7 @@ export function runSwarm(
   scenario: Scenario,
   seed: string,
   swarm: Swarm,
-  options: Pick<FuzzOptions, 'bug' | 'host'>,
+  options: SwarmRunOptions,
   speed: 'direct' | 'recorded',
   online = canCheckOnline(scenario, options.bug),
 ): ScenarioRun {
@@ -158,7 +160,7 @@ function runOnce(
   scenario: Scenario,
   seed: string,
   swarm: Swarm,
-  options: Pick<FuzzOptions, 'bug' | 'host'> & { readonly warnings?: boolean },
+  options: SwarmRunOptions,
   speed: 'direct' | 'recorded',
   online: boolean,
 ): ScenarioRun {

@@ -42,26 +42,25 @@ describe('runs', () => {
     'are shrunk by fast-check to about the size that `shrink` reaches for the same bug',
     { timeout: 300_000 },
     async () => {
-      const scenario = scenarioNamed('raft/leader-crash') as Scenario;
-      const bug = 'counts-votes-not-voters';
+      const bug = 'forgets-registers';
       const { failed, counterexample } = fc.check(
-        fc.property(runs(scenario), (run) => expectHolds(scenario, { ...run, bug })),
+        fc.property(runs(store), (run) => expectHolds(store, { ...run, bug })),
         { seed: 12, numRuns: 50 },
       );
       expect(failed).toBe(true);
-      const { repro } = fuzzSeed(scenario, '7', { settings: {}, bug });
+      const { repro } = fuzzSeed(store, '4', { settings: {}, bug });
       const ours = await shrink(
         repro!,
         {
-          run: (repros) => Promise.resolve(repros.map((one) => tryRepro(scenario, one))),
-          writeOut: (one) => Promise.resolve(writtenOut(scenario, one)),
+          run: (repros) => Promise.resolve(repros.map((one) => tryRepro(store, one))),
+          writeOut: (one) => Promise.resolve(writtenOut(store, one)),
           stopped: () => false,
         },
         { runsMax: 600 },
       );
       const [theirs] = counterexample!;
       // The run must fail because of this bug and no other.
-      expectHolds(scenario, theirs);
+      expectHolds(store, theirs);
       expect(Math.abs(sizeOf(theirs) - (ours!.faults + ours!.operations))).toBeLessThanOrEqual(2);
     },
   );

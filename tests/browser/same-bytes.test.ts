@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
+import { build } from 'rolldown';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BROWSERS, isMissing, open, type InstalledBrowser } from './browsers.js';
 import { catalogue } from '../../scenarios/index.js';
@@ -16,11 +16,13 @@ const CHOSEN: readonly (readonly [name: string, seed: string])[] = [
   ['raft/clock-skew-lease', '3'],
 ];
 
-/** The first scenario of each protocol and every composed system, or every scenario with `SOAK=2`. */
 const scenarios = catalogue.filter(({ kind }) => kind === 'scenario');
-const others = scenarios.filter(
-  ({ protocol }, place) => SOAK > 1 || scenarios.findIndex((one) => one.protocol === protocol) === place,
-);
+const combinations = scenarios.map(({ protocol }) => {
+  const names = protocol.system?.parts.map((part) => part.protocol.name) ?? [protocol.name];
+  return [...new Set(names)].sort().join();
+});
+/** The first scenario of each combination of protocols, or every scenario with `SOAK=2`. */
+const others = scenarios.filter((_, index) => SOAK > 1 || combinations.indexOf(combinations[index]!) === index);
 const RUNS = [...CHOSEN, ...others.map(({ name }): [string, string] => [name, '1'])];
 
 /**
@@ -39,18 +41,14 @@ let runs = RUNS;
 let reported: (report: Report) => void = () => {};
 
 async function bundle(): Promise<string> {
-  const bundled = await build({
-    logLevel: 'error',
-    configFile: false,
+  const { output } = await build({
+    input: fileURLToPath(new URL('./run-in-browser.ts', import.meta.url)),
+    platform: 'browser',
+    resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
     // immer reads this variable, which web bundlers normally define.
-    define: { 'process.env.NODE_ENV': '"production"' },
-    build: {
-      write: false,
-      minify: false,
-      lib: { entry: fileURLToPath(new URL('./run-in-browser.ts', import.meta.url)), formats: ['es'], fileName: 'run' },
-    },
+    transform: { define: { 'process.env.NODE_ENV': '"production"' } },
+    write: false,
   });
-  const [{ output }] = bundled as unknown as [{ output: [{ code: string }] }];
   return output[0].code;
 }
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { toyScenario, Workplace } from './workplace.js';
 
 // The pool reads this variable once, so set it before the command is loaded.
-vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '1000'));
+vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '600'));
 
 let place: Workplace;
 beforeAll(() => {

@@ -93,7 +93,7 @@ it('a violation keeps its exit status if the output pipe is closed', async () =>
 describe.runIf(process.platform === 'linux')('standard output', () => {
   it('on a full disk gives a one-line error instead of a verdict', () => {
     const full = openSync('/dev/full', 'w');
-    const { status, stderr } = spawnSync(process.execPath, [bin, 'list'], {
+    const { status, stderr } = spawnSync(process.execPath, [bin, 'list', 'lcr/stormy'], {
       stdio: ['ignore', full, 'pipe'],
       encoding: 'utf8',
     });

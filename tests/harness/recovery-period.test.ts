@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { fuzzSeed } from '../../search/index.js';
+import { fuzzSeed, runSwarm } from '../../search/fuzz/fuzz-seed.js';
+import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { defineScenario, protocolNamed, runScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
 import { named } from '../scenarios/catalogue-runs.js';
 
@@ -50,8 +51,10 @@ describe('the recovery period', () => {
   });
 
   it('does not stop swarms from finding a system that stalls forever', () => {
+    const storm = named('raft/stormy');
+    const options = { bug: 'keeps-old-vote', warnings: false };
     const found = ['1', '2', '3', '4', '5', '6'].map(
-      (seed) => fuzzSeed(named('raft/stormy'), seed, { settings: {}, bug: 'keeps-old-vote' }).property,
+      (seed) => runSwarm(storm, seed, drawSwarm(storm, seed), options, 'direct').violations[0]?.property,
     );
     expect(
       found.filter((property) => property === 'progress' || property === 'short elections').length,

@@ -32,7 +32,9 @@ export function assertFailsWithoutGuarantee(
   const scenario = { ...original, protocol: sabotage(original.protocol) };
   const verdicts: string[] = [];
   for (const seed of seeds) {
-    const { verdict, violations } = runSwarm(scenario, seed, drawSwarm(scenario, seed), {}, 'direct', false);
+    const swarm = drawSwarm(scenario, seed);
+    // With warnings, a stuck run would be continued for a diagnosis that is not read here.
+    const { verdict, violations } = runSwarm(scenario, seed, swarm, { warnings: false }, 'direct', false);
     const [first] = violations;
     if (first && MISTAKES.includes(first.property)) throw new Error(`${scenario.name}, seed ${seed}: ${first.message}`);
     if (first !== undefined) return first.property;

@@ -6,7 +6,7 @@ import type { Repro } from '../../search/index.js';
 import { toyScenario, Workplace } from '../cli/workplace.js';
 
 // The pool reads this variable once, so set it before the pool is loaded.
-vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '1000'));
+vi.hoisted(() => (process.env['SPLITBRAIN_HANG_MS'] = '600'));
 
 it("a worker sends each handler's name only once, however many seeds it runs", async () => {
   const progress = new Int32Array(new SharedArrayBuffer(4 * SHARED.length));

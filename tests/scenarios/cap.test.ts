@@ -159,10 +159,10 @@ describe('cuts', () => {
 
 describe('measured', () => {
   const measured = new Map<unknown, CapReport>();
+  const storeOf = (name: string, configuration?: string) =>
+    capStores.find((one) => one.protocol.name === name && one.configuration === (configuration ?? one.configuration))!;
   const reportOf = (name: string, configuration?: string): CapReport => {
-    const store = capStores.find(
-      (one) => one.protocol.name === name && one.configuration === (configuration ?? one.configuration),
-    )!;
+    const store = storeOf(name, configuration);
     // Cache the reports, because two tests use the same quorum configuration.
     const report = measured.get(store) ?? measureCap(store, ['1'], () => undefined);
     measured.set(store, report);
@@ -196,7 +196,9 @@ describe('measured', () => {
   });
 
   it('majority quorums without write-back are neither fully available nor linearizable', () => {
-    expect(reportOf('quorum', 'R and W majorities').class).toBe('neither');
+    // The class does not depend on the runs that count losses, which take most of the time.
+    const majorities = { ...storeOf('quorum', 'R and W majorities'), losses: 'not counted' };
+    expect(measureCap(majorities, ['1'], () => undefined).class).toBe('neither');
     expect(reportOf('quorum', 'R = 1, W = 1').class).toBe('AP');
   });
 

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
+import { getOrInsert } from '../../checkers/maps.js';
 import type { Fault } from '../../engine/index.js';
 import {
   fuzzSeed,
@@ -17,9 +18,14 @@ import type { Scenario } from '../../harness/index.js';
 import { scenarioNamed } from '../../scenarios/index.js';
 import { SOAK } from '../checkers/soak.js';
 
+/** Several tests shrink the same failure, and so try the same candidates. */
+const outcomes = new Map<string, ReturnType<typeof tryRepro>>();
+afterAll(() => outcomes.clear());
+
 function hostFor(scenario: Scenario): ShrinkHost {
+  const outcomeOf = (repro: Repro) => getOrInsert(outcomes, JSON.stringify(repro), () => tryRepro(scenario, repro));
   return {
-    run: (repros) => Promise.resolve(repros.map((repro) => tryRepro(scenario, repro))),
+    run: (repros) => Promise.resolve(repros.map(outcomeOf)),
     writeOut: (repro) => Promise.resolve(writtenOut(scenario, repro)),
     stopped: () => false,
   };

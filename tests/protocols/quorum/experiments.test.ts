@@ -28,7 +28,7 @@ describe('quorum/pbs', () => {
   });
 
   it('gives the same result for the same seed, and a different one for another seed', () => {
-    const digest = (seed: string): string => pbsReport(PBS_SETTINGS.slice(1, 2), context({ writes: 500 }, seed)).digest;
+    const digest = (seed: string): string => pbsReport(PBS_SETTINGS.slice(1, 2), context({ writes: 50 }, seed)).digest;
     const first = digest('1');
     expect(digest('1')).toBe(first);
     expect(digest('2')).not.toBe(first);

@@ -55,10 +55,12 @@ export class JobWatchdog {
     if (this.stopping.look(this.at(SHARED.stop), use, observedMs) !== null)
       throw new WorkerFailure(`the ${this.job.kind} did not stop when it was cancelled`, 0);
     const isHashing = handler > 0 && this.at(SHARED.hashing) === step + 1;
+    // A large application loads thousands of modules in one step, so each new file restarts the limits.
+    const files = this.at(SHARED.files);
     const lost =
       this.hashing.look(isHashing ? step + 1 : 0, use, observedMs) ??
-      this.steps.look(handler > 0 && !isHashing ? step + 1 : 0, use, observedMs) ??
-      this.loading.look(handler === LOADING ? 1 : 0, use, observedMs);
+      this.steps.look(handler > 0 && !isHashing ? step + files + 1 : 0, use, observedMs) ??
+      this.loading.look(handler === LOADING ? files + 1 : 0, use, observedMs);
     // A debugger can also attach to a process that is already running.
     if (lost === null || isDebugged()) return;
     throw handler === LOADING

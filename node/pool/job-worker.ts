@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { hashActivity } from '../../runtime/system/tool-activity.js';
+import { hashActivity, loadActivity } from '../../runtime/system/tool-activity.js';
 import { ReadRecorder } from '../loading/read-recorder.js';
 import { watchAmbientCalls } from './ambient-calls.js';
 import { jobContext, runJob, type RunningJob } from './job-runner.js';
@@ -33,6 +33,7 @@ const context = jobContext(progress, post, { now: performance.now.bind(performan
 
 Atomics.store(progress, SHARED.thread, threadId());
 hashActivity.subscribe(() => void Atomics.store(progress, SHARED.hashing, Atomics.load(progress, SHARED.steps) + 1));
+loadActivity.subscribe(() => void Atomics.add(progress, SHARED.files, 1));
 restrictProcess(() => Atomics.load(progress, SHARED.handler) !== 0, print);
 watchAmbientCalls(progress, (text) => post({ type: 'warning', text }));
 listenForLateHandlers();

@@ -316,7 +316,9 @@ export const SHARED = {
   thread: 4,
   /** One more than the number of the latest step that has computed a password hash, or 0. */
   hashing: 5,
-  length: 6,
+  /** The number of files that the loader of programs has read. */
+  files: 6,
+  length: 7,
 } as const;
 
 export const LOADING = -1;

@@ -8,3 +8,6 @@ export const toolActivity = channel('splitbrain:tool');
 
 /** Publishes a message when a step starts to compute a password hash, which can take many seconds by design. */
 export const hashActivity = channel('splitbrain:hash');
+
+/** Publishes a message when the loader first reads a file of the real disk, which an endless loop cannot keep doing. */
+export const loadActivity = channel('splitbrain:load');

@@ -18,3 +18,16 @@ test.each([
   checkAt((multiple - 1) * HANG_MS);
   expect(() => checkAt(multiple * HANG_MS)).toThrow('stuck in a loop');
 });
+
+test('a step is stopped only once it no longer loads new files', () => {
+  const shared = Object.assign(new Int32Array(SHARED.length), { [SHARED.handler]: 1 });
+  const watchdog = new JobWatchdog({ kind: 'run' } as Job, shared, new Map());
+  const checkAt = (cpuMs: number, files: number): void => {
+    shared[SHARED.files] = files;
+    vi.spyOn(ShareOfProcess.prototype, 'use').mockReturnValueOnce({ cpuMs, asleep: false });
+    watchdog.check(1);
+  };
+  checkAt(0, 0);
+  checkAt(2 * HANG_MS, 1);
+  expect(() => checkAt(4 * HANG_MS, 1)).toThrow('stuck in a loop');
+});

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { loadActivity } from '../../system/tool-activity.js';
 import { shownPath } from '../process/call-site.js';
 import { cachedByPath } from './file-cache.js';
 import { LoadFailure, positionAt, syntaxFailure } from './load-failure.js';
@@ -49,6 +50,7 @@ export const sourceText = cachedByPath((file): string => {
       hint: 'check the file and its permissions',
     });
   }
+  loadActivity.publish(null);
   // UTF-16 starts with a byte order mark, or else with an ASCII character, one of whose bytes is 0.
   if (/^(fffe|feff|00..|..00)/.test(bytes.toString('hex', 0, 2)))
     throw syntaxFailure('the file is saved as UTF-16', { file }, 'save it as UTF-8');

@@ -124,7 +124,10 @@ function lastLines(output: string): string[] {
   const lines = output
     .split(/\r?\n/)
     .filter((line, i, all) => line.trim() !== '' && !(FRAME.test(line) && FRAME.test(all[i - 1] ?? '')));
-  return lines.slice(-OUTPUT_LINES_MAX).map((line) => shorten(line, LINE_CHARS_MAX));
+  const start = Math.max(0, lines.length - OUTPUT_LINES_MAX);
+  // The fields of an error can fill the excerpt, so keep the message that they are indented under.
+  const heading = lines.findLastIndex((line, i) => i <= start && /^\S/.test(line));
+  return lines.filter((_, i) => i === heading || i >= start).map((line) => shorten(line, LINE_CHARS_MAX));
 }
 
 function errorObstacle({ stage, output }: TrialStart, { code, message, hint }: TrialStart['errors'][0]): Obstacle {

@@ -62,6 +62,10 @@ function attempt<T>(draft: Draft, read: () => T): T | undefined {
 
 function addSample(draft: Draft): void {
   const file = findSample(draft.project);
+  if (file === undefined && draft.project.has('.env'))
+    draft.notes.push(
+      'The private .env is hidden, and has no sample. Put its variables in env, or add envFile: ../.env.',
+    );
   if (file === undefined) return;
   draft.sample = readSample(file);
   draft.envFile = draft.pathTo(file);

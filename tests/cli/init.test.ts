@@ -103,6 +103,13 @@ it('names every new host of an edited scenario, and writes its stub', async () =
   expect(report.written).toEqual(['splitbrain/one.mjs', 'splitbrain/two.mjs']);
 });
 
+it('shows the message of a long error, and says that .env is hidden', async () => {
+  const server = "console.error(Object.assign(new Error('no user'), [...'abcdefghijklmnop']));";
+  const { obstacles, notes } = await init(application({ 'server.js': server, '.env': 'USER=ann' }));
+  expect(obstacles[0]!.output![0]).toBe('Error: no user');
+  expect(notes).toEqual([expect.stringContaining('envFile: ../.env')]);
+});
+
 it('looks past missing packages and a missing build', async () => {
   const place = application({
     'package.json': '{ "scripts": { "start": "node dist/main", "build": "tsc" }, "dependencies": { "absent": "1" } }',

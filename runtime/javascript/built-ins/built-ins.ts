@@ -2,6 +2,7 @@ import type * as Fs from 'node:fs';
 import { posix } from 'node:path';
 import util from 'node:util';
 import { asyncContextModules } from './async-context.js';
+import { binding } from './bindings.js';
 import { computerModules } from './computer.js';
 import { cryptoModule } from './crypto.js';
 import { moduleCopy } from './module-copy.js';
@@ -78,6 +79,7 @@ export function processModule(process: SimulatedProcess): NodeJS.Process {
   const self = process.local(processObject);
   const fs = (): typeof Fs => builtIn(process, 'fs') as typeof Fs;
   return Object.assign(self, {
+    binding: (name: string) => binding(process, name, (module) => builtIn(process, module)),
     chdir(directory: string): void {
       const path = posix.resolve(process.local(workingDirectory).path, directory);
       if (!fs().statSync(path).isDirectory())

@@ -1,10 +1,11 @@
-import { constants } from 'node:fs';
+import { constants, type BigIntStats } from 'node:fs';
 import { Directory, type Inode } from '../../system/fs/inodes.js';
 import { RegularFile } from '../../system/fs/regular-file.js';
 
 export const BLOCK_BYTES = 4096;
 /** The unit of `Stats.blocks`. */
 const STAT_BLOCK_BYTES = 512;
+const NS_PER_SECOND = 1_000_000_000n;
 const NUMBERS = ['dev', 'mode', 'nlink', 'uid', 'gid', 'rdev', 'blksize', 'ino', 'size', 'blocks'] as const;
 const TIMES = ['atime', 'mtime', 'ctime', 'birthtime'] as const;
 
@@ -65,6 +66,15 @@ export class Stats extends FileType {
 export function statsOf(inode: Inode | undefined, isBigint: boolean): Stats {
   const numbers = inode === undefined ? NUMBERS.map(() => 0) : numbersOf(inode);
   return new Stats(...(isBigint ? numbers.map(BigInt) : numbers), ...TIMES.map((name) => inode?.[`${name}Ms`] ?? 0));
+}
+
+/** The fields in the layout of Node's binding, in which each time is a pair of seconds and nanoseconds. */
+export function rawStats(stats: BigIntStats, isBigint: boolean): BigInt64Array | Float64Array {
+  const times = TIMES.map((name) => stats[`${name}Ns`]).flatMap((ns) => [ns / NS_PER_SECOND, ns % NS_PER_SECOND]);
+  const fields = [...NUMBERS.map((name) => stats[name]), ...times];
+  // Node's array has room for a second file, which only `watchFile` uses.
+  fields.push(...fields.map(() => 0n));
+  return isBigint ? BigInt64Array.from(fields) : Float64Array.from(fields, Number);
 }
 
 function numbersOf(inode: Inode): number[] {

@@ -54,7 +54,6 @@ export function processObject(process: SimulatedProcess): NodeJS.Process {
     emitWarning: (...args: Parameters<typeof toWarning>) => warn(process, self, toWarning(...args)),
     openStdin: () => process.local(standardInput).resume(),
     setSourceMapsEnabled() {},
-    binding: (name: string) => deny(process, `binding('${name}')`, "use Node's public modules instead"),
     dlopen: () => deny(process, 'dlopen', 'replace the native addon with JavaScript or WebAssembly'),
     execve(): never {
       throw process.refuse('process.execve', 'run the other program on a node of its own');
@@ -68,7 +67,7 @@ export function processObject(process: SimulatedProcess): NodeJS.Process {
 }
 
 /** Packages probe for native code and fall back to JavaScript, so this ends the run only if nothing catches it. */
-function deny(process: SimulatedProcess, call: string, advice: string): never {
+export function deny(process: SimulatedProcess, call: string, advice: string): never {
   const error = new Error(`process.${call} is not available in a simulation`);
   const refusal = process.refusal(`process.${call}`, advice);
   process.abortIfUncaught(error, () => refusal);

@@ -50,7 +50,20 @@ describe('a refusal names the API and the line', () => {
 
   test.each(['binding', 'dlopen'])('process.%s, unless the program has a fallback', async (name) => {
     expect(await evaluate(`try { process.${name}('fs'); } catch { return 'fallback'; }`)).toBe('fallback');
-    await expect(runPrograms(`\nprocess.${name}('fs');`)).rejects.toThrow(`main.js:2: n1 uses process.${name}`);
+    await expect(runPrograms(`\nprocess.${name}('fs').open();`)).rejects.toThrow(`main.js:2: n1 uses process.${name}`);
+  });
+
+  test('but not the constants and the stat calls of process.binding', async () => {
+    const body = `const [fs, { stat, FSReqCallback }] = [require('fs'), process.binding('fs')];
+      fs.writeFileSync('a', 'abc');
+      fs.utimesSync('a', 1, 2.5);
+      const ask = (path) => new Promise((resolve) => stat(path, true, Object.assign(new FSReqCallback(true), {
+        oncomplete: (error, fields) => resolve(error?.code ?? [fields.length, fields[8], fields.slice(10, 14)].join()),
+      })));
+      return Promise.all([ask('a'), ask('b'), process.binding('constants').fs.S_IFDIR]);`;
+    const script = `(() => { ${body} })().then(JSON.stringify).then(console.log)`;
+    const { stdout } = children.spawnSync(process.execPath, ['-e', script], { cwd: folderWith({}), encoding: 'utf8' });
+    expect(await evaluate(body)).toEqual(JSON.parse(stdout));
   });
 
   test.each([

@@ -5,6 +5,7 @@ import { processObject, workingDirectory } from '../globals/process-globals.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { hostImage } from './host-image.js';
 import { ProjectImage } from './project-image.js';
+import { withShownFiles } from './shown-files.js';
 import { FileSystem } from '../../system/fs/file-system.js';
 import type { EntryUpdate, FileTree, Location } from '../../system/fs/file-tree.js';
 import { Directory, Symlink, type Inode } from '../../system/fs/inodes.js';
@@ -18,7 +19,8 @@ export class PathCalls {
   readonly tree: FileTree;
 
   constructor(private readonly process: SimulatedProcess) {
-    const image = hostImage(ProjectImage.of(process.program), process);
+    const project = ProjectImage.of(process.program);
+    const image = withShownFiles(hostImage(project, process), project, process.root.env['SPLITBRAIN_SHOW_FILES']);
     this.tree = process.host.device(FileSystem).mount(hidesEnvFiles(process.root.env) ? withoutEnvFiles(image) : image);
   }
 

@@ -1,0 +1,21 @@
+import { posix } from 'node:path';
+import type { BaseImage } from '../../system/fs/inodes.js';
+import { WORKING_DIRECTORY, type ProjectImage } from './project-image.js';
+
+/**
+ * Adds entries of the project to the working directory, although they look like the state of a real run.
+ * @param names paths of files or directories relative to the project, separated by commas
+ */
+export function withShownFiles(base: BaseImage, project: ProjectImage, names: string | undefined): BaseImage {
+  const listed = names?.split(',').filter((name) => name.trim() !== '') ?? [];
+  if (listed.length === 0) return base;
+  const shown = listed.map((name) => posix.join(WORKING_DIRECTORY, name.trim(), '/'));
+  const isShown = (path: string): boolean => shown.some((one) => one.startsWith(`${path}/`) || path.startsWith(one));
+  return {
+    ...base,
+    find(path) {
+      const entry = base.find(path);
+      return entry?.kind === 'withheld' && isShown(path) ? base.find(project.realPathOf(path)) : entry;
+    },
+  };
+}

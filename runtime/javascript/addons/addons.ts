@@ -1,6 +1,6 @@
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { nodeError } from '../globals/node-error.js';
-import { manifestOf } from '../loader/source-files.js';
+import { kindOf, manifestOf } from '../loader/source-files.js';
 import { shownPath } from '../process/call-site.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
 import { installBcryptjsHooks } from './bcryptjs.js';
@@ -73,6 +73,7 @@ export class Addons {
   /** Returns exports for a module that has thrown for lack of its addon, or throws the error again. */
   recover(error: unknown, file: string, mainFile: string | undefined): unknown {
     const owner = packageOf(file);
+    if (owner !== undefined && isUnbuilt(error, file)) this.seekers.add(file);
     if (this.process.end !== null || !(this.seekers.has(file) || this.incomplete.has(owner))) throw error;
     if (owner !== undefined && file !== mainFile) return this.standIn(error, file, owner);
     throw this.refuseIfUncaught(error, file, owner);
@@ -107,6 +108,12 @@ export class Addons {
       `avoid this call, or give the scenario a file that stands in for the package: replace: { '${owner ?? 'NAME'}': ./stand-in.cjs }`,
     );
   }
+}
+
+/** True if a package with sources for node-gyp misses a file of its own. `require` may omit the extension `.node`. */
+function isUnbuilt(error: unknown, file: string): boolean {
+  const missesFile = error instanceof Error && /^Cannot find module '[./]/.test(error.message);
+  return missesFile && kindOf(`${manifestOf(file)?.folder}/binding.gyp`) === 'file';
 }
 
 /** Returns the name under which a file's package is installed. */

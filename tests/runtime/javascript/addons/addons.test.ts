@@ -8,6 +8,11 @@ const API = `addon.formats().png.alias = [...addon.list()]; const use = () => ad
 const PACKAGES = Object.entries<Record<string, string>>({
   'a plain addon': { 'index.js': `module.exports = require('./a.node');`, 'a.node': '' },
   'an addon that is not built': { 'index.js': `module.exports = require('./build/a.node');` },
+  'such an addon without its extension': {
+    'index.js': `module.exports = require('./out/a').api;`,
+    'package.json': '{}',
+    'binding.gyp': '',
+  },
   'a package that calls its addon while it loads': {
     'index.js': `const addon = require('./find'); ${API} exports.use = use;`,
     'find.js': `${SEARCH} module.exports = addon;`,

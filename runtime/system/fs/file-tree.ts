@@ -196,7 +196,9 @@ export class FileTree {
   private fromBase(entry: BaseEntry, basePath: string): Inode | undefined {
     if (entry.kind === 'withheld') {
       const { name } = entry;
-      this.print(`note: ./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES\n`);
+      this.print(
+        `note: ./${name} starts absent on simulated hosts; to read the project's own, list it in the variable SPLITBRAIN_SHOW_FILES\n`,
+      );
       return undefined;
     }
     if (entry.kind === 'device') return new CharacterDevice(entry.name);

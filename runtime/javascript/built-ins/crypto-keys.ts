@@ -2,6 +2,8 @@ import crypto, { type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto
 import { patchFunction, refuseFunction, type Patch } from '../globals/patch.js';
 import { randomBytes } from '../globals/randomness.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
+import { exportEncryptedKey } from './encrypted-keys.js';
+import { generateRsaKey } from './rsa-keys.js';
 
 // OpenSSL has a random generator of its own, which cannot be seeded. Operations that use it would differ between runs.
 
@@ -14,11 +16,20 @@ const PKCS8_PREFIXES: Readonly<Record<string, string>> = {
 };
 
 /** @param api the name of the function that the program called */
-export function generateKeyPair(process: SimulatedProcess, api: string, type: string): KeyPairKeyObjectResult {
+export function generateKeyPair(
+  process: SimulatedProcess,
+  api: string,
+  type: string,
+  options?: object,
+): KeyPairKeyObjectResult {
+  if (type === 'rsa') return pairOf(generateRsaKey(process, options as crypto.RSAKeyPairKeyObjectOptions));
   const prefix = PKCS8_PREFIXES[type.toLowerCase()];
   if (prefix === undefined) throw process.refuse(`${api} for ${type} keys`, KEY_ADVICE);
   const key = Buffer.concat([Buffer.from(prefix, 'hex'), randomBytes(process, 32)]);
-  const privateKey = crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+  return pairOf(crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
+}
+
+function pairOf(privateKey: KeyObject): KeyPairKeyObjectResult {
   return { publicKey: crypto.createPublicKey(privateKey), privateKey };
 }
 
@@ -35,14 +46,37 @@ export function requireDeterministicSignature(process: SimulatedProcess, api: st
   );
 }
 
+function setRandomKey(process: SimulatedProcess, exchange: crypto.ECDH, size: number): void {
+  for (;;) {
+    try {
+      return exchange.setPrivateKey(randomBytes(process, size));
+    } catch (error) {
+      // This code means that the number exceeds the order of the curve.
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_CRYPTO_INVALID_KEYTYPE') throw error;
+    }
+  }
+}
+
 /** The methods of crypto's classes that use OpenSSL's randomness. */
 export function cryptoKeyPatches(): Patch[] {
-  const exchanges = ['ECDH', 'DiffieHellman', 'DiffieHellmanGroup'] as const;
-  const advice = 'use x25519 keys with crypto.diffieHellman, or pass crypto.randomBytes to setPrivateKey of an ECDH';
+  const exchanges = ['DiffieHellman', 'DiffieHellmanGroup'] as const;
+  const advice = 'use x25519 keys with crypto.diffieHellman, or crypto.createECDH';
+  const privateKeys = Object.getPrototypeOf(crypto.generateKeyPairSync('ed25519').privateKey) as KeyObject;
   return [
     patchFunction(crypto.Sign.prototype, 'sign', ({ process, self, original }, ...args) => {
       if (args[0]) requireDeterministicSignature(process, 'crypto.Sign', args[0]);
       return original.apply(self, args);
+    }),
+    patchFunction(privateKeys, 'export', ({ process, self, original }, ...args) => {
+      const exported: unknown = original.apply(self, args);
+      const options = args[0] as crypto.KeyExportOptions<'pem' | 'der'>;
+      const isEncrypted = options.cipher && ['pem', 'der'].includes(options.format);
+      return isEncrypted ? exportEncryptedKey(process, self as KeyObject, options) : exported;
+    }),
+    patchFunction(crypto.ECDH.prototype, 'generateKeys', ({ process, self, original }, ...args) => {
+      // A public key has one byte for its format, and two coordinates of the size of a private key.
+      setRandomKey(process, self as crypto.ECDH, ((original.call(self) as Buffer).length - 1) / 2);
+      return (self as crypto.ECDH).getPublicKey(...(args as []));
     }),
     ...exchanges.map((name) =>
       refuseFunction(crypto[name].prototype as object, 'generateKeys', `generateKeys of crypto.${name}`, advice),

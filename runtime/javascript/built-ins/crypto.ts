@@ -90,12 +90,10 @@ function keyGeneration(process: SimulatedProcess, later: (twin: AnyFunction) => 
   const generateKeySync = (_type: string, { length }: { length: number }): KeyObject =>
     crypto.createSecretKey(randomBytes(process, length >> 3));
   const generateKeyPairSync = (type: string, options?: Record<string, crypto.JwkKeyExportOptions>) => {
-    const pair = generateKeyPair(process, 'crypto.generateKeyPair', type);
+    const pair = generateKeyPair(process, 'crypto.generateKeyPair', type, options);
     const encode = (name: 'publicKey' | 'privateKey'): unknown => {
       const encoding = options?.[`${name}Encoding`];
-      if (encoding === undefined) return pair[name];
-      if ('cipher' in encoding) throw process.refuse('crypto.generateKeyPair with a cipher', 'omit the passphrase');
-      return pair[name].export(encoding);
+      return encoding === undefined ? pair[name] : pair[name].export(encoding);
     };
     return { publicKey: encode('publicKey'), privateKey: encode('privateKey') };
   };

@@ -18,13 +18,35 @@ describe('randomness', () => {
       (await promisify(nodeCrypto.generateKeyPair)('ed25519')).publicKey.export({ format: 'jwk' }).x,
       hex(await subtle.exportKey('raw', await subtle.generateKey({ name: 'HMAC', hash: 'SHA-256' }, true, ['sign']))),
       hex(await subtle.exportKey('raw', (await subtle.generateKey('Ed25519', false, ['sign', 'verify'])).publicKey)),
+      nodeCrypto.createECDH('secp521r1').generateKeys('hex'),
+      hex(nodeCrypto.generateKeyPairSync('rsa', { modulusLength: 512 }).privateKey.export({ type: 'pkcs8', format: 'der', cipher: 'aes256', passphrase: 'a' })),
     ].join('\\n')))();`;
 
   test('is the same for one seed, and differs between seeds and between processes', async () => {
     const first = await output(text, { nodes: 2 });
     expect(await output(text, { nodes: 2 })).toEqual(first);
     const other = await output(text, { nodes: 2 }, { seed: '2' });
-    expect(new Set([...first, ...other]).size).toBe(4 * 15);
+    expect(new Set([...first, ...other]).size).toBe(4 * 17);
+  });
+
+  test('gives keys that OpenSSL can decrypt and use', async () => {
+    const body = `${IMPORTS}
+      const [ann, bob] = [1, 2].map(() => nodeCrypto.createECDH('prime256v1'));
+      const [a, b] = [ann.generateKeys(), bob.generateKeys(undefined, 'compressed')];
+      const results = [a.length, b.length, ann.computeSecret(b).equals(bob.computeSecret(a))];
+      const moduli = new Set();
+      for (const [type, modulusLength, publicExponent] of [['pkcs1', 512], ['pkcs8', 521, 3]])
+        for (const cipher of ['aes128', 'aes-192-cbc', 'AES-256-CBC', 'des3']) {
+          const privateKeyEncoding = { type, format: 'pem', cipher, passphrase: 'sésame' };
+          const { publicKey, privateKey } = nodeCrypto.generateKeyPairSync('rsa', { modulusLength, publicExponent, privateKeyEncoding });
+          const signature = nodeCrypto.sign('sha256', data, { key: privateKey, passphrase: 'sésame' });
+          results.push(privateKey.slice(0, 36), String(Object.values(publicKey.asymmetricKeyDetails)),
+            nodeCrypto.verify('sha256', data, publicKey, signature), moduli.add(publicKey.export({ format: 'jwk' }).n).size);
+        }
+      for (const options of [undefined, { modulusLength: '512' }, { modulusLength: 8 }])
+        try { nodeCrypto.generateKeyPairSync('rsa', options); } catch (error) { results.push(error.message); }
+      return results;`;
+    expect(await evaluate(body)).toEqual(await evaluateReally(body));
   });
 
   test('has the ranges and formats of the real functions', async () => {

@@ -42,10 +42,10 @@ describe('a refusal names the API and the line', () => {
   test.each([
     ['send with a socket or a server', "require('child_process').fork('x').send(1, {})"],
     ['URL.createObjectURL', 'URL.createObjectURL(new Blob([]))'],
-    ['crypto.generateKeyPair for rsa keys', "require('crypto').generateKeyPairSync('rsa', { modulusLength: 512 })"],
+    ['crypto.generateKeyPair for dsa keys', "require('crypto').generateKeyPairSync('dsa', { modulusLength: 512 })"],
     ['crypto.sign with a randomized', `require('crypto').sign('sha256', Buffer.from('a'), ${pem})`],
     ['crypto.Sign with a randomized', `require('crypto').createSign('sha256').sign(${pem})`],
-    ['generateKeys of crypto.ECDH', "require('crypto').createECDH('prime256v1').generateKeys()"],
+    ['generateKeys of crypto.DiffieHellmanGroup', "require('crypto').getDiffieHellman('modp14').generateKeys()"],
   ])('%s', (what, call) => expectRefusal(call, what));
 
   test.each(['binding', 'dlopen'])('process.%s, unless the program has a fallback', async (name) => {

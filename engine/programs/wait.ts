@@ -31,7 +31,7 @@ export interface FailedAssertion {
   readonly time: Micros;
 }
 
-/** An uncaught exception in a child process, whose parent may replace it without a word. */
+/** The failure of a child process, whose parent may replace it without a word. */
 export type ChildCrash = Omit<FailedAssertion, 'calledAt'>;
 
 /** The trouble that an operating system has seen in its programs. */

@@ -20,6 +20,10 @@ export class TroubleLog {
       this.assertions.push({ ...assertion, node: name, time: cluster.now() });
   }
 
+  noteChildCrash(message: string, stack: ChildCrash['stack'] = []): void {
+    this.childCrash ??= { node: this.host.name, message, stack, time: this.host.cluster.now() };
+  }
+
   noteFaultEffect(): void {
     const now = this.host.cluster.now();
     if (now - (this.faultEffects.at(-1) ?? -Infinity) >= EFFECT_INTERVAL_MIN) this.faultEffects.push(now);

@@ -49,6 +49,14 @@ describe('an error', () => {
     expect(await warnings(runPrograms(files, { define: { onFailure } }))).toEqual(expected);
   });
 
+  it.each([
+    ['fork("child.js")', 1],
+    ['exec("node child.js", () => {})', 0],
+  ])('status of %s gives %d warnings', async (call, count) => {
+    const files = { 'main.js': `require("child_process").${call};`, 'child.js': 'process.exit(1);' };
+    expect(await warnings(runPrograms(files))).toHaveLength(count);
+  });
+
   it('is excused by a fault', async () => {
     const { result, warnings } = await run('response.end();', CLIENT, LOSS);
     expect([result.history.some(({ type }) => type === 'info'), warnings]).toEqual([true, []]);

@@ -15,6 +15,9 @@ import { processTable } from './process-table.js';
 import type { SpawnRequest } from './spawn-request.js';
 import { connectStdio, Pipe } from './stdio.js';
 
+/** A missing executable is a limit of the simulation, which the result lists. */
+const NOT_FOUND_STATUS = 127;
+
 /** A parent's view of its child, with the interface of Node's class. */
 export class ChildProcess extends EventEmitter {
   pid: number | undefined;
@@ -63,9 +66,13 @@ export class ChildProcess extends EventEmitter {
         request.execute((fd, text) => void (fd && outputOf(child, fd).write(text))),
       );
     };
-    const child = processTable(parent).spawn(parent, start, ({ code, signal = null }) =>
-      this.#exited(signal === null ? code : null, signal),
-    );
+    const child = processTable(parent).spawn(parent, start, ({ code, signal = null }) => {
+      // The status of a command may be its result, but not that of a worker, or one that nobody reads.
+      const isRead = channel === undefined && this.listenerCount('exit') + this.listenerCount('close') > 0;
+      if (signal === null && code !== 0 && code !== NOT_FOUND_STATUS && !this.killed && !isRead)
+        parent.host.trouble.noteChildCrash(`${child.title} exited with status ${code}`);
+      this.#exited(signal === null ? code : null, signal);
+    });
     connectStdio(child, stdio);
     if (channel) {
       openChannel(parent, this, channel[0], 'parent');

@@ -118,14 +118,14 @@ class ProcessTable {
   exitOf(child: SimulatedProcess): Exit {
     const end = child.end!;
     if (end.kind !== 'exception') return end as Exit;
-    const { cluster, name, trouble } = child.host;
+    const { cluster, trouble } = child.host;
     const text = inspect(end.error);
     child.end = null;
     outputOf(child, 2).write(`${text}\n`);
     child.end = end;
     this.lastFailure = { child, time: cluster.now() };
     const message = `${child.title} threw ${text.split('\n')[0]}`;
-    trouble.childCrash ??= { node: name, message, stack: thrownFrames(end.error), time: cluster.now() };
+    trouble.noteChildCrash(message, thrownFrames(end.error));
     return { kind: 'exit', code: 1 };
   }
 

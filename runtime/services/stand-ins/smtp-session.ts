@@ -6,7 +6,6 @@ export interface Envelope {
 }
 
 export const GREETING = '220 splitbrain ESMTP\r\n';
-const FEATURES = ['250-splitbrain', '250-8BITMIME', '250-SMTPUTF8', '250 AUTH PLAIN LOGIN'].join('\r\n');
 const OK = '250 OK';
 const AUTHENTICATED = '235 Authentication succeeded';
 const BAD_SEQUENCE = '503 Bad sequence of commands';
@@ -23,7 +22,10 @@ export class SmtpSession {
   /** The replies to the remaining lines of an authentication. */
   private prompts: string[] = [];
 
-  constructor(private readonly deliver: (envelope: Envelope) => void) {}
+  constructor(
+    private readonly deliver: (envelope: Envelope) => void,
+    private readonly offersLogin = false,
+  ) {}
 
   /** Returns the replies to the lines that these bytes complete. */
   receive(bytes: string): string {
@@ -49,7 +51,9 @@ export class SmtpSession {
     const address = /:\s*<?([^\s>]*)/.exec(line)?.[1] ?? '';
     switch (verb) {
       case 'EHLO':
-        return this.reset(FEATURES);
+        return this.reset(
+          `250-splitbrain\r\n${this.offersLogin ? '250-AUTH PLAIN LOGIN\r\n' : ''}250-8BITMIME\r\n250 SMTPUTF8`,
+        );
       case 'HELO':
       case 'RSET':
         return this.reset(OK);

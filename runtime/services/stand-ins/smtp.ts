@@ -19,6 +19,8 @@ export interface SmtpOptions {
 }
 
 const PORTS = [25, 465, 587, 1025, 2525];
+/** Samples for a development server have empty credentials, which nodemailer rejects if a login is offered. */
+const SUBMISSION_PORTS = [465, 587];
 
 /**
  * Returns a mail server that accepts every email, for use in `definePrograms`. For each recipient, it records the mark
@@ -57,7 +59,7 @@ export const smtp = defineService<SmtpOptions>({
 
 function listen(process: SimulatedProcess, port: number, deliver: (envelope: Envelope) => void): void {
   const server = (builtIn(process, 'net') as typeof Net).createServer((socket) => {
-    const session = new SmtpSession(deliver);
+    const session = new SmtpSession(deliver, SUBMISSION_PORTS.includes(port));
     socket.on('error', () => socket.destroy());
     socket.setEncoding('latin1').on('data', (bytes: string) => {
       const replies = session.receive(bytes);

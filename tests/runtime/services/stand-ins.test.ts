@@ -60,16 +60,17 @@ describe.skipIf(lacksPackages)('the SMTP stand-in, with nodemailer,', () => {
     const transport = nodemailer.createTransport({ host: 'smtp.example.com', auth: { user: 'u', pass: 'p' }, ${options} });
     const send = () => transport.sendMail(${JSON.stringify(EMAIL)});`;
 
-  it.each(['port: 465, secure: true', 'port: 587, requireTLS: true, authMethod: "LOGIN"'])(
-    'decodes an email: %s',
-    async (options) => {
-      const done = await run(
-        `${mailer(options)} await send(); console.log(await (await fetch('http://outside:8025')).text());`,
-        smtp(),
-      );
-      expect(JSON.parse(printed(done, 'web')[0])).toEqual([EMAIL]);
-    },
-  );
+  it.each([
+    'port: 1025, auth: { user: "", pass: "" }',
+    'port: 465, secure: true',
+    'port: 587, requireTLS: true, authMethod: "LOGIN"',
+  ])('decodes an email: %s', async (options) => {
+    const done = await run(
+      `${mailer(options)} await send(); console.log(await (await fetch('http://outside:8025')).text());`,
+      smtp(),
+    );
+    expect(JSON.parse(printed(done, 'web')[0])).toEqual([EMAIL]);
+  });
 
   it('sees a second email after a lost reply', async () => {
     const faults = [{ do: 'link', types: ['smtp message reply'], rule: { loss: 1 }, at: 0, for: '2s' }];

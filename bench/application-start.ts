@@ -20,6 +20,7 @@ const GOAL = 0.25;
 const WARM_UP_SEEDS = 3;
 const ROUNDS = 3;
 const WITHOUT_CLIENTS = { clients: '{ "count": 0, "operations": [] }', faults: '[]' };
+const INHERITED = Object.entries(process.env).filter(([name]) => /^PATH$|TELEMETRY/.test(name));
 const CHECKOUT = fileURLToPath(new URL('../', import.meta.url));
 
 /** Loads the modules on its input, and prints the CPU time and the number that failed, such as those without their addon. */
@@ -69,7 +70,7 @@ function loadInNode(modules: Modules): { readonly ms: number; readonly failed: n
   const rounds = Array.from({ length: ROUNDS }, () => {
     const { output } = spawnSync('unshare', ['--map-root-user', '--net', process.execPath, '-e', LOAD], {
       cwd,
-      env: { PATH: process.env['PATH'], HOME: cwd, NODE_ENV: 'production', CI: '1', DO_NOT_TRACK: '1' },
+      env: { ...Object.fromEntries(INHERITED), HOME: cwd, NODE_ENV: 'production', CI: '1', DO_NOT_TRACK: '1' },
       input: JSON.stringify([...modules]),
       stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
       encoding: 'utf8',

@@ -1,6 +1,7 @@
 import { append, countEach, getOrInsert } from '../maps.js';
 import type { FieldRules } from './field-rules.js';
 import { flatRows, type Cell, type FlatRow, type ObservedOutcome } from './outcome.js';
+import { compareText } from '../values.js';
 
 /** The rows that only the first outcome has, and those that only the second has. */
 export type RowDifference = readonly [readonly FlatRow[], readonly FlatRow[]];
@@ -10,11 +11,14 @@ const ROUNDS_MAX = 16;
 /** Fields that may hold a sequence number although no foreign key says so, as in a reply. */
 const ID_FIELD = /(^|[._])(ids?|key|url|href|location|path)$|[a-z]I[dD]s?$/;
 
+type IdUse = readonly [id: string | FlatRow, slot: string];
+
 /** A row without its ids. A nested row is linked to its parent as if by an id. */
 interface RowNode {
   readonly row: FlatRow;
   readonly shape: string;
-  readonly ids: readonly (string | FlatRow)[];
+  /** The ids in a list share their slot, because such a list is often sorted by its random values. */
+  readonly ids: readonly IdUse[];
 }
 
 interface Colouring {
@@ -59,21 +63,23 @@ function nodesOf(rows: readonly FlatRow[], rules: FieldRules, renamed: Renaming)
     .toReversed()
     .flatMap((row) => {
       const { table, parent } = row;
-      const ids: (string | FlatRow)[] = [];
+      const ids: IdUse[] = [];
       const texts = row.cells
         .filter((cell) => rules.isCompared(cell))
         .map((cell) => {
           const pattern = rules.patternOf(cell);
-          for (const id of pattern.ids) ids.push(id);
+          const first = ids.length;
+          const use = (id: string): number => ids.push([id, `${cell.path} ${ids.length - first}`]);
+          pattern.ids.forEach(use);
           const text = pattern.text.replace(/\b\d+\b/g, (number) => {
             const range = renamed(cell, number);
-            return range === undefined ? number : (ids.push(`${range} ${number}`), '‹number›');
+            return range === undefined ? number : (use(`${range} ${number}`), '‹number›');
           });
           return [cell.path, cell.isString, text];
         });
-      if (parents.has(row)) ids.push(row);
+      if (parents.has(row)) ids.push([row, 'self']);
       else if (texts.length === 0) return [];
-      if (parent !== undefined) ids.push(parent);
+      if (parent !== undefined) ids.push([parent, 'parent']);
       parents.add(parent);
       return { row, ids, shape: JSON.stringify([table.node, table.name, texts]) };
     })
@@ -93,7 +99,9 @@ function refine(graphs: readonly (readonly RowNode[])[]): Colouring {
   for (let round = 1, classes = 0; ; round++) {
     const idColours = graphs.map((nodes, side) => {
       const uses = new Map<string | FlatRow, number[]>();
-      nodes.forEach(({ ids }, i) => ids.forEach((id, at) => append(uses, id, colourOf(`${colours[side]![i]}@${at}`))));
+      nodes.forEach(({ ids }, i) =>
+        ids.forEach(([id, slot]) => append(uses, id, colourOf(`${colours[side]![i]}@${slot}`))),
+      );
       return new Map(Array.from(uses, ([id, all]) => [id, colourOf(all.sort((a, b) => a - b).join())]));
     });
     const [extra, missing] = graphs.map((nodes, side) => surplus(nodes, colours[side]!, colours[1 - side]!));
@@ -102,7 +110,10 @@ function refine(graphs: readonly (readonly RowNode[])[]): Colouring {
     classes = new Set(colours[0]).size;
     if (classes === before || round === ROUNDS_MAX) return { difference: null, idColours };
     colours = graphs.map((nodes, side) =>
-      nodes.map(({ ids }, i) => colourOf(`${colours[side]![i]}:${ids.map((id) => idColours[side]!.get(id)).join()}`)),
+      nodes.map(({ ids }, i) => {
+        const links = ids.map(([id, slot]) => `${idColours[side]!.get(id)}@${slot}`).sort(compareText);
+        return colourOf(`${colours[side]![i]}:${links.join()}`);
+      }),
     );
   }
 }

@@ -24,6 +24,12 @@ describe('outcomes with random ids', () => {
     expect([differing({}), [...rules().unstable]]).toEqual([undefined, ['users.dice']]);
   });
   it('differ if a row points to the wrong parent', () => expect(differing({ parent: 'bob' })).toContain('posts'));
+  it('may list their ids in any order', () => {
+    const listing = (run, names) => [...outcome(run), reply('c1', { all: names.map((name) => `${name}-id-${run}`) })];
+    const serial = [1, 2].map((run) => listing(run, ['ann', 'bob']));
+    const isEqual = (...names) => compareOutcomes(listing(3, names), serial[0], new FieldRules([serial])) === null;
+    expect([isEqual('bob', 'ann'), isEqual('bob', 'bob')]).toEqual([true, false]);
+  });
   it('differ in a quantity beside a time', () => expect(differing({ balance: 20 })).toEqual(['log']));
   it.each(['log', 'log.line', '*.line'])('can ignore %s', (name) =>
     expect(differing({ balance: 20 }, [name])).toBeUndefined(),

@@ -18,7 +18,7 @@ const sleep = (ms = 5) => new Promise((wake) => setTimeout(wake, ms));
 const get = (name) => (fs.existsSync(name) ? JSON.parse(fs.readFileSync(name, 'utf8')) : 0);
 const set = (name, value) => { fs.writeFileSync('/tmp/new', JSON.stringify(value)); fs.renameSync('/tmp/new', name); };
 const locked = (work) => (queue = queue.then(work));
-const charge = () => fetch('http://bank', { method: 'POST' });
+const charge = (headers) => fetch('http://bank', { method: 'POST', headers });
 const handlers = { async add(value) { ${add} }, async read() { ${read} } };
 require('http').createServer(({ url }, response) => handlers[url.split('/')[1]](Number(url.split('/')[2])).then(
   (result) => response.end(JSON.stringify(result ?? null)), (status) => response.writeHead(status).end())).listen(80);`;
@@ -73,6 +73,7 @@ describe('concurrent requests', () => {
       {},
       null,
     ],
+    ['an idempotent charge', server('if (!get("n")) await charge({ "idempotency-key": "a" }); set("n", 1);'), {}, null],
     ['a conflict', server(refusing(409)), {}, null],
     ['another refusal', server(refusing(404)), {}, 'corrupted state in add + add'],
     ['an accepted error', server(refusing(500)), { accept: ['error in add + add'] }, null],

@@ -55,7 +55,10 @@ export class Inbox implements Device {
   readonly store: Store = {
     read: () => {
       const writes = this.received.filter(({ method }) => !READING_METHODS.includes(method));
-      return [{ kind: 'inbox', name: 'received', rows: writes.map(({ headers: _, ...row }) => row) }];
+      const once = new Map(writes.toReversed().map((one) => [valueAt(one, 'headers.idempotency-key') || one, one]));
+      return [
+        { kind: 'inbox', name: 'received', rows: Array.from(once.values(), ({ headers: _, ...row }) => row).reverse() },
+      ];
     },
     save: () => {
       const { state, received, idempotencyKeys, duplicate } = this;

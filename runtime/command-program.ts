@@ -4,7 +4,7 @@ import { CommandError, sourcePath, type CommandContext, type Variables } from '.
 import { packageAt } from './javascript/commands/executables.js';
 import type { NodeCall } from './javascript/commands/node-arguments.js';
 import { contextOf, projectOf, runCommand } from './javascript/commands/run-command.js';
-import { runLine, type Shell } from './javascript/commands/shell.js';
+import { runLine, type CommandLineShell } from './javascript/commands/shell.js';
 import { WORKING_DIRECTORY } from './javascript/fs/project-image.js';
 import { outputOf } from './javascript/globals/standard-streams.js';
 import { kindOf, packageFolders } from './javascript/loader/source-files.js';
@@ -48,7 +48,7 @@ export function commandProgram(line: string, scenario: string): StartableProgram
     command: { projectFile: shownPath(projectFile), callsWith },
     inputs: [...new Set([projectFile, ...calls.flatMap(inputsOf)])].filter(isFile),
     start(process) {
-      const shell: Shell = {
+      const shell: CommandLineShell = {
         print: (fd, text) => void (fd && outputOf(process, fd).write(text)),
         fail(error, { scripts }) {
           throw process.abort(new CommandLineError(line, error, scripts));

@@ -6,7 +6,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileS
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { rolldown } from 'rolldown';
+import { build, rolldown } from 'rolldown';
 import { licenceNotices } from './licences.js';
 import { writeRequireEntries } from './require-entries.js';
 import { startUpChunks } from './start-up-chunks.js';
@@ -56,6 +56,16 @@ function removeScripts() {
   const isOld = (/** @type {string} */ file) =>
     /^(?!visualizer).*\.c?js(\.map(\.gz)?)?$/.test(file) && file.startsWith('bench') === bench;
   for (const file of filesIn('dist').filter(isOld)) rmSync(`${root}dist/${file}`);
+}
+
+/** Writes the CommonJS copies of ES modules that runtime/javascript/loader/libraries.ts loads on first use. */
+function writeLibraries() {
+  return build({
+    cwd: root,
+    input: { unbash: 'unbash', argon2: '@noble/hashes/argon2.js' },
+    platform: 'node',
+    output: { dir: 'dist/chunks', entryFileNames: '[name].cjs', format: 'cjs', strict: true, comments: { jsdoc: false } },
+  });
 }
 
 function writeLicences(/** @type {import('rolldown').RolldownOutput['output']} */ files) {
@@ -109,6 +119,7 @@ await bundler.close();
 if (!bench) {
   copyFileSync(sqliteBinary, `${root}dist/chunks/sqlite3.wasm`);
   await writeRequireEntries(output, root);
-  writeLicences(output);
+  const libraries = await writeLibraries();
+  writeLicences([...output, ...libraries.output]);
   writePublishedMaps(output);
 }

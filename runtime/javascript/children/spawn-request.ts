@@ -5,7 +5,7 @@ import { Directory } from '../../system/fs/inodes.js';
 import type { CommandContext } from '../commands/command.js';
 import { contextOf } from '../commands/run-command.js';
 import { quote } from '../commands/shell-syntax.js';
-import { isCommand, runLine, type Execution, type Shell } from '../commands/shell.js';
+import { isCommand, runLine, type Execution, type CommandLineShell } from '../commands/shell.js';
 import { Descriptors } from '../fs/descriptors.js';
 import { invalidType, invalidValue } from '../globals/node-error.js';
 import { systemError } from '../net/system-errors.js';
@@ -88,7 +88,7 @@ export class SpawnRequest {
     return Object.assign(systemError(code, `${call} ${path}`), { path, spawnargs });
   }
 
-  execute(print: Shell['print']): Execution {
+  execute(print: CommandLineShell['print']): Execution {
     return runLine(this.argv.map(quote).join(' '), this.context, {
       print,
       fail: ({ message, status }, { outputs }) => {

@@ -1,15 +1,10 @@
-import { createRequire } from 'node:module';
 import type * as Bash from 'unbash';
+import { library } from '../loader/libraries.js';
 import { outsideProcess } from '../process/simulated-process.js';
 import { CommandError, type Outputs } from './command.js';
+import { fieldsOf, joined, piecesOf, type WordPiece } from './shell-words.js';
 
 type Lookup = (name: string) => string | undefined;
-
-/** A part of a word. The value of a variable outside quotes is split at white space. */
-interface Piece {
-  readonly text: string;
-  readonly isSplit: boolean;
-}
 
 /** A command of a list, with the operator before it. */
 export interface ListedCommand {
@@ -19,7 +14,7 @@ export interface ListedCommand {
 
 /** @throws CommandError if the line is not a list of simple commands */
 export function parseLine(line: string): ListedCommand[] {
-  const { parse } = outsideProcess(() => createRequire(import.meta.url)('unbash') as typeof Bash);
+  const { parse } = outsideProcess(() => library('unbash'));
   const { commands, errors: [error] = [] } = parse(line);
   if (error !== undefined) throw new CommandError(`syntax error at column ${error.pos + 1}: ${error.message}`);
   return commands.flatMap(({ command, background }) => {
@@ -66,19 +61,11 @@ function valueOf({ value, append, index, text }: Bash.Assignment, lookup: Lookup
   return joined(piecesOfWord(value, lookup));
 }
 
-function joined(pieces: readonly Piece[]): string {
-  return pieces.map(({ text }) => text).join('');
+function piecesOfWord(word: Bash.Word, lookup: Lookup): WordPiece[] {
+  return piecesOf(word, (part) => piecesOfVariable(part, lookup));
 }
 
-function piecesOfWord({ parts, value }: Bash.Word, lookup: Lookup): Piece[] {
-  return parts?.flatMap((part) => piecesOf(part, lookup)) ?? [{ text: value, isSplit: false }];
-}
-
-function piecesOf(part: Bash.WordPart, lookup: Lookup): Piece[] {
-  // A pattern is passed on unchanged, as if no file matched it.
-  if ('value' in part) return [{ text: part.value, isSplit: false }];
-  if (part.type === 'DoubleQuoted')
-    return [{ text: joined(part.parts.flatMap((one) => piecesOf(one, lookup))), isSplit: false }];
+function piecesOfVariable(part: Bash.WordPart, lookup: Lookup): WordPiece[] {
   const [, name] = /^\$\{?([a-z_]\w*)(\}?$|:?-)/i.exec(part.text) ?? [];
   if (name === undefined) throw unsupported(part.text);
   const value = lookup(name);
@@ -87,16 +74,6 @@ function piecesOf(part: Bash.WordPart, lookup: Lookup): Piece[] {
     return [{ text: value ?? '', isSplit: true }];
   const { operand } = fallback;
   return operand.parts ? piecesOfWord(operand, lookup) : [{ text: operand.value, isSplit: true }];
-}
-
-function fieldsOf(pieces: readonly Piece[]): string[] {
-  const fields: (string | null)[] = [null];
-  for (const { text, isSplit } of pieces) {
-    const [first = '', ...rest] = isSplit ? text.split(/[ \t\n]+/) : [text];
-    if (first !== '' || !isSplit) fields.push((fields.pop() ?? '') + first);
-    fields.push(...rest.map((field) => field || null));
-  }
-  return fields.filter((field) => field !== null);
 }
 
 function unsupported(text: string): CommandError {

@@ -18,7 +18,7 @@ const TOOL_FOLDER = /^((\/usr(\/local)?)?\/bin|(.*\/)?node_modules\/\.bin)\//;
 export type Execution = Generator<NodeCall, number, number>;
 
 /** The effects of a shell, which differ between a process and the check before a run. */
-export interface Shell {
+export interface CommandLineShell {
   print(fd: 1 | 2 | null, text: string): void;
   /**
    * Reports a command that cannot run, and returns its exit status.
@@ -27,7 +27,7 @@ export interface Shell {
   fail(error: CommandError, context: CommandContext, usesUnset: boolean): number;
 }
 
-type Tool = (args: string[], context: CommandContext, shell: Shell) => Execution | number;
+type Tool = (args: string[], context: CommandContext, shell: CommandLineShell) => Execution | number;
 
 /** The commands that every simulated host has. */
 const TOOLS = new Map<string, Tool>([
@@ -51,7 +51,7 @@ export function isCommand(name: string, context: CommandContext): boolean {
   return TOOLS.has(name.replace(TOOL_FOLDER, '')) || findExecutable(name, context) !== undefined;
 }
 
-export function* runLine(line: string, inherited: CommandContext, shell: Shell): Execution {
+export function* runLine(line: string, inherited: CommandContext, shell: CommandLineShell): Execution {
   let [state, status, usesUnset] = [inherited, 0, false];
   const lookup = (name: string): string | undefined => {
     if (name === 'PWD') return state.cwd;
@@ -93,7 +93,7 @@ export function* runLine(line: string, inherited: CommandContext, shell: Shell):
   return status;
 }
 
-function* runWords([name = '', ...args]: readonly string[], context: CommandContext, shell: Shell): Execution {
+function* runWords([name = '', ...args]: readonly string[], context: CommandContext, shell: CommandLineShell): Execution {
   const result = TOOLS.get(name.replace(TOOL_FOLDER, ''))?.(args, context, shell);
   if (result !== undefined) return typeof result === 'number' ? result : yield* result;
   const file = findExecutable(name, context);
@@ -105,14 +105,14 @@ function* runWords([name = '', ...args]: readonly string[], context: CommandCont
   throw new CommandError(`${shownPath(path)} is not a JavaScript or TypeScript file`, hint);
 }
 
-function* runNodeLike(tool: string, args: string[], context: CommandContext, shell: Shell): Execution {
+function* runNodeLike(tool: string, args: string[], context: CommandContext, shell: CommandLineShell): Execution {
   if (args[0] === '--run') return yield* runWords(['npm', 'run', '--ignore-scripts', ...args.slice(1)], context, shell);
   if (args[0] === '-v' || args[0] === '--version')
     return yield* runWords(['echo', realProcess.version], context, shell);
   return yield nodeCall(tool, args, context);
 }
 
-function* runScripts(scripts: readonly Script[], shell: Shell): Execution {
+function* runScripts(scripts: readonly Script[], shell: CommandLineShell): Execution {
   for (const [index, { line, context }] of scripts.entries()) {
     if (context.scripts.length > NESTING_MAX) throw new CommandError('the script calls itself without end');
     const isLast = context.isLast && index === scripts.length - 1;
@@ -124,7 +124,7 @@ function* runScripts(scripts: readonly Script[], shell: Shell): Execution {
   return 0;
 }
 
-function npx(args: string[], context: CommandContext, shell: Shell): Execution {
+function npx(args: string[], context: CommandContext, shell: CommandLineShell): Execution {
   while (args[0]?.startsWith('-') === true) args.splice(0, /^(-p|--package)$/.test(args[0]) ? 2 : 1);
   const name = (args.shift() ?? '').replace(/(?<=.)@[^/]*$/, '');
   const command = isCommand(name, context) ? name : findPackageExecutable(name, context);
@@ -132,13 +132,13 @@ function npx(args: string[], context: CommandContext, shell: Shell): Execution {
   throw new CommandError(`no installed package has the executable "${name}"`, 'install it first');
 }
 
-function withVariables(args: string[], context: CommandContext, shell: Shell): Execution {
+function withVariables(args: string[], context: CommandContext, shell: CommandLineShell): Execution {
   const start = args.findIndex((word) => !ASSIGNMENT.test(word));
   if (start < 0) throw new CommandError('env needs a command to run');
   return runWords(args.slice(start), { ...context, env: { ...context.env, ...assigned(args.slice(0, start)) } }, shell);
 }
 
-function subshell([flag, line]: string[], context: CommandContext, shell: Shell): Execution {
+function subshell([flag, line]: string[], context: CommandContext, shell: CommandLineShell): Execution {
   if (flag === '-c' && line !== undefined) return runLine(line, context, shell);
   throw new CommandError('shell scripts are not supported', "write the script's commands, joined by &&");
 }

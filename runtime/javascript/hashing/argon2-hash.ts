@@ -1,5 +1,5 @@
 import crypto from 'node:crypto';
-import { createRequire } from 'node:module';
+import { library } from '../loader/libraries.js';
 import { withHashCache } from './hash-cache.js';
 
 /** The variants, in the order of their numbers. */
@@ -10,8 +10,6 @@ export type Argon2Input = Readonly<
   Record<'password' | 'salt' | 'secret' | 'data', Buffer> &
     Record<'hashLength' | 'm' | 't' | 'p' | 'version' | 'type', number>
 >;
-
-type Noble = Record<(typeof ARGON2_TYPES)[number], (password: Buffer, salt: Buffer, options: object) => Uint8Array>;
 
 /** Computes a hash with OpenSSL where Node offers that (from 24.7), and otherwise with a slower library. */
 export const argon2Hash = withHashCache('argon2 addon', (input: Argon2Input): Buffer => {
@@ -35,7 +33,7 @@ export const argon2Hash = withHashCache('argon2 addon', (input: Argon2Input): Bu
       tagLength: hashLength,
     });
   }
-  const noble = createRequire(import.meta.url)('@noble/hashes/argon2.js') as Noble;
+  const noble = library('@noble/hashes/argon2.js');
   return Buffer.from(
     noble[type](password, salt, { m, t, p, version, key: secret, personalization: data, dkLen: hashLength }),
   );

@@ -14,7 +14,7 @@ import type { InitContext } from './init-session.js';
 import { needsTransaction, upSection } from './migrations.js';
 import { Psql } from './psql.js';
 import { readScript } from './script.js';
-import { Shell } from './shell.js';
+import { InitScriptShell } from './shell.js';
 
 /** The step between the seeds of a file's sessions. It is irrational, so no seed of another file comes up. */
 const SEED_STEP = Math.SQRT1_2;
@@ -90,7 +90,7 @@ export function stateOf(initial: Snapshot, declared: string | undefined): Initia
 function runFile(file: string, context: InitContext): void {
   const script = readScript(file);
   if (file.endsWith('.sh'))
-    return void new Shell(file, context.base, context.env, clientTools(context)).substitute(script);
+    return void new InitScriptShell(file, context.base, context.env, clientTools(context)).substitute(script);
   const psql = new Psql(context, script);
   const isAtomic = needsTransaction(upSection(script.text));
   if (isAtomic) psql.send({ ...script, text: 'begin' });

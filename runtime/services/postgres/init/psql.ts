@@ -8,7 +8,7 @@ import { InitSession, type InitContext } from './init-session.js';
 import { upSection } from './migrations.js';
 import { PsqlScanner, type PsqlCommand } from './psql-scanner.js';
 import { lineBreaksIn, readNamedFile, scriptError, ServerError, type Location, type Script } from './script.js';
-import { Shell } from './shell.js';
+import { InitScriptShell } from './shell.js';
 
 const INCLUDE_DEPTH_MAX = 32;
 const DUMP = /^(-- PostgreSQL database (cluster )?dump|SELECT pg_catalog\.set_config\('search_path', '', false\);)$/m;
@@ -49,7 +49,7 @@ export class Psql {
     const scanner = new PsqlScanner(this.isDump ? script : { ...script, text: upSection(script.text) }, {
       variables,
       isActive,
-      substitute: (command) => new Shell(command.file, context.base, context.env).substitute(command),
+      substitute: (command) => new InitScriptShell(command.file, context.base, context.env).substitute(command),
     });
     let command;
     while ((command = scanner.next()) !== undefined) {
@@ -105,7 +105,7 @@ export class Psql {
         throw scriptError(command, `expected \\copy TABLE from a file or stdin, got \\copy ${first}`);
       const data = /^stdin$/i.test(source) ? scanner.takeCopyData() : readNamedFile(source, folders, command).text;
       this.send({ ...command, text: `copy ${head} stdin ${options}` }, () => data);
-    } else if (name === '!') new Shell(file, context.base, context.env).substitute({ ...command, text: first });
+    } else if (name === '!') new InitScriptShell(file, context.base, context.env).substitute({ ...command, text: first });
     else if (!IGNORED.test(name)) throw scriptError(command, `the command \\${name} of psql is not supported`);
   }
 

@@ -1,8 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
+import type * as Bash from 'unbash';
+import { fieldsOf, joined, piecesOf, type WordPiece } from '../../../javascript/commands/shell-words.js';
 import { onWire, readable } from '../wire.js';
 import { findFile, readNamedFile, scriptError, ServerError, type Location, type Script } from './script.js';
-import { parseShell, SHELL_HINT, type Command, type List, type Part, type Word } from './shell-parser.js';
+import { locationOf, parseScript, SHELL_HINT, unsupportedSyntax } from './shell-source.js';
 
 const COMMANDS_MAX = 10_000;
 const CALL_DEPTH_MAX = 50;
@@ -21,9 +23,9 @@ export interface Invocation extends Location {
 export type Tool = (invocation: Invocation) => string | Script | boolean;
 
 /** Interprets a shell script, as with `set -e`. It starts no process and writes no file. */
-export class Shell {
+export class InitScriptShell {
   private env: Record<string, string>;
-  private readonly functions = new Map<string, List>();
+  private readonly functions = new Map<string, Bash.SyntaxNode>();
   /** The arguments of each running function, and the values that its local variables hide. */
   private readonly calls: { readonly args: readonly string[]; readonly hidden: Record<string, string> }[] = [];
   private readonly folders: string[];
@@ -47,103 +49,120 @@ export class Shell {
 
   /** Runs a script, and returns its output without the final line break. */
   substitute(script: Script): string {
-    return this.outputOf(parseShell(script), script);
+    return this.outputOf(parseScript(script));
   }
 
-  private outputOf(commands: List, at: Location): string {
-    const { text } = this.capture(at, () => this.runAll(commands, false));
+  private outputOf(script: Bash.Script): string {
+    const { text } = this.capture(script, () => this.runAll(script.commands, false));
     this.leaving = undefined;
     return text.replace(/\n+$/, '');
   }
 
-  private capture({ file, line }: Location, action: () => void): Script {
+  private capture(node: Bash.SyntaxNode, action: () => void): Script {
     const start = this.output.length;
     action();
     const pieces = this.output.splice(start);
-    return { file, line, ...pieces[0], text: pieces.map(({ text }) => text).join('') };
+    return { ...(pieces[0] ?? locationOf(node)), text: pieces.map(({ text }) => text).join('') };
   }
 
   /** @param isTested true if the script handles a failure, as in `createdb shop || true` */
-  private runAll(commands: List, isTested: boolean, input?: Script): boolean {
+  private runAll(commands: readonly Bash.SyntaxNode[], isTested: boolean, input?: Script): boolean {
     for (const command of commands)
       if (this.leaving === undefined) this.wasSuccessful = this.run(command, isTested, input);
     return commands.length === 0 || this.wasSuccessful;
   }
 
-  private run(command: Command, isTested: boolean, input?: Script): boolean {
+  private run(node: Bash.SyntaxNode, isTested: boolean, input?: Script): boolean {
+    if (node.type === 'Statement' && node.background !== true) return this.run(node.command, isTested, input);
     if (++this.commandCount > COMMANDS_MAX || this.calls.length > CALL_DEPTH_MAX)
-      throw scriptError(command, 'the script does not end');
-    switch (command.kind) {
-      case 'simple':
-        return this.runSimple(command, isTested, input);
-      case '&&':
-        return this.run(command.left, isTested) && this.runAll([command.right], isTested);
-      case '||':
-        return this.run(command.left, true) || this.runAll([command.right], isTested);
-      case '|':
-        return this.run(
-          command.right,
-          isTested,
-          this.capture(command, () => this.run(command.left, isTested, input)),
-        );
-      case '!':
-        return !this.runAll(command.body, true);
-      case '{':
-        return this.runAll(command.body, isTested, input);
-      case 'if':
-        return this.runAll(this.runAll(command.condition, true) ? command.body : command.otherwise, isTested);
-      case 'function':
-        this.functions.set(command.name, command.body);
+      throw scriptError(locationOf(node), 'the script does not end');
+    switch (node.type) {
+      case 'Command':
+        return this.runSimple(node, isTested, input);
+      case 'AndOr':
+        for (const [index, command] of node.commands.entries())
+          if (node.operators[index - 1] !== (this.wasSuccessful ? '||' : '&&'))
+            this.runAll([command], isTested || node.operators.includes('||', index));
+        return this.wasSuccessful;
+      case 'Pipeline':
+        return this.runPipeline(node, isTested, input);
+      case 'BraceGroup':
+        return this.runAll(node.body.commands, isTested, input);
+      case 'TestCommand':
+        return this.holds(node.expression);
+      case 'If': {
+        const branch = [node, ...node.elif].find(({ clause }) => this.runAll(clause.commands, true));
+        return this.runAll((branch?.then ?? node.else)?.commands ?? [], isTested);
+      }
+      case 'Function':
+        this.functions.set(node.name.value, node.body);
         return true;
-      case 'for':
-        for (const value of command.words.flatMap((word) => this.fields(word, command))) {
-          this.env[command.name] = value;
-          if (!this.iterate(command.body, isTested)) break;
+      case 'For':
+        for (const value of node.wordlist?.flatMap((word) => this.fields(word)) ?? this.args) {
+          this.env[node.name.value] = value;
+          if (!this.iterate(node.body, isTested)) break;
         }
         return true;
-      default:
-        while (this.run({ ...command, kind: '{', body: command.condition }, true) === (command.kind === 'while'))
-          if (!this.iterate(command.body, isTested)) break;
+      case 'While':
+        while (this.runAll(node.clause.commands, true) === (node.kind === 'while'))
+          if (!this.iterate(node.body, isTested)) break;
         return true;
+      case 'Statement':
+      case 'Redirected':
+        throw unsupportedSyntax(node, node.command.end);
+      default:
+        throw unsupportedSyntax(node);
     }
   }
 
+  private runPipeline({ prefixes, commands }: Bash.Pipeline, isTested: boolean, input?: Script): boolean {
+    const negations = prefixes.filter(({ type }) => type === 'Negation').length;
+    const isHandled = isTested || negations > 0;
+    let piped = input;
+    for (const command of commands.slice(0, -1)) piped = this.capture(command, () => this.run(command, isHandled, piped));
+    return commands.slice(-1).every((last) => this.run(last, isHandled, piped)) === (negations % 2 === 0);
+  }
+
   /** Runs the body of a loop, and returns true if the loop continues. */
-  private iterate(body: List, isTested: boolean): boolean {
-    this.runAll(body, isTested);
+  private iterate(body: Bash.CompoundList, isTested: boolean): boolean {
+    this.runAll(body.commands, isTested);
     const { leaving = 'continue' } = this;
     if (leaving === 'break' || leaving === 'continue') this.leaving = undefined;
     return leaving === 'continue';
   }
 
-  private runSimple(command: Command & { kind: 'simple' }, isTested: boolean, piped?: Script): boolean {
-    const { file, line } = command;
-    const read = (name: string): Script => readNamedFile(name, this.folders, command);
+  private runSimple(command: Bash.Command, isTested: boolean, piped?: Script): boolean {
+    const at = locationOf(command);
+    const read = (name: string): Script => readNamedFile(name, this.folders, at);
     const [words, assigned]: [string[], Record<string, string>] = [[], {}];
-    const isDeclaration = (): boolean => /^(export|local|readonly|declare|)$/.test(words[0] ?? '');
-    for (const word of command.words) {
-      const name = 'text' in word[0]! && isDeclaration() ? /^(\w+)=$/.exec(word[0].text)?.[1] : undefined;
-      if (name === undefined) words.push(...this.fields(word, command));
-      else assigned[name] = this.expand(word.slice(1), command);
+    for (const word of [...command.prefix, command.name, ...command.args]) {
+      if (word?.type === 'Word') words.push(...this.fields(word));
+      if (word?.type !== 'Assignment') continue;
+      if (word.value.type !== 'Word' || word.append === true || word.index) throw unsupportedSyntax(word);
+      assigned[word.name] = this.expand(word.value);
     }
     const hidden = (words[0] === 'local' && this.calls.at(-1)?.hidden) || {};
     for (const name of Object.keys(assigned)) hidden[name] ??= this.env[name] ?? '';
     const env = { ...this.env, ...assigned };
-    if (isDeclaration()) {
+    if (words.length === 0 && command.redirects.length > 0 && Object.keys(assigned).length === 0) words.push(':');
+    if (/^(export|local|readonly|declare|)$/.test(words[0] ?? '')) {
       this.env = env;
       return true;
     }
     let [input, isSilent] = [piped, false];
-    for (const redirection of command.redirections) {
-      const { operator } = redirection;
-      const text = this.expand(redirection.word, command);
-      if (operator.startsWith('<')) input = operator === '<' ? read(text) : { file, line: redirection.line, text };
-      else if (!DISCARDED.test(text)) throw scriptError(command, `the script cannot write to ${text}`, SHELL_HINT);
-      else isSilent ||= !operator.startsWith('2');
+    for (const redirect of command.redirects) {
+      const { operator, descriptor } = redirect;
+      const fd = descriptor?.type === 'FileDescriptor' ? descriptor.value : undefined;
+      if (/^<[&>]/.test(operator) || (operator.startsWith('<') && fd)) throw unsupportedSyntax(redirect);
+      const text = redirect.type === 'HereDoc' ? this.document(redirect) : this.expand(redirect.target!);
+      if (operator === '<') input = read(text);
+      else if (redirect.type !== 'Redirect') input = { ...('body' in redirect ? locationOf(redirect.body) : at), text };
+      else if (!DISCARDED.test(text)) throw scriptError(at, `the script cannot write to ${text}`, SHELL_HINT);
+      else isSilent ||= fd !== 2;
     }
-    const result = this.call(basename(words[0]!), { file, line, args: words.slice(1), input, env, read }, isTested);
+    const result = this.call(basename(words[0]!), { ...at, args: words.slice(1), input, env, read }, isTested);
     if (typeof result === 'boolean') return result;
-    if (!isSilent) this.output.push(typeof result === 'string' ? { file, line, text: result } : result);
+    if (!isSilent) this.output.push(typeof result === 'string' ? { ...at, text: result } : result);
     return true;
   }
 
@@ -151,7 +170,7 @@ export class Shell {
     const { args, input } = invocation;
     if (this.functions.has(name)) {
       this.calls.push({ args, hidden: {} });
-      const isSuccessful = this.runAll(this.functions.get(name)!, isTested, input);
+      const isSuccessful = this.runAll([this.functions.get(name)!], isTested, input);
       Object.assign(this.env, this.calls.pop()!.hidden);
       if (this.leaving === 'return') this.leaving = undefined;
       return isSuccessful;
@@ -185,7 +204,7 @@ export class Shell {
     const [first = '', second = ''] = operands.map((one) => one.replaceAll('\\n', '\n'));
     const text = input?.text ?? '';
     if (/^(set|:|true|sleep|pg_isready|false)$/.test(name)) return name !== 'false';
-    if (/^(test|\[\[?)$/.test(name)) return this.test(name === 'test' ? args : args.slice(0, -1));
+    if (name === 'test' || name === '[') return this.test(name === 'test' ? args : args.slice(0, -1));
     if (name === 'echo') return `${operands.join(' ').replaceAll('\\n', flags.includes('e') ? '\n' : '\\n')}\n`;
     if (name === 'printf') return first.replace(/%[sd]/g, () => operands.splice(1, 1)[0] ?? '');
     if (name === 'dirname') return dirname(first);
@@ -198,6 +217,16 @@ export class Shell {
     if (name !== 'grep' || !/^[-qw]*$/.test(flags) || !/^[\w -]+$/.test(first) || second !== '') return undefined;
     const lines = text.match(new RegExp(flags.includes('w') ? `.*\\b${first}\\b.*` : `.*${first}.*`, 'g'));
     return lines !== null && (flags.includes('q') || `${lines.join('\n')}\n`);
+  }
+
+  /** Evaluates the expression in `[[ … ]]`. */
+  private holds(node: Bash.TestExpression): boolean {
+    if (node.type === 'TestGroup') return this.holds(node.expression);
+    if (node.type === 'TestNot') return this.holds(node.operand) === (node.negations.length % 2 === 0);
+    if (node.type === 'TestLogical') return node.operands[node.operator === '&&' ? 'every' : 'some']((one) => this.holds(one));
+    const result = this.test(node.type === 'TestUnary' ? [node.operator, this.expand(node.operand)] : [this.expand(node.left), node.operator, this.expand(node.right)]);
+    if (result === undefined) throw unsupportedSyntax(node);
+    return result;
   }
 
   private test(args: readonly string[]): boolean | undefined {
@@ -222,18 +251,11 @@ export class Shell {
   }
 
   /** Expands a word into arguments: it splits unquoted values, and matches `*` in the name of a file. */
-  private fields(word: Word, at: Location): string[] {
-    const fields: (string | undefined)[] = [undefined];
-    for (const part of word) {
-      if ('name' in part && part.name === '@' && word.length === 1) return [...(this.calls.at(-1)?.args ?? [])];
-      const separators = this.env['IFS'] || ' \t\n';
-      if (part.isQuoted || 'text' in part) fields.push((fields.pop() ?? '') + this.valueOf(part, at));
-      else
-        for (const one of this.valueOf(part, at))
-          fields.push(separators.includes(one) ? undefined : (fields.pop() ?? '') + one);
-    }
-    const isPattern = word.some((part) => 'text' in part && part.text === '*' && !part.isQuoted);
-    return fields.flatMap((field) => (field === undefined ? [] : isPattern ? this.matches(field) : field));
+  private fields(word: Bash.Word): readonly string[] {
+    if (/^"?\$(@|\{@\})"?$/.test(word.text)) return this.args;
+    const fields = fieldsOf(this.pieces(word), this.env['IFS'] || undefined);
+    const isPattern = word.parts?.some((part) => part.type === 'Glob' && part.kind === 'star');
+    return isPattern ? fields.flatMap((field) => this.matches(field)) : fields;
   }
 
   private matches(pattern: string): string[] {
@@ -243,31 +265,53 @@ export class Shell {
     return found.length === 0 ? [pattern] : found.sort().map((one) => onWire(resolve(folder, one)));
   }
 
-  private expand(word: Word, at: Location): string {
-    return word.map((part) => this.valueOf(part, at)).join('');
+  private document({ operator, delimiter, body }: Bash.HereDoc): string {
+    const literal = ({ text, pos }: Bash.HereDocBody | Bash.LiteralPart): string => {
+      const lines = operator === '<<' ? text : text.replace(pos === body.pos ? /(^|\n)\t+/g : /(\n)\t+/g, '$1');
+      return delimiter?.quoted ? lines : lines.replace(/\\(?:\n|([$`\\]))/g, '$1');
+    };
+    return body.parts?.map((part) => (part.type === 'Literal' ? literal(part) : this.expand(part))).join('') ?? literal(body);
   }
 
-  private valueOf(part: Part, at: Location): string {
-    if ('text' in part) return part.text;
-    if ('commands' in part) return this.outputOf(part.commands, at);
-    const { name, operator } = part;
+  private expand(word: Bash.Word | Bash.WordPart): string {
+    return joined(this.pieces(word));
+  }
+
+  private pieces(word: Bash.Word | Bash.WordPart): WordPiece[] {
+    return piecesOf(word, (part) => [{ text: this.valueOf(part), isSplit: part.type !== 'BraceExpansion' }]);
+  }
+
+  private valueOf(part: Bash.WordPart): string {
+    if (part.type === 'CommandExpansion' && part.script) return this.outputOf(part.script);
+    if (part.type === 'BraceExpansion' && part.parts) return `{${part.parts.map((one) => this.expand(one)).join('')}}`;
+    if (part.type === 'BraceExpansion' || /^\$[!-]$/.test(part.text)) return part.text;
+    const [, name] = /^\$\{?(\w+(?:\[[@0]\])?|[@*#?])(?:\}?$|:?[-=+?]|\/\/)/.exec(part.text) ?? [];
+    if (name === undefined) throw unsupportedSyntax(part);
     const value = this.variable(name);
-    const operand = (): string => this.expand(part.operand, at);
+    const operation = part.type === 'ParameterExpansion' ? part.operation : undefined;
+    if (operation?.type === 'Replace') return (value ?? '').replaceAll(this.expand(operation.pattern), this.expand(operation.replacement));
+    if (operation?.type === 'Default') return this.withDefault(name, value, operation);
+    if (value === undefined) this.unset.add(name);
+    return value ?? '';
+  }
+
+  private withDefault(name: string, value: string | undefined, operation: Bash.ParameterDefaultOperation): string {
+    const { operator } = operation;
+    const operand = (): string => this.expand(operation.operand);
     const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined;
-    if (operator === '//') {
-      const [from, to = ''] = operand().split('/');
-      return (value ?? '').replaceAll(from!, to);
-    }
     if (operator.endsWith('+')) return isSet ? operand() : '';
     if (isSet) return value!;
     if (operator.endsWith('?'))
-      throw scriptError(at, `the variable ${name} is not set`, "add it to the scenario's env");
-    if (operator === '') this.unset.add(name);
+      throw scriptError(locationOf(operation), `the variable ${name} is not set`, "add it to the scenario's env");
     return operator.endsWith('=') ? (this.env[name] = operand()) : operand();
   }
 
+  private get args(): readonly string[] {
+    return this.calls.at(-1)?.args ?? [];
+  }
+
   private variable(name: string): string | undefined {
-    const args = this.calls.at(-1)?.args ?? [];
+    const { args } = this;
     if (/^[1-9]$/.test(name)) return args[Number(name) - 1];
     if (name === '@' || name === '*') return args.join(' ');
     if (name === '#' || name === '?') return String(name === '#' ? args.length : Number(!this.wasSuccessful));

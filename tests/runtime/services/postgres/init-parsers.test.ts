@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { UsageError } from '../../../../engine/errors.js';
 import { filesOfFolder, upSection } from '../../../../runtime/services/postgres/init/migrations.js';
 import { PsqlScanner } from '../../../../runtime/services/postgres/init/psql-scanner.js';
-import { Shell } from '../../../../runtime/services/postgres/init/shell.js';
+import { InitScriptShell } from '../../../../runtime/services/postgres/init/shell.js';
 import { rewrite } from '../../../../runtime/services/postgres/sql/rewrite.js';
 import { folderWith } from '../../programs.js';
 
@@ -48,6 +48,25 @@ test.each([
   expect(rewrite(upSection(text)).statements.map(({ text }) => text)).toEqual(['a', 'b']);
 });
 
+const outputOf = (text: string): string => new InitScriptShell('a', '.', { x: '1 2' }).substitute({ file: 'a', line: 1, text });
+
+test.each([
+  ['cat <<-E\n\t\\$a\n\tE', '$a'],
+  ["cat <<-E\n\t'^a$' $x\t\\$\n\tb\n\tE", "'^a$' 1 2\t$\nb"],
+  ["cat <<'E'\n$x \\$\nE", '$x \\$'],
+  ['echo a[$x] ${x// /,}', 'a[1 2] 1,2'],
+  ['[[ -z $x || ! $x == "1 2" ]] && echo no || echo $?', '1'],
+])('the output of the shell script %j', (text, output) => {
+  expect(outputOf(text)).toBe(output);
+});
+
+test.each(['\necho $(if)', '\necho `echo \\`nope\\``', '\necho ${x%a}', '{ :\n} >a', '\n>a', '\n: &', 'cat <<E\n$$\nE'])(
+  'the shell script %j has an error in line 2',
+  (text) => {
+    expect(() => outputOf(text)).toThrow('a:2: ');
+  },
+);
+
 function fuzz(pieces: string, parse: (text: string) => void): void {
   const texts = fc.array(fc.constantFrom(' ', '\n', ...pieces.split(',')), { maxLength: 14 });
   const property = fc.property(texts, (parts) => {
@@ -63,7 +82,7 @@ function fuzz(pieces: string, parse: (text: string) => void): void {
 test('any shell script ends, or is an error with a line', () => {
   const base = folderWith({});
   fuzz('echo ,a,a=,$,${,$(,),},{ ,a() ,",\',`,\\,<<,>,|,&,;,#,if ,then ,fi,for a in ,do ,done,:-,*,[ , ],\r', (text) =>
-    new Shell(join(base, 'a'), base, {}).substitute({ file: 'a', line: 1, text }),
+    new InitScriptShell(join(base, 'a'), base, {}).substitute({ file: 'a', line: 1, text }),
   );
 });
 

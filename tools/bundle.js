@@ -64,7 +64,13 @@ function writeLibraries() {
     cwd: root,
     input: { unbash: 'unbash', argon2: '@noble/hashes/argon2.js' },
     platform: 'node',
-    output: { dir: 'dist/chunks', entryFileNames: '[name].cjs', format: 'cjs', strict: true, comments: { jsdoc: false } },
+    output: {
+      dir: 'dist/chunks',
+      entryFileNames: '[name].cjs',
+      format: 'cjs',
+      strict: true,
+      comments: { jsdoc: false },
+    },
   });
 }
 

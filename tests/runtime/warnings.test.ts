@@ -51,6 +51,9 @@ describe('an error', () => {
 
   it.each([
     ['fork("child.js")', 1],
+    ['fork("missing.js")', 1],
+    ['spawn("node", ["-e", "process.abort()"])', 1],
+    ['spawn("sh", ["-c", "set -e; false; true"])', 1],
     ['exec("node child.js", () => {})', 0],
   ])('status of %s gives %d warnings', async (call, count) => {
     const files = { 'main.js': `require("child_process").${call};`, 'child.js': 'process.exit(1);' };

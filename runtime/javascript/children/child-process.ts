@@ -17,6 +17,8 @@ import { connectStdio, Pipe } from './stdio.js';
 
 /** A missing executable is a limit of the simulation, which the result lists. */
 const NOT_FOUND_STATUS = 127;
+/** The listener that ends the time limit. */
+const OWN_LISTENERS = 1;
 
 /** A parent's view of its child, with the interface of Node's class. */
 export class ChildProcess extends EventEmitter {
@@ -68,8 +70,14 @@ export class ChildProcess extends EventEmitter {
     };
     const child = processTable(parent).spawn(parent, start, ({ code, signal = null }) => {
       // The status of a command may be its result, but not that of a worker, or one that nobody reads.
-      const isRead = channel === undefined && this.listenerCount('exit') + this.listenerCount('close') > 0;
-      if (signal === null && code !== 0 && code !== NOT_FOUND_STATUS && !this.killed && !isRead)
+      const isRead = channel === undefined && this.listenerCount('exit') + this.listenerCount('close') > OWN_LISTENERS;
+      if (
+        (signal === null || signal === 'SIGABRT') &&
+        code !== 0 &&
+        code !== NOT_FOUND_STATUS &&
+        !this.killed &&
+        !isRead
+      )
         parent.host.trouble.noteChildCrash(`${child.title} exited with status ${code}`);
       this.#exited(signal === null ? code : null, signal);
     });

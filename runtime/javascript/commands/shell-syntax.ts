@@ -62,6 +62,7 @@ function valueOf({ value, append, index, text }: Bash.Assignment, lookup: Lookup
 }
 
 function piecesOfWord(word: Bash.Word, lookup: Lookup): WordPiece[] {
+  if (/^~(\/|$)/.test(word.text)) throw unsupported('~');
   return piecesOf(word, (part) => piecesOfVariable(part, lookup));
 }
 

@@ -41,7 +41,7 @@ const TOOLS = new Map<string, Tool>([
   ['env', withVariables],
   ['sh', subshell],
   ['bash', subshell],
-  ['echo', (args, { outputs }, shell) => (shell.print(outputs[1], `${args.join(' ')}\n`), 0)],
+  ['echo', echo],
   ['true', () => 0],
   [':', () => 0],
   ['false', () => 1],
@@ -52,7 +52,7 @@ export function isCommand(name: string, context: CommandContext): boolean {
 }
 
 export function* runLine(line: string, inherited: CommandContext, shell: CommandLineShell): Execution {
-  let [state, status, usesUnset] = [inherited, 0, false];
+  let [state, status, usesUnset, exitsOnError] = [inherited, 0, false, false];
   const lookup = (name: string): string | undefined => {
     if (name === 'PWD') return state.cwd;
     if (Object.hasOwn(state.env, name)) return state.env[name];
@@ -84,16 +84,22 @@ export function* runLine(line: string, inherited: CommandContext, shell: Command
       if (name === 'exec') return yield* runWords(args, { ...context, isLast: state.isLast }, shell);
       status = 0;
       if (name === undefined || name === 'export') state = { ...state, env: { ...context.env, ...assigned(args) } };
+      else if (name === 'set' && args.join() === '-e') exitsOnError = true;
       else if (name === 'cd') state = changeDirectory(state, args[0]);
       else status = yield* runWords(words, context, shell);
     } catch (error) {
       status = fail(error, context);
     }
+    if (exitsOnError && status !== 0 && commands[index + 1]?.operator === ';') break;
   }
   return status;
 }
 
-function* runWords([name = '', ...args]: readonly string[], context: CommandContext, shell: CommandLineShell): Execution {
+function* runWords(
+  [name = '', ...args]: readonly string[],
+  context: CommandContext,
+  shell: CommandLineShell,
+): Execution {
   const result = TOOLS.get(name.replace(TOOL_FOLDER, ''))?.(args, context, shell);
   if (result !== undefined) return typeof result === 'number' ? result : yield* result;
   const file = findExecutable(name, context);
@@ -121,6 +127,11 @@ function* runScripts(scripts: readonly Script[], shell: CommandLineShell): Execu
     const status = yield* runLine(line, { ...context, isLast, isAwaited, base: undefined }, shell);
     if (status !== 0) return status;
   }
+  return 0;
+}
+
+function echo(args: string[], { outputs }: CommandContext, shell: CommandLineShell): number {
+  shell.print(outputs[1], args[0] === '-n' ? args.slice(1).join(' ') : `${args.join(' ')}\n`);
   return 0;
 }
 

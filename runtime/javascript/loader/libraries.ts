@@ -17,7 +17,10 @@ interface Libraries {
 }
 
 /** Node 21 to 22.11 cannot require an ES module, so tools/bundle.js writes CommonJS copies of these libraries. */
-const COPIES: Partial<Record<keyof Libraries, string>> = { unbash: 'unbash.cjs', '@noble/hashes/argon2.js': 'argon2.cjs' };
+const COPIES: Partial<Record<keyof Libraries, string>> = {
+  unbash: 'unbash.cjs',
+  '@noble/hashes/argon2.js': 'argon2.cjs',
+};
 
 /** Loads a library on first use. A CommonJS program usually needs none, and each takes 10 to 300 ms to load. */
 export function library<Name extends keyof Libraries>(name: Name): Libraries[Name] {

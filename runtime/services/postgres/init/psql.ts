@@ -105,7 +105,8 @@ export class Psql {
         throw scriptError(command, `expected \\copy TABLE from a file or stdin, got \\copy ${first}`);
       const data = /^stdin$/i.test(source) ? scanner.takeCopyData() : readNamedFile(source, folders, command).text;
       this.send({ ...command, text: `copy ${head} stdin ${options}` }, () => data);
-    } else if (name === '!') new InitScriptShell(file, context.base, context.env).substitute({ ...command, text: first });
+    } else if (name === '!')
+      new InitScriptShell(file, context.base, context.env).substitute({ ...command, text: first });
     else if (!IGNORED.test(name)) throw scriptError(command, `the command \\${name} of psql is not supported`);
   }
 

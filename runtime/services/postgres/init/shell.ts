@@ -119,7 +119,8 @@ export class InitScriptShell {
     const negations = prefixes.filter(({ type }) => type === 'Negation').length;
     const isHandled = isTested || negations > 0;
     let piped = input;
-    for (const command of commands.slice(0, -1)) piped = this.capture(command, () => this.run(command, isHandled, piped));
+    for (const command of commands.slice(0, -1))
+      piped = this.capture(command, () => this.run(command, isHandled, piped));
     return commands.slice(-1).every((last) => this.run(last, isHandled, piped)) === (negations % 2 === 0);
   }
 
@@ -223,8 +224,13 @@ export class InitScriptShell {
   private holds(node: Bash.TestExpression): boolean {
     if (node.type === 'TestGroup') return this.holds(node.expression);
     if (node.type === 'TestNot') return this.holds(node.operand) === (node.negations.length % 2 === 0);
-    if (node.type === 'TestLogical') return node.operands[node.operator === '&&' ? 'every' : 'some']((one) => this.holds(one));
-    const result = this.test(node.type === 'TestUnary' ? [node.operator, this.expand(node.operand)] : [this.expand(node.left), node.operator, this.expand(node.right)]);
+    if (node.type === 'TestLogical')
+      return node.operands[node.operator === '&&' ? 'every' : 'some']((one) => this.holds(one));
+    const result = this.test(
+      node.type === 'TestUnary'
+        ? [node.operator, this.expand(node.operand)]
+        : [this.expand(node.left), node.operator, this.expand(node.right)],
+    );
     if (result === undefined) throw unsupportedSyntax(node);
     return result;
   }
@@ -270,7 +276,9 @@ export class InitScriptShell {
       const lines = operator === '<<' ? text : text.replace(pos === body.pos ? /(^|\n)\t+/g : /(\n)\t+/g, '$1');
       return delimiter?.quoted ? lines : lines.replace(/\\(?:\n|([$`\\]))/g, '$1');
     };
-    return body.parts?.map((part) => (part.type === 'Literal' ? literal(part) : this.expand(part))).join('') ?? literal(body);
+    return (
+      body.parts?.map((part) => (part.type === 'Literal' ? literal(part) : this.expand(part))).join('') ?? literal(body)
+    );
   }
 
   private expand(word: Bash.Word | Bash.WordPart): string {
@@ -289,7 +297,8 @@ export class InitScriptShell {
     if (name === undefined) throw unsupportedSyntax(part);
     const value = this.variable(name);
     const operation = part.type === 'ParameterExpansion' ? part.operation : undefined;
-    if (operation?.type === 'Replace') return (value ?? '').replaceAll(this.expand(operation.pattern), this.expand(operation.replacement));
+    if (operation?.type === 'Replace')
+      return (value ?? '').replaceAll(this.expand(operation.pattern), this.expand(operation.replacement));
     if (operation?.type === 'Default') return this.withDefault(name, value, operation);
     if (value === undefined) this.unset.add(name);
     return value ?? '';

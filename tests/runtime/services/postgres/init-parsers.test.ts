@@ -48,7 +48,8 @@ test.each([
   expect(rewrite(upSection(text)).statements.map(({ text }) => text)).toEqual(['a', 'b']);
 });
 
-const outputOf = (text: string): string => new InitScriptShell('a', '.', { x: '1 2' }).substitute({ file: 'a', line: 1, text });
+const outputOf = (text: string): string =>
+  new InitScriptShell('a', '.', { x: '1 2' }).substitute({ file: 'a', line: 1, text });
 
 test.each([
   ['cat <<-E\n\t\\$a\n\tE', '$a'],
@@ -60,12 +61,17 @@ test.each([
   expect(outputOf(text)).toBe(output);
 });
 
-test.each(['\necho $(if)', '\necho `echo \\`nope\\``', '\necho ${x%a}', '{ :\n} >a', '\n>a', '\n: &', 'cat <<E\n$$\nE'])(
-  'the shell script %j has an error in line 2',
-  (text) => {
-    expect(() => outputOf(text)).toThrow('a:2: ');
-  },
-);
+test.each([
+  '\necho $(if)',
+  '\necho `echo \\`nope\\``',
+  '\necho ${x%a}',
+  '{ :\n} >a',
+  '\n>a',
+  '\n: &',
+  'cat <<E\n$$\nE',
+])('the shell script %j has an error in line 2', (text) => {
+  expect(() => outputOf(text)).toThrow('a:2: ');
+});
 
 function fuzz(pieces: string, parse: (text: string) => void): void {
   const texts = fc.array(fc.constantFrom(' ', '\n', ...pieces.split(',')), { maxLength: 14 });

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ms, Simulation, type SimulationInput } from '../engine/index.js';
 import { definePrograms, inMacrotask, postgres } from '../runtime/index.js';
+import { DATABASE } from '../runtime/services/postgres/real/catalog.js';
 import { acquireCluster, emptySnapshot, releaseCluster } from '../runtime/services/postgres/real/cluster-pool.js';
 import { RunningCluster } from '../runtime/services/postgres/real/running-cluster.js';
 import { POSTGRES_GOALS } from './goals.js';
@@ -80,7 +81,7 @@ function reset(): Row[] {
     const cluster = acquireCluster(snapshot);
     const running = new RunningCluster(cluster, () => 0);
     const used = performance.now();
-    running.openOwn().connection.rows('create table t as select generate_series(1, 1000)');
+    running.openOwn({ database: DATABASE }).connection.rows('create table t as select generate_series(1, 1000)');
     const usedMs = performance.now() - used;
     running.end('discard');
     releaseCluster(cluster);

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import type * as Dotenv from 'dotenv';
 import { UsageError } from '../engine/errors.js';
 import { shownPath } from './javascript/process/call-site.js';
+import { library } from './javascript/loader/libraries.js';
 
 /** `${NAME}`, `${NAME-default}` or `${NAME:-default}`. A bare `$NAME` is left alone, since passwords contain `$`. */
 const REFERENCE = /\$\{(\w+)(?:(:?)-([^{}]*))?\}/g;
@@ -17,7 +16,7 @@ type Variables = Readonly<Record<string, string | number | boolean>>;
  * @throws UsageError if a value is too long
  */
 export function parseEnvFile(text: string, overrides: Variables = {}): Record<string, string> {
-  const { parse } = createRequire(import.meta.url)('dotenv') as typeof Dotenv;
+  const { parse } = library('dotenv');
   const values = new Map<string, string>();
   for (const [name, written] of Object.entries(parse(text))) {
     const value = written.replace(REFERENCE, (whole, other: string, colon?: string, fallback?: string) => {

@@ -27,6 +27,7 @@ export const mayImport = {
       'unbash',
       'typescript',
       'dotenv',
+      'node-forge',
       'letterparser',
       'zod',
       '@jridgewell/sourcemap-codec',

@@ -2,8 +2,7 @@ import crypto, { type KeyObject, type KeyPairKeyObjectResult } from 'node:crypto
 import { patchFunction, refuseFunction, type Patch } from '../globals/patch.js';
 import { randomBytes } from '../globals/randomness.js';
 import type { SimulatedProcess } from '../process/simulated-process.js';
-import { exportEncryptedKey } from './encrypted-keys.js';
-import { generateRsaKey } from './rsa-keys.js';
+import { exportEncryptedKey, generateRsaKey } from './rsa-keys.js';
 
 // OpenSSL has a random generator of its own, which cannot be seeded. Operations that use it would differ between runs.
 

@@ -1,53 +1,76 @@
-import crypto, { type KeyObject, type RSAKeyPairKeyObjectOptions } from 'node:crypto';
-import { randomBytes } from '../globals/randomness.js';
+// OpenSSL's randomness cannot be seeded, so node-forge generates RSA keys and encrypts private keys.
+
+import crypto, { type KeyExportOptions, type KeyObject, type RSAKeyPairKeyObjectOptions } from 'node:crypto';
+import type * as Forge from 'node-forge';
+import { randomBytes, seededSource } from '../globals/randomness.js';
 import { cachedHash } from '../hashing/hash-cache.js';
 import { asSalt } from '../hashing/salts.js';
+import { library } from '../loader/libraries.js';
 import { outsideProcess, type SimulatedProcess } from '../process/simulated-process.js';
 
 const MODULUS_BITS_MIN = 512;
+const SEED_BYTES = 16;
+const CIPHERS: Readonly<Record<string, Forge.pki.EncryptionOptions['algorithm']>> = {
+  'aes-128-cbc': 'aes128',
+  'aes-192-cbc': 'aes192',
+  'aes-256-cbc': 'aes256',
+  'des-ede3-cbc': '3des',
+};
 
-/**
- * Generates a private key (RFC 8017, section 3.2). The search for primes is as slow as a password hash, so it starts from
- * salts, which every seed shares, and its results are cached.
- */
+/** The search for primes is as slow as a password hash, so it starts from a salt, and its result is cached. */
 export function generateRsaKey(process: SimulatedProcess, options: RSAKeyPairKeyObjectOptions): KeyObject {
-  const [bits, exponent] = [options?.modulusLength, options?.publicExponent ?? 65_537];
+  const [bits, e] = [options?.modulusLength, options?.publicExponent ?? 65_537];
   // Node throws its own error for these options.
-  if (!isUint32(bits) || bits < MODULUS_BITS_MIN || !isUint32(exponent) || exponent < 3 || exponent % 2 === 0) {
+  if (bits !== bits >>> 0 || bits < MODULUS_BITS_MIN || e !== e % 2 ** 26 || e < 3 || e % 2 !== 1) {
     outsideProcess(() => crypto.generateKeyPairSync('rsa', options));
-    throw process.refuse(`an RSA key of ${bits} bits with the exponent ${exponent}`, 'use 2048 bits and 65537');
+    throw process.refuse(`an RSA key of ${bits} bits with the exponent ${e}`, 'use 2048 bits and 65537');
   }
-  const e = BigInt(exponent);
-  const [p, q] = [prime(process, Math.ceil(bits / 2), e), prime(process, Math.floor(bits / 2), e)];
-  const d = inverse(e, (p - 1n) * (q - 1n))!;
-  const numbers = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p)! };
-  const fields = Object.entries(numbers).map(([name, value]) => [name, toBase64Url(value)] as const);
-  return crypto.createPrivateKey({ format: 'jwk', key: { kty: 'RSA', ...Object.fromEntries(fields) } });
+  const seed = asSalt(process, randomBytes(process, SEED_BYTES));
+  const generate = ({ pki, random: prng }: typeof Forge): string =>
+    pki.privateKeyToPem(pki.rsa.generateKeyPair({ bits, e, prng }).privateKey);
+  return crypto.createPrivateKey(cachedHash(['RSA key', seed, bits, e], () => withForge(seed, generate)));
 }
 
-function isUint32(value: number): boolean {
-  return value === value >>> 0;
+/** Exports a private key under a passphrase. OpenSSL has already accepted the options. */
+export function exportEncryptedKey(
+  process: SimulatedProcess,
+  key: KeyObject,
+  { type, format, cipher, passphrase = '' }: KeyExportOptions<'pem' | 'der'>,
+): string | Buffer {
+  const algorithm = CIPHERS[crypto.getCipherInfo(cipher!)!.name];
+  if (algorithm === undefined || type === 'sec1')
+    throw process.refuse(`a ${type} key that is encrypted with ${cipher}`, 'use pkcs8 and aes-256-cbc');
+  // With 3DES, PKCS #8 derives its secret from characters rather than from bytes.
+  const password = Buffer.from(passphrase).toString(type === 'pkcs8' && algorithm === '3des' ? 'utf8' : 'latin1');
+  const exported = withForge(randomBytes(process, SEED_BYTES), ({ asn1, pki }) => {
+    const plain = asn1.fromDer(key.export({ type, format: 'der' }).toString('latin1'));
+    if (type === 'pkcs1')
+      return pki.encryptRsaPrivateKey(pki.privateKeyFromAsn1(plain), password, { algorithm, legacy: true });
+    const encrypted = pki.encryptPrivateKeyInfo(plain, password, { algorithm });
+    return format === 'der' ? asn1.toDer(encrypted).getBytes() : pki.encryptedPrivateKeyToPem(encrypted);
+  });
+  return format === 'der' ? Buffer.from(exported, 'latin1') : exported.replaceAll('\r', '');
 }
 
-function prime(process: SimulatedProcess, bits: number, e: bigint): bigint {
-  const start = asSalt(process, randomBytes(process, Math.ceil(bits / 8))).toString('hex');
-  const search = (): string => {
-    // With the two highest bits set, the product of two primes has its full length.
-    let candidate = BigInt.asUintN(bits, BigInt(`0x${start}`)) | (3n << BigInt(bits - 2)) | 1n;
-    while (inverse(e, candidate - 1n) === undefined || !crypto.checkPrimeSync(candidate)) candidate += 2n;
-    return String(candidate);
-  };
-  return BigInt(cachedHash(['RSA prime', start, bits, String(e)], search));
-}
-
-/** The extended Euclidean algorithm. Returns undefined if the numbers have a common factor. */
-function inverse(value: bigint, modulus: bigint): bigint | undefined {
-  let [a, b, x, y] = [value, modulus, 1n, 0n];
-  while (b !== 0n) [a, b, x, y] = [b, a % b, y, x - (a / b) * y];
-  return a === 1n ? (x + modulus) % modulus : undefined;
-}
-
-function toBase64Url(value: bigint): string {
-  const hex = value.toString(16);
-  return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex').toString('base64url');
+/** The library's own primality test is slow, and calls `Math.random`, so OpenSSL's replaces it meanwhile. */
+function withForge<T>(seed: Buffer, use: (forge: typeof Forge) => T): T {
+  return outsideProcess(() => {
+    const forge = library('node-forge');
+    const [{ random }, integers] = [forge, forge.jsbn.BigInteger.prototype];
+    const [{ getBytesSync }, { isProbablePrime }] = [
+      { ...random },
+      { ...(integers as Pick<typeof integers, 'isProbablePrime'>) },
+    ];
+    const source = seededSource(seed.toString('hex'), () => 0);
+    random.getBytesSync = (count) => randomBytes(source, count).toString('latin1');
+    integers.isProbablePrime = function () {
+      return crypto.checkPrimeSync(BigInt(`0x${this.toString(16)}`));
+    };
+    try {
+      return use(forge);
+    } finally {
+      random.getBytesSync = getBytesSync;
+      integers.isProbablePrime = isProbablePrime;
+    }
+  });
 }

@@ -5,7 +5,7 @@ import { bytesOf } from '../globals/randomness.js';
 import { outsideProcess } from '../process/simulated-process.js';
 
 const ENTRIES_MAX = 10_000;
-const RESULT_LENGTH_MAX = 1024;
+const RESULT_LENGTH_MAX = 4096;
 
 export type HashResult = string | boolean | Buffer;
 

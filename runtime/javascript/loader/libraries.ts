@@ -3,6 +3,9 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Acorn from 'acorn';
 import type * as Lexer from 'cjs-module-lexer';
+import type * as Dotenv from 'dotenv';
+import type * as Letterparser from 'letterparser';
+import type * as Forge from 'node-forge';
 import type * as Sucrase from 'sucrase';
 import type * as Bash from 'unbash';
 
@@ -11,6 +14,9 @@ type Argon2 = (password: Buffer, salt: Buffer, options: object) => Uint8Array;
 interface Libraries {
   readonly acorn: typeof Acorn;
   readonly 'cjs-module-lexer': typeof Lexer;
+  readonly dotenv: typeof Dotenv;
+  readonly letterparser: typeof Letterparser;
+  readonly 'node-forge': typeof Forge;
   readonly sucrase: typeof Sucrase;
   readonly unbash: typeof Bash;
   readonly '@noble/hashes/argon2.js': Record<'argon2d' | 'argon2i' | 'argon2id', Argon2>;

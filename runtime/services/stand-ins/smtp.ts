@@ -1,5 +1,4 @@
 import { Buffer } from 'node:buffer';
-import { createRequire } from 'node:module';
 import type * as Net from 'node:net';
 import type * as Letterparser from 'letterparser';
 import { z } from 'zod';
@@ -9,6 +8,7 @@ import { defineService } from '../service.js';
 import { Inbox, portOption, uniqueInvariant, uniqueOption, type ReceivedMessage } from './inbox.js';
 import { SMTP } from './smtp-labels.js';
 import { GREETING, SmtpSession, type Envelope } from './smtp-session.js';
+import { library } from '../../javascript/loader/libraries.js';
 
 /** The argument of `smtp`. */
 export interface SmtpOptions {
@@ -39,7 +39,7 @@ export const smtp = defineService<SmtpOptions>({
     .describe('The options of a mail server that accepts every email'),
   wireFormat: SMTP,
   bind({ port, unique }) {
-    const parser = createRequire(import.meta.url)('letterparser') as typeof Letterparser;
+    const parser = library('letterparser');
     const rule = unique && { name: 'no duplicate email', fields: unique };
     return {
       invariants: rule ? [uniqueInvariant(rule)] : [],

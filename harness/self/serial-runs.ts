@@ -1,4 +1,4 @@
-import { getOrInsert } from '../../checkers/maps.js';
+import { definedFields, getOrInsert } from '../../checkers/maps.js';
 import { toJson } from '../../engine/content/plain.js';
 import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
@@ -32,30 +32,12 @@ const results = new WeakMap<object, Map<string, Observation | string>>();
 
 /** Returns a run's configuration without its faults, operations, choices and observers. */
 export function undisturbed(config: SimulationConfig, seed: string, latency = LATENCY): SimulationConfig {
-  const {
+  const { protocol, nodes, script = [], clients, host = {} } = config;
+  return {
+    ...definedFields(config, ['options', 'nodeOptions', 'standby', 'zones', 'runtimeVersion']),
+    host: definedFields(host, ['now', 'progress', 'keyOf']),
     protocol,
     nodes,
-    options,
-    nodeOptions,
-    standby,
-    zones,
-    runtimeVersion,
-    script = [],
-    clients,
-    host = {},
-  } = config;
-  const { now, progress, keyOf } = host;
-  return {
-    ...({
-      protocol,
-      nodes,
-      options,
-      nodeOptions,
-      standby,
-      zones,
-      runtimeVersion,
-      host: { now, progress, keyOf },
-    } as SimulationConfig),
     seed,
     until: NEVER,
     keepsReplies: true,

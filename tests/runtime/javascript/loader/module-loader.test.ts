@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../../../engine/index.js';
 import { folderWith, printed, runPrograms } from '../../programs.js';
+import { lacksPackages } from '../../test-packages.js';
 import { SYNCHRONOUS_HOOKS } from './hook-fixtures.js';
 
 describe('the modules of a program', () => {
@@ -18,7 +19,7 @@ describe('the modules of a program', () => {
     expect(printed(await runPrograms(files, { nodes: 2 }))).toEqual(['1 1 1 true', '1 1 1 true']);
   });
 
-  test('have separate hooks in each process', async () => {
+  test.skipIf(lacksPackages)('have separate hooks in each process', async () => {
     const files = {
       'main.js': `
         if (process.env.HOSTNAME === 'n1') require('pirates').addHook((text) => text.replace('plain', 'hooked'));

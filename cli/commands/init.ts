@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import { init } from '../../node/init/init.js';
 import { initLines } from '../../report/text/init-lines.js';
 import type { CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
@@ -16,6 +15,7 @@ export function addInit(program: Command, { terminal, pool }: CommandContext, do
     .addHelpText('after', '\nExamples:\n  splitbrain init\n  splitbrain init apps/api')
     .action(async (folder: string, flags: { readonly json?: boolean }) => {
       terminal.progress('starting the application in the simulator');
+      const { init } = await import('../../node/init/init.js');
       const report = await init(folder, pool);
       terminal.settle();
       terminal.out(flags.json === true ? JSON.stringify(report, null, 2) : initLines(report, terminal).join('\n'));

@@ -1,15 +1,7 @@
 import { z } from 'zod';
 import type { Micros } from '../../engine/index.js';
+import { FINDING_KINDS } from '../self/finding-kinds.js';
 import { name } from './schema-parts.js';
-
-/** The kinds of finding, from the most harmful to the least. */
-export const FINDING_KINDS = [
-  'corrupted state',
-  'half-finished request',
-  'wrong reply',
-  'error',
-  'side effect',
-] as const;
 
 /** The settings of a check with `model: self`. */
 export interface SelfCheck {

@@ -4,7 +4,7 @@ import type { Observation } from '../../engine/control/aftermath.js';
 import { SteeredRun } from '../../engine/control/steered-run.js';
 import type { SimulationConfig } from '../../engine/index.js';
 import type { Scenario } from '../../harness/index.js';
-import { FINDING_KINDS } from '../../harness/schema/self-check-schema.js';
+import { FINDING_KINDS } from '../../harness/self/finding-kinds.js';
 import { settleTime } from '../../harness/self/check-run.js';
 import { firstRequestTime, startingAt, type Experiment } from '../../harness/self/experiment.js';
 import { judgeOutcome, type OutcomeVerdict } from '../../harness/self/judge-outcome.js';

@@ -32,8 +32,8 @@ async function main() {
   ])
     await show(argon2.hash('a', { ...CHEAP, salt: Buffer.alloc(8), ...options }));
   for (const guess of ['secret', 'other']) {
-    await show(bcrypt.compare(guess, await rustBcrypt.hash('secret', { cost: 4 })));
-    await show(bcryptjs.compare(guess, bcrypt.hashSync('secret', await rustBcrypt.genSalt({ cost: 4 }))));
+    await show(bcrypt.compare(guess, await rustBcrypt.hash('secret', 4)));
+    await show(bcryptjs.compare(guess, bcrypt.hashSync('secret', await rustBcrypt.genSalt(4))));
     await show(rustBcrypt.verify(guess, await bcrypt.hash('secret', 4)));
     await show(argon2.verify(await rustArgon2.hash('secret', CHEAP), guess));
     await show(rustArgon2.verify(await argon2.hash('secret', CHEAP), guess));

@@ -1,0 +1,8 @@
+/** The kinds of finding, from the most harmful to the least. */
+export const FINDING_KINDS = [
+  'corrupted state',
+  'half-finished request',
+  'wrong reply',
+  'error',
+  'side effect',
+] as const;

@@ -37,6 +37,7 @@ export class Connection {
   thrown: { readonly error: unknown } | null = null;
   /** Runs before each statement is compiled or started. */
   beforeStatement: (() => void) | null = null;
+  private readonly untrack: (() => void) | undefined;
   private readonly toError: ErrorFactory;
   private readonly isBusyExact: boolean;
 
@@ -57,7 +58,7 @@ export class Connection {
       this.close();
       throw error;
     }
-    trackConnection(this, target);
+    this.untrack = trackConnection(this, target);
     c.busy_timeout(this.handle, busyTimeoutMs);
     for (const [name, isOn] of Object.entries(switches)) this.set(name as keyof typeof SWITCH, isOn);
     // This is the default of the native builds. It has no effect on an existing database.
@@ -144,6 +145,7 @@ export class Connection {
     if (!this.isOpen) return;
     this.isOpen = false;
     for (const dependent of this.dependents) dependent.finalize();
+    this.untrack?.();
     this.c.close_v2(this.handle);
   }
 

@@ -5,7 +5,6 @@ import type { SqliteLibrary } from '../library.js';
 export interface OpenConnection {
   readonly library: SqliteLibrary;
   readonly handle: number;
-  readonly dependents: Set<{ finalize(): void }>;
   fileOf(schema: string): string;
   serialize(schema: string): Buffer | null;
 }
@@ -18,15 +17,14 @@ export function openConnections(host: Host): Map<OpenConnection, string> {
   return byHost.get(host)!;
 }
 
-export function trackConnection(connection: OpenConnection, target: string): void {
+/** Returns the function to call when the connection closes. */
+export function trackConnection(connection: OpenConnection, target: string): () => void {
   const { process } = connection.library;
   const open = openConnections(process.host).set(connection, target);
   const forget = (): void => void open.delete(connection);
   const cancel = process.onDispose(forget);
-  connection.dependents.add({
-    finalize() {
-      forget();
-      cancel();
-    },
-  });
+  return () => {
+    forget();
+    cancel();
+  };
 }

@@ -73,7 +73,7 @@ export class ReadRecorder {
   }
 
   private install(): void {
-    // What a compiler reads depends on the state of its cache.
+    // The files that a compiler reads depend on its cache, so they are not recorded.
     toolActivity.subscribe((isBuilding) => void (this.isBusy = isBuilding === true));
     for (const [detail, names] of Object.entries(FUNCTIONS)) {
       for (const name of names) {

@@ -254,7 +254,6 @@ export interface JobResults {
   run: (RunReport & { readonly repro?: Repro }) | ExperimentRunReport;
   replay: ReplayReport;
   seeds: readonly SeedOutcome[];
-  /** Null if the scenario has no `swarm`. */
   planner: SeedRules;
   'load-trial': LoadTrial;
   'part-names': readonly string[];

@@ -1,7 +1,11 @@
 import { existsSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, posix, sep } from 'node:path';
 import type { Build } from '../guest.js';
-import { buildError, cachedBuild, REAL_TIME_ADVICE, runTool, type Tool } from '../toolchain.js';
+import { buildError, cachedBuild, runTool, type Tool } from '../toolchain.js';
+import { boltPort } from './bolt-port.js';
+import { buildHint } from './build-hint.js';
+import { filesOf, isInside, listPackages, type GoPackage } from './go-packages.js';
+import { mirrorFolder } from './mirror-folder.js';
 import { OVERLAY_RECIPE, overlayOf } from './overlay.js';
 
 /** The first version with the target wasip1 is 1.21. */
@@ -9,18 +13,8 @@ const MINOR_VERSION_MIN = 21;
 const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or conda install -c conda-forge go-nocgo, or see https://go.dev/dl`;
 const WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
-const FILE_FIELDS = ['GoFiles', 'CgoFiles', 'CFiles', 'HFiles', 'SFiles', 'EmbedFiles', 'IgnoredGoFiles'] as const;
 
 type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;
-
-/** A package as `go list` describes it. */
-interface GoPackage extends Partial<Record<(typeof FILE_FIELDS)[number], readonly string[]>> {
-  readonly ImportPath: string;
-  readonly Name?: string;
-  readonly Dir?: string;
-  readonly Standard?: boolean;
-  readonly Module?: { readonly Path: string; readonly Version?: string; readonly GoMod?: string };
-}
 
 /** A Go package, or a single Go file, with its dependencies for one target. */
 class GoProject {
@@ -40,9 +34,7 @@ class GoProject {
     if (env === WASI && Number(/go1\.(\d+)/.exec(this.settings.GOVERSION)?.[1] ?? 0) < MINOR_VERSION_MIN)
       throw buildError(path, `${this.settings.GOVERSION || 'this Go'} has no target wasip1`, INSTALL);
     this.tool = { ...go, env };
-    const fields = `-json=ImportPath,Name,Dir,Standard,Module,${FILE_FIELDS.join(',')}`;
-    const listed = runTool(this.tool, ['list', '-e', '-deps', fields, pattern], path);
-    this.packages = JSON.parse(`[${listed.replaceAll('\n}\n{', '},{')}]`) as GoPackage[];
+    this.packages = listPackages(this.tool, pattern, path);
     const { Name: name = 'main', ImportPath = '', GoFiles = [] } = this.packages.at(-1) ?? {};
     // Outside modules and GOPATH, a package is named after its absolute path, which would end up in the executable.
     this.targets = ImportPath.startsWith('_/') ? GoFiles.map((file) => `./${file}`) : [pattern];
@@ -52,10 +44,11 @@ class GoProject {
 
   /** The packages that the user can edit: those that are neither downloaded, vendored nor elsewhere in GOPATH. */
   get ownPackages(): GoPackage[] {
-    const main = this.packages.at(-1)?.Dir ?? this.path;
+    const { Dir: main = this.path, ImportPath: name = '' } = this.packages.at(-1) ?? {};
+    const root = repositoryOf(main, name);
     return this.packages.filter(({ Dir, Module }) => {
       if (Dir === undefined || Dir.includes(`${sep}vendor${sep}`)) return false;
-      return Module === undefined ? isInside(Dir, main) : !isInside(Dir, this.settings.GOMODCACHE);
+      return Module === undefined ? isInside(Dir, root) : !isInside(Dir, this.settings.GOMODCACHE);
     });
   }
 
@@ -84,7 +77,8 @@ export function buildGo(path: string): Build {
   const { packages, ownPackages } = project;
   // With -trimpath, the module is the same on every machine. Without inlining, each of the user's calls has a frame.
   const flags = ['-trimpath', '-gcflags=-l', ...ownPackages.slice(0, -1).map((one) => `-gcflags=${one.ImportPath}=-l`)];
-  const file = project.build([...flags, ...OVERLAY_RECIPE], (folder) => {
+  const ports = boltPort(packages);
+  const file = project.build([...flags, ...OVERLAY_RECIPE, ...ports.values()], (folder) => {
     const [tool, goRoot] = outsideModuleCache(project);
     const unknown = (name: string): Error =>
       buildError(
@@ -92,8 +86,9 @@ export function buildGo(path: string): Build {
         `cannot add preemption points to the package ${name} of ${project.settings.GOVERSION}`,
         'use Go 1.21 to 1.26',
       );
-    const overlay = writeOverlay(overlayOf(goRoot, unknown), folder);
-    return [{ ...tool, hintFor: () => cgoHint(packages) }, ...flags, '-overlay', overlay];
+    const hintFor = (errors: string): string | undefined => buildHint(errors, project);
+    const files = new Map([...overlayOf(goRoot, unknown), ...ports]);
+    return [...withFiles({ ...tool, hintFor }, files, project.settings, folder), ...flags];
   });
   const folders = new Map(ownPackages.map((one) => [trimmedFolder(one), one.Dir!]));
   const standard = new Set(packages.filter(({ Standard }) => Standard).map(({ ImportPath }) => ImportPath));
@@ -119,8 +114,26 @@ function outsideModuleCache({ tool, settings: { GOROOT, GOMODCACHE } }: GoProjec
   ];
 }
 
-function writeOverlay(files: ReadonlyMap<string, string>, folder: string): string {
-  const replacements = [...files].map(([path, text], i) => {
+/**
+ * Returns the tool and the flags with which a build sees these files. Go refuses an overlay in the module cache, so it gets
+ * a mirror of the cache. A `replace` directive would put a path of this machine into the executable.
+ */
+function withFiles(
+  go: Tool,
+  files: ReadonlyMap<string, string>,
+  { GOMODCACHE }: Settings,
+  folder: string,
+): [Tool, ...flags: string[]] {
+  const others = [...files].filter(([path]) => !isInside(path, GOMODCACHE));
+  const flags = ['-overlay', writeOverlay(others, folder)];
+  if (others.length === files.size) return [go, ...flags];
+  const mirror = join(folder, 'modules');
+  mirrorFolder(GOMODCACHE, mirror, files);
+  return [{ ...go, env: { ...go.env, GOMODCACHE: mirror } }, ...flags];
+}
+
+function writeOverlay(files: readonly [path: string, text: string][], folder: string): string {
+  const replacements = files.map(([path, text], i) => {
     const copy = join(folder, `${i}-${basename(path)}`);
     writeFileSync(copy, text);
     return [path, copy] as const;
@@ -128,12 +141,6 @@ function writeOverlay(files: ReadonlyMap<string, string>, folder: string): strin
   const file = join(folder, 'overlay.json');
   writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(replacements) }));
   return file;
-}
-
-function cgoHint(packages: readonly GoPackage[]): string | undefined {
-  const files = filesOf(packages.filter(({ Standard }) => Standard !== true));
-  const file = files.find((one) => /^import\s*\(?\s*"C"/m.test(readFileSync(one, 'utf8')));
-  return file && `${basename(file)} uses cgo, which Go cannot compile to WebAssembly; ${REAL_TIME_ADVICE}`;
 }
 
 /** Returns the folder by which a module built with -trimpath names the files of a package. */
@@ -144,14 +151,10 @@ function trimmedFolder({ ImportPath, Module }: GoPackage): string {
     : `${Module.Path}@${Module.Version}${ImportPath.slice(Module.Path.length)}`;
 }
 
-function filesOf(packages: readonly GoPackage[]): string[] {
-  const files = packages.flatMap((one) => [
-    ...FILE_FIELDS.flatMap((field) => one[field] ?? []).map((name) => join(one.Dir!, name)),
-    ...(one.Module?.GoMod === undefined ? [] : [one.Module.GoMod]),
-  ]);
-  return [...new Set(files)].filter((file) => existsSync(file));
-}
-
-function isInside(path: string, folder: string): boolean {
-  return folder !== '' && `${path}${sep}`.startsWith(`${folder}${sep}`);
+/** Returns the root of a package's repository in GOPATH, or else the package's own folder. */
+function repositoryOf(folder: string, importPath: string): string {
+  const parents = importPath.startsWith('_/')
+    ? []
+    : importPath.split('/').map((_, up) => join(folder, '../'.repeat(up), '.'));
+  return parents.find((parent) => ['go.mod', '.git'].some((name) => existsSync(join(parent, name)))) ?? folder;
 }

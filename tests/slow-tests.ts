@@ -217,6 +217,7 @@ const LONG_RUNNING = [
   'tests/runtime/system/disk-crashes.test.ts',
   'tests/runtime/system/interrupted-steps.test.ts',
   'tests/runtime/wasm/command.test.ts',
+  'tests/runtime/wasm/dependencies.test.ts',
   'tests/runtime/wasm/nodes.test.ts',
   'tests/runtime/wasm/waits.test.ts',
   'tests/scenarios/cap.test.ts',

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { runScenario, withSettings } from '../../../harness/index.js';
@@ -8,6 +8,7 @@ import { definePrograms, inMacrotask } from '../../../runtime/index.js';
 import { loadWasmProgram } from '../../../runtime/wasm/wasm-program.js';
 import { Workplace } from '../../cli/workplace.js';
 import { folderWith } from '../programs.js';
+import { GOPATH, lacksGoPackage } from './gopath.js';
 import { BUILD_MS, GO_NODE, lacksGo, lacksRust, RUST_NODE } from './probes.js';
 
 const place = new Workplace();
@@ -17,8 +18,7 @@ afterEach(() => vi.unstubAllEnvs());
 const inProject = (path: string) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const command = (line: string) => place.run(line.split(' '));
 const run = (scenario, seed = '1') => inMacrotask(() => runScenario(scenario, { seed }));
-const GOPATH = process.env['SPLITBRAIN_TEST_GOPATH'] ?? '/usr/share/gocode';
-const lacksEtcd = !existsSync(`${GOPATH}/src/go.etcd.io/etcd/raft`) && process.env['CI'] === undefined;
+const lacksEtcd = lacksGoPackage('go.etcd.io/etcd/raft');
 
 describe.skipIf(lacksGo)('Go', { timeout: BUILD_MS }, () => {
   it('finds, shrinks and explains the race in a new node, and passes its fix', async () => {

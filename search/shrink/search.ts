@@ -1,13 +1,14 @@
 import type { RunPlan } from '../../harness/index.js';
 import type { Repro } from '../repro/repro.js';
 import { edit } from './edit.js';
-import { entryCount, hasRandomWorkload, interventionCounts, SEVERAL } from './plan-entries.js';
+import { entryCount, interventionCounts, SEVERAL } from './plan-entries.js';
 import { NO_FAILURE } from './no-failure.js';
 import type { ShrinkOutcome } from './outcome.js';
 import { latestRecoveryStart, recoveryStartOf, withRecoveryStart } from './recovery-period.js';
 import { overridesOf, type Candidate, type TimedChoices } from './timed-choices.js';
 import type { Workers } from './workers.js';
 import type { WrittenOut } from './explicit-plan.js';
+import { DriftGuard, withoutBug } from './drift-guard.js';
 
 /** Options for `shrink`. */
 export interface ShrinkOptions {
@@ -95,8 +96,6 @@ export class ShrinkSearch {
   private readonly written = new WeakMap<Repro, WrittenOut>();
   /** The accepted repro with the smallest total number of faults, operations and overridden choices. */
   private shortest: Checkpoint | null = null;
-  /** For a liveness violation, whether the original run passes once its faults are removed. */
-  private neededFaults: boolean | undefined;
   /**
    * Controls which accepted repros are run again without the planted bug, to confirm that their failure depends on the
    * bug. With `last`, only the final repro of the current pass is checked. With `each`, every repro is checked for the
@@ -104,6 +103,7 @@ export class ShrinkSearch {
    * to `last`.
    */
   private checks: 'each' | 'last' | undefined;
+  private readonly guard: DriftGuard;
   private runs = 1;
   /** The budget used so far. Unlike `runs`, this counts a long run as several runs. */
   private spent = 1;
@@ -120,14 +120,14 @@ export class ShrinkSearch {
     readonly start: Checkpoint,
     /** The original failure as an explicit plan. */
     readonly original: WrittenOut,
-    /** True if the original failure disappears without its planted bug. */
-    private readonly isPlanted: boolean,
+    isPlanted: boolean,
     private readonly workers: Workers,
     private readonly options: ShrinkOptions,
   ) {
     this.best = start.best;
     this.outcome = start.outcome;
     this.written.set(start.best, original);
+    this.guard = new DriftGuard(start.outcome, original, isPlanted, (repro) => this.runCounted(repro));
   }
 
   /** Starts a search from a failing repro. Returns null if the repro does not fail. */
@@ -215,7 +215,7 @@ export class ShrinkSearch {
       const [before, shortest] = [this.checkpoint(), this.shortest];
       this.checks = 'last';
       await step();
-      this.checks = this.best === before.best || (await this.passesControl(this.best)) ? undefined : 'each';
+      this.checks = this.best === before.best || (await this.guard.passesControl(this.best)) ? undefined : 'each';
       if (this.checks === undefined) return;
       this.restore(before);
       this.shortest = shortest;
@@ -266,7 +266,10 @@ export class ShrinkSearch {
     this.count(first);
     const [fair, outcome] = await this.withFairRecovery(candidate, first);
     const repro = outcome.cause === this.start.outcome.cause ? this.asRepro(fair, outcome) : null;
-    const isTaken = repro !== null && (await this.hasSameRootCause(outcome, repro));
+    const isTaken =
+      repro !== null &&
+      this.guard.mayHaveSameCause(outcome, repro) &&
+      (this.checks === 'last' || (await this.guard.passesControl(repro)));
     if (isTaken) {
       this.restore({ best: repro, outcome });
       if (this.shortest === null || linesOf(repro) <= linesOf(this.shortest.best)) this.shortest = this.checkpoint();
@@ -297,9 +300,14 @@ export class ShrinkSearch {
   ): Promise<readonly [Candidate, ShrinkOutcome]> {
     if (outcome.cause !== this.start.outcome.cause || isFair(candidate, outcome)) return [candidate, outcome];
     const sooner = withRecoveryStart(candidate, latestRecoveryStart(outcome));
-    const again = await this.workers.run(sooner);
-    this.count(again);
+    const again = await this.runCounted(sooner);
     return [sooner, isFair(sooner, again) ? again : NO_FAILURE];
+  }
+
+  private async runCounted(candidate: Candidate): Promise<ShrinkOutcome> {
+    const outcome = await this.workers.run(candidate);
+    this.count(outcome);
+    return outcome;
   }
 
   private count({ events }: ShrinkOutcome): void {
@@ -395,63 +403,6 @@ export class ShrinkSearch {
     const wereFew = this.best.others === 'dull' && overrideCount(this.best) <= OVERRIDES_MAX;
     return wereFew && overrideCount(repro) > OVERRIDES_MAX ? null : repro;
   }
-
-  /** Guards against drifting to a different bug: true if the candidate still fails for the original reason. */
-  private async hasSameRootCause(outcome: ShrinkOutcome, candidate: Repro): Promise<boolean> {
-    if (this.original.needsWorkload && candidate.plan && !hasRandomWorkload(candidate.plan)) return false;
-    if (!this.isPlanted && !isSubset(outcome.marks, this.start.outcome.marks)) return false;
-    // A liveness failure that needed faults has drifted once it has none, which takes no run to see.
-    if (this.neededFaults === true && candidate.plan?.faults?.length === 0) return false;
-    return this.checks === 'last' || this.passesControl(candidate);
-  }
-
-  /** True unless the candidate also fails without its planted bug or, for a liveness violation, without its faults. */
-  private async passesControl(candidate: Repro): Promise<boolean> {
-    if (this.isPlanted) return this.needsPlantedBug(candidate);
-    if (!this.start.outcome.isMissing || candidate.plan === undefined || this.neededFaults === false) return true;
-    const needsFaults = await this.passesWithoutFaults(candidate);
-    // The first candidate to get here is the original run, converted to an explicit plan, so its result serves as the
-    // baseline.
-    this.neededFaults ??= needsFaults;
-    return needsFaults || !this.neededFaults;
-  }
-
-  /**
-   * True if the failure disappears when all faults are removed. A shrunken system can lose liveness for unrelated
-   * reasons. Suppose the original failure is that no leader was elected after a crash. If only one node is left, it
-   * waits forever for other nodes' votes and never becomes leader, even without the crash.
-   */
-  private async passesWithoutFaults(candidate: Repro): Promise<boolean> {
-    if ((candidate.plan!.faults ?? []).length === 0) return false;
-    const outcome = await this.workers.run(edit(candidate, (draft) => (draft.plan!.faults = [])));
-    this.count(outcome);
-    return outcome.cause !== this.start.outcome.cause;
-  }
-
-  /**
-   * True if the candidate passes when the planted bug is disabled and the run is extended to its original
-   * length. If the original failure was a safety violation, a liveness violation also counts as passing,
-   * because the plan may have too few operations left for the system to make progress.
-   */
-  private async needsPlantedBug(candidate: Repro): Promise<boolean> {
-    const longer = edit(candidate, ({ plan }) => {
-      if (plan !== undefined) plan.until = Math.max(plan.until, this.original.plan.until);
-    });
-    const outcome = await this.workers.run(withoutBug(longer));
-    this.count(outcome);
-    return outcome.cause === null || (outcome.isMissing && !this.start.outcome.isMissing);
-  }
-}
-
-/**
- * True if every mark that the candidate reached was also reached by the original run. Unlike a planted bug, a real bug
- * cannot be switched off, so the shrinker relies on this test to avoid drifting to a different failure. For example,
- * suppose that a backup was silent for 0.1 s and its late reply was mistaken for a new one. If a candidate silences the
- * backup forever, the primary continues without the backup, which may be unsafe for a different reason. In doing so,
- * the primary reaches a new mark, so the candidate is rejected.
- */
-function isSubset(marks: readonly string[], found: readonly string[]): boolean {
-  return marks.every((mark) => found.includes(mark));
 }
 
 function linesOf(repro: Repro): number {
@@ -464,8 +415,4 @@ function isFair(repro: Repro, outcome: ShrinkOutcome): boolean {
 
 function endOf({ plan }: Repro): number {
   return plan?.until ?? 0;
-}
-
-function withoutBug(repro: Repro): Repro {
-  return edit(repro, (draft) => delete draft.bug);
 }

@@ -83,6 +83,21 @@ describe('aimed faults', () => {
     });
   });
 
+  it.each([
+    ['sweep', 'long outages', `setTimeout(() => {}, 600_000); ${caller(500, '', '')}`],
+    [
+      'outlast',
+      'the time limit of serves after long outages',
+      caller(1000, 'count = 0', 'if (++count > 10) delay = 9000'),
+    ],
+  ])('%s lists %s as not checked', async (strategies, check, code) => {
+    const define = { programs: { db: 'db.cjs', web: 'web.cjs' } };
+    const setup = { nodes: ['db', 'web'], define, properties, swarm: { strategies } };
+    const scenario = scenarioOf({ 'db.cjs': SERVER, 'web.cjs': code }, setup);
+    const checks = await inMacrotask(() => seeds(2).flatMap((seed) => fuzzSeed(scenario, seed, { settings }).checks));
+    expect(checks).toContainEqual(expect.objectContaining({ check, runs: 0 }));
+  });
+
   it('barrier finds a race between replicas that start at different times', async () => {
     const db = `let rows = 0;
       require('http').createServer(({ method }, response) => {

@@ -25,7 +25,7 @@ export interface Probe {
 }
 
 /** A program may put ids into its labels and marks. */
-const POINTS_MAX = 200;
+export const POINTS_MAX = 200;
 
 /**
  * Returns the distinct points of the probes. An event such as a handshake makes two: one at the start, and one after an

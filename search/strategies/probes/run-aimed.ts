@@ -1,4 +1,4 @@
-import { seconds, type Fault, type Micros, type OpeningPhase } from '../../../engine/index.js';
+import { seconds, type Fault, type Micros, type NotChecked, type OpeningPhase } from '../../../engine/index.js';
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { isLivenessViolation } from '../../../harness/check/liveness.js';
 import type { Scenario } from '../../../harness/index.js';
@@ -59,9 +59,13 @@ export function runAimed(
   // outage. A `heal` that finds nothing to end restarts those limits, so that only a system that is stuck fails.
   const patient = run(planFor([...kept, { do: 'heal', at: 2 * end }], 2 * end));
   const { allowed, families, drawn } = attempt.plan;
-  return patient.run.verdict === 'violation'
-    ? attempt
-    : { ...patient, plan: { ...patient.plan, allowed, families, drawn } };
+  if (patient.run.verdict === 'violation') return attempt;
+  return withLimits({ ...patient, plan: { ...patient.plan, allowed, families, drawn } }, [
+    {
+      check: `the time limit of ${violation.property} after long outages`,
+      reason: 'a run that outlasted "until" recovered late; raise "until" to enforce the limit',
+    },
+  ]);
 }
 
 /**
@@ -71,7 +75,19 @@ export function runAimed(
 export function runLoaded(run: SearchContext['run'], plan: Swarm): Attempt {
   const attempt = run(plan);
   const { clients, ...added } = plan.added;
-  return clients !== undefined && attempt.run.violations[0]?.cause === 'late' ? run({ ...plan, added }) : attempt;
+  if (clients === undefined || attempt.run.violations[0]?.cause !== 'late') return attempt;
+  return withLimits(run({ ...plan, added }), [
+    {
+      check: 'the time limit of progress under other loads',
+      reason: "a run with a changed workload recovered late, so the scenario's own workload decided",
+    },
+  ]);
+}
+
+/** Lists limits of the search as not checked, if the attempt passed. */
+export function withLimits({ plan, run }: Attempt, limits: readonly NotChecked[]): Attempt {
+  const coverage = [...run.coverage, ...limits.map((limit) => ({ ...limit, isRequired: false }))];
+  return { plan, run: run.verdict === 'ok' ? { ...run, coverage } : run };
 }
 
 /** A property may allow more time than `progress`, and is checked only if the run lasts that long. */

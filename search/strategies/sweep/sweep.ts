@@ -1,11 +1,12 @@
 import { nodeKindOf } from '../../../engine/protocol/node-kind.js';
 import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import type { Strategy } from '../strategy.js';
-import type { Fault, Micros } from '../../../engine/index.js';
+import { formatDuration, type Fault, type Micros, type NotChecked } from '../../../engine/index.js';
 import { faultPeriodOf } from '../../../harness/swarm/plan-frame.js';
 import { aimsAt, drawDuration, faultOf, type Aim } from '../probes/aimed-faults.js';
-import { observe } from '../probes/observe.js';
-import { runAimed } from '../probes/run-aimed.js';
+import { observe, type Observation } from '../probes/observe.js';
+import { horizonOf, runAimed, withLimits } from '../probes/run-aimed.js';
+import { POINTS_MAX } from '../probes/points.js';
 
 /** Enough clients to fill a connection pool, so that a broken connection has requests waiting for it. */
 const CROWD = 24;
@@ -43,9 +44,21 @@ export const sweep: Strategy = {
     if (pass % 2 === 1) end = Math.max(end, add(aims[(turn + (pass - 1) / 2) % aims.length]!, nth + 1, end + slack));
     if (outage !== undefined) end = Math.max(end, outage.at! + outage.for!);
     const isCrowded = end <= seen.settled + 2 * slack && random.chance(0.4);
-    return runAimed(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined);
+    const attempt = runAimed(context, faults, end, isCrowded ? { extraClients: CROWD } : undefined);
+    return withLimits(attempt, limitsOf(seen, horizonOf(scenario) - seen.settled));
   },
 };
+
+/** Returns the observed facts at which no strategy can aim. */
+function limitsOf({ points, timers }: Observation, outageMax: Micros): NotChecked[] {
+  const limits: NotChecked[] = [];
+  const delay = timers.find((one) => one > outageMax);
+  if (delay !== undefined)
+    limits.push({ check: 'long outages', reason: `none outlasts a timer of ${formatDuration(delay)}; raise "until"` });
+  if (points.length >= POINTS_MAX)
+    limits.push({ check: 'faults at every label', reason: `they are aimed at only ${POINTS_MAX} labels and marks` });
+  return limits;
+}
 
 /** Lists all items so that neighbours differ in both their row and their column. */
 function diagonal<T>(rows: readonly (readonly T[])[]): T[] {

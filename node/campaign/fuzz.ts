@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { FuzzReport } from '../../report/json/campaign-reports.js';
 import { foundText, fuzzProgress } from '../../report/text/fuzz-screen.js';
@@ -20,6 +19,7 @@ import { SeedRunner } from './seed-runner.js';
 import { seedSeries } from './seeds.js';
 import { shrinkFailures } from './shrink-failures.js';
 import type { Repro } from '../../search/repro/repro.js';
+import { withTimeLimit } from '../deadline.js';
 
 /** Options for {@link fuzz}. They match the flags of `splitbrain fuzz`. */
 export interface FuzzOptions extends TaskOptions {
@@ -235,43 +235,40 @@ async function search(
   const { key } = file;
 
   // Seeds can be slow, so the deadline also cancels batches that are in progress.
-  const deadline = new AbortController();
-  const remainingMs = Math.max(0, timeMs - 1_000 * (from?.seconds ?? 0));
-  const timer = timeMs === Infinity ? undefined : setTimeout(() => deadline.abort(), remainingMs);
-  const signal = AbortSignal.any([task.signal, deadline.signal]);
-  setMaxListeners(0, signal);
-  const seeds = new SeedRunner(key, { ...task, signal }, file.readLog);
+  return withTimeLimit(task.signal, timeMs - 1_000 * (from?.seconds ?? 0), (signal, stop) => {
+    const seeds = new SeedRunner(key, { ...task, signal }, file.readLog);
 
-  return runCampaign(
-    {
-      get workers() {
-        return task.workers;
+    return runCampaign(
+      {
+        get workers() {
+          return task.workers;
+        },
+        get batch() {
+          return seeds.batch;
+        },
+        now: () => performance.now(),
+        stopped: () => signal.aborted,
+        run: (batch) => seeds.run(batch),
       },
-      get batch() {
-        return seeds.batch;
+      {
+        ...seedSeries(key.seed),
+        ...(key.shard ?? { shard: 0, of: 1 }),
+        runs,
+        timeMs,
+        failuresMax,
+        ...(from !== undefined && { from }),
+        found: (failure) => void repros.save(failure),
+        progress: (state) => {
+          // The result is final, so do not wait for later batches, one of which may be with a dead worker.
+          if (isRemote && state.failed >= failuresMax) stop();
+          report(state);
+          file.saveAtTimes(state);
+          const text = fuzzProgress(key.scenario, state, { runs, timeMs });
+          task.progress({ stage: 'fuzz', done: state.runs, total: runs === Infinity ? null : runs, text });
+        },
       },
-      now: () => performance.now(),
-      stopped: () => signal.aborted,
-      run: (batch) => seeds.run(batch),
-    },
-    {
-      ...seedSeries(key.seed),
-      ...(key.shard ?? { shard: 0, of: 1 }),
-      runs,
-      timeMs,
-      failuresMax,
-      ...(from !== undefined && { from }),
-      found: (failure) => void repros.save(failure),
-      progress: (state) => {
-        // The result is final, so do not wait for later batches, one of which may be with a dead worker.
-        if (isRemote && state.failed >= failuresMax) deadline.abort();
-        report(state);
-        file.saveAtTimes(state);
-        const text = fuzzProgress(key.scenario, state, { runs, timeMs });
-        task.progress({ stage: 'fuzz', done: state.runs, total: runs === Infinity ? null : runs, text });
-      },
-    },
-  ).finally(() => clearTimeout(timer));
+    );
+  });
 }
 
 async function resumeFrom(file: CampaignFile, task: Task): Promise<Pick<CampaignState, 'tally' | 'seconds'>> {

@@ -12,7 +12,7 @@ import { CAMPAIGN_FOLDER, EXPLORE_MS, SHRINK_RUNS } from '../defaults.js';
 import { isScript, checkFolder } from '../files/files.js';
 import { withPlantedBug } from '../loading/planted-bug.js';
 import { runTask, type Task, type TaskOptions } from '../task.js';
-import { Deadline } from './deadline.js';
+import { Deadline } from '../deadline.js';
 import { findCheckpoint, type FoundCheckpoint } from './find-checkpoint.js';
 import type { ModelSource } from './load-model.js';
 import { runSearches, type PlanResult } from './run-searches.js';
@@ -158,8 +158,15 @@ async function sampleFacts(
 ) {
   if (task.signal.aborted || end.msLeft <= 0) return {};
   const runs = unfinished.stopped === 'time' ? Infinity : FEW_SAMPLES;
-  const { failure, ...facts } =
-    (await end.race(sampleRuns(source, reportOf(main), { timeMs: end.msLeft, runs }, task))) ?? {};
+  const sampled = await end.race(sampleRuns(source, reportOf(main), { timeMs: end.msLeft, runs }, task));
+  if (!sampled) return {};
+  const { totals, failure, others } = sampled;
+  const otherViolations = (failure === undefined ? others : []).map((one) => ({
+    property: one.property!,
+    message: one.message!,
+    repro: writeUnderFreeName(file, one.repro!),
+  }));
+  const facts = { samples: { ...totals, ...(otherViolations.length > 0 && { otherViolations }) } };
   if (failure === undefined) return facts;
   const { seed, strategy, property, message, repro } = failure;
   const described = { kind: 'safety' as const, property: property!, message: message!, steps: [], cycle: [] };

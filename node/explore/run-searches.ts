@@ -4,7 +4,7 @@ import type { Bounds } from '../../search/explore/model/bounds.js';
 import { sizeAttempts, type SizeAttempt } from '../../search/explore/own-size.js';
 import { removeIfExists, shown } from '../files/files.js';
 import type { CheckpointHeader } from './checkpoint.js';
-import type { Deadline } from './deadline.js';
+import type { Deadline } from '../deadline.js';
 import type { SearchWorkers, WorkerSearchResult } from './search-on-workers.js';
 
 /** The searches that one call of `explore` asks for. */

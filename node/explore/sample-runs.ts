@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../harness/index.js';
 import type { ExploreReport, SearchReport } from '../../report/json/explore-report.js';
@@ -8,7 +7,7 @@ import type { SeedOutcome } from '../../search/index.js';
 import { campaignKey } from '../campaign/campaign-key.js';
 import { SeedRunner } from '../campaign/seed-runner.js';
 import type { Task } from '../task.js';
-import { DELAY_MS_MAX } from './deadline.js';
+import { withTimeLimit } from '../deadline.js';
 import type { ModelSource } from './load-model.js';
 
 /** The limits on the samples of one exploration. */
@@ -17,9 +16,16 @@ interface SampleLimits {
   readonly runs: number;
 }
 
+interface Samples {
+  readonly totals: NonNullable<ExploreReport['samples']>;
+  /** An exception, or a violation of a property that the search has checked. */
+  readonly failure: SeedOutcome | undefined;
+  /** One violation of each property that the search does not check. */
+  readonly others: readonly SeedOutcome[];
+}
+
 /**
- * Fuzzes the scenario at its real size, which reaches depths that no exhaustive search can. Only a violation of a
- * property that the search has checked counts, or an exception.
+ * Fuzzes the scenario at its real size, which reaches depths that no exhaustive search can.
  *
  * @returns null if no sample fits the assumptions of the search
  */
@@ -28,39 +34,39 @@ export async function sampleRuns(
   search: SearchReport,
   limits: SampleLimits,
   task: Task,
-): Promise<{ readonly samples: NonNullable<ExploreReport['samples']>; readonly failure?: SeedOutcome } | null> {
+): Promise<Samples | null> {
   const { target, settings, bug } = source;
   const hasSwarm = (await task.executor.submit({ kind: 'planner', target, settings })).planner !== undefined;
   const added = hasSwarm ? { 'swarm.planner': '4' } : phasesWithin(search);
   if (added === null) return null;
-  const stop = new AbortController();
-  const timer = setTimeout(() => stop.abort(), Math.min(limits.timeMs, DELAY_MS_MAX));
-  const signal = AbortSignal.any([task.signal, stop.signal]);
-  setMaxListeners(0, signal);
   const key = campaignKey(target, { seed: '1', set: { ...added, ...settings }, ...(bug !== undefined && { bug }) });
-  const runner = new SeedRunner(key, { ...task, signal });
   const counts = ({ property, stack }: SeedOutcome): boolean =>
     stack !== undefined || [...search.checked, ...search.vacuous].includes(property!);
-  const run = async (seeds: readonly string[]): Promise<SeedOutcome[]> => {
-    const outcomes = await runner.run(seeds).catch(ignoreNotContinuable);
-    // Where phases do not apply, a seed gets other faults, which a scenario without a swarm has not asked for.
-    if (outcomes === null || (!hasSwarm && outcomes.some(({ strategy }) => strategy !== 'phases'))) {
-      stop.abort();
-      return [];
-    }
-    return outcomes.map((one) => (counts(one) ? one : { ...one, verdict: 'ok' }));
-  };
-  const { runs, events, seconds, failures } = await runCampaign(
-    { workers: task.workers, now: () => performance.now(), stopped: () => signal.aborted, run },
-    {
-      ...{ prefix: '', first: 1, shard: 0, of: 1, failuresMax: 1, ...limits },
-      progress: ({ runs: done }) =>
-        task.progress({ stage: 'explore', done, total: null, text: `${target}   ${many(done, 'deep sample')}` }),
-    },
-  ).finally(() => clearTimeout(timer));
-  return runs === 0
-    ? null
-    : { samples: { seeds: runs, events, seconds }, ...(failures[0] && { failure: failures[0] }) };
+  const others: SeedOutcome[] = [];
+  const { runs, events, seconds, failures } = await withTimeLimit(task.signal, limits.timeMs, (signal, stop) => {
+    const runner = new SeedRunner(key, { ...task, signal });
+    const run = async (seeds: readonly string[]): Promise<SeedOutcome[]> => {
+      const outcomes = await runner.run(seeds).catch(ignoreNotContinuable);
+      // Where phases do not apply, a seed gets other faults, which a scenario without a swarm has not asked for.
+      if (outcomes === null || (!hasSwarm && outcomes.some(({ strategy }) => strategy !== 'phases'))) {
+        stop();
+        return [];
+      }
+      for (const one of outcomes)
+        if (one.repro !== null && !counts(one) && others.every(({ property }) => property !== one.property))
+          others.push(one);
+      return outcomes.map((one) => (counts(one) ? one : { ...one, verdict: 'ok' }));
+    };
+    return runCampaign(
+      { workers: task.workers, now: () => performance.now(), stopped: () => signal.aborted, run },
+      {
+        ...{ prefix: '', first: 1, shard: 0, of: 1, failuresMax: 1, ...limits },
+        progress: ({ runs: done }) =>
+          task.progress({ stage: 'explore', done, total: null, text: `${target}   ${many(done, 'deep sample')}` }),
+      },
+    );
+  });
+  return runs === 0 ? null : { totals: { seeds: runs, events, seconds }, failure: failures[0], others };
 }
 
 /** Returns the settings for phases with the model's kinds of fault, unless the model limits the delay of messages. */

@@ -17,7 +17,7 @@ import { codeVersion } from '../loading/code-version.js';
 import { ReadLog } from '../loading/file-reads.js';
 import { variableReads } from '../loading/variable-reads.js';
 import { BUILD_KEY, readCheckpoint, writeCheckpoint, type Checkpoint, type CheckpointKey } from './checkpoint.js';
-import { Deadline } from './deadline.js';
+import { Deadline } from '../deadline.js';
 import { emptyDiagnostics, type ModelDiagnostics, type ModelOutline, type ModelSource } from './load-model.js';
 import { SearchThread } from './search-thread.js';
 import type { InputRead } from './worker-protocol.js';

@@ -79,7 +79,15 @@ export const exploreShape = search.extend({
     .describe('If the default bounds did not finish, the largest other searches that did'),
   unfinished: search.optional().describe('A search with larger bounds that was started afterwards and did not finish'),
   samples: z
-    .object({ seeds: count, events: count, seconds: z.number() })
+    .object({
+      seeds: count,
+      events: count,
+      seconds: z.number(),
+      otherViolations: z
+        .array(z.object({ property: z.string(), message: z.string(), repro: z.string() }))
+        .optional()
+        .describe('Violations of properties that the search does not check'),
+    })
     .optional()
     .describe("The random runs at the scenario's real size that followed the exhaustive searches"),
   defaultsNotReached: z.record(z.string(), count).optional().describe('The default bounds that exceed `bounds`'),

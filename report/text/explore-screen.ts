@@ -19,11 +19,13 @@ export function exploreScreen(explored: ExploreReport, terminal: Terminal): stri
   const { paint } = terminal;
   const report = legibleReport(explored);
   const { verdict, states, seconds, counterexample } = report;
-  const isPartial = verdict === 'ok' && report.defaultsNotReached !== undefined;
+  const sampled = report.samples?.otherViolations?.map(({ property }) => property).join(', ');
+  const reservation =
+    sampled === undefined
+      ? report.defaultsNotReached && 'no violation, but below the default bounds'
+      : `no violation in the search, but a sample violates ${sampled}`;
   const [mark, outcome] = {
-    ok: isPartial
-      ? [paint('yellow', '!'), paint('yellow', 'no violation, but below the default bounds')]
-      : [paint('green', '✓'), verdict],
+    ok: reservation ? [paint('yellow', '!'), paint('yellow', reservation)] : [paint('green', '✓'), verdict],
     violation: [paint('red', '✗'), `violation: ${counterexample?.property}`],
     undecided: [paint('magenta', '?'), verdict],
   }[verdict];
@@ -120,6 +122,10 @@ function coverage(report: ExploreReport, terminal: Terminal): string[] {
     ...list('unfinished', unfinished === undefined ? [] : [clean(unfinished)]),
     ...list('finished', (report.smaller ?? []).map(clean)),
     ...list('samples', report.samples === undefined ? [] : [samplesText(report.samples)]),
+    ...(report.samples?.otherViolations ?? []).flatMap(({ property, message, repro }) => [
+      ...flowed('warning', `a sample violates ${property}, which the search does not check: ${message}`, terminal),
+      ...copyLines(fileLines(repro).reproduce, fileLines(repro).look, terminal),
+    ]),
     ...list('growing', unfinished?.growing ?? growing),
     ...list('resume', checkpoint === undefined ? [] : [RESUME_ADVICE[report.verdict === 'ok' ? 'ok' : 'undecided']]),
   ];

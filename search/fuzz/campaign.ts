@@ -2,6 +2,7 @@ import { failedIn, NO_RUNS, TallySum, type CampaignTally } from './campaign-tall
 import { FaultTally, type FaultTotals } from './fault-tally.js';
 import type { SeedOutcome } from './fuzz-seed.js';
 import { keepRunning } from './keep-running.js';
+import { BATCH } from './seed-index.js';
 
 /** The environment of a campaign: workers, and a clock that is used only to decide when to stop. */
 export interface Host {
@@ -73,7 +74,6 @@ export interface CampaignState {
   readonly tally: CampaignTally;
 }
 
-const BATCH = 8;
 /** The most seeds that may start while an earlier seed has no outcome. This bounds the outcomes held in memory. */
 const AHEAD_MAX = 200_000;
 

@@ -9,6 +9,7 @@ import { PlanRandom } from '../../harness/swarm/plan-random.js';
 import { profileRequests } from './profile.js';
 import { faultSubjects, LOST_REPLY_DELAY, pairSubjects, type Round, type Subject } from './subjects.js';
 import { PREFIX_INSTANCE, promisingPrefixes } from './probes.js';
+import { seedIndex } from '../fuzz/seed-index.js';
 
 const PREFIX_MAX = 4;
 const ROUNDS_KEPT_MAX = 16;
@@ -34,7 +35,7 @@ export function subjectOf(scenario: Scenario, config: SimulationConfig): readonl
     );
   const length = roundAt(0)?.subjects.length;
   if (length === undefined) return null;
-  const index = Math.abs(Number(/\d{1,9}$/.exec(config.seed)?.[0] ?? 1) - 1);
+  const index = seedIndex(config.seed);
   const round = roundAt(Math.floor(index / length));
   return round && [round, round.subjects[(index % length) % round.subjects.length]!];
 }

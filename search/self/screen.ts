@@ -13,9 +13,7 @@ import { runSerially, spaced, undisturbed, type SerialRunner } from '../../harne
 import type { PlannedRound } from './rounds.js';
 import type { Subject } from './subjects.js';
 import type { Reply } from '../../engine/clients/clients.js';
-
-/** The subjects that share a start. A campaign gives a worker this many consecutive seeds. */
-const SUBJECTS_PER_START = 8;
+import { BATCH } from '../fuzz/seed-index.js';
 
 export interface Screening {
   /** The experiments that need a fresh start. */
@@ -38,8 +36,7 @@ export function screen(scenario: Scenario, config: SimulationConfig, round: Plan
   // Every third round does without screening, which memory could mislead.
   if (!subject.isScreened || scenario.faults?.length || round.number % 3 === 2)
     return { suspects: experiments, passed: new Map() };
-  const startOf = (position: number): number =>
-    Math.floor((round.number * round.subjects.length + position) / SUBJECTS_PER_START);
+  const startOf = (position: number): number => Math.floor((round.number * round.subjects.length + position) / BATCH);
   const start = startOf(round.subjects.indexOf(subject));
   while (!screened.has(subject)) {
     const left = round.subjects.filter((one, i) => startOf(i) === start && one.isScreened && !screened.has(one));

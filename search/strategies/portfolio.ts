@@ -7,6 +7,7 @@ import * as strategies from './strategies.js';
 import type { SearchContext, Strategy } from './strategy.js';
 import { getOrInsert } from '../../checkers/maps.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
+import { seedIndex } from '../fuzz/seed-index.js';
 
 const { asWritten, dense, selfModel, uniform } = strategies;
 /** Bundlers order a module's exports differently. Stored seeds need `spread-calls` before `end-at-crash`. */
@@ -26,7 +27,7 @@ const rounds = new WeakMap<Scenario, readonly Strategy[]>();
  */
 export function strategyOf(scenario: Scenario, seed: string): { strategy: Strategy } & Pick<SearchContext, 'turn'> {
   const slots = getOrInsert(rounds, scenario, () => slotsOf(scenario));
-  const index = indexOf(seed) - openingOf(scenario, slots);
+  const index = seedIndex(seed) - openingOf(scenario, slots);
   if (index < 0) return { strategy: dense, turn: 0 };
   const [round, slot] = [Math.floor(index / slots.length), index % slots.length];
   const order = slots.length === 1 ? slots : new PlanRandom(`round ${round}`).shuffled(slots);
@@ -59,9 +60,4 @@ function strategyNamed(name: string): Strategy {
     `swarm.strategies: there is no strategy ${JSON.stringify(name)}`,
     `expected one of ${STRATEGIES.map((one) => one.name).join(', ')}`,
   );
-}
-
-/** Returns the position of a seed in its series: 6 for `7` and for `storm-7`. */
-function indexOf(seed: string): number {
-  return Math.max(0, Number(/\d{1,9}$/.exec(seed)?.[0] ?? 1) - 1);
 }

@@ -1,7 +1,9 @@
+import { setMaxListeners } from 'node:events';
+
 /** Work that is under way at the deadline gets this long to end in an orderly way. */
 const GRACE_MS = 1_000;
 /** The longest delay that `setTimeout` accepts. */
-export const DELAY_MS_MAX = 0x7fffffff;
+const DELAY_MS_MAX = 0x7fffffff;
 
 /** The time at which an exploration has to end, whatever its workers are doing. */
 export class Deadline {
@@ -38,5 +40,23 @@ export class Deadline {
     } finally {
       clearTimeout(timer);
     }
+  }
+}
+
+/** Runs `work` with a signal that aborts with `outer`, after `timeMs`, or when the work calls `stop`. */
+export async function withTimeLimit<T>(
+  outer: AbortSignal,
+  timeMs: number,
+  work: (signal: AbortSignal, stop: () => void) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController();
+  const stop = (): void => controller.abort();
+  const timer = timeMs < DELAY_MS_MAX ? setTimeout(stop, Math.max(0, timeMs)) : undefined;
+  const signal = AbortSignal.any([outer, controller.signal]);
+  setMaxListeners(0, signal);
+  try {
+    return await work(signal, stop);
+  } finally {
+    clearTimeout(timer);
   }
 }

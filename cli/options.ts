@@ -2,6 +2,7 @@ import { InvalidArgumentError } from 'commander';
 import { valueFromJson } from '../checkers/formats/json-value.js';
 import type { Value } from '../engine/index.js';
 import { parseDuration, US_PER_MS } from '../engine/time.js';
+import type { Variations } from '../node/capacity/measure-capacity.js';
 import { rules, SEEDS_MAX, TIMER_MS_MAX, WORKERS_MAX } from '../node/check-options.js';
 import type { GivenValue } from '../node/pool/jobs.js';
 import { NO_BUG } from '../report/planted-bug.js';
@@ -135,4 +136,12 @@ export function settingOption(text: string, before: Settings = {}): Settings {
   if (at < 1 || text.startsWith('.') || /\.[.=]/.test(text.slice(0, at + 1)))
     throw new InvalidArgumentError(`expected key=value, such as network.loss=0.1, got ${JSON.stringify(text)}`);
   return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
+}
+
+export function varyOption(text: string, before: Variations = {}): Variations {
+  const [key, list] = Object.entries(settingOption(text))[0]!;
+  const values = list.split(',').map((value) => value.trim());
+  if (values.includes('') || /[[{]/.test(list))
+    throw new InvalidArgumentError(`expected scalar values, as in parts.app.nodes=2,4, got ${JSON.stringify(text)}`);
+  return { ...before, [key]: values };
 }

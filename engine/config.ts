@@ -117,7 +117,15 @@ export type TargetPolicy =
   /** Like `sticky`, but follows a redirect for the current operation. */
   | 'pinned'
   /** Uses only the selected nodes, such as one side of a partition. */
-  | { readonly nodes: NodeSelector };
+  | {
+      readonly nodes: NodeSelector;
+      /**
+       * Applies the policy `pinned` to these nodes.
+       *
+       * @internal
+       */
+      readonly isPinned?: true;
+    };
 
 /** The client workload. All times are in microseconds. */
 export interface ClientsConfig {

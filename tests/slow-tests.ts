@@ -59,6 +59,7 @@ const LONG_RUNNING = [
   'tests/checkers/transactions/transactions-stores.test.ts',
   'tests/cli/bad-protocols.test.ts',
   'tests/cli/campaigns.test.ts',
+  'tests/cli/cap.test.ts',
   'tests/cli/capacity.test.ts',
   'tests/cli/debugging.test.ts',
   'tests/cli/request-matrix.test.ts',

@@ -1,12 +1,15 @@
+import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { seedsFrom } from '../../node/campaign/seeds.js';
+import type { CapSettings } from '../../node/catalogue/cap.js';
 import { checkOutputs, writeAtomically } from '../../node/files/files.js';
 import { capScreen } from '../../report/text/cap-screen.js';
 import { taskOptions, type CommandContext } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
-import { capSeedsOption, seedOption } from '../options.js';
+import { capSeedsOption, seedOption, settingOption, varyOption, workersOption } from '../options.js';
 
-interface CapFlags {
+interface CapFlags extends CapSettings {
+  readonly workers: number;
   readonly seed: string;
   readonly seeds: number;
   readonly html?: string;
@@ -20,22 +23,25 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
     .command('cap')
     .summary('classify stores by their behaviour during a partition')
     .description(
-      'Partitions each store in five ways, sends requests to every node on both sides, checks the histories, and classifies the store as AP, CP or neither. See docs/guides/cap.md for the method.',
+      'Partitions each store in several ways, sends requests to every node on both sides, checks the histories, and classifies the store as AP, CP or neither. See docs/guides/cap.md for the method.',
     )
-    .argument('[store...]', 'protocols to measure, such as raft or quorum (default: all)')
+    .argument('[store...]', 'built-in stores, such as raft (default: all), or scenarios')
+    .option('--set <key=value>', 'override a field of every scenario (repeatable)', settingOption)
+    .option('--vary <key=a,b>', 'compare these values of a field (repeatable)', varyOption)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-n, --seeds <n>', 'seeds per partition', capSeedsOption, SEEDS)
+    .option('-w, --workers <n>', 'number of worker threads', workersOption, availableParallelism())
     .option('--html <file>', 'write an HTML report with a diagram of each partition')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap --html cap.html',
+      '\nExamples:\n  splitbrain cap\n  splitbrain cap abd --seeds 10\n  splitbrain cap my-store.yaml raft --html cap.html',
     )
     .action(async (names: string[], flags: CapFlags) => {
       const { measureStores } = await import('../../node/catalogue/cap.js');
       checkOutputs([flags.html]);
       const seeds = flags.seeds === 1 ? [flags.seed] : seedsFrom(flags.seed, flags.seeds);
-      const { reports, listing } = await measureStores(names, seeds, taskOptions(context));
+      const { reports, listing } = await measureStores(names, seeds, flags, taskOptions(context, flags.workers));
       if (flags.html !== undefined) {
         const { capPage } = await import('../../report/html/cap-page.js');
         writeAtomically(flags.html, [capPage(reports)]);
@@ -44,6 +50,7 @@ export function addCap(program: Command, context: CommandContext, done: (code: E
         flags.json === true ? JSON.stringify(listing, null, 2) : capScreen(listing, context.terminal),
       );
       if (flags.html !== undefined) context.terminal.err(`wrote ${flags.html}`);
-      done(listing.control && !reports.some((one) => one.class === 'inadequate') ? EXIT.ok : EXIT.undecided);
+      const isClassified = reports.every((one) => one.class !== 'inadequate' && one.class !== 'undecided');
+      done(listing.control && isClassified ? EXIT.ok : EXIT.undecided);
     });
 }

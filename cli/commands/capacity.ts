@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { InvalidArgumentError, type Command } from 'commander';
+import type { Command } from 'commander';
 import { UsageError } from '../../engine/errors.js';
 import type { Settings } from '../../harness/index.js';
 import { seedsFrom } from '../../node/campaign/seeds.js';
@@ -18,6 +18,7 @@ import {
   MORE_OPTIONS,
   seedOption,
   settingOption,
+  varyOption,
   workersOption,
 } from '../options.js';
 
@@ -69,14 +70,6 @@ export function addCapacity(program: Command, context: CommandContext, done: (co
       const limits = report.configurations.flatMap(({ withFault }) => [withFault.holdsAt, withFault.failsAt]);
       done(limits.includes(null) ? EXIT.undecided : EXIT.ok);
     });
-}
-
-function varyOption(text: string, before: Variations = {}): Variations {
-  const [key, list] = Object.entries(settingOption(text))[0]!;
-  const values = list.split(',').map((value) => value.trim());
-  if (values.includes('') || /[[{]/.test(list))
-    throw new InvalidArgumentError(`expected scalar values, as in parts.app.nodes=2,4, got ${JSON.stringify(text)}`);
-  return { ...before, [key]: values };
 }
 
 async function checkPlot(file: string, configurations: number): Promise<void> {

@@ -55,10 +55,10 @@ export class ClientTargets {
     const policy = group === groups.ofClient(client) ? this.policy : 'leader';
     const leader = this.kernel.boundaries !== null && hint !== NONE && groups.of(hint) !== group ? NONE : hint;
     const own = this.everyNode[group]!;
-    if (policy === 'pinned' && attempt > 1 && leader !== NONE) return leader;
-    if (policy === 'sticky' || policy === 'pinned') return own[Math.floor(client / groups.clientGroups) % own.length]!;
-    if (policy === 'leader' && leader !== NONE) return leader;
+    const isPinned = typeof policy === 'object' ? policy.isPinned === true : policy === 'pinned';
+    if (leader !== NONE && (policy === 'leader' || (isPinned && attempt > 1))) return leader;
     const among = typeof policy === 'object' ? this.among(policy.nodes, own) : own;
+    if (isPinned || policy === 'sticky') return among[Math.floor(client / groups.clientGroups) % among.length]!;
     // Exclude the node that received the previous attempt.
     const excluded = among.length > 1 ? among.indexOf(asked) : -1;
     const last = excluded < 0 ? among.length - 1 : among.length - 2;

@@ -154,7 +154,7 @@ function bothObservers(first: Observer | undefined, second: Observer | undefined
 }
 
 /** Builds the error for a history with operations or arguments that the check's model does not support. */
-function inapplicableCheckError({ check }: Scenario, { problems }: HistoryError): UsageError {
+export function inapplicableCheckError({ check }: Scenario, { problems }: HistoryError): UsageError {
   const asked = check && ('model' in check ? check.model : levelOf(check));
   const [{ message, expected, hint }] = problems as [(typeof problems)[0]];
   return new UsageError(

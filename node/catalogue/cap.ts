@@ -2,22 +2,41 @@ import { UsageError } from '../../engine/errors.js';
 import type { CapListing, CapRow } from '../../report/json/cap-report.js';
 import { BOUND, capStores, SETTLING, type CapReport, type CapStore } from '../../scenarios/index.js';
 import { nearest } from '../../harness/nearest.js';
+import type { Settings } from '../../harness/index.js';
+import { configurationsOf, type Variations } from '../capacity/measure-capacity.js';
 import { mapInParallel, runTask, type TaskOptions } from '../task.js';
 
 const CONTROL = 'control';
 
-/** Measures how the named stores, or all of them, behave during partitions. */
+/** Overrides for the scenarios among the stores. */
+export interface CapSettings {
+  readonly set?: Settings;
+  readonly vary?: Variations;
+}
+
+/** The name of a built-in store has neither a slash nor a file extension. */
+const isScenario = (name: string): boolean => /[/.]/.test(name);
+
+/** Measures how the named stores and scenarios, or all built-in stores, behave during partitions. */
 export function measureStores(
   names: readonly string[],
   seeds: readonly string[],
+  { set, vary }: CapSettings,
   options: TaskOptions,
 ): Promise<{ readonly reports: readonly CapReport[]; readonly listing: CapListing }> {
   return runTask(options, {}, async (task) => {
-    const stores = chosenStores(names, capStores);
-    const total = stores.length;
+    if ((set ?? vary) !== undefined && !names.some(isScenario))
+      throw new UsageError('option', '--set and --vary apply to scenarios, but none was given');
+    const jobs = [
+      ...configurationsOf(names.filter(isScenario), set ?? {}, vary ?? {}).map(
+        ({ scenario: target, settings }) => ({ kind: 'cap-scenario', target, settings, seeds }) as const,
+      ),
+      ...chosenStores(names, capStores).map((store) => ({ kind: 'cap', store, seeds }) as const),
+    ];
+    const total = jobs.length;
     let done = 0;
-    const all = await mapInParallel(stores, task, async (store) => {
-      const report = await task.executor.submit({ kind: 'cap', store, seeds });
+    const all = await mapInParallel(jobs, task, async (job) => {
+      const report = await task.executor.submit(job);
       task.progress({ stage: 'cap', done: ++done, total, text: `cap   ${done} of ${total} stores` });
       return report;
     });
@@ -35,7 +54,7 @@ export function measureStores(
 function chosenStores(names: readonly string[], stores: readonly CapStore[]): number[] {
   const known = [...new Set(stores.map(({ protocol }) => protocol.name))];
   for (const name of names) {
-    if (!known.includes(name))
+    if (!isScenario(name) && !known.includes(name))
       throw new UsageError('unknown-store', `unknown store ${JSON.stringify(name)}`, nearest(name, known));
   }
   const wanted = (name: string): boolean => names.length === 0 || names.includes(name) || name === CONTROL;
@@ -59,6 +78,7 @@ function rowOf(report: CapReport): CapRow {
     cuts,
     seeds,
     runs,
+    ...(report.nodes && { nodes: report.nodes, notes: report.notes }),
   };
 }
 
@@ -72,6 +92,7 @@ const PARTITIONED: Readonly<Record<CapReport['class'], string>> = {
   'read-only': 'P–',
   neither: 'P–',
   inadequate: 'P?',
+  undecided: 'P?',
   'depends on the bound': 'P?',
 };
-const ELSE: Readonly<Record<CapReport['pacelc']['class'], string>> = { L: 'L', C: 'C', neither: '–' };
+const ELSE: Readonly<Record<CapReport['pacelc']['class'], string>> = { L: 'L', C: 'C', neither: '–', undecided: '?' };

@@ -103,9 +103,11 @@ async function execute(job: RunningJob, { host, load, underWatch, progress, post
       return (await import('../jobs/counterexample-job.js')).executeCounterexample(job, load);
     case 'cap': {
       const { capStores, measureCap } = await import('../../scenarios/index.js');
-      // No host services are passed here. `cap` runs only built-in protocols, so it does not need hang detection.
+      // No host services are passed here. This job runs only built-in protocols, so it does not need hang detection.
       return measureCap(capStores[job.store]!, job.seeds, onProgress);
     }
+    case 'cap-scenario':
+      return (await import('../jobs/cap-job.js')).executeCap(job, load, host);
     case 'zoo':
       return (await import('../jobs/zoo-job.js')).executeZoo(job, host, progress, onProgress);
     case 'generic-bug':

@@ -148,6 +148,12 @@ export type Job =
       readonly seeds: readonly string[];
     }
   | {
+      readonly kind: 'cap-scenario';
+      readonly target: string;
+      readonly settings: Settings;
+      readonly seeds: readonly string[];
+    }
+  | {
       readonly kind: 'zoo';
       readonly protocol: string;
       /** Null to test the protocol without a bug. */
@@ -283,6 +289,7 @@ export interface JobResults {
   verify: VerifyReport;
   check: CheckedHistory;
   cap: CapReport;
+  'cap-scenario': CapReport;
   zoo: ZooFinding;
   /** One result per planner, or null if the job was cancelled. */
   'generic-bug': readonly TimeToFailure[] | null;

@@ -3,7 +3,7 @@ import { percentAnswered, type Answered } from '../../scenarios/cap/availability
 import type { CapReport, CutReport } from '../../scenarios/cap/cap.js';
 import type { Pacelc } from '../../scenarios/cap/pacelc.js';
 import { BOUNDS, CUT_AT, HEAL_AT, SETTLING } from '../../scenarios/cap/probe.js';
-import { answeredText } from '../text/cap-screen.js';
+import { answeredText, evidenceTitle } from '../text/cap-screen.js';
 import { durationText } from '../text/layout.js';
 import style from './cap-page.css?raw';
 import { pageText } from './page.js';
@@ -19,12 +19,14 @@ const CLASSES: Readonly<Record<CapReport['class'], string>> = {
   neither: 'not always available, and consistency was violated',
   inadequate: 'always available and no violation was found, which means the workload was too weak',
   'depends on the bound': 'the class changes if requests are given more time',
+  undecided: 'the runs support no class',
 };
 
 const ELSE: Readonly<Record<Pacelc['class'], string>> = {
   L: 'no waiting (EL)',
   C: 'waits; no violation found (EC)',
   neither: 'waits; violation found',
+  undecided: 'undecided',
 };
 
 const MARKS: Readonly<Record<CutReport['verdict'], string>> = { refuted: '✗', 'not refuted': '✓', undecided: '?' };
@@ -34,7 +36,7 @@ const MARKS: Readonly<Record<CutReport['verdict'], string>> = { refuted: '✗', 
  * partition.
  */
 export function capPage(reports: readonly CapReport[]): string {
-  const cuts = (reports[0]?.cuts ?? []).map(({ cut }) => cut);
+  const cuts = [...new Set(reports.flatMap((report) => report.cuts.map(({ cut }) => cut)))];
   const body = (
     <main>
       <h1>{TITLE}</h1>
@@ -42,7 +44,7 @@ export function capPage(reports: readonly CapReport[]): string {
       <table class="stores">
         <TableHeader columns={['store', 'class', ...cuts, 'lost writes', 'without faults']} />
         {reports.map((report) => (
-          <Store report={report} />
+          <Store report={report} columns={cuts} />
         ))}
       </table>
       <dl>
@@ -75,7 +77,7 @@ function Verdict({ verdict }: Pick<CutReport, 'verdict'>): JSX.Element {
   return <b class={verdict === 'refuted' ? 'refuted' : 'unrefuted'}>{MARKS[verdict]}</b>;
 }
 
-function Store({ report }: { readonly report: CapReport }): JSX.Element {
+function Store({ report, columns }: { readonly report: CapReport; readonly columns: readonly string[] }): JSX.Element {
   const { store, configuration, pacelc, losses, lossesBy, cuts } = report;
   return (
     <tbody>
@@ -84,11 +86,10 @@ function Store({ report }: { readonly report: CapReport }): JSX.Element {
           {store} <small>{configuration}</small>
         </th>
         <td class="class">{report.class}</td>
-        {cuts.map((cut) => (
-          <td data-title={cut.cut}>
-            <CutPicture cut={cut} />
-          </td>
-        ))}
+        {columns.map((name) => {
+          const cut = cuts.find((one) => one.cut === name);
+          return <td data-title={name}>{cut === undefined ? '–' : <CutPicture cut={cut} />}</td>;
+        })}
         <td data-title="lost writes" title={lossesBy}>
           {losses === null ? 'not counted' : `${losses.lost} of ${losses.acknowledged}`}
         </td>
@@ -100,7 +101,10 @@ function Store({ report }: { readonly report: CapReport }): JSX.Element {
         </td>
       </tr>
       <tr>
-        <td class="figures" colSpan={cuts.length + 4}>
+        <td class="figures" colSpan={columns.length + 4}>
+          {report.notes?.map((note) => (
+            <p>{note}</p>
+          ))}
           <Figures report={report} />
         </td>
       </tr>
@@ -114,9 +118,10 @@ const PLACES = ['r', 'w', 'r', 'w'].map((says, i) => ({ from: i * 10 + (i > 1 ? 
  * Draws a chart of the availability on each side of a partition, with the result of the consistency check next to it.
  */
 function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutReport }): JSX.Element {
-  const answered = bySide.map(
-    ({ reads, writes }, side) =>
-      `side ${side + 1} answered ${percentAnswered(reads)} % of reads and ${percentAnswered(writes)} % of writes`,
+  const answered = bySide.map(({ reads, writes }, side) =>
+    reads.asked + writes.asked === 0
+      ? `side ${side + 1} had no clients`
+      : `side ${side + 1} answered ${percentAnswered(reads)} % of reads and ${percentAnswered(writes)} % of writes`,
   );
   const shares = bySide.flatMap(({ reads, writes }) => [reads.ok, writes.ok]);
   const says = `${sides}: ${answered.join(', ')}; ${verdict}`;
@@ -142,7 +147,7 @@ function CutPicture({ cut: { sides, bySide, verdict } }: { readonly cut: CutRepo
  * Renders the data behind the charts: the sides of each partition, results by node, errors, results for longer time
  * bounds, operation counts and evidence.
  */
-function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapReport }): JSX.Element {
+function Figures({ report: { cuts, seeds, pacelc, nodes } }: { readonly report: CapReport }): JSX.Element {
   const found = cuts.filter(({ evidence }) => evidence !== null);
   return (
     <details>
@@ -153,15 +158,13 @@ function Figures({ report: { cuts, seeds, pacelc } }: { readonly report: CapRepo
         partition, for keys that the other side also wrote.
       </p>
       <div class="scrolling">
-        <Table columns={FIGURE_COLUMNS}>{cuts.map((cut) => tableRow(figuresOf(cut), cut.cut))}</Table>
+        <Table columns={FIGURE_COLUMNS}>{cuts.map((cut) => tableRow(figuresOf(cut, nodes), cut.cut))}</Table>
       </div>
       <Latencies pacelc={pacelc} />
-      {found.map(({ cut, evidence }) => (
+      {found.map((cut) => (
         <>
-          <h2>
-            {cut}, seed {evidence!.seed}
-          </h2>
-          <pre>{evidence!.text}</pre>
+          <h2>{evidenceTitle(cut)}</h2>
+          <pre>{cut.evidence!.text}</pre>
         </>
       ))}
     </details>
@@ -179,11 +182,14 @@ const FIGURE_COLUMNS = [
   'contended',
 ];
 
-function figuresOf({ sides, byNode, all, converged, operations, contended }: CutReport): ComponentChildren[] {
+function figuresOf(
+  { sides, byNode, all, converged, operations, contended }: CutReport,
+  nodes: CapReport['nodes'],
+): ComponentChildren[] {
   const { reads, writes } = all.at(-1)!;
   return [
     sides,
-    byNode.map((node, i) => `n${i + 1} ${answeredText(node)}`).join(', '),
+    byNode.map((node, i) => `${nodes?.[i] ?? `n${i + 1}`} ${answeredText(node)}`).join(', '),
     ...all.map(answeredText),
     `reads ${unanswered(reads)}, writes ${unanswered(writes)}`,
     converged === null ? 'never' : `after ${durationText(converged)}`,

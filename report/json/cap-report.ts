@@ -11,13 +11,13 @@ const available = z.object({ reads: answered, writes: answered });
 export const capRowShape = z.object({
   store: z.string(),
   configuration: z.string(),
-  class: z.enum(['AP', 'CP', 'read-only', 'neither', 'inadequate', 'depends on the bound']),
+  class: z.enum(['AP', 'CP', 'read-only', 'neither', 'inadequate', 'depends on the bound', 'undecided']),
   pacelc: z.string().describe('The PACELC class, such as PC/EC'),
   noFault: available,
   majority: available.describe('Availability on the larger side of a partition, within the time bound'),
   minority: available.describe('Availability on the smaller side of a partition, within the time bound'),
   else: z.object({
-    class: z.enum(['L', 'C', 'neither']),
+    class: z.enum(['L', 'C', 'neither', 'undecided']),
     readSlope: z.number().describe('The increase in median read latency, in ms, per ms of delay between nodes'),
     writeSlope: z.number(),
     medians: objects({ delay: micros, reads: micros, writes: micros })
@@ -38,7 +38,7 @@ export const capRowShape = z.object({
     verdict: z.enum(['refuted', 'not refuted', 'undecided']),
     operations: count,
     contended: count.describe('Operations sent during the partition for keys that the other side also wrote'),
-    evidence: z.object({ seed: z.string(), text: z.string() }).nullable(),
+    evidence: z.object({ seed: z.string(), sides: z.string().optional(), text: z.string() }).nullable(),
     converged: micros
       .nullable()
       .describe(
@@ -47,6 +47,10 @@ export const capRowShape = z.object({
   }),
   seeds: strings,
   runs: count,
+  nodes: strings.optional().describe('For a scenario: the nodes that had clients, in the order of byNode'),
+  notes: strings
+    .optional()
+    .describe('For a scenario: the reasons for an undecided class, and the limits of the measurement'),
 });
 export type CapRow = z.infer<typeof capRowShape>;
 

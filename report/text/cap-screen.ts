@@ -1,4 +1,5 @@
 import { percentAnswered } from '../../scenarios/cap/availability.js';
+import { EACH_ALONE } from '../../scenarios/cap/cuts.js';
 import type { CapListing, CapRow } from '../json/cap-report.js';
 import type { Terminal } from './terminal.js';
 import { counted, durationText, label, paragraph, table } from './layout.js';
@@ -30,7 +31,7 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
     ),
     '',
     ...paragraph(
-      `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst seed. Only requests sent at least ${durationText(settlingUs)} after the partition began are counted. The class is the worst result over five partitions. AP: always available, but consistency was violated. CP: no violation was found, but not always available. EL and EC: whether the store favours latency or consistency when there are no faults. Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values. See docs/guides/cap.md for the method.`,
+      `Each pair is the percentage of reads/writes answered within ${durationText(boundUs)}, for the worst seed. Only requests sent at least ${durationText(settlingUs)} after the partition began are counted. The class is the worst result over all partitions. AP: always available, but consistency was violated. CP: no violation was found, but not always available. EL and EC: whether the store favours latency or consistency when there are no faults. Lost writes: acknowledged additions that later went missing; – if the store can only overwrite values. See docs/guides/cap.md for the method.`,
       2,
       terminal,
     ),
@@ -40,7 +41,11 @@ export function capScreen({ rows, boundUs, settlingUs, control }: CapListing, te
       '',
       `  ${paint('red', '✗')} no violation was found in the control store, so this workload is too weak to classify the others`,
     );
-  if (rows.length <= 2) for (const row of rows) lines.push('', ...details(row, terminal));
+  for (const row of rows) {
+    const notes = (row.notes ?? []).flatMap((note) => paragraph(note, 2, terminal));
+    const body = [...notes, ...(rows.length <= 2 ? details(row, terminal) : [])];
+    if (body.length > 0) lines.push('', `  ${paint('bold', row.store)}   ${row.configuration}`, ...body);
+  }
   return lines.join('\n');
 }
 
@@ -49,7 +54,7 @@ function details(row: CapRow, terminal: Terminal): string[] {
   const cuts = row.cuts.map((cut) => [
     cut.verdict === 'refuted' ? '✗' : cut.verdict === 'undecided' ? '?' : '✓',
     cut.cut,
-    cut.sides,
+    cut.cut === EACH_ALONE ? '' : cut.sides,
     ...cut.bySide.map(answeredText),
     cut.all.map(answeredText).join('   '),
     cut.converged === null ? 'never' : durationText(cut.converged),
@@ -58,7 +63,6 @@ function details(row: CapRow, terminal: Terminal): string[] {
   ]);
   const { readSlope, writeSlope, refuted } = row.else;
   const lines = [
-    `  ${paint('bold', row.store)}   ${row.configuration}`,
     ...table(
       [
         '',
@@ -83,19 +87,25 @@ function details(row: CapRow, terminal: Terminal): string[] {
     ),
     label(
       'no fault',
-      `each ms of delay between nodes adds ${readSlope.toFixed(2)} ms to a read and ${writeSlope.toFixed(2)} ms to a write${refuted ? '; delays alone caused a violation' : ''}`,
+      (row.else.medians?.length ?? 2) < 2
+        ? 'too few requests succeeded to measure the effect of delays'
+        : `each ms of delay between nodes adds ${readSlope.toFixed(2)} ms to a read and ${writeSlope.toFixed(2)} ms to a write${refuted ? '; delays alone caused a violation' : ''}`,
       terminal,
     ),
   ];
   const found = row.cuts.find(({ evidence }) => evidence !== null);
   if (found !== undefined) {
-    lines.push('', `  ${paint('dim', `${found.cut}, seed ${found.evidence!.seed}:`)}`);
+    lines.push('', `  ${paint('dim', `${evidenceTitle(found)}:`)}`);
     lines.push(...found.evidence!.text.split('\n').map((line) => `  ${line}`));
   }
   return lines;
 }
 
-/** Formats the percentages of reads and writes that were answered: `100/0`. */
+export function evidenceTitle({ cut, evidence }: CapRow['cuts'][number]): string {
+  return `${cut === EACH_ALONE ? evidence!.sides : cut}, seed ${evidence!.seed}`;
+}
+
+/** Formats the percentages of reads and writes that were answered: `100/0`. A dash means that none was sent. */
 export function answeredText({ reads, writes }: CapRow['noFault']): string {
-  return `${percentAnswered(reads)}/${percentAnswered(writes)}`;
+  return [reads, writes].map((one) => (one.asked === 0 ? '–' : percentAnswered(one))).join('/');
 }

@@ -1,6 +1,12 @@
 import { operationsOf } from '../../checkers/history/operation.js';
 import type { Operation } from '../../checkers/index.js';
-import type { History, Micros } from '../../engine/index.js';
+import type { Micros, RunResult } from '../../engine/index.js';
+
+/** An operation of a client that is pinned to one node. Every `f` other than `read` counts as a write. */
+export interface Probe extends Operation {
+  /** The index of the client's node among the nodes that have clients. */
+  readonly origin: number;
+}
 
 /**
  * The outcomes of the requests sent during a period. `asked` is the number of requests, and the other fields are
@@ -32,18 +38,16 @@ export interface Period {
  * @param of the indices of the nodes to include; each request is attributed to the first node that its client contacts
  */
 export function availability(
-  history: History,
+  probes: readonly Probe[],
   period: Period,
   bound: Micros,
-  nodes: number,
   of: readonly number[],
 ): Availability {
   const reads = { asked: 0, ok: 0, failed: 0 };
   const writes = { asked: 0, ok: 0, failed: 0 };
-  for (const operation of probes(history, nodes)) {
-    const { invokedAt, outcome, returnedAt } = operation.operation;
-    if (invokedAt < period.from || invokedAt >= period.to || !of.includes(operation.node)) continue;
-    const into = operation.operation.f === 'read' ? reads : writes;
+  for (const { f, origin, invokedAt, outcome, returnedAt } of probes) {
+    if (invokedAt < period.from || invokedAt >= period.to || !of.includes(origin)) continue;
+    const into = f === 'read' ? reads : writes;
     into.asked++;
     if (returnedAt === undefined || returnedAt - invokedAt > bound) continue;
     if (outcome === 'ok') into.ok++;
@@ -57,21 +61,16 @@ export function availability(
  * during the same period. A partition between the two groups can make these operations inconsistent.
  */
 export function askedAcross(
-  history: History,
+  probes: readonly Probe[],
   { from, to }: Period,
-  nodes: number,
   here: readonly number[],
   there: readonly number[],
 ): number {
-  const during = probes(history, nodes).filter(
-    ({ operation }) => operation.invokedAt >= from && operation.invokedAt < to,
-  );
+  const during = probes.filter(({ invokedAt }) => invokedAt >= from && invokedAt < to);
   const written = new Set(
-    during
-      .filter(({ operation, node }) => operation.f !== 'read' && there.includes(node))
-      .map(({ operation }) => operation.key),
+    during.filter(({ f, origin }) => f !== 'read' && there.includes(origin)).map(({ key }) => key),
   );
-  return during.filter(({ operation, node }) => here.includes(node) && written.has(operation.key)).length;
+  return during.filter(({ key, origin }) => here.includes(origin) && written.has(key)).length;
 }
 
 /**
@@ -91,11 +90,10 @@ function shares({ asked, ok, failed }: Answered): Answered {
   return asked === 0 ? { asked, ok: 0, failed: 0 } : { asked, ok: ok / asked, failed: failed / asked };
 }
 
-/** Returns each client operation with the index of the node that it was addressed to. */
-function probes(history: History, nodes: number): { readonly operation: Operation; readonly node: number }[] {
-  // Operations are assigned to clients round-robin, regardless of their process numbers. Client `i` is pinned to node
-  // `i % nodes`.
-  let issued = 0;
-  const clients = 2 * nodes;
-  return operationsOf(history).map((operation) => ({ operation, node: (issued++ % clients) % nodes }));
+/** Returns the operations of a run whose clients are pinned to this many nodes, round-robin. */
+export function probesOf({ history, operations }: Pick<RunResult, 'history' | 'operations'>, nodes: number): Probe[] {
+  return operationsOf(history).map((one, i) => ({
+    ...one,
+    origin: (Number(operations[i]!.client.slice(1)) - 1) % nodes,
+  }));
 }

@@ -1,21 +1,24 @@
-import { formatVerdict, kv, linearizable } from '../../checkers/index.js';
-import type { Micros, RunResult } from '../../engine/index.js';
+import type { History, Micros } from '../../engine/index.js';
 import { askedAcross, availability, type Availability } from './availability.js';
 import { type CapClass, classOf } from './classify.js';
-import { type CutName, cutOf, CUTS, nodesFor } from './cuts.js';
-import { convergenceIn, type Losses, lossesIn } from './losses.js';
-import { type Pacelc, pacelcOf } from './pacelc.js';
+import { type CutName, cutOf, CUTS, nodesFor, sidesText } from './cuts.js';
+import { convergenceIn, type Losses, lossesIn, totalLosses } from './losses.js';
+import { type FaultFreeRun, type Pacelc, pacelcOf } from './pacelc.js';
 import {
   BOUNDS,
   CALM,
   CUT_AT,
+  FAULT_FREE_END,
   HEAL_AT,
   MEASURED_WINDOW,
   leaderBefore,
   probeConfig,
   READS_AND_WRITES,
   readsAndAdds,
+  probeRunOf,
   runCut,
+  runToEnd,
+  type ProbeRun,
   type ProbeWorkload,
 } from './probe.js';
 import type { CapStore } from './store.js';
@@ -41,8 +44,8 @@ export interface CutReport {
    * The number of operations sent during the partition whose key was also written on the other side of the partition.
    */
   readonly contended: number;
-  /** The seed and counterexample of the first non-linearizable run. */
-  readonly evidence: { readonly seed: string; readonly text: string } | null;
+  /** The seed, sides and counterexample of the first non-linearizable run. */
+  readonly evidence: { readonly seed: string; readonly sides?: string; readonly text: string } | null;
   /**
    * The longest time that any run took to converge after the partition healed, in microseconds. Null if the nodes still
    * disagreed at the end of a run.
@@ -68,6 +71,10 @@ export interface CapReport {
   readonly lossesBy: string;
   readonly seeds: readonly string[];
   readonly runs: number;
+  /** For a scenario: the nodes that had clients, in the order of `byNode`. */
+  readonly nodes?: readonly string[];
+  /** For a scenario: the reasons for an `undecided` class, and the limits of the measurement. */
+  readonly notes?: readonly string[];
 }
 
 /**
@@ -84,104 +91,96 @@ export function measureCap(store: CapStore, seeds: readonly string[], progress: 
   const cuts = CUTS.map((cut, i) => {
     const results = seeds.map((seed) => oneRun(store, cut, seed, READS_AND_WRITES));
     runs += results.length;
-    for (const { result, nodes } of results)
-      noFault.push(availability(result.history, CALM, BOUNDS[0], nodes, allNodes(nodes)));
+    for (const { probes, nodes } of results) noFault.push(availability(probes, CALM, BOUNDS[0], allNodes(nodes)));
     if (typeof adding !== 'string') {
       const counted: CapStore = { ...store, options: (nodes) => ({ ...store.options(nodes), ...adding.options }) };
       const oneCount = (seed: string): Losses =>
-        lossesIn(oneRun(counted, cut, seed, readsAndAdds(adding)).result.history, adding);
+        lossesIn(oneRun(counted, cut, seed, readsAndAdds(adding)).history, adding);
       losses.push(...seeds.map(oneCount));
       runs += seeds.length;
     }
     progress((i + 1) / steps);
-    return cutReport(cut, seeds, results);
+    return cutReport(cut, results);
   });
   const observed = cuts.map(({ all, verdict }) => ({ all, refuted: verdict === 'refuted' }));
   return {
     store: store.protocol.name,
     configuration: store.configuration,
     class: classOf(observed),
-    pacelc: pacelcOf(store, seeds),
+    pacelc: pacelcOf(withoutFaults(store), seeds),
     noFault: worst(noFault),
     cuts,
-    losses: losses.length === 0 ? null : sum(losses),
+    losses: losses.length === 0 ? null : totalLosses(losses),
     lossesBy: typeof adding === 'string' ? adding : adding.by,
     seeds,
     runs,
   };
 }
 
-interface CutRun {
-  readonly result: RunResult;
+/** A run with a partition. `nodes` and `sides` cover only the nodes that have clients. */
+export interface CutRun extends ProbeRun {
+  readonly seed: string;
   readonly nodes: number;
   readonly sides: readonly (readonly number[])[];
-  readonly oneWay: boolean;
+  readonly description: string;
 }
 
-function oneRun(store: CapStore, name: CutName, seed: string, workload: ProbeWorkload): CutRun {
+function oneRun(store: CapStore, name: CutName, seed: string, workload: ProbeWorkload): CutRun & { history: History } {
   const config = probeConfig(store, nodesFor(name), `${seed} ${name}`, workload);
   const cut = cutOf(name, leaderBefore(store, config));
-  return { result: runCut(config, cut), nodes: cut.nodes, sides: cut.sides, oneWay: cut.oneWay };
+  const result = runCut(config, cut);
+  const names = cut.sides.map((side) => side.map((node) => `n${node + 1}`));
+  const description = sidesText(names, cut.oneWay);
+  return { ...cut, ...probeRunOf(result, cut.nodes), history: result.history, seed, description };
 }
 
-function cutReport(cut: CutName, seeds: readonly string[], results: readonly CutRun[]): CutReport {
-  const [first] = results;
-  const verdicts = results.map(({ result }) => linearizable(result.history, kv, { evidence: false }).verdict);
+function withoutFaults(store: CapStore): FaultFreeRun {
+  const nodes = nodesFor(CUTS[0]);
+  return (seed, latency, atLeader) => {
+    const config = probeConfig(store, nodes, seed, READS_AND_WRITES);
+    const result = runToEnd({
+      ...config,
+      network: { ...config.network, latency },
+      clients: { ...config.clients!, stop: FAULT_FREE_END - BOUNDS[2], target: atLeader ? 'leader' : 'pinned' },
+      script: [],
+      until: FAULT_FREE_END,
+    });
+    return probeRunOf(result, nodes);
+  };
+}
+
+export function cutReport(cut: CutName, runs: readonly CutRun[]): CutReport {
+  const first = runs[0]!;
+  const nodes = allNodes(first.nodes);
+  const verdicts = runs.map((run) => run.check(false).verdict);
   const refuted = verdicts.indexOf('violation');
-  const evidence =
-    refuted < 0
-      ? null
-      : {
-          seed: seeds[refuted]!,
-          text: formatVerdict(linearizable(results[refuted]!.result.history, kv, { evidence: true })),
-        };
-  const converged = results.map(({ result }) => convergenceIn(result.history, HEAL_AT));
+  const witness = runs[refuted];
+  const converged = runs.map(({ probes }) => convergenceIn(probes, HEAL_AT));
   return {
     cut,
-    sides: describeSides(first!),
-    all: BOUNDS.map((bound) =>
-      worst(
-        results.map(({ result, nodes }) =>
-          availability(result.history, MEASURED_WINDOW, bound, nodes, allNodes(nodes)),
-        ),
-      ),
-    ),
-    bySide: [0, 1].map((side) =>
-      worst(
-        results.map(({ result, nodes, sides }) =>
-          availability(result.history, MEASURED_WINDOW, BOUNDS[0], nodes, sides[side]!),
-        ),
-      ),
-    ),
-    byNode: allNodes(first!.nodes).map((node) =>
-      availability(first!.result.history, MEASURED_WINDOW, BOUNDS[0], first!.nodes, [node]),
-    ),
+    sides: first.description,
+    all: BOUNDS.map((bound) => worst(runs.map((run) => duringCut(run, nodes, bound)))),
+    bySide: [0, 1].map((side) => worst(runs.map((run) => duringCut(run, run.sides[side]!)))),
+    byNode: nodes.map((node) => duringCut(first, [node])),
     verdict: refuted >= 0 ? 'refuted' : verdicts.includes('undecided') ? 'undecided' : 'not refuted',
-    operations: results.reduce(
-      (total, { result }) => total + result.history.filter(({ type }) => type === 'invoke').length,
-      0,
-    ),
-    contended: results.reduce((total, run) => total + contended(run), 0),
-    evidence,
+    operations: runs.reduce((total, { probes }) => total + probes.length, 0),
+    contended: runs.reduce((total, run) => total + contended(run), 0),
+    evidence: witness ? { seed: witness.seed, sides: witness.description, text: witness.check(true).text() } : null,
     converged: converged.includes(null) ? null : Math.max(...converged.map((time) => time ?? 0)),
   };
 }
 
-function contended({ result, nodes, sides: [first, second] }: CutRun): number {
+export function duringCut({ probes }: ProbeRun, nodes: readonly number[], bound: Micros = BOUNDS[0]): Availability {
+  return availability(probes, MEASURED_WINDOW, bound, nodes);
+}
+
+function contended({ probes, sides: [first, second] }: CutRun): number {
   const during = { from: CUT_AT, to: HEAL_AT };
-  return (
-    askedAcross(result.history, during, nodes, first!, second!) +
-    askedAcross(result.history, during, nodes, second!, first!)
-  );
+  return askedAcross(probes, during, first!, second!) + askedAcross(probes, during, second!, first!);
 }
 
-function allNodes(nodes: number): number[] {
+export function allNodes(nodes: number): number[] {
   return Array.from({ length: nodes }, (_, i) => i);
-}
-
-function describeSides({ sides, oneWay }: CutRun): string {
-  const [first, second] = sides.map((side) => `{${side.map((node) => `n${node + 1}`).join(' ')}}`);
-  return oneWay ? `${first} → ${second} cut` : `${first} | ${second}`;
 }
 
 /** Returns the lowest availability, separately for reads and writes. */
@@ -191,8 +190,4 @@ export function worst(all: readonly Availability[]): Availability {
       .map((one) => one[kind])
       .reduce((low, one) => (one.asked > 0 && (low.asked === 0 || one.ok < low.ok) ? one : low));
   return { reads: least('reads'), writes: least('writes') };
-}
-
-function sum(losses: readonly Losses[]): Losses {
-  return losses.reduce((a, b) => ({ acknowledged: a.acknowledged + b.acknowledged, lost: a.lost + b.lost }));
 }

@@ -10,8 +10,9 @@ import { type Availability, isTotal } from './availability.js';
  * - `inadequate`: every request is answered and no violation was found. The CAP theorem rules this out, so the workload
  *   was too weak.
  * - `depends on the bound`: the class changes when the time bound is doubled or quadrupled.
+ * - `undecided`: the runs of a scenario support no class.
  */
-export type CapClass = 'AP' | 'CP' | 'read-only' | 'neither' | 'inadequate' | 'depends on the bound';
+export type CapClass = 'AP' | 'CP' | 'read-only' | 'neither' | 'inadequate' | 'depends on the bound' | 'undecided';
 
 export interface Observed {
   /** The availability over all nodes, for each time bound. */

@@ -3,7 +3,9 @@
  * majority and the leader.
  */
 export const CUTS = ['majority and minority', 'leader in the minority', 'halves', 'one-way', 'bridge'] as const;
-export type CutName = (typeof CUTS)[number];
+/** A scenario's nodes may have different jobs, so each of its sites is also isolated, in a run of its own. */
+export const EACH_ALONE = 'each site alone';
+export type CutName = (typeof CUTS)[number] | typeof EACH_ALONE;
 
 /** A concrete partition. Nodes are identified by index. */
 export interface Cut {
@@ -19,13 +21,12 @@ export interface Cut {
 
 const NODES = 5;
 
-/** @param leader the index of the leader just before the partition, or -1 for a leaderless store. */
-export function cutOf(name: CutName, leader: number): Cut {
-  const nodes = nodesFor(name);
+/** @param leader the index of the leader just before the partition, or -1 for a leaderless store; or the site to isolate */
+export function cutOf(name: CutName, leader: number, nodes: number = nodesFor(name)): Cut {
   const all = Array.from({ length: nodes }, (_, i) => i);
   const others = all.filter((node) => node !== leader);
   const without = (side: readonly number[]): number[] => all.filter((node) => !side.includes(node));
-  const few = Math.floor((nodes - 1) / 2);
+  const few = Math.max(1, Math.floor((nodes - 1) / 2));
   const minority = others.slice(0, few);
   const withLeader = (leader < 0 ? others : [leader, ...others]).slice(0, few);
   switch (name) {
@@ -33,6 +34,8 @@ export function cutOf(name: CutName, leader: number): Cut {
       return { name, nodes, sides: [without(minority), minority], oneWay: false };
     case 'leader in the minority':
       return { name, nodes, sides: [without(withLeader), withLeader], oneWay: false };
+    case EACH_ALONE:
+      return { name, nodes, sides: [others, [leader]], oneWay: false };
     case 'halves':
       return { name, nodes, sides: [all.slice(0, nodes / 2), all.slice(nodes / 2)], oneWay: false };
     case 'one-way':
@@ -41,7 +44,7 @@ export function cutOf(name: CutName, leader: number): Cut {
     case 'bridge': {
       const bridge = others.at(-1)!;
       const rest = all.filter((node) => node !== bridge);
-      const half = rest.length / 2;
+      const half = Math.floor(rest.length / 2);
       return {
         name,
         nodes,
@@ -53,6 +56,11 @@ export function cutOf(name: CutName, leader: number): Cut {
       };
     }
   }
+}
+
+export function sidesText(sides: readonly (readonly string[])[], oneWay: boolean): string {
+  const [first, second] = sides.map((side) => `{${side.join(' ')}}`);
+  return oneWay ? `${first} → ${second} cut` : `${first} | ${second}`;
 }
 
 export function nodesFor(name: CutName): number {

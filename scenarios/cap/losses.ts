@@ -1,6 +1,7 @@
-import { operationsOf } from '../../checkers/index.js';
+import type { AnyModel, Operation } from '../../checkers/index.js';
+import { canonical } from '../../checkers/values.js';
 import type { History, Micros } from '../../engine/index.js';
-import { isFinalRead } from './probe.js';
+import { BOUNDS, HEAL_AT, isFinalRead } from './probe.js';
 import type { Adding } from './store.js';
 
 /** The number of acknowledged writes, and how many of them were missing at the end. */
@@ -19,6 +20,33 @@ export function lossesIn(history: History, { add, read }: Pick<Adding, 'add' | '
   for (const value of lastFinalReads(history, read).values()) for (const item of elementsOf(value)) left.add(item);
   const acknowledged = history.filter(({ type, f }) => type === 'ok' && f === add);
   return { acknowledged: acknowledged.length, lost: acknowledged.filter(({ value }) => !left.has(value)).length };
+}
+
+/**
+ * Counts the acknowledged additions that no node shows at the end. Keys without a final read are left out.
+ *
+ * @returns null if a write may replace or remove another, so that a missing element need not be lost
+ */
+export function lostAdditions(operations: readonly Operation[], { gathers }: Pick<AnyModel, 'gathers'>): Losses | null {
+  const added: { readonly key: unknown; readonly element: string }[] = [];
+  const shown = new Map<unknown, Map<unknown, ReadonlySet<string>>>();
+  for (const operation of operations) {
+    const { f, key, node, outcome, output, invokedAt } = operation;
+    if (f !== 'read') {
+      const effect = gathers?.(operation);
+      if (effect === undefined || !('adds' in effect)) return null;
+      if (outcome === 'ok') added.push({ key, element: canonical(effect.adds) });
+    } else if (invokedAt >= HEAL_AT + BOUNDS[2] && (output === null || Array.isArray(output))) {
+      shown.set(key, new Map(shown.get(key)).set(node, new Set(output?.map(canonical))));
+    }
+  }
+  const known = added.filter(({ key }) => shown.has(key));
+  const lost = known.filter(({ key, element }) => ![...shown.get(key)!.values()].some((all) => all.has(element)));
+  return { acknowledged: known.length, lost: lost.length };
+}
+
+export function totalLosses(losses: readonly Losses[]): Losses {
+  return losses.reduce((a, b) => ({ acknowledged: a.acknowledged + b.acknowledged, lost: a.lost + b.lost }));
 }
 
 /** Returns the elements of a list, or the values of a set of siblings. */
@@ -44,10 +72,11 @@ const LAST_US = 1_000_000;
  * Returns the time from `since` until the last read that returned a value other than the final value, or null if the
  * nodes never agreed.
  */
-export function convergenceIn(history: History, since: Micros): Micros | null {
-  const reads = operationsOf(history).filter(
+export function convergenceIn(operations: readonly Operation[], since: Micros): Micros | null {
+  const reads = operations.filter(
     ({ f, outcome, invokedAt }) => f === 'read' && outcome === 'ok' && invokedAt >= since,
   );
+  if (reads.length === 0) return null;
   const last = new Map<unknown, Map<string | undefined, string>>();
   const end = reads.reduce((latest, { invokedAt }) => Math.max(latest, invokedAt), since);
   for (const { key, node, output, invokedAt } of reads) {

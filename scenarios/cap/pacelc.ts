@@ -1,15 +1,14 @@
-import { kv, linearizable, operationsOf } from '../../checkers/index.js';
-import type { Micros, RunResult, SimulationInput } from '../../engine/index.js';
+import type { Distribution, Micros } from '../../engine/index.js';
 import { mean, median } from '../../harness/statistics.js';
-import { probeConfig, READS_AND_WRITES, runToEnd } from './probe.js';
-import type { CapStore } from './store.js';
+import type { ProbeRun } from './probe.js';
 
 /**
  * The "else" part of PACELC, which describes the trade-off when there is no partition. An `L` store gives up
  * consistency for low latency, and a `C` store accepts higher latency for consistency. `neither` means that the store
- * has the higher latency and is still not consistent.
+ * has the higher latency and is still not consistent. `undecided` means that too few requests succeeded, or that a
+ * history could not be checked.
  */
-export type ElseClass = 'L' | 'C' | 'neither';
+export type ElseClass = 'L' | 'C' | 'neither' | 'undecided';
 
 export interface Pacelc {
   readonly class: ElseClass;
@@ -40,15 +39,28 @@ const DELAYS: readonly Micros[] = [1, 5, 10, 20, 40].map((ms) => ms * MS);
  * trip, which gives a slope of 2, so this threshold leaves a wide margin.
  */
 const SLOPE_MIN = 0.2;
-const UNTIL: Micros = 12_000 * MS;
-const NODES = 5;
+/** Most messages are fast, and some are slow enough to be overtaken by many others. */
+const VARIABLE_DELAYS: Distribution = {
+  mixture: [
+    { weight: 4, of: { uniform: [1_000, 3_000] } },
+    { weight: 1, of: { uniform: [20_000, 60_000] } },
+  ],
+};
 
-export function pacelcOf(store: CapStore, seeds: readonly string[]): Pacelc {
-  const medians = DELAYS.map((delay) => mediansAt(store, delay, seeds[0]!));
-  const readSlope = slope(medians.map(({ reads }) => reads));
-  const writeSlope = slope(medians.map(({ writes }) => writes));
-  const refuted = seeds.some((seed) => isRefuted(runToEnd(withVariableDelays(store, seed))));
-  return { class: elseClassOf(readSlope, writeSlope, refuted), readSlope, writeSlope, medians, refuted };
+/**
+ * Runs a store without faults, with this latency between nodes. With `atLeader`, clients send directly to the leader,
+ * so that only the store's own messages affect their latency.
+ */
+export type FaultFreeRun = (seed: string, latency: Distribution, atLeader: boolean) => ProbeRun;
+
+export function pacelcOf(run: FaultFreeRun, seeds: readonly string[]): Pacelc {
+  const medians = DELAYS.flatMap((delay) => mediansOf(run(seeds[0]!, { constant: delay }, true), delay) ?? []);
+  const [readSlope, writeSlope] = [slope(medians, 'reads'), slope(medians, 'writes')];
+  const verdicts = seeds.map((seed) => run(seed, VARIABLE_DELAYS, false).check(false).verdict);
+  const refuted = verdicts.includes('violation');
+  const found = elseClassOf(readSlope, writeSlope, refuted);
+  const isUndecided = medians.length < 2 || (found === 'C' && verdicts.includes('undecided'));
+  return { class: isUndecided ? 'undecided' : found, readSlope, writeSlope, medians, refuted };
 }
 
 export function elseClassOf(readSlope: number, writeSlope: number, refuted: boolean): ElseClass {
@@ -56,56 +68,28 @@ export function elseClassOf(readSlope: number, writeSlope: number, refuted: bool
   return !waits ? 'L' : refuted ? 'neither' : 'C';
 }
 
-function faultFreeConfig(store: CapStore, seed: string): SimulationInput {
-  const config = probeConfig(store, NODES, seed, READS_AND_WRITES);
-  return { ...config, script: [], until: UNTIL, clients: { ...config.clients!, stop: UNTIL - 4_000 * MS } };
-}
-
-/** Clients send directly to the leader, so that only the store's own messages affect the latency. */
-function mediansAt(store: CapStore, delay: Micros, seed: string): Medians {
-  const config = faultFreeConfig(store, seed);
-  const { history } = runToEnd({
-    ...config,
-    clients: { ...config.clients!, target: 'leader' },
-    network: { ...config.network, latency: { constant: delay } },
-  });
+/** Returns null if no read or no write succeeded. */
+function mediansOf({ probes }: ProbeRun, delay: Micros): Medians | null {
   // Count only successful operations, because the time that a client waits after a redirect is unrelated to the network
   // delay.
-  const done = operationsOf(history).filter(({ outcome }) => outcome === 'ok');
-  const times = (reads: boolean): number[] =>
-    done.filter(({ f }) => (f === 'read') === reads).map(({ invokedAt, returnedAt }) => returnedAt! - invokedAt);
-  const medianUs = (values: readonly number[]): Micros => Math.round(median(values)) || 0;
-  return { delay, reads: medianUs(times(true)), writes: medianUs(times(false)) };
-}
-
-/**
- * Builds a run without faults but with highly variable delays: most messages are fast, and some are slow enough to be
- * overtaken by many others.
- */
-function withVariableDelays(store: CapStore, seed: string): SimulationInput {
-  const config = faultFreeConfig(store, seed);
-  const latency = {
-    mixture: [
-      { weight: 4, of: { uniform: [1_000, 3_000] as const } },
-      { weight: 1, of: { uniform: [20_000, 60_000] as const } },
-    ],
-  };
-  return { ...config, network: { ...config.network, latency } };
-}
-
-function isRefuted({ history }: RunResult): boolean {
-  return linearizable(history, kv).verdict === 'violation';
+  const done = probes.filter(({ outcome }) => outcome === 'ok');
+  const times = (isRead: boolean): number[] =>
+    done.filter(({ f }) => (f === 'read') === isRead).map(({ invokedAt, returnedAt }) => returnedAt! - invokedAt);
+  const [reads, writes] = [times(true), times(false)];
+  if (reads.length === 0 || writes.length === 0) return null;
+  return { delay, reads: Math.round(median(reads)), writes: Math.round(median(writes)) };
 }
 
 /** Returns the least-squares slope of the medians against the delays. */
-function slope(medians: readonly number[]): number {
-  const meanX = mean(DELAYS);
-  const meanY = mean(medians);
+function slope(medians: readonly Medians[], kind: 'reads' | 'writes'): number {
+  if (medians.length < 2) return 0;
+  const meanX = mean(medians.map(({ delay }) => delay));
+  const meanY = mean(medians.map((one) => one[kind]));
   let above = 0;
   let below = 0;
-  DELAYS.forEach((x, i) => {
-    above += (x - meanX) * (medians[i]! - meanY);
+  for (const { delay: x, [kind]: y } of medians) {
+    above += (x - meanX) * (y - meanY);
     below += (x - meanX) * (x - meanX);
-  });
+  }
   return above / below;
 }

@@ -1,4 +1,14 @@
-import { type HistoryEvent, type RunResult, Simulation, type SimulationInput } from '../../engine/index.js';
+import { kv, type Judgement } from '../../checkers/index.js';
+import { checkSingleOperations } from '../../checkers/verdict/check.js';
+import {
+  type Distribution,
+  type Fault,
+  type HistoryEvent,
+  type RunResult,
+  Simulation,
+  type SimulationInput,
+} from '../../engine/index.js';
+import { type Probe, probesOf } from './availability.js';
 import type { Cut } from './cuts.js';
 import type { Adding, CapStore } from './store.js';
 
@@ -14,12 +24,12 @@ const MS = 1_000;
 export const BOUND = 1_000 * MS;
 /** Each store is classified three times: with `BOUND`, and with two and four times that limit. */
 export const BOUNDS = [BOUND, 2 * BOUND, 4 * BOUND] as const;
-const START = 1_500 * MS;
+export const START = 1_500 * MS;
 export const CUT_AT = 4_000 * MS;
 /** The time that a store gets to adapt to the partition. Requests sent in this period are not counted. */
 export const SETTLING = 5_000 * MS;
 export const HEAL_AT = CUT_AT + 25_000 * MS;
-const READS_EVERY = 200 * MS;
+export const READS_EVERY = 200 * MS;
 export const END = HEAL_AT + 10_000 * MS;
 
 /** Requests sent in this period determine the availability under partition. */
@@ -27,7 +37,27 @@ export const MEASURED_WINDOW = { from: CUT_AT + SETTLING, to: HEAL_AT - BOUNDS[2
 /** Requests sent in this period determine the availability without faults. */
 export const CALM = { from: START + 500 * MS, to: CUT_AT - BOUND } as const;
 
-const KEYS = 3;
+/** The length of a run without faults. Its clients stop one timeout earlier. */
+export const FAULT_FREE_END = 12_000 * MS;
+
+export const NODE_LATENCY: Distribution = { uniform: [1_000, 5_000] };
+export const CLIENT_LATENCY: Distribution = { constant: 500 };
+
+/** The clients' view of one run. */
+export interface ProbeRun {
+  readonly probes: readonly Probe[];
+  /** Checks the history for linearizability. */
+  check(evidence: boolean): Pick<Judgement, 'verdict' | 'text'>;
+}
+
+export function probeRunOf(result: RunResult, nodes: number): ProbeRun {
+  return {
+    probes: probesOf(result, nodes),
+    check: (evidence) => checkSingleOperations(result.history, kv, 'linearizable', { evidence }),
+  };
+}
+
+export const KEYS = 3;
 const KEY_NAMES = ['x', 'y', 'z'];
 
 export type Operations = NonNullable<SimulationInput['clients']>['operations'];
@@ -73,10 +103,10 @@ export function probeConfig(store: CapStore, nodes: number, seed: string, worklo
     options: store.options(nodes),
     seed,
     network: {
-      latency: { uniform: [1_000, 5_000] },
+      latency: NODE_LATENCY,
       links: [
-        { from: 'clients', latency: { constant: 500 } },
-        { to: 'clients', latency: { constant: 500 } },
+        { from: 'clients', latency: CLIENT_LATENCY },
+        { to: 'clients', latency: CLIENT_LATENCY },
       ],
     },
     clients: {
@@ -128,9 +158,20 @@ function endpointsOf(side: readonly number[], nodes: number): string[] {
 }
 
 export function runCut(config: SimulationInput, { sides, oneWay, nodes }: Cut): RunResult {
-  const [first, second] = sides.map((side) => endpointsOf(side, nodes));
+  return runToEnd({
+    ...config,
+    faults: [
+      partitionOf(
+        sides.map((side) => endpointsOf(side, nodes)),
+        oneWay,
+      ),
+    ],
+  });
+}
+
+export function partitionOf([first, second]: readonly (readonly string[])[], oneWay: boolean, at = CUT_AT): Fault {
   const shape = oneWay ? { from: first!, to: second! } : { groups: [first!, second!] };
-  return runToEnd({ ...config, faults: [{ do: 'partition', shape, at: CUT_AT, for: HEAL_AT - CUT_AT }] });
+  return { do: 'partition', shape, at, for: HEAL_AT - CUT_AT };
 }
 
 /** Finds the leader at the start of the partition by running the same seed up to that point. */

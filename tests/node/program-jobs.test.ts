@@ -50,6 +50,8 @@ const JOBS: {
   'program-files': [({ target }) => ({ target }), 'main.js'],
   // This job writes to the working directory, so tests/cli/maelstrom-command.test.ts runs it instead.
   maelstrom: null,
+  // This job needs a store, so tests/cli/cap.test.ts runs it instead.
+  'cap-scenario': null,
   planner: null,
   'script-repro': null,
   counterexample: null,

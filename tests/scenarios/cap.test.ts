@@ -1,5 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { availability, askedAcross, percentAnswered, type Answered } from '../../scenarios/cap/availability.js';
+import {
+  availability,
+  askedAcross,
+  percentAnswered,
+  probesOf,
+  type Answered,
+} from '../../scenarios/cap/availability.js';
 import { classOf, type Observed } from '../../scenarios/cap/classify.js';
 import { cutOf, CUTS, nodesFor } from '../../scenarios/cap/cuts.js';
 import { convergenceIn, lossesIn } from '../../scenarios/cap/losses.js';
@@ -7,6 +13,7 @@ import { HEAL_AT } from '../../scenarios/cap/probe.js';
 import { worst } from '../../scenarios/cap/cap.js';
 import { elseClassOf, type ElseClass } from '../../scenarios/cap/pacelc.js';
 import { capStores, measureCap, type CapReport } from '../../scenarios/index.js';
+import { operationsOf } from '../../checkers/index.js';
 import { capPage } from '../../report/html/cap-page.js';
 import type { HistoryEvent } from '../../engine/index.js';
 
@@ -59,21 +66,23 @@ describe('availability', () => {
     line(5, 150, 'invoke', 3, 'write'),
     line(6, 900, 'ok', 1, 'write'),
   ];
+  const operations = ['c1', 'c2', 'c3', 'c4'].map((client) => ({ at: 0, client, request: '' }));
+  const probes = probesOf({ history, operations }, 2);
   const period = { from: 0, to: 1_000 };
 
   it('distinguishes timely replies, errors and timeouts for each node', () => {
-    expect(availability(history, period, 500, 2, [0])).toEqual({
+    expect(availability(probes, period, 500, [0])).toEqual({
       reads: { asked: 2, ok: 0.5, failed: 0.5 },
       writes: { asked: 0, ok: 0, failed: 0 },
     });
-    expect(availability(history, period, 500, 2, [1]).writes).toEqual({ asked: 2, ok: 0, failed: 0 });
-    expect(availability(history, period, 1_000, 2, [1]).writes).toEqual({ asked: 2, ok: 0.5, failed: 0 });
-    expect(availability(history, { from: 125, to: 1_000 }, 500, 2, [0]).reads).toEqual({ asked: 1, ok: 0, failed: 1 });
+    expect(availability(probes, period, 500, [1]).writes).toEqual({ asked: 2, ok: 0, failed: 0 });
+    expect(availability(probes, period, 1_000, [1]).writes).toEqual({ asked: 2, ok: 0.5, failed: 0 });
+    expect(availability(probes, { from: 125, to: 1_000 }, 500, [0]).reads).toEqual({ asked: 1, ok: 0, failed: 1 });
   });
 
   it('counts requests on one side for keys that the other side wrote', () => {
-    expect(askedAcross(history, period, 2, [0], [1])).toBe(2);
-    expect(askedAcross(history, period, 2, [1], [0])).toBe(0);
+    expect(askedAcross(probes, period, [0], [1])).toBe(2);
+    expect(askedAcross(probes, period, [1], [0])).toBe(0);
   });
 });
 
@@ -108,13 +117,13 @@ describe('the state after healing', () => {
 
   it('measures convergence up to the last read of a non-final value', () => {
     const reads = [...read(0, 10, 1, 'n1', 7), ...read(2, 20, 2, 'n2', 6), ...read(4, 30, 2, 'n2', 7)];
-    expect(convergenceIn(reads, HEAL_AT)).toBe(20);
-    expect(convergenceIn(reads.slice(0, 4), HEAL_AT)).toBe(null);
+    expect(convergenceIn(operationsOf(reads), HEAL_AT)).toBe(20);
+    expect(convergenceIn(operationsOf(reads.slice(0, 4)), HEAL_AT)).toBe(null);
     const replaced = [...read(0, 10, 1, 'n1', 6), ...read(2, 2_000_000, 2, 'n2', 7)];
-    expect(convergenceIn(replaced, HEAL_AT)).toBe(10);
+    expect(convergenceIn(operationsOf(replaced), HEAL_AT)).toBe(10);
     const again = [...reads, ...read(6, 40, 1, 'n1', 8), ...read(8, 50, 2, 'n2', 8)];
-    expect(convergenceIn(again, HEAL_AT)).toBe(30);
-    expect(convergenceIn([...read(0, -10, 1, 'n1', 5), ...read(2, 10, 1, 'n1', 7)], HEAL_AT)).toBe(0);
+    expect(convergenceIn(operationsOf(again), HEAL_AT)).toBe(30);
+    expect(convergenceIn(operationsOf([...read(0, -10, 1, 'n1', 5), ...read(2, 10, 1, 'n1', 7)]), HEAL_AT)).toBe(0);
   });
 });
 

@@ -1,0 +1,90 @@
+import {
+  HistoryError,
+  modelNamed,
+  operationsOf,
+  type AnyModel,
+  type Judgement,
+  type Operation,
+} from '../../checkers/index.js';
+import { canonical, isList } from '../../checkers/values.js';
+import { checkSingleOperations, checkTransactions } from '../../checkers/verdict/check.js';
+import { isServed } from '../../engine/clients/is-served.js';
+import { UsageError, type History, type Value } from '../../engine/index.js';
+import { inapplicableCheckError } from '../../harness/run/run.js';
+import type { Scenario } from '../../harness/schema/scenario.js';
+
+/** A scenario's `check`, raised to the consistency of the CAP theorem: linearizability or strict serializability. */
+export class ScenarioCheck {
+  /** Undefined for transactions. */
+  readonly model: AnyModel | undefined;
+
+  /** @throws UsageError if the check has no sequential specification */
+  constructor(private readonly scenario: Scenario) {
+    const { name, check, selfCheck } = scenario;
+    if (check === undefined || 'workload' in check) {
+      const got = selfCheck ? 'the model self' : check ? `the workload ${check.workload}` : 'no check of its history';
+      throw new UsageError(
+        'cap',
+        `${name}: cap needs a check with the model of a data type or an isolation level, but the scenario has ${got}`,
+        `name the model of its requests, as in --set 'check={"consistency":"linearizable","model":"kv"}'`,
+      );
+    }
+    this.model = 'model' in check ? modelNamed(check.model) : undefined;
+  }
+
+  covers(request: string): boolean {
+    return this.scenario.check!.leaveOut?.includes(request) !== true;
+  }
+
+  apply(whole: History, evidence: boolean): Judgement {
+    const history = whole.filter(({ f }) => this.covers(f));
+    try {
+      return this.model === undefined
+        ? checkTransactions(history, { consistency: 'strict-serializable' })
+        : checkSingleOperations(history, this.model, 'linearizable', { evidence });
+    } catch (error) {
+      throw error instanceof HistoryError ? inapplicableCheckError(this.scenario, error) : error;
+    }
+  }
+
+  /**
+   * Describes an operation in the terms of the built-in stores. A read is named `read`, equal results of reads look
+   * equal, and a compare-and-set that found another value has been answered.
+   */
+  normalize(operation: Operation): Operation {
+    const { f, key, input, outcome, error = '' } = operation;
+    const steps = isList(input) && input.length > 0 && input.every(isList) && key === undefined ? input : undefined;
+    const isRead = steps?.every(([kind]) => kind === 'r' || kind === 'read') ?? this.model?.rule(f)?.pure === true;
+    const effect = isRead && outcome === 'ok' ? this.model?.gathers?.(operation) : undefined;
+    const object = steps?.map((step) => step[1]!) ?? (isRead && input !== null ? [key ?? null, input] : (key ?? null));
+    return {
+      ...operation,
+      f: isRead ? 'read' : f,
+      key: canonical(object),
+      outcome: outcome === 'failed' && isServed({ type: 'fail', error }) ? 'ok' : outcome,
+      ...(effect && 'shows' in effect && { output: effect.ordered ? effect.shows : sorted(effect.shows) }),
+    };
+  }
+
+  /**
+   * The control for a scenario's workload: true if the check fails once every read repeats the result of an earlier
+   * one, as it would on a replica that was cut off halfway through the run. It is false if, for example, all writes
+   * store the same value.
+   */
+  noticesStaleReads(history: History): boolean {
+    const stale = [...history];
+    const frozen = new Map<unknown, Value>();
+    for (const operation of operationsOf(history)) {
+      if (operation.outcome !== 'ok' || operation.call < history.length / 2) continue;
+      const { f, key } = this.normalize(operation);
+      if (f !== 'read') continue;
+      if (!frozen.has(key)) frozen.set(key, operation.output!);
+      stale[operation.return] = { ...history[operation.return]!, value: frozen.get(key)! };
+    }
+    return this.apply(stale, false).verdict === 'violation';
+  }
+}
+
+function sorted(elements: readonly Value[]): Value[] {
+  return elements.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+}

@@ -10,6 +10,7 @@ import { outputOf } from './javascript/globals/standard-streams.js';
 import { kindOf, packageFolders } from './javascript/loader/source-files.js';
 import { shownPath } from './javascript/process/call-site.js';
 import type { StartableProgram } from './startable-program.js';
+import { goCommand, type GoCommand } from './wasm/go/go-command.js';
 
 /** True unless a program is only a path, which may contain spaces if it exists. */
 export function isCommandLine(program: string, path: string): boolean {
@@ -60,10 +61,19 @@ export function commandProgram(line: string, scenario: string): StartableProgram
   };
 }
 
+/** @throws CommandLineError if the line is invalid */
+export function goCommandIn(line: string, base: string): GoCommand | undefined {
+  try {
+    return goCommand(line, base);
+  } catch (error) {
+    throw error instanceof CommandError ? new CommandLineError(line, error) : error;
+  }
+}
+
 /** Returns null if a command line can run, and otherwise the reason. */
 export function whyNoCommand(line: string, scenario: string): string | null {
   try {
-    commandProgram(line, scenario);
+    if (goCommandIn(line, dirname(scenario)) === undefined) commandProgram(line, scenario);
     return null;
   } catch (error) {
     if (error instanceof CommandLineError) return error.problem;

@@ -236,6 +236,7 @@ export class ProgramSystem implements OperatingSystem {
   private spawn(machine: Machine, program: StartableProgram): SimulatedProcess {
     const host = this.hostOf(machine);
     host.isPowered = true;
+    host.runsService = program.isService === true;
     host.starts++;
     const options = Object.entries(machine.options()).map(([name, value]) => [name, String(value)] as const);
     const env = {
@@ -244,7 +245,7 @@ export class ProgramSystem implements OperatingSystem {
       NODE_ENV: 'production',
       ...Object.fromEntries(options),
     };
-    const process = new SimulatedProcess(host, program.command?.projectFile ?? program.name, env);
+    const process = new SimulatedProcess(host, (program.command ?? program.compiled)?.projectFile ?? program.name, env);
     processTable(process).runNode = runNode;
     return (this.processes[machine.index] = process);
   }

@@ -18,11 +18,14 @@ import { servicePrograms } from './services/maelstrom/services.js';
 import { simulatedNode } from './services/maelstrom/simulated-node.js';
 import { MAELSTROM_WORKLOADS, type MaelstromWorkload } from './services/maelstrom/workload-name.js';
 import type { WireFormat } from './system/labels/wire-format.js';
-import { compiledSourceAt, whyNoProgram } from './wasm/compiled-source.js';
+import { compiledSourceAt, whyNoProgram, type CompiledSource } from './wasm/compiled-source.js';
 import { readEnvFile } from './env-file.js';
 import type { Host } from './system/host.js';
 import { AddressMap } from './system/net/address-map.js';
-import { commandProgram, isCommandLine } from './command-program.js';
+import { commandProgram, goCommandIn, isCommandLine } from './command-program.js';
+import type { GoCommand } from './wasm/go/go-command.js';
+import { goProgram, usesOnlySockets, type LoadedProgram } from './wasm/go/go-program.js';
+import { loadWasmProgram } from './wasm/wasm-program.js';
 
 const RESTART_DELAY_MS = 100;
 
@@ -89,6 +92,7 @@ export class ProgramTable {
   private readonly decoders: ReadonlyMap<number, WireFormat>;
   readonly addresses: AddressMap;
   private readonly replacements = new Map<string, string>();
+  private readonly modules = new Map<string, LoadedProgram>();
   /** The variables of `envFile` and `env`. */
   readonly env: NonNullable<ProgramsDefinition['env']>;
   private readonly byPattern: readonly (readonly [pattern: string, StartableProgram])[];
@@ -160,19 +164,35 @@ export class ProgramTable {
   }
 
   private workloadOf(programs: readonly (Program | undefined)[]): MaelstromWorkload | undefined {
-    const isCompiled = programs.some(
-      (program) =>
-        isString(program) && !isCommandLine(program, this.resolve(program)) && compiledSourceAt(this.resolve(program)),
-    );
-    const workload = this.definition.maelstrom ?? (isCompiled ? 'lin-kv' : undefined);
+    const written = programs.filter(isString);
+    const sources = written.flatMap((program) => compiledSourceAt(this.resolve(program)) ?? []);
     const other = (['client', 'requests'] as const).find((field) => this.definition[field] !== undefined);
+    const isOrdinary = other !== undefined || written.some((program) => isCommandLine(program, this.resolve(program)));
+    const speaksMaelstrom = (source: CompiledSource): boolean =>
+      source.language !== 'go' || !(isOrdinary || usesOnlySockets(this.moduleOf(source)));
+    const workload = this.definition.maelstrom ?? (sources.some(speaksMaelstrom) ? 'lin-kv' : undefined);
     if (workload === undefined || other === undefined) return workload;
-    const message = `${other} cannot be used with programs that speak Maelstrom's protocol, as Go and Rust programs do`;
+    const message = `${other} cannot be used with programs that speak Maelstrom's protocol, as Rust programs and .wasm files do`;
     throw new UsageError('programs', message, 'choose their requests with a workload, such as maelstrom: lin-kv');
   }
 
+  private moduleOf(source: CompiledSource): LoadedProgram {
+    if (!this.modules.has(source.path)) this.modules.set(source.path, loadWasmProgram(source));
+    return this.modules.get(source.path)!;
+  }
+
+  /** Recognizes an ordinary Go program, with or without arguments. */
+  private goCommandOf(program: string): GoCommand | undefined {
+    if (this.workload !== undefined) return undefined;
+    const path = this.resolve(program);
+    if (isCommandLine(program, path)) return goCommandIn(program, this.resolve('.'));
+    const source = compiledSourceAt(path);
+    return source && { source, callWith: (env) => ({ args: [], env }) };
+  }
+
   private nodeProgram(program: Program): StartableProgram {
-    if (!isString(program) || !isCommandLine(program, this.resolve(program))) return this.startable(program);
+    if (!isString(program) || !isCommandLine(program, this.resolve(program)) || this.goCommandOf(program))
+      return this.startable(program);
     if (this.workload !== undefined) {
       const message = `cannot run the program ${program}: there is no such file`;
       throw new UsageError('programs', message, "a program that speaks Maelstrom's protocol cannot be a command line");
@@ -191,6 +211,8 @@ export class ProgramTable {
       this.files.push(...((bound ?? builtIn).inputs ?? []));
       return bound === undefined ? builtIn : { ...builtIn, ...bound };
     }
+    const command = this.goCommandOf(program);
+    if (command !== undefined) return this.startable(goProgram(command, this.moduleOf(command.source)));
     const path = this.resolve(program);
     const problem = whyNoProgram(path, shownPath(path));
     if (problem !== null) {

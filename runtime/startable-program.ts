@@ -4,6 +4,7 @@ import type { SimulatedProcess } from './javascript/process/simulated-process.js
 import type { BuiltInProgram } from './program.js';
 import type { RealServer } from './real-server.js';
 import type { NodeCall } from './javascript/commands/node-arguments.js';
+import type { GoCommand } from './wasm/go/go-command.js';
 
 /** The internal form of every program. It is separate, so that the published types do not need those of Node. */
 export interface StartableProgram extends BuiltInProgram {
@@ -20,6 +21,8 @@ export interface StartableProgram extends BuiltInProgram {
     /** Lists the calls of `node` that the line makes if all of them succeed. */
     callsWith(env: Readonly<Record<string, string>>): readonly NodeCall[];
   };
+  /** Set for a Go package. `projectFile` is a file of the project that the host shows. */
+  readonly compiled?: GoCommand & { readonly projectFile: string };
   /** The real server that a service imitates. */
   readonly realServer?: RealServer | undefined;
   /** The devices that the program needs in addition to TCP and UDP, by the `via` field of their packets. */

@@ -220,6 +220,7 @@ const LONG_RUNNING = [
   'tests/runtime/wasm/command.test.ts',
   'tests/runtime/wasm/dependencies.test.ts',
   'tests/runtime/wasm/nodes.test.ts',
+  'tests/runtime/wasm/sockets.test.ts',
   'tests/runtime/wasm/waits.test.ts',
   'tests/scenarios/cap.test.ts',
   'tests/scenarios/catalogue-bugs.test.ts',

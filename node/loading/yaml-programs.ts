@@ -36,7 +36,7 @@ function define(fields: ProgramFields, base: string, loaded: LoadedDecoders): An
       return serviceProgram(service, written[service.name]);
     }
     const file = resolve(base, '..', written);
-    const isCommand = path[0] === 'programs' && isCommandLine(written, file);
+    const isCommand = isCommandLine(written, file) && (path[0] === 'programs' || /\s/.test(written));
     const message = isCommand ? whyNoCommand(written, resolve(base)) : whyNoProgram(file, shown(file));
     if (message !== null) problems.push({ path, message });
     return isCommand ? written : file;

@@ -56,6 +56,8 @@ export class Host {
   readonly address: string;
   /** False from the loss of the machine until it restarts. A machine whose process was killed is still powered. */
   isPowered = true;
+  /** True if the host runs a server that ships with splitbrain. */
+  runsService = false;
   /** The number of processes that have been started on this host. */
   starts = 0;
   /** The loopback interface of the host's process, or null between its steps. */

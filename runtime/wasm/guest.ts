@@ -40,6 +40,10 @@ export interface GuestModule {
   readonly root: string;
   /** Patterns for the names of the library functions that cannot be simulated, by the feature that they provide. */
   readonly refused: Readonly<Record<string, RegExp>>;
+  /** The explanation if the program is refused a socket, although its language can have them. */
+  readonly socketRefusal?: { readonly reason: string; readonly advice: string };
+  /** True if the program imports splitbrain's Go package. */
+  readonly usesPackage?: boolean;
   /** True if the program contains code that waits for signals. */
   readonly handlesSignals?: boolean;
   /** Present if a program behaves the same in a used instance, whose memory has been restored but is larger. */
@@ -68,6 +72,10 @@ export interface GuestHost {
   sleep(duration: Micros, call: string, complete?: () => void): number;
   /** Resumes the program, unless it is still blocked. */
   run(): void;
+  /** The number of open TCP connections. */
+  connectionCount(): number;
+  /** Ends the run with an error at the program's current line. `what` completes "n1 uses …". */
+  refuse(what: string, advice: string): Error;
   /** Begins an `fsync`, or returns null if the descriptor is not open. */
   beginSync(fd: number): PendingSync | null;
 }
@@ -86,10 +94,12 @@ export interface Guest {
   run(): void;
   /** Makes `run` return after the current import. */
   suspend(): void;
-  /** Called when stdin has new data. */
+  /** Called when stdin or a socket has new data. */
   onInput?(request: GuestRequest | undefined): void;
   /** Called during the import with which the program answers a request. */
   onAnswer?(id: string): void;
+  /** Called when the program reads data from a client's connection, finds none there, or writes to it or closes it. */
+  onServed?(fd: number, event: 'request' | 'poll' | 'answer'): void;
   /** Lists the unfinished work of a suspended program. */
   waits(): GuestWait[];
   /** True if the program must leave `poll_oneoff` although it has no event. */

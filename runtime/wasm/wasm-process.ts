@@ -6,6 +6,9 @@ import { locationText } from '../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { RuntimeError } from '../system/web-assembly-api.js';
 import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, PendingSync } from './guest.js';
+import { PackageLink } from './go/package-link.js';
+import { signalCalls } from './sockets/signal-calls.js';
+import { SocketCalls } from './sockets/socket-calls.js';
 import { REAL_TIME_ADVICE } from './toolchain.js';
 import { FileCalls } from './wasi/file-calls.js';
 import { LinearMemory } from './wasi/linear-memory.js';
@@ -17,10 +20,21 @@ import { MEMORY_MB_MAX, type WasmProgram } from './wasm-program.js';
 
 const PANIC_CHARS_MAX = 500;
 /** The calls that have an effect outside the process. A fault may kill the process in one of them. */
-const HAS_EFFECT = /^fd_(p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
+const HAS_EFFECT =
+  /^net_(connect|send)|^sock_shutdown|^fd_(close|p?write|(data)?sync|allocate|filestat_set)|^path_(?!filestat_get|readlink)/;
 const STRIPPED = 'the module is stripped, so its attempts to use sockets, threads or child processes go unnoticed';
 /** Thrown through the module's frames when its process has ended. */
 const ENDED = new Error('the process has ended');
+
+const NO_SIGNALS: Imports = { signal_open: () => -1, signal_handle: () => 0, signal_raise: () => 0 };
+
+export interface WasmLaunch {
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly isStarting: () => boolean;
+  /** False for a Maelstrom node, which gets neither sockets nor signals. */
+  readonly hasSockets: boolean;
+}
 
 /** One instance of a WASI command in a simulated process. It runs until it blocks, whenever an event may unblock it. */
 export class WasmProcess implements GuestHost {
@@ -28,7 +42,15 @@ export class WasmProcess implements GuestHost {
   readonly memory: LinearMemory;
   private readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
-  readonly time: TimeCalls = new TimeCalls(this, () => this.guest.hasWork?.() === true);
+  readonly time: TimeCalls = new TimeCalls(
+    this,
+    () => this.guest.hasWork?.() === true,
+    (fd, toRead) => this.sockets.isReady(fd, toRead),
+  );
+  readonly link: PackageLink;
+  /** Called just before the program exits with status 0. */
+  onReturn: (() => void) | undefined;
+  private readonly sockets: SocketCalls;
   private readonly files: FileCalls;
   /** Tries to complete the call in which the program is blocked. It is null while the program runs. */
   private tryToUnblock: (() => boolean) | null = () => true;
@@ -36,12 +58,13 @@ export class WasmProcess implements GuestHost {
   constructor(
     readonly process: SimulatedProcess,
     private readonly program: WasmProgram,
-    args: readonly string[],
-    readonly isStarting: () => boolean,
+    private readonly launch: WasmLaunch,
   ) {
     this.guest = program.attach(this);
     this.files = new FileCalls(this, program.root);
-    const imports = this.guest.link(this.systemCalls(args));
+    this.sockets = new SocketCalls(this, this.guest);
+    this.link = new PackageLink(this, this.guest, this.sockets);
+    const imports = this.guest.link(this.systemCalls());
     const { exports, release } = program.instances.take(imports);
     process.onDispose(release);
     this.exports = exports;
@@ -63,6 +86,14 @@ export class WasmProcess implements GuestHost {
     this.guest.onAnswer?.(id);
   }
 
+  isStarting(): boolean {
+    return this.launch.isStarting();
+  }
+
+  connectionCount(): number {
+    return this.sockets.connections().length;
+  }
+
   unreadBytes(): number {
     return this.streams.input.length;
   }
@@ -79,7 +110,7 @@ export class WasmProcess implements GuestHost {
       if (!(error instanceof RuntimeError || error instanceof RangeError)) throw error;
       const feature = this.program.refusedFunctions.get(wasmFrames(error)[0]?.functionIndex ?? -1);
       if (feature === undefined) this.end(error);
-      else this.refuse(feature, error);
+      else this.refuseFeature(feature, error);
     }
   }
 
@@ -105,20 +136,23 @@ export class WasmProcess implements GuestHost {
     return this.files.beginSync(fd);
   }
 
-  private systemCalls(args: readonly string[]): Imports {
+  private systemCalls(): Imports {
+    const { args, env, hasSockets } = this.launch;
     const calls: Imports = {
-      ...processCalls(this, args),
+      ...processCalls(this, args, this.program.usesPackage === true ? { ...env, ...this.link.env } : env),
       ...this.time.imports,
-      ...this.streams.over(this.files.imports),
+      ...this.sockets.over(this.streams.over(this.files.imports)),
+      ...(hasSockets ? signalCalls(this.process, this.sockets) : NO_SIGNALS),
       proc_exit: (status: number) => {
         this.end(status);
         throw ENDED;
       },
     };
+    if (!hasSockets) for (const name of ['net_socket', 'sock_shutdown']) delete calls[name];
     for (const [name, call] of Object.entries(calls)) if (HAS_EFFECT.test(name)) calls[name] = this.withEffect(call);
     for (const name of this.program.binary.imports)
       calls[name] ??= () => {
-        throw this.refuse(name.startsWith('sock_') ? 'a socket' : `the WASI function ${name}`);
+        throw this.refuseFeature(name.includes('sock') ? 'a socket' : `the WASI function ${name}`);
       };
     return calls;
   }
@@ -136,6 +170,7 @@ export class WasmProcess implements GuestHost {
 
   /** @param how the exit status, or the trap */
   private end(how: number | Error): void {
+    if (how === 0) this.onReturn?.();
     const panic = this.guest.panicIn(this.streams.stderr, how);
     if (panic?.isOutOfMemory === true) this.fail(`ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, panic.frames);
     else if (panic !== undefined) this.fail(`panicked: ${shorten(panic.message, PANIC_CHARS_MAX)}`, panic.frames);
@@ -150,11 +185,19 @@ export class WasmProcess implements GuestHost {
     this.process.end ??= { kind: 'exception', error };
   }
 
-  private refuse(feature: string, trap?: Error): UsageError {
+  private refuseFeature(feature: string, trap?: Error): UsageError {
+    const { socketRefusal } = this.program;
+    if (feature === 'a socket' && socketRefusal !== undefined)
+      return this.refuse(`a socket, but ${socketRefusal.reason}`, socketRefusal.advice, trap);
+    const advice = this.launch.hasSockets ? 'run the other program as a node of its own' : REAL_TIME_ADVICE;
+    return this.refuse(`${feature}, which cannot be simulated in WebAssembly`, advice, trap);
+  }
+
+  refuse(what: string, advice: string, trap?: Error): UsageError {
     const { process } = this;
     const [frame] = this.guest.frames(trap);
-    const site = frame === undefined ? process.program : locationText(frame.file, frame.line);
-    const message = `${site}: ${process.host.name} uses ${feature}, which cannot be simulated in WebAssembly`;
-    return process.abort(new UsageError('not-simulated', message, REAL_TIME_ADVICE));
+    const site = frame === undefined ? process.title : locationText(frame.file, frame.line);
+    const message = `${site}: ${process.host.name} uses ${what}`;
+    return process.abort(new UsageError('not-simulated', message, advice));
   }
 }

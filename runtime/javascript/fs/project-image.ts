@@ -184,7 +184,10 @@ function projectRoots(file: string): string[] {
   const shared = ['/', WORKING_DIRECTORY, '/etc', '/tmp', '/var/tmp', tmpdir()];
   const directories = ancestors(file).filter((directory) => !shared.includes(directory));
   const packages = directories.filter((one) => one !== homedir() && existsSync(join(one, 'package.json')));
-  return packages.length > 0 ? packages : directories.filter((one) => one === dirname(file));
+  // A Go module is a project of its own, even inside an npm package.
+  return packages.length > 0 && basename(file) !== 'go.mod'
+    ? packages
+    : directories.filter((one) => one === dirname(file));
 }
 
 /** Returns a `node_modules` folder and the targets of its links, because `__dirname` is a real path. */

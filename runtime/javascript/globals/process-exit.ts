@@ -13,7 +13,8 @@ export const SIGTERM_STATUS = SIGNAL_STATUS + constants.signals.SIGTERM;
 type Status = number | string | null | undefined;
 type ProcessEmitter = EventEmitter & { exitCode?: Status; _exiting?: boolean; pid: number };
 
-const signalReceiver = (): { self?: ProcessEmitter } => ({});
+/** A program in another language sets `offer`, which returns true if the program handles the signal. */
+export const signalReceiver = (): { self?: ProcessEmitter; offer?: (signal: number) => boolean } => ({});
 
 /** Returns the members of `process` that end it, and routes its uncaught errors to the program's listeners. */
 export function exitMembers(process: SimulatedProcess, self: ProcessEmitter): object {
@@ -132,7 +133,8 @@ export function sendSignal(sender: SimulatedProcess, target: SimulatedProcess, n
 function raise(process: SimulatedProcess, name: NodeJS.Signals | undefined): void {
   if (name === undefined) return;
   if (name === 'SIGSTOP') throw process.refuse('process.kill with SIGSTOP', 'add a pause fault to the scenario');
-  const { self } = process.local(signalReceiver);
+  const { self, offer } = process.local(signalReceiver);
+  if (offer?.(constants.signals[name]) === true) return;
   if (name !== 'SIGKILL' && self?.listenerCount(name))
     process.soon(() => self.emit(name, name, constants.signals[name]));
   else if (!IGNORED_SIGNALS.includes(name)) {

@@ -19,12 +19,11 @@ import { UdpStack, type UdpSocket } from '../../system/net/udp-stack.js';
 import { noteLimit } from '../process/limits.js';
 
 /** An IP packet holds 65,535 bytes, including the UDP header and, in IPv4, the IP header. */
-const IPV4_BYTES_MAX = 65_507;
-const IPV6_BYTES_MAX = 65_527;
+export const datagramBytesMax = (address: string): number => (isIpv6(address) ? 65_527 : 65_507);
 /** Linux's `net.core.rmem_default` and `wmem_default`. */
-const BUFFER_BYTES_DEFAULT = 212_992;
+export const BUFFER_BYTES_DEFAULT = 212_992;
 /** Roughly the memory that Linux charges to a socket's buffer for each datagram, apart from the payload. */
-const OVERHEAD_BYTES = 768;
+export const OVERHEAD_BYTES = 768;
 const TTL_MAX = 255;
 /** The flags of libuv's `uv_udp_bind`: `UV_UDP_IPV6ONLY`, and `UV_UDP_REUSEADDR` or `UV_UDP_REUSEPORT`. */
 const IPV6_ONLY = 1;
@@ -89,7 +88,7 @@ export class DatagramHandle extends Referenced {
     if (address !== undefined && isIpv6(address) !== this.#isIpv6) return errnoOf('EINVAL');
     const to = address === undefined ? this.#socket.peer! : { address: destinationOf(address), port };
     const bytes = parts.length === 1 ? viewOf(parts[0]!) : Buffer.concat(parts.map(viewOf));
-    if (bytes.length > (isIpv6(to.address) ? IPV6_BYTES_MAX : IPV4_BYTES_MAX)) return errnoOf('EMSGSIZE');
+    if (bytes.length > datagramBytesMax(to.address)) return errnoOf('EMSGSIZE');
     if (isBroadcast(to.address) && !this.#mayBroadcast) return errnoOf('EACCES');
     if (this.#process.beginCall('send', `to ${this.#process.host.resolve(to.address)?.name ?? to.address}`))
       this.#stack.send(this.#socket, bytes, to);

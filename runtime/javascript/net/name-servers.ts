@@ -8,7 +8,7 @@ import { dgramModule } from './dgram.js';
 import { decodeAnswer, encodeQuery, type DnsRecord } from './dns-message.js';
 
 /** The name server that `getServers` reports at first. It is the address of no host. */
-const DEFAULT_SERVER = '198.18.255.254';
+export const DEFAULT_SERVER = '198.18.255.254';
 const DNS_PORT = 53;
 const TIMEOUT_MS_DEFAULT = 2000;
 

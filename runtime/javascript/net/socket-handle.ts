@@ -18,7 +18,7 @@ const READ_BYTES_MAX = 64 * 1024;
 /** Linux's `tcp_keepalive_time`. */
 const KEEP_ALIVE_DEFAULT_S = 7200;
 /** A connect that fails without any packet takes this long, so that a loop of retries lets time pass. */
-const FAILURE_TIME: Micros = US_PER_MS;
+export const FAILURE_TIME: Micros = US_PER_MS;
 
 /** Node's `net.Socket`, with the undocumented members that its handle needs. */
 export interface NodeSocket extends Socket {
@@ -98,6 +98,7 @@ export class SocketHandle extends Referenced {
     this.#connection = connection;
     this.#isIpv6 = isIpv6Socket;
     connection.notify = () => this.#queuePoll();
+    connection.imitatesTls = () => Object.getOwnPropertySymbols(this).length > 0 && 'encrypted' in this.#owner;
     return this;
   }
 

@@ -18,7 +18,7 @@ import { Port, type Body } from './port.js';
 const INIT_DELAY: Micros = 250 * US_PER_MS;
 const EARLY_TIMER =
   'the node starts a short timer before init, which arrives at once here but may come after the timer fires';
-const NO_SIGNALS = 'WASI has no signals, so a shutdown ended the node without notifying it';
+const NO_SIGNALS = 'a Maelstrom node gets no signals, so a shutdown ended it without notice';
 
 type Language = Pick<NodeLauncher, 'files' | 'start'>;
 
@@ -63,7 +63,12 @@ function webAssembly(source: CompiledSource, args: readonly string[]): Language 
         (text, request) => instance.write(text, request),
         onShutdown,
       );
-      const instance = new WasmProcess(process, program, args, () => !session.isReady);
+      const instance = new WasmProcess(process, program, {
+        args,
+        env: process.env,
+        isStarting: () => !session.isReady,
+        hasSockets: false,
+      });
       session.onAnswer = (id) => instance.answered(id);
       instance.run();
       if (instance.time.nextTimer <= INIT_DELAY) machine.reportNotChecked('a late init', EARLY_TIMER);

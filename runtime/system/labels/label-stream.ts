@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Decoded } from '../../../engine/programs/operating-system.js';
 import type { Payload } from '../net/payload.js';
+import { GO_RPC } from './go-rpc-labels.js';
 import { HTTP } from './http-labels.js';
 import { HTTP2 } from './http2-labels.js';
 import { DATA, labelDatagram } from './label-datagram.js';
@@ -53,7 +54,7 @@ export class ConnectionLabeller {
     if (!this.isFormatDecided && (direction === 'request' || !this.hasWritten)) {
       const start = chunk.toString('latin1', 0, SNIFFED_BYTES);
       const pattern = direction === 'request' ? 'start' : 'greeting';
-      const format = [...this.formats, HTTP2, HTTP, MQTT].find((one) => one[pattern]?.test(start));
+      const format = [...this.formats, GO_RPC, HTTP2, HTTP, MQTT].find((one) => one[pattern]?.test(start));
       if (format !== undefined) this.adopt(format);
       this.isFormatDecided = direction === 'request' || format !== undefined;
     }

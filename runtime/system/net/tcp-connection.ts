@@ -45,6 +45,8 @@ export class TcpConnection implements Sender, Probed {
   peer: TcpConnection | null = null;
   /** Tells the socket that it may be able to read or write. It is null once the process has closed the socket. */
   notify: (() => void) | null = () => {};
+  /** Returns true if the program at this end believes that it speaks TLS, but sends plaintext. */
+  imitatesTls: (() => boolean) | null = null;
   /** True once the peer's FIN has arrived, after all of its data. */
   hasPeerEnded = false;
   /** Set once a fault has reset the connection, even before this end has learned of that. */
@@ -85,6 +87,10 @@ export class TcpConnection implements Sender, Probed {
 
   get isClosed(): boolean {
     return this.state === 'closed';
+  }
+
+  get hasUnread(): boolean {
+    return this.unread.length > 0;
   }
 
   get isAwaitingAck(): boolean {

@@ -13,6 +13,7 @@ import {
   type Imports,
   type Panic,
 } from '../guest.js';
+import { REAL_TIME_ADVICE } from '../toolchain.js';
 import { STDIN } from '../wasi/stream-calls.js';
 import { goPanicIn } from './go-panic.js';
 import { GoroutineRoles } from './goroutine-roles.js';
@@ -41,6 +42,17 @@ const WRAPPER = /\.gowrap\d+$/;
 const NOT_VARIED = 'they were not varied, because a prebuilt module has no preemption points: give its source instead';
 const NO_LAYOUT = 'they cannot be listed, because the module is stripped or its version of Go is unknown';
 const ONE_THREAD = 'goroutines run on one thread, and switch only where they synchronize';
+const PREBUILT = { reason: 'it is a prebuilt module', advice: 'give the folder of its Go package instead' };
+const MAELSTROM_NODE = {
+  reason: 'it runs as a Maelstrom node',
+  advice: `for an ordinary program, write programs: go run ./FOLDER in a scenario without maelstrom; ${REAL_TIME_ADVICE}`,
+};
+const UNKNOWN_RELEASE = {
+  reason: 'splitbrain does not recognize the package net of this Go release',
+  advice: 'sockets need Go 1.25 or 1.26: put one of them on the PATH, and check with: go version',
+};
+/** The file of splitbrain's Go package, as a module or as a copy. */
+const PACKAGE_FILE = /(^|\/)splitbrain(@[^/]*)?\/splitbrain\.go$/;
 
 interface GoExports extends GuestExports {
   readonly sp: { readonly value: number };
@@ -84,15 +96,27 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   binary.mergeData();
   const bodies = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, binary.bodies.get(index)]));
   const code: GoCode = { build, choices: new Map(), ownFrames: new Map(), forEachG: bodies.get('runtime.forEachG') };
+  const hasSockets = binary.imports.includes('net_socket');
   const refused = {
-    'a socket': /^net\.socket$/,
+    ...(!hasSockets && { 'a socket': /^net\.socket$/ }),
     'a child process': /^os\.startProcess$|^os_exec\.__Cmd_\.Start$/,
     ...(build.isStandard === undefined && { 'os/signal in a prebuilt module': /^os_signal\.Notify$/ }),
   };
   const handlesSignals = bodies.has('os_signal.Notify');
   // Older runtimes place their heap at the end of the memory, so their addresses would depend on earlier runs.
   const reuse = bodies.has('runtime.currentMemory') && { resetGlobals };
-  return { binary, root: '/', refused, handlesSignals, ...reuse, attach: (host) => new GoGuest(host, code) };
+  const usesPackage = [...bodies.keys()].some((name) => name.endsWith('splitbrain.openPipes'));
+  const socketRefusal = build.isStandard === undefined ? PREBUILT : hasSockets ? MAELSTROM_NODE : UNKNOWN_RELEASE;
+  return {
+    binary,
+    root: '/',
+    refused,
+    socketRefusal,
+    usesPackage,
+    handlesSignals,
+    ...reuse,
+    attach: (host) => new GoGuest(host, code),
+  };
 }
 
 function resetGlobals(exports: GuestExports): void {
@@ -105,6 +129,8 @@ function resetGlobals(exports: GuestExports): void {
 class GoGuest implements Guest {
   private readonly scheduler: GoroutineScheduler;
   private roles: GoroutineRoles | undefined;
+  /** The goroutine that reads the exposed state. If it were preempted, it could see a state that never existed. */
+  private observer = 0;
   private hasStarted = false;
 
   constructor(
@@ -128,6 +154,7 @@ class GoGuest implements Guest {
 
   link(wasi: Imports): Record<string, Imports> {
     const splitbrain = {
+      ...wasi,
       preempt: (goroutine: number, isIo: number) => this.preempt(goroutine, isIo === 1),
       sync: (goroutine: number, fd: number) => Number(this.scheduler.sync(goroutine, fd)),
       next: (willPoll: number) => this.scheduler.next(willPoll === 1),
@@ -168,6 +195,10 @@ class GoGuest implements Guest {
     this.roles?.onAnswer(id, this.running);
   }
 
+  onServed(fd: number, event: 'request' | 'poll' | 'answer'): void {
+    this.roles?.onServed(fd, event, this.running);
+  }
+
   waits(): GuestWait[] {
     return this.roles === undefined ? [] : new GoroutineWaits(this.roles, (calls) => this.ownOrLibrary(calls)).list();
   }
@@ -193,13 +224,15 @@ class GoGuest implements Guest {
   private preempt(goroutine: number, isIo: boolean): number {
     const { choices, build } = this.code;
     const [, callee, caller] = this.callers(3);
-    if (caller === undefined) return 0;
+    if (caller === undefined || goroutine === this.observer) return 0;
     let choice = choices.get(caller);
     if (choice === undefined) {
       const name = caller.function.replace(/\[.*\]/, '').replace(/^.*\//, '');
-      choice = isIo || build.isStandard?.(caller.file) === false ? `preempt:${name}` : null;
+      const isPoint = (isIo || build.isStandard?.(caller.file) === false) && !PACKAGE_FILE.test(caller.file);
+      choice = isPoint ? `preempt:${name}` : null;
       choices.set(caller, choice);
     }
+    if (choice === null && caller.function.endsWith('splitbrain.reportStates')) this.observer = goroutine;
     this.roles?.onPoint(goroutine);
     return choice === null ? callee!.frameBytes : Number(this.scheduler.preempt(goroutine, choice));
   }
@@ -222,7 +255,9 @@ class GoGuest implements Guest {
     const own = calls.map((call) => ownFrames.get(call)).filter((frame) => frame !== undefined);
     if (own.length > 0) return own;
     return calls
-      .filter((call) => NOT_STANDARD.test(call.function) && !WRAPPER.test(call.function))
+      .filter(
+        (call) => NOT_STANDARD.test(call.function) && !WRAPPER.test(call.function) && !PACKAGE_FILE.test(call.file),
+      )
       .map(({ function: name, file, line }) => ({ function: name, file, line, column: 1 }));
   }
 
@@ -233,7 +268,9 @@ class GoGuest implements Guest {
   private own(sites: readonly Omit<StackFrame, 'column'>[]): StackFrame[] {
     return sites.flatMap((site) => {
       const file = this.code.build.ownFile(site.file);
-      return file === undefined ? [] : { function: site.function, file, line: site.line, column: 1 };
+      return file === undefined || PACKAGE_FILE.test(site.file)
+        ? []
+        : { function: site.function, file, line: site.line, column: 1 };
     });
   }
 }

@@ -27,6 +27,8 @@ export class GoroutineRoles {
   readonly finishingOrigins = new Set<number>();
   /** The goroutine that last tried to read stdin, and the time of that attempt. */
   readonly reader = { id: 0, since: 0 };
+  /** By descriptor, the goroutine that has read from a client's connection, if nothing has been written since. */
+  readonly unanswered = new Map<number, { readonly id: number; readonly since: Micros }>();
   /** The first id after the node's setup, and the time at which the setup ended. */
   readonly serving = { firstId: Infinity, since: 0 };
   private readonly dispatching: OpenRequest[] = [];
@@ -40,7 +42,7 @@ export class GoroutineRoles {
   private idleSteps = 0;
 
   constructor(
-    private readonly host: GuestHost,
+    readonly host: GuestHost,
     readonly table: GoroutineTable,
   ) {}
 
@@ -65,6 +67,13 @@ export class GoroutineRoles {
     this.reader.since = this.now;
   }
 
+  onServed(fd: number, event: 'request' | 'poll' | 'answer', address: number): void {
+    const id = this.table.idAt(address);
+    if (event === 'request') this.unanswered.set(fd, { id, since: this.now });
+    // While an HTTP handler runs, another goroutine polls its connection.
+    else if (event === 'answer' || this.unanswered.get(fd)?.id === id) this.unanswered.delete(fd);
+  }
+
   onPoint(address: number): void {
     this.lastPoints.set(address, this.now);
   }
@@ -79,7 +88,7 @@ export class GoroutineRoles {
       this.dispatching.shift()!.endId = endId;
     if (host.isStarting()) return;
     if (serving.firstId === Infinity) Object.assign(serving, { firstId: endId, since: now });
-    if (isSettled && this.requests.size === 0 && isSampled(++this.idleSteps)) this.noteIdle();
+    if (isSettled && this.requests.size + this.unanswered.size === 0 && isSampled(++this.idleSteps)) this.noteIdle();
   }
 
   noteFinished(): void {

@@ -14,6 +14,8 @@ const BURST: Micros = 100 * US_PER_MS;
 const REPEATS_MIN = 3;
 /** Up to this many goroutines that never return may be the workers for a few keys or peers. */
 const WORKERS_MAX = 9;
+/** The functions that run a handler of net/rpc and of gRPC, whose requests share a connection. */
+const DISPATCHER = /^net\/rpc\.\(\*service\)\.call$|\.processUnaryRPC$/;
 
 interface Located extends Goroutine {
   readonly stack: readonly StackFrame[];
@@ -45,7 +47,7 @@ export class GoroutineWaits {
       .filter(({ stack }) => stack.length > 0);
     const hangs = this.handlers(all);
     for (const goroutine of all) {
-      const wait = hangs.has(goroutine) ? undefined : this.stuckLoop(goroutine);
+      const wait = hangs.has(goroutine) ? undefined : (this.socketHandler(goroutine) ?? this.stuckLoop(goroutine));
       if (wait !== undefined) hangs.set(goroutine, wait);
     }
     // A worker that has stopped halfway may hold the lock, or own the channel, for which the others wait.
@@ -92,6 +94,21 @@ export class GoroutineWaits {
     return new Set(failing.map(([first]) => first!.origin));
   }
 
+  /** A handler that waits for another connection is left out, because the cause is then at the other end. */
+  private socketHandler(goroutine: Located): GuestWait | undefined {
+    const { roles } = this;
+    const { id, kind, calls } = goroutine;
+    const since = calls.some((call) => DISPATCHER.test(call.function))
+      ? roles.startOf(goroutine)
+      : [...roles.unanswered.values()].find((reader) => reader.id === id)?.since;
+    if (since === undefined || kind === 'input' || (kind === 'delay' && roles.now - since < DELAY_MIN))
+      return undefined;
+    return {
+      ...this.hang(goroutine, `handler ${id} ${since}`, `the handler ${goroutine.stack.at(-1)!.function}`),
+      since,
+    };
+  }
+
   /** Covers the goroutines that do not belong to one request. */
   private stuckLoop(goroutine: Located): GuestWait | undefined {
     const { reader, requests, answeringOrigins, now } = this.roles;
@@ -121,6 +138,8 @@ export class GoroutineWaits {
    * @param family goroutines that one `go` statement has started with one function, oldest first
    */
   private leaks(family: readonly Located[]): GuestWait[] {
+    // Servers and pools keep a reader or a writer for each connection.
+    if (family.length <= this.roles.host.connectionCount() && family.every(({ kind }) => kind !== 'send')) return [];
     const mayFinish = this.roles.finishingOrigins.has(family[0]!.origin);
     const byLine = groups(family, ({ stack: [top], kind }) => `${top!.file}:${top!.line} ${kind}`);
     const waits = byLine.flatMap((members) => {

@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pointIn, prologues, type OverlayEdit } from './overlay-edit.js';
+import { SOCKET_EDITS, SOCKET_FILES } from './socket-overlay.js';
 
 // The overlay is derived from the user's own GOROOT. No edit adds a line before existing code, so the line numbers in
 // tracebacks stay right.
@@ -88,20 +90,29 @@ func splitbrainPoint(isIO uint32)
 func splitbrainSync(fd int) bool
 `;
 
-/** The files of a package, a pattern that must match in one of them, and its replacement. */
-type Edit = readonly [folder: string, files: RegExp, pattern: RegExp, replacement: string];
+/** Added to package syscall, where every process would have the same host name and pid. */
+const IDENTITY = `package syscall
 
-/**
- * Adds a preemption point to the start of functions. They must not be inlined, so that the scheduler finds their caller
- * at a fixed depth. The directive replaces the line before the function, which is empty or a comment.
- */
-function pointIn(folder: string, files: RegExp, functions: string, isIo = false): Edit {
-  const pattern = new RegExp(String.raw`^(?://(?!go:).*)?\n((?://go:.*\n)*func (?:${functions})\(.*? \{)`, 'gm');
-  return [folder, files, pattern, `//go:noinline\n$1 splitbrainPoint(${Number(isIo)});`];
+import "unsafe"
+
+//go:wasmimport splitbrain process_id
+func process_id() int32
+
+//go:wasmimport splitbrain host_name
+//go:noescape
+func host_name(result unsafe.Pointer, size int32) int32
+
+func hostName() string {
+	var name [256]byte
+	size := host_name(unsafe.Pointer(&name), int32(len(name)))
+	return string(name[:size])
 }
+`;
+/** An entry in the table of error texts for WASI. One of them is the only use of the file's import. */
+const ERROR_TEXT = /^\t(E\w+): +"(.*)"( \+ runtime\.GOOS)?,$/gm;
 
 /** Atomic functions are written in assembly, so they are renamed and wrapped. */
-function atomicWrapper(verbs: string, call: string): Edit {
+function atomicWrapper(verbs: string, call: string): OverlayEdit {
   const pattern = new RegExp(
     String.raw`^//.*\n(//go:noescape\n)?func ((?:${verbs})(?:Int|Uint)(?:32|64))(\(addr.*)$`,
     'gm',
@@ -110,10 +121,16 @@ function atomicWrapper(verbs: string, call: string): Edit {
   return ['sync/atomic', /^doc.*\.go$/, pattern, `//go:noescape\nfunc plain$2$3\n${wrapper}`];
 }
 
-const EDITS: readonly Edit[] = [
+const EDITS: readonly OverlayEdit[] = [
   ['runtime', /^lock_wasip1\.go$/, /^func beforeIdle\(/m, 'func plainBeforeIdle('],
   // Without this edit, signal.Notify starts a goroutine that spins, and stdin is never polled again.
   ['runtime', /^sigqueue\.go$/, /^func signal_recv\(.*\{/m, '$& block();'],
+  // signal.Stop would wait for that goroutine.
+  ...prologues('runtime/sigqueue', { signalWaitUntilIdle: 'return' }),
+  ...prologues('syscall/syscall_wasip1', {
+    Sysctl: 'if key == "kern.hostname" { return hostName(), nil }',
+    Getpid: 'return int(process_id())',
+  }),
   // A panic waits for other threads before it is printed. There are none, and a crash during the wait would hide it.
   ['runtime', /^proc\.go$/, /^func freezetheworld\(\) \{/m, '$& return;'],
   // At a go statement, the point comes last, so that the new goroutine can run first.
@@ -142,26 +159,65 @@ const EDITS: readonly Edit[] = [
 ];
 
 /** Changes whenever the overlay does, for the keys of cached builds. */
-export const OVERLAY_RECIPE = [RUNTIME_HOOKS, DECLARATIONS, ...EDITS.flat().map(String)];
+export const OVERLAY_RECIPE = [
+  RUNTIME_HOOKS,
+  DECLARATIONS,
+  IDENTITY,
+  ERROR_TEXT,
+  Object.values(SOCKET_FILES),
+  ...EDITS,
+  ...SOCKET_EDITS,
+]
+  .flat()
+  .map(String);
 
 /**
- * Returns the files of the standard library with preemption points, by their paths.
+ * Returns the edited files of the standard library, by their paths. If the files for sockets are not as expected, they
+ * stay unchanged: Maelstrom nodes still run, and a program that opens a socket is refused.
+ *
  * @param unknown returns the error for a package that lacks the expected functions
  */
 export function overlayOf(goRoot: string, unknown: (folder: string) => Error): Map<string, string> {
+  const source = join(goRoot, 'src');
   const overlay = new Map<string, string>();
-  for (const [folder, files, pattern, replacement] of EDITS) {
-    const directory = join(goRoot, 'src', folder);
-    let hasMatched = false;
-    for (const name of readdirSync(directory).filter((one) => files.test(one))) {
-      const path = join(directory, name);
-      const text = overlay.get(path) ?? readFileSync(path, 'utf8');
-      overlay.set(path, text.replace(pattern, replacement));
-      hasMatched ||= overlay.get(path) !== text;
-    }
-    if (!hasMatched) throw unknown(folder);
-    const hooks = folder === 'runtime' ? RUNTIME_HOOKS : `package ${folder.split('/').at(-1)}\n${DECLARATIONS}`;
-    overlay.set(join(directory, 'splitbrain.go'), hooks);
+  for (const edit of EDITS) if (!apply(edit, source, overlay)) throw unknown(edit[0]);
+  overlay.set(join(source, 'syscall', 'splitbrain_identity.go'), IDENTITY);
+  useLinuxErrors(join(source, 'syscall'), overlay);
+  const withSockets = new Map(overlay);
+  for (const [folder, text] of Object.entries(SOCKET_FILES))
+    withSockets.set(join(source, folder, 'splitbrain_sockets.go'), text);
+  return SOCKET_EDITS.every((edit) => apply(edit, source, withSockets)) ? withSockets : overlay;
+}
+
+/** Returns false if the pattern matches nothing. */
+function apply(
+  [folder, files, pattern, replacement]: OverlayEdit,
+  source: string,
+  overlay: Map<string, string>,
+): boolean {
+  const directory = join(source, folder);
+  if (!existsSync(directory)) return false;
+  let hasMatched = false;
+  for (const name of readdirSync(directory).filter((one) => files.test(one))) {
+    const path = join(directory, name);
+    const text = overlay.get(path) ?? readFileSync(path, 'utf8');
+    overlay.set(path, text.replace(pattern, replacement));
+    hasMatched ||= overlay.get(path) !== text;
   }
-  return overlay;
+  const hooks = folder === 'runtime' ? RUNTIME_HOOKS : `package ${folder.split('/').at(-1)}\n${DECLARATIONS}`;
+  if (replacement.includes('splitbrain')) overlay.set(join(directory, 'splitbrain.go'), hooks);
+  return hasMatched;
+}
+
+/** Programs match texts such as "connection refused", which Go words differently on WASI. */
+function useLinuxErrors(folder: string, overlay: Map<string, string>): void {
+  const [table, linuxTable] = [join(folder, 'tables_wasip1.go'), join(folder, 'zerrors_linux_amd64.go')];
+  if (!existsSync(table) || !existsSync(linuxTable)) return;
+  const linux = readFileSync(linuxTable, 'utf8');
+  const translate = (_: string, name: string, text: string): string => {
+    const number = Number(new RegExp(String.raw`\t${name} += Errno\((\w+)\)`).exec(linux)?.[1]);
+    const [, translated = text] = new RegExp(String.raw`\t${number}: +"(.*)"`).exec(linux) ?? [];
+    return `\t${name}: "${translated}",`;
+  };
+  overlay.set(table, readFileSync(table, 'utf8').replace(ERROR_TEXT, translate).replace('import "runtime"', ''));
 }

@@ -1,14 +1,20 @@
 import { WORKING_DIRECTORY } from '../../javascript/fs/project-image.js';
 import type { GuestHost, Imports } from '../guest.js';
 
-/** The calls for arguments, environment variables and random bytes. */
-export function processCalls(host: GuestHost, args: readonly string[]): Imports {
+/** The calls for arguments, environment variables, the identity of the process, and random bytes. */
+export function processCalls(
+  host: GuestHost,
+  args: readonly string[],
+  variables: Readonly<Record<string, string>>,
+): Imports {
   const { process } = host;
-  const env = Object.entries({ PWD: WORKING_DIRECTORY, ...process.env }).map(([name, value]) => `${name}=${value}`);
+  const env = Object.entries({ PWD: WORKING_DIRECTORY, ...variables }).map(([name, value]) => `${name}=${value}`);
   return {
     // The program's real path would differ between machines.
     ...stringList(host, 'args', ['node', ...args]),
     ...stringList(host, 'environ', env),
+    process_id: () => process.pid,
+    host_name: (address: number, length: number) => host.memory.slice(address, length).write(process.host.name),
     random_get(address: number, length: number) {
       const bytes = host.memory.slice(address, length);
       for (let i = 0; i < bytes.length; i++) bytes[i] = process.random() * 256;

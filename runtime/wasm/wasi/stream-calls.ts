@@ -5,8 +5,8 @@ import { ERRNO } from './errno.js';
 
 export const STDIN = 0;
 const [STDOUT, STDERR] = [1, 2] as const;
-const NONBLOCK = 4;
-const FDSTAT_BYTES = 24;
+export const NONBLOCK = 4;
+export const FDSTAT_BYTES = 24;
 /** The report of a panic is looked for in this much of stderr. Go prints every goroutine after a fatal error. */
 const STDERR_CHARS_MAX = 1_000_000;
 

@@ -39,6 +39,7 @@ export class TimeCalls {
     private readonly host: GuestHost,
     /** True if `poll_oneoff` must return although it has no event. */
     private readonly isInterrupted: () => boolean,
+    private readonly isReady: (fd: number, toRead: boolean) => boolean,
   ) {}
 
   /** The uptime at which the program's next timer fires. */
@@ -69,7 +70,10 @@ export class TimeCalls {
     let [ready, earliest] = [0, Infinity];
     for (let at = subscriptions; at < subscriptions + count * SUBSCRIPTION_BYTES; at += SUBSCRIPTION_BYTES) {
       const [type, subject] = [bytes[at + 8]!, memory.u32(at + 16)];
-      const available = type === FD_READ && subject === 0 ? this.host.unreadBytes() : 1;
+      const available =
+        type === FD_READ && subject === 0
+          ? this.host.unreadBytes()
+          : Number(type === CLOCK || this.isReady(subject, type === FD_READ));
       if (available === 0) continue;
       if (type === CLOCK) {
         const timeout = Math.ceil(memory.u64(at + 24) / NS_PER_US);

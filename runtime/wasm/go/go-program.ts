@@ -1,0 +1,51 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { UsageError } from '../../../engine/errors.js';
+import { US_PER_MS, type Micros } from '../../../engine/time.js';
+import { shownPath } from '../../javascript/process/call-site.js';
+import type { StartableProgram } from '../../startable-program.js';
+import { WasmProcess } from '../wasm-process.js';
+import type { loadWasmProgram } from '../wasm-program.js';
+import type { GoCommand } from './go-command.js';
+
+/** Until this uptime, preemptions are brief, so that a server listens before the first packet arrives. */
+const START_TIME: Micros = US_PER_MS;
+const NETWORK_IMPORT = /"(net(\/(http|rpc)[\w/]*)?|crypto\/tls|google\.golang\.org\/grpc)"/;
+const STDIN_USE = /stdin|fmt\.Scan|maelstrom/i;
+
+export type LoadedProgram = ReturnType<typeof loadWasmProgram>;
+
+/** True if the user's own code imports a networking package, and shows no sign of Maelstrom's protocol. */
+export function usesOnlySockets({ sources }: LoadedProgram): boolean {
+  const texts = sources.filter((file) => file.endsWith('.go')).map((file) => readFileSync(file, 'utf8'));
+  return texts.some((text) => NETWORK_IMPORT.test(text)) && !texts.some((text) => STDIN_USE.test(text));
+}
+
+/** Returns a Go package as an ordinary program, for a node or for the clients. */
+export function goProgram({ source, callWith }: GoCommand, program: LoadedProgram): StartableProgram {
+  const name = shownPath(source.path) || '.';
+  const projectFile = moduleFileOf(source.path) ?? program.sources.findLast((file) => file.endsWith('.go'))!;
+  return {
+    name,
+    inputs: program.sources,
+    compiled: { source, projectFile: shownPath(projectFile), callWith },
+    start(process) {
+      process.title = name;
+      const isStarting = (): boolean => process.uptime() < START_TIME;
+      const instance = new WasmProcess(process, program, { ...callWith(process.env), isStarting, hasSockets: true });
+      if (!process.host.machine.isClient) return instance.run();
+      const functions = new Promise((resolve) => (instance.link.onServe = resolve));
+      instance.onReturn = () => {
+        const hint = 'register its requests with splitbrain.Handle, and end main with splitbrain.Serve()';
+        process.abort(new UsageError('programs', `the client ${name} has exited`, hint));
+      };
+      instance.run();
+      return functions;
+    },
+  };
+}
+
+function moduleFileOf(path: string): string | undefined {
+  if (existsSync(join(path, 'go.mod'))) return join(path, 'go.mod');
+  return dirname(path) === path ? undefined : moduleFileOf(dirname(path));
+}

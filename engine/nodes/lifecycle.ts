@@ -149,6 +149,7 @@ export class Lifecycle {
     const { recorder } = kernel;
     const event =
       kind === 'crash' ? recorder.recordCrash(node, cause, lost, why) : recorder.recordHalt(node, cause, lost, why);
+    if (lost > 0) this.traceDisk(node, event);
     os?.crashed(node, scope, event);
     kernel.calls?.crashed(node);
     kernel.boundaries?.measureQueue(node);
@@ -176,7 +177,16 @@ export class Lifecycle {
     nodes.durables[node] = fresh;
     nodes.disks[node]?.disk.wipe(fresh);
     this.osOn(node)?.wiped(node);
-    this.invariants.whileDown(node, kernel.recorder.recordDisk(node, cause, 'wiped'), true);
+    const event = kernel.recorder.recordDisk(node, cause, 'wiped');
+    this.traceDisk(node, event);
+    this.invariants.whileDown(node, event, true);
+  }
+
+  /** Records a loss of durable state at once, because the node may never take another step. */
+  private traceDisk(node: Endpoint, event: EventId): void {
+    const { config, trace } = this.kernel;
+    if (config.trace === 'states')
+      trace!.detail(event, [{ path: ['durable'], to: this.nodes.durables[node] as Durable }]);
   }
 
   pause(node: Endpoint, cause: EventId): void {

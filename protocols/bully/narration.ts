@@ -1,21 +1,38 @@
-import { listed, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import type { PicturedNode } from '../../engine/index.js';
+import {
+  listed,
+  receiversOf,
+  subject,
+  type Conclusion,
+  type NarratedStep,
+  type Narration,
+  type StepCaption,
+} from '../parts/narration.js';
 import type { Bully } from './shape.js';
 
 type BullyStep = NarratedStep<Bully>;
 
+const rivalCoordinators: Conclusion<Bully> = (nodes, _, { reachedBy }) => {
+  const rivals = nodes.filter(isCoordinator).map(({ id }) => id);
+  if (rivals.length < 2) return null;
+  const areApart = rivals.every((a) => rivals.every((b) => a === b || !reachedBy(a).includes(b)));
+  return `${listed(rivals)} each claim to be the coordinator${areApart ? ', and cannot reach each other' : ''}`;
+};
+
 export const bullyNarration: Narration<Bully> = {
   caption: (step) => (step.marks.has('stepped-down') ? undefined : (electionCaption(step) ?? followerCaption(step))),
-  conclusion(nodes) {
-    const running = nodes.filter(({ volatile }) => volatile !== null);
-    const leaders = running
-      .filter(({ id, volatile }) => volatile?.s === 'Normal' && volatile.c === id)
-      .map(({ id }) => id);
-    if (leaders.length > 1)
-      return `${listed(leaders)} each act as the coordinator, because they cannot reach each other`;
-    const highest = running.at(-1)?.id;
-    const isAgreed = leaders.length === 1 && running.every(({ volatile }) => volatile?.c === highest);
-    return isAgreed ? `Every running node follows ${highest}, the running node with the highest number` : null;
+  conclusion(nodes, marks, faults) {
+    const running = nodes.filter(({ id }) => faults.reachedBy(id).length > 0);
+    const leader = running.find(isCoordinator)?.id;
+    const rivalry = rivalCoordinators(nodes, marks, faults);
+    if (rivalry !== null || leader === undefined) return rivalry ?? 'No running node is the coordinator';
+    const others = running.filter(({ volatile }) => volatile?.c !== leader).map(({ id }) => id);
+    if (others.length > 0) return `${leader} is the coordinator, but ${subject(others, 'does', 'do')} not follow it`;
+    const isHighest = leader === running.at(-1)!.id;
+    return `Every running node follows ${leader}${isHighest ? ', the running node with the highest number' : ''}`;
   },
+  lessons: { 'one coordinator': rivalCoordinators },
+  shownRole: (node) => (isCoordinator(node) ? 'leader' : undefined),
   labels: {
     AreYouThere: () => '',
     AreYouNormal: () => '',
@@ -28,6 +45,11 @@ export const bullyNarration: Narration<Bully> = {
   facts: ({ id, volatile }) => ({ follows: volatile?.c === id ? null : (volatile?.c ?? null) }),
   timeouts: { onTimeout: { name: 'waiting for answers' } },
 };
+
+/** Assertion 1 of the paper counts a node as a coordinator as soon as it announces itself, during its reorganization. */
+function isCoordinator({ id, volatile }: PicturedNode<Bully>): boolean {
+  return volatile?.c === id && (volatile.s === 'Normal' || volatile.s === 'Reorganization');
+}
 
 function electionCaption(step: BullyStep): StepCaption {
   const { id, marks, message, before, sent, nodes } = step;

@@ -1,6 +1,7 @@
 import type {
   MessageOfType,
   MessageType,
+  NarratedMark,
   NarratedStep,
   NodeFacts,
   PicturedNode,
@@ -18,9 +19,13 @@ export type { NarratedStep, StepCaption };
  * The narration of a built-in protocol. Its code is part of the visualizer, so it also applies to stored traces. Every
  * member is optional: the visualizer derives the missing ones from roles, marks, messages and figures.
  */
-export interface Narration<P> extends ProtocolNarration<P> {
+export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
+  /** States the result of a run without a violation. */
+  readonly conclusion?: Conclusion<P>;
   /** For a property that the protocol cannot guarantee, the sentence that follows the report of its violation. */
-  readonly lessons?: Readonly<Record<string, string>>;
+  readonly lessons?: Readonly<Record<string, string | Conclusion<P>>>;
+  /** The role to show on the Stage, if it differs from the protocol's own. */
+  shownRole?(node: PicturedNode<P>): string | undefined;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
   readonly hidesRows?: boolean;
   /**
@@ -36,6 +41,27 @@ export interface Narration<P> extends ProtocolNarration<P> {
   readonly timeouts?: { readonly [K in TimerName<P>]?: Timeout };
   /** Counts the answers that a running node is collecting. */
   tally?(node: RunningNode<P>, context: TallyContext<P>): Tally | null;
+}
+
+/**
+ * Describes the state in which a run has ended, or returns null for the generic sentence. The user may have injected any
+ * fault, so every claim must follow from the arguments.
+ */
+export type Conclusion<P> = (
+  nodes: readonly PicturedNode<P>[],
+  marks: readonly NarratedMark[],
+  faults: LastingFaults,
+) => string | null;
+
+/** The effects of faults that the states of the nodes do not show. */
+export interface LastingFaults {
+  /** The nodes whose disks have ever been wiped. */
+  readonly wiped: readonly string[];
+  /**
+   * Lists a node and the nodes from which no partition separates it, except those that are down or paused. The list is
+   * empty if the node itself is down or paused.
+   */
+  readonly reachedBy: (node: string) => readonly string[];
 }
 
 /** A table with the same facts in each column, such as a leader's record of each follower. */
@@ -117,4 +143,14 @@ export function listed(names: readonly string[]): string {
 /** Lists names as the subject of a verb: `n1 is`, or `n1 and n2 are`. */
 export function subject(names: readonly string[], singular: string, plural: string): string {
   return `${listed(names)} ${new Set(names).size === 1 ? singular : plural}`;
+}
+
+/** Joins the sentences that are not null. The last one gets no full stop. */
+export function sentences(...all: readonly (string | null)[]): string {
+  return all.filter((one) => one !== null).join('. ');
+}
+
+/** True if `some` includes more than half of `voters`. */
+export function includesMajority(some: readonly string[], voters: readonly string[]): boolean {
+  return 2 * voters.filter((voter) => some.includes(voter)).length > voters.length;
 }

@@ -1,18 +1,15 @@
 import { sameBallot, showBallot } from '../parts/ballot.js';
 import { listed, majorityTally, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
 import { showValue } from '../parts/values.js';
+import { paxosConclusion } from './conclusion.js';
 import type { Paxos } from './shape.js';
 
 type PaxosStep = NarratedStep<Paxos>;
 
 export const paxosNarration: Narration<Paxos> = {
   caption: (step) => proposerCaption(step) ?? acceptorCaption(step) ?? learnerCaption(step),
-  conclusion(nodes) {
-    const outcome = nodes.find(({ durable }) => durable.outcome !== null)?.durable.outcome;
-    if (outcome !== undefined) return `The value ${showValue(outcome)} is chosen, and no later ballot can change that`;
-    const isTried = nodes.some(({ durable }) => durable.lastTried > 0);
-    return isTried ? 'No node has learned a value: Paxos is always safe, but it cannot promise to finish' : null;
-  },
+  conclusion: paxosConclusion,
+  lessons: { progress: paxosConclusion },
   labels: {
     Phase1a: ({ bal }) => `prepare ${showBallot(bal)}`,
     Phase1b: ({ bal, maxVBal, maxVal }) =>

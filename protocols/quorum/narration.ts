@@ -16,14 +16,22 @@ export const quorumNarration: Narration<Quorum> = {
   caption: (step) => coordinatorCaption(step) ?? replicaCaption(step),
   conclusion(nodes) {
     const keys = new Set(nodes.flatMap(({ durable }) => [...durable.store.keys()]));
-    if (keys.size !== 1) return null;
     const [key] = keys;
+    if (key === undefined) return 'No replica stores a value';
+    if (keys.size > 1) {
+      const copiesOf = (one: string): string[] =>
+        nodes.flatMap(({ durable: { store } }) => (store.has(one) ? storedText(one, store.get(one)!) : []));
+      const disputed = [...keys].filter((one) => new Set(copiesOf(one)).size > 1);
+      return disputed.length > 0
+        ? `The stored copies of ${listed(disputed)} still differ`
+        : `The stored copies of all ${keys.size} keys agree`;
+    }
     const holders = new Map<string, string[]>();
-    for (const { id, durable } of nodes.filter((node) => node.durable.store.size > 0)) {
-      const text = storedText(key!, durable.store.get(key!)!);
+    for (const { id, durable } of nodes) {
+      const text = storedText(key, durable.store.get(key) ?? []);
       holders.set(text, [...(holders.get(text) ?? []), id]);
     }
-    return `In the end, ${[...holders].map(([text, ids]) => `${subject(ids, 'has', 'have')} ${text}`).join(', but ')}`;
+    return `In the end, ${[...holders].map(([text, ids]) => `${subject(ids, 'has', 'have')} ${text}`).join('; ')}`;
   },
   labels: {
     Replicate: ({ key, version, hintFor }) =>

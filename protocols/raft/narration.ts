@@ -7,7 +7,8 @@ import {
   type Narration,
   type StepCaption,
 } from '../parts/narration.js';
-import type { Entry, Raft } from './shape.js';
+import { raftConclusion } from './conclusion.js';
+import { firstUnanswered, type Entry, type Raft } from './shape.js';
 
 type RaftStep = NarratedStep<Raft>;
 
@@ -23,23 +24,19 @@ export const raftNarration: Narration<Raft> = {
       success ? `has up to ${matchIndex}` : { refusal: `no, term ${term}` },
     InstallSnapshot: ({ snapshot }) => `up to ${snapshot.lastIncludedIndex}`,
   },
-  conclusion(nodes) {
-    const leaders = nodes.filter(({ volatile }) => volatile?.role === 'leader');
-    const [leader, ...deposed] = leaders.sort((a, b) => b.durable.currentTerm - a.durable.currentTerm);
-    const commitIndex = leader?.volatile?.commitIndex ?? 0;
-    if (leader === undefined || commitIndex === 0) return null;
-    const text = `${leader.id} leads term ${leader.durable.currentTerm}, and has committed its log up to entry ${commitIndex}`;
-    return deposed.length === 0
-      ? `${text}: a majority stores it`
-      : `${text}. ${deposed[0]!.id} still believes that it leads, but cannot commit new entries`;
-  },
+  conclusion: raftConclusion,
+  lessons: { progress: raftConclusion },
   facts: ({ durable: { currentTerm, votedFor } }) => ({
     'voted for': votedFor?.term === currentTerm ? votedFor.candidate : null,
   }),
   table({ id, volatile: { role, progress } }) {
     const followers = Object.entries(progress)
       .filter(([peer]) => peer !== id)
-      .map(([peer, { nextIndex, matchIndex }]) => [peer, { nextIndex, matchIndex }] as const);
+      // The leader advances `nextIndex` when it sends entries. In Figure 2, it waits for their acknowledgement.
+      .map(
+        ([peer, one]) =>
+          [peer, { nextIndex: firstUnanswered(one) ?? one.nextIndex, matchIndex: one.matchIndex }] as const,
+      );
     return role === 'leader' ? { title: `leader ${id}`, columns: Object.fromEntries(followers) } : null;
   },
   timeouts: { election: ELECTION_TIMEOUT },
@@ -88,7 +85,15 @@ function electionCaption({ id, before, after, nodes, marks, message, timer }: Ra
     const text = `${id} refuses to vote for ${message?.sender}, because ${refusal.why}`;
     return refusal.why?.includes('log') === true && marks.has('rejected-vote') ? text : { routine: text };
   }
-  if (marks.has('vote-granted')) return { routine: `${id} votes for ${message?.sender}` };
+  if (marks.has('vote-granted')) {
+    const text = `${id} votes for ${message?.sender}`;
+    // Playback waits for the votes only until the first leader has been elected.
+    if (nodes.some(({ durable }) => durable.log.length > 0 || durable.snapshot !== null)) return { routine: text };
+    const voters = nodes.filter(
+      ({ durable: { votedFor } }) => votedFor?.term === term && votedFor.candidate === message?.sender,
+    );
+    return voters.length > 2 ? `${text} too` : `${text}, the first to ask it in term ${term}`;
+  }
   if (was === 'candidate' && after.volatile.role === 'follower') {
     return `${id} hears from ${message?.sender} in term ${term} and gives up its candidacy`;
   }

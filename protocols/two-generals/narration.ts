@@ -3,13 +3,18 @@ import type { TwoGenerals } from './protocol.js';
 
 export const twoGeneralsNarration: Narration<TwoGenerals> = {
   caption: (step) => (step.timer === 'dawn' ? dawnCaption(step) : messengerCaption(step)),
-  conclusion(nodes) {
-    const plans = new Set(nodes.map(({ volatile }) => volatile?.plan));
-    if (plans.size > 1) return null;
-    if (plans.has('retreat')) return 'The generals agree only by giving up: neither heard enough to attack';
-    const text =
-      'Both generals attack, but only by luck: whoever sent the last messenger could not know that it arrived';
-    return plans.has('attack') ? text : null;
+  conclusion(nodes, marks) {
+    // A general who crashes after dawn forgets his plan, but has already acted on it.
+    const [a, b] = nodes.map(({ id }) => marks.findLast(({ node }) => node === id));
+    const decided = a ?? b;
+    if (decided === undefined) return 'Neither general has decided, so nobody attacks';
+    const attacks = decided.name === 'attack';
+    const absent = nodes.find(({ id }) => id !== decided.node)!.id;
+    if (a === undefined || b === undefined)
+      return `${decided.node} ${attacks ? 'attacks alone' : 'retreats'}, and cannot know that ${absent} has not decided`;
+    return attacks
+      ? 'Both generals attack, but only by luck: whoever sent the last messenger could not know that it arrived'
+      : 'The generals agree only by giving up: neither heard enough to attack';
   },
   lessons: { 'coordinated attack': 'More messengers would not help, because the last one can always be lost' },
   labels: { Messenger: ({ number }) => (number === 0 ? 'attack at dawn' : `acknowledgement ${number}`) },

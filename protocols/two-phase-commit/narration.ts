@@ -2,11 +2,13 @@ import type { PicturedNode } from '../parts/figure.js';
 import {
   listed,
   receiversOf,
+  sentences,
   subject,
   type NarratedStep,
   type Narration,
   type StepCaption,
 } from '../parts/narration.js';
+import { showValue } from '../parts/values.js';
 import type { LogRecord, Transaction, TwoPhaseCommit } from './shape.js';
 
 type CommitStep = NarratedStep<TwoPhaseCommit>;
@@ -22,27 +24,32 @@ const PHASES: Readonly<Record<string, string>> = {
 export const twoPhaseCommitNarration: Narration<TwoPhaseCommit> = {
   caption: (step) => decisionCaption(step) ?? votingCaption(step) ?? null,
   conclusion(nodes, marks) {
-    const blocked = nodes.filter(isBlocked).map(({ id }) => id);
-    if (blocked.length > 0)
-      return `${subject(blocked, 'is', 'are')} still blocked: after voting Yes, a node cannot decide alone`;
     const decisions = marks.filter(({ name }) => name !== 'blocked');
-    const outcomes = [...new Map(decisions.map(({ detail, name }) => [detail['txn'], name])).values()];
-    if (outcomes.length === 0) return null;
-    const commits = outcomes.filter((outcome) => outcome === 'commit').length;
-    const [last, first] = outcomes.map((outcome) => (outcome === 'commit' ? 'committed' : 'aborted')).reverse();
+    const outcomes = [...new Map(decisions.map(({ detail, name }) => [showValue(detail['txn']), PHASES[name]]))];
+    const commits = outcomes.filter(([, outcome]) => outcome === 'committed').length;
     const result =
       outcomes.length > 2
-        ? `Of ${outcomes.length} transactions, ${commits} committed and ${outcomes.length - commits} aborted`
-        : `The ${first === undefined ? 'transaction' : `first transaction ${first} and the second`} ${last}`;
+        ? `Of ${outcomes.length} decided transactions, ${commits} committed and ${outcomes.length - commits} aborted`
+        : outcomes.length === 0
+          ? 'No node has logged a decision'
+          : `Transaction ${listed(outcomes.map((outcome) => outcome.join(' ')))}`;
+    const uncertain = nodes
+      .filter((node) => [...recordsOf(node).values()].some(({ state }) => state === 'yes'))
+      .map(({ id }) => id);
+    if (uncertain.length > 0)
+      return sentences(
+        result,
+        `${subject(uncertain, 'is', 'are')} still waiting: after voting Yes, a node cannot decide alone`,
+      );
     const waited = nodes
       .map(({ id }) => id)
       .filter((id) => marks.some(({ name, node }) => name === 'blocked' && node === id));
-    return waited.length === 0
-      ? `${result}, and no node decided otherwise`
-      : `${result}. No node disagreed, but ${subject(waited, 'was', 'were')} blocked without the coordinator`;
+    const blocking =
+      waited.length === 0 ? '' : `, but ${subject(waited, 'was', 'were')} blocked without the coordinator`;
+    return sentences(result, outcomes.length === 0 ? null : `No node disagreed${blocking}`);
   },
   labels: {
-    VoteReq: () => 'can you commit?',
+    VoteReq: ({ txn }) => `commit ${txn}?`,
     Yes: () => '',
     No: () => ({ refusal: '' }),
     Commit: () => '',
@@ -52,8 +59,9 @@ export const twoPhaseCommitNarration: Narration<TwoPhaseCommit> = {
   },
   facts(node, latestMark) {
     // A node deletes the record of a finished transaction, but its last decision is still worth showing.
-    const state = [...recordsOf(node).values()].at(-1)?.state ?? latestMark?.name;
-    return { phase: PHASES[state ?? ''] ?? 'idle' };
+    const decided = node.volatile === null || latestMark?.name === 'blocked' ? undefined : latestMark;
+    const [txn, record] = [...recordsOf(node)].at(-1) ?? [decided && showValue(decided.detail['txn'])];
+    return { txn: txn ?? null, phase: PHASES[record?.state ?? decided?.name ?? ''] ?? 'idle' };
   },
   idleRole: { name: 'participant', after: { 'request:begin': 'coordinator', VoteReq: 'participant' } },
   hidesRows: true,

@@ -1,5 +1,6 @@
 import { commandText } from '../parts/figure.js';
 import { majorityTally, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import { zabConclusion } from './conclusion.js';
 import type { Txn } from './history.js';
 import type { Zab } from './shape.js';
 import { showZxid } from './zxid.js';
@@ -8,14 +9,8 @@ type ZabStep = NarratedStep<Zab>;
 
 export const zabNarration: Narration<Zab> = {
   caption: (step) => electionCaption(step) ?? recoveryCaption(step) ?? broadcastCaption(step),
-  conclusion(nodes) {
-    const established = nodes.filter(({ volatile }) => volatile?.state === 'leading' && volatile.phase === 'broadcast');
-    const [leader] = established.sort((a, b) => b.volatile!.epoch - a.volatile!.epoch);
-    if (leader === undefined) return null;
-    const { epoch, delivered } = leader.volatile!;
-    const text = `${leader.id} is the established leader of epoch ${epoch}`;
-    return delivered === 0 ? text : `${text}, and has delivered its history in order, up to transaction ${delivered}`;
-  },
+  conclusion: zabConclusion,
+  lessons: { progress: zabConclusion },
   labels: {
     Notification: ({ vote }) => `for ${vote.leader}, zxid ${showZxid(vote.zxid)}`,
     CEPOCH: ({ acceptedEpoch }) => `my epoch is ${acceptedEpoch}`,

@@ -77,3 +77,25 @@ export function stackBands(bands: readonly FaultBand[]): readonly number[] {
     return row;
   });
 }
+
+type Blocks = (from: string, to: string) => boolean;
+
+/** Returns a test for whether any of the partitions blocks a link. */
+export function blockedBy(partitions: readonly FaultBand[]): Blocks {
+  const rules = partitions.map(ruleOf);
+  return (from, to) => rules.some((rule) => rule(from, to));
+}
+
+/** The meaning of `groups` depends on the shape of the partition. */
+function ruleOf({ action, groups, nodes }: FaultBand): Blocks {
+  const sets = groups.map((group) => new Set(group));
+  const shape = action?.do === 'partition' ? action.shape : {};
+  if ('from' in shape) return (from, to) => sets[0]!.has(from) && sets[1]?.has(to) === true;
+  if ('ring' in shape) {
+    // Each group is the neighbourhood of one node.
+    const reach = new Map(sets.map((set, i) => [nodes[i], set]));
+    return (from, to) => reach.has(to) && reach.get(from)?.has(to) === false;
+  }
+  const setsOf = new Map(groups.flat().map((name) => [name, sets.filter((set) => set.has(name))]));
+  return (from, to) => setsOf.has(to) && setsOf.get(from)?.some((set) => set.has(to)) === false;
+}

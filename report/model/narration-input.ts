@@ -10,7 +10,9 @@ import type {
   RunningNode,
   TraceEvent,
 } from '../../engine/index.js';
+import type { Conclusion } from '../../protocols/parts/narration.js';
 import { isRecord } from '../../search/explain/words.js';
+import { activeAt, blockedBy } from './faults.js';
 import { firstAbove } from './interval-index.js';
 import { isRequestOrReply } from './messages.js';
 import { groupOf, perRun, picturedNode, picturedNodes, receivedAt, type AnyShape } from './protocol-views.js';
@@ -64,7 +66,7 @@ export function narratedStep(model: RunModel, at: number): NarratedStep<AnyShape
 
 export function narratedFacts(
   model: RunModel,
-  narration: ProtocolNarration<AnyShape>,
+  narration: Pick<ProtocolNarration<AnyShape>, 'facts'>,
   node: string,
   cursor: number,
 ): NodeFacts | undefined {
@@ -78,22 +80,31 @@ export function narratedFacts(
   return pictured === null ? undefined : narration.facts?.(pictured, latest && narratedMark(latest));
 }
 
-/** Returns the conclusion of the first group of nodes. In a composed system, that is the part which clients call. */
+/**
+ * Calls a conclusion with the state of a group of nodes at a position. The default is the final state of the first
+ * group. In a composed system, that is the part which clients call.
+ */
 export function narratedConclusion(
   model: RunModel,
-  narrationOf: (node: string) => ProtocolNarration<AnyShape>,
+  conclusion: Conclusion<AnyShape> | undefined,
+  member = model.nodes[0],
+  at = model.events.length - 1,
 ): string | undefined {
-  const {
-    events,
-    marksAt,
-    states,
-    hasStates,
-    nodes: [first],
-  } = model;
-  if (first === undefined || !hasStates || model.record.footer.verdict !== 'ok') return undefined;
-  const { nodes } = groupOf(model, first);
-  const marks = marksAt.map((at) => narratedMark(events[at]!)).filter(({ node }) => nodes.includes(node));
-  return narrationOf(first).conclusion?.(picturedNodes(nodes, states.at(events.length - 1)), marks) ?? undefined;
+  const { events, marksAt, states, hasStates, faults } = model;
+  if (member === undefined || conclusion === undefined || !hasStates) return undefined;
+  const { nodes } = groupOf(model, member);
+  const images = states.at(at);
+  const marks = marksAt
+    .filter((one) => one <= at)
+    .map((one) => narratedMark(events[one]!))
+    .filter(({ node }) => nodes.includes(node));
+  const wipes = events.filter(({ kind, name }, i) => kind === 'disk' && name === 'wiped' && i <= at);
+  const wiped = nodes.filter((id) => wipes.some(({ node }) => node === id));
+  const running = nodes.filter((id) => images.get(id)!.status === 'up');
+  const blocks = blockedBy(activeAt(faults, at).filter(({ family }) => family === 'partition'));
+  const reachedBy = (a: string): string[] =>
+    running.includes(a) ? running.filter((b) => a === b || (!blocks(a, b) && !blocks(b, a))) : [];
+  return conclusion(picturedNodes(nodes, images), marks, { wiped, reachedBy }) ?? undefined;
 }
 
 function narratedMark({ node, name, body, why }: TraceEvent): NarratedMark {

@@ -55,9 +55,11 @@ function isStep({ kind }: TraceEvent): boolean {
   return kind !== 'send' && kind !== 'mark' && kind !== 'drop';
 }
 
-/** Returns the role to show for a node, which is its recorded role unless that is the narration's `idleRole`. */
+/** Returns the role to show for a node, which is its recorded role unless the narration replaces it. */
 export function shownRole(model: RunModel, node: string, recorded: Role | null, cursor: number): Role | null {
-  const { idleRole } = narrationOf(model, node);
+  const { idleRole, shownRole: roleOf } = narrationOf(model, node);
+  const own = attempt(() => roleOf?.(picturedNode(node, model.states.at(cursor).get(node))!));
+  if (own !== undefined) return { ...recorded, name: own };
   if (idleRole === undefined || recorded?.name !== idleRole.name) return recorded;
   const steps = stepsOf(model).get(node) ?? [];
   for (let i = firstAbove(steps, cursor) - 1; i >= 0; i--) {

@@ -42,7 +42,9 @@ export function recordNarration(run: ScenarioRun): Pick<PageRecord, 'narration'>
     if (text !== latest.get(node)) facts.get(node)![at] = now;
     latest.set(node, text);
   }
-  const conclusion = checked('conclusion', 'at the end', problems, () => narratedConclusion(model, narrationOf));
+  const conclude = (): string | undefined =>
+    narratedConclusion(model, (nodes, marks) => narrationOf(model.nodes[0]!).conclusion?.(nodes, marks) ?? null);
+  const conclusion = run.verdict === 'ok' ? checked('conclusion', 'at the end', problems, conclude) : undefined;
   return { narration: { facts: Object.fromEntries(facts), captions, conclusion, problems: [...problems.values()] } };
 }
 

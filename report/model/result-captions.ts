@@ -1,6 +1,6 @@
 import { counted } from '../../checkers/values.js';
 import type { Violation } from '../../engine/index.js';
-import { listed } from '../../protocols/parts/narration.js';
+import { listed, sentences, subject } from '../../protocols/parts/narration.js';
 import type { Draft } from './caption.js';
 import { readEvidence } from './evidence.js';
 import { narratedConclusion } from './narration-input.js';
@@ -8,14 +8,16 @@ import { describeOperation } from './operations.js';
 import { attempt, narrationOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';
 
-const violationsOf = perRun((model) => model.record.footer.violations.map((one) => violationCaption(model, one)));
+const violationsOf = perRun((model) => model.record.footer.violations.map((one) => [one, model.placeOf(one)] as const));
 
 /** Returns the caption of the first violation at a position, or of the last event, which always states the result. */
 export function resultCaption(model: RunModel, at: number): Draft | null {
   const violations = violationsOf(model);
-  const own = violations.find(([position]) => position === at)?.[1] ?? null;
-  if (own !== null || at < model.events.length - 1) return own;
-  return { ...(violations[0]?.[1] ?? { kind: 'conclusion', text: conclusionOf(model), nodes: [] }), isDecisive: false };
+  const own = violations.find(([, position]) => position === at);
+  if (own !== undefined) return violationCaption(model, ...own);
+  if (at < model.events.length - 1) return null;
+  if (violations[0] === undefined) return { kind: 'conclusion', text: conclusionOf(model), nodes: [] };
+  return { ...violationCaption(model, ...violations[0]), isDecisive: false };
 }
 
 function conclusionOf(model: RunModel): string {
@@ -24,10 +26,15 @@ function conclusionOf(model: RunModel): string {
   if (warning !== undefined) return `The run ends with no violation, but ${warning}`;
   const images = model.states.at(model.events.length - 1);
   const isPaused = [...images.values()].some(({ status }) => status === 'paused');
-  const own =
-    record.narration?.conclusion ?? attempt(() => narratedConclusion(model, (node) => narrationOf(model, node)));
-  // A conclusion may state a guarantee that a planted bug has removed, and takes a paused node for a running one.
-  if (own !== undefined && record.header.bug === undefined && !isPaused) return own;
+  const isOk = record.footer.verdict === 'ok';
+  const stopped = stoppedNodes(model, model.events.length - 1);
+  // A conclusion may state a guarantee that a planted bug has removed.
+  if (record.header.bug === undefined) {
+    // A user's conclusion takes a paused node for a running one.
+    if (record.narration?.conclusion !== undefined && !isPaused) return record.narration.conclusion;
+    const own = attempt(() => narratedConclusion(model, narrationOf(model, nodes[0]!).conclusion));
+    if (own !== undefined) return sentences(stopped, own, isOk ? null : 'The checks are undecided');
+  }
   const leaders = (parts.length > 0 ? [] : nodes).flatMap((node) => {
     const { status, role } = images.get(node)!;
     return status === 'up' && role !== null && roles.get(role.name)?.leads === true
@@ -39,35 +46,47 @@ function conclusionOf(model: RunModel): string {
     ...(leaders.length === 1 ? leaders : []),
     ...(operations.length > 0 ? [`clients completed ${completed} of ${counted(operations.length, 'request')}`] : []),
   ];
-  const verdict = record.footer.verdict === 'ok' ? 'The run ends with no violation found' : 'The run ends undecided';
-  return facts.length === 0 ? verdict : `${verdict}: ${facts.join(', and ')}`;
+  const verdict = isOk ? 'The run ends with no violation found' : 'The run ends undecided';
+  return sentences(stopped, facts.length === 0 ? verdict : `${verdict}: ${facts.join(', and ')}`);
 }
 
-function violationCaption(model: RunModel, violation: Violation): readonly [number, Draft] {
+/** Names the nodes that are down or paused at a position. */
+function stoppedNodes({ nodes, states }: RunModel, at: number): string | null {
+  const clauses = ['down', 'paused'].flatMap((status) => {
+    const some = nodes.filter((node) => states.at(at).get(node)!.status === status);
+    return some.length === 0 ? [] : `${subject(some, 'is', 'are')} ${status}`;
+  });
+  return clauses.join('; ') || null;
+}
+
+function violationCaption(model: RunModel, violation: Violation, at: number): Draft {
   const { property, message, evidence, node } = violation;
   const { lessons = {} } = narrationOf(model, node ?? '');
   // With a planted bug, the violation says nothing about the protocol itself.
   const lesson =
-    Object.hasOwn(lessons, property) && model.record.header.bug === undefined ? `. ${lessons[property]}` : '';
+    Object.hasOwn(lessons, property) && model.record.header.bug === undefined ? lessons[property] : undefined;
+  const taught = typeof lesson === 'function' ? attempt(() => narratedConclusion(model, lesson, node, at)) : lesson;
   const draft = (text: string): Draft => ({
     kind: 'violation',
-    text: text + lesson,
+    text: sentences(text, taught ?? null),
     isDecisive: true,
     nodes: node === undefined ? [] : [node],
   });
-  const at = model.placeOf(violation);
+  // The messages of these two checks are written for the author of the scenario, and are too long for a caption.
+  if (property === 'progress')
+    return draft(sentences('No request succeeds in time, which violates “progress”', stoppedNodes(model, at)));
+  const [stuck] = model.record.about?.unrecovered ?? [];
+  if (property === 'recovery' && stuck !== undefined)
+    return draft(`The system does not recover in time. The trouble starts at ${stuck.part}`);
   if (!message.startsWith('not ')) {
     const detail = message.replace(`${property}: `, '');
-    return [
-      at,
-      draft(`The property “${property}” ${detail.startsWith('does not') ? detail : `is violated: ${detail}`}`),
-    ];
+    return draft(`The property “${property}” ${detail.startsWith('does not') ? detail : `is violated: ${detail}`}`);
   }
   // A checker's message only names the consistency level, as in `not linearizable (key x)`.
   const verdict = `The history is ${message.split(/:| \(/)[0]}`;
   const named = readEvidence(evidence).operations ?? [];
   const operations = model.operations.filter(({ invoke }) => named.includes(invoke));
-  if (operations.length === 0) return [at, draft(verdict)];
+  if (operations.length === 0) return draft(verdict);
   const texts = operations.map((operation) => `“${describeOperation(operation)}”`);
-  return [at, draft(`${verdict}: no valid order explains ${listed(texts)}`)];
+  return draft(`${verdict}: no valid order explains ${listed(texts)}`);
 }

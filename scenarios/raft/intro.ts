@@ -13,7 +13,8 @@ export const intro: ScenarioInput = {
   nodeOptions: { n1: { electionTimeoutMsMin: 125, electionTimeoutMsMax: 145 } },
   network: { latency: '20ms' },
   clocks: 'true',
-  until: '5s',
+  // Without faults, this is between two writes, and every follower knows of the last commit.
+  until: '4920ms',
   clients: {
     count: 1,
     operations: [{ request: 'write' }],

@@ -10,7 +10,12 @@ function majorTexts(model: RunModel): string[] {
 
 /** The points that each introductory scenario must make, in order. */
 const POINTS: Readonly<Record<string, readonly RegExp[]>> = {
-  raft: [/^n1 timed out and is asking for votes in term 1\.$/, /majority \(n1, n2 and n3\).* leader/, /commits it/],
+  raft: [
+    /^n1 timed out and is asking for votes in term 1\.$/,
+    ...[2, 3, 4, 5].map((n) => new RegExp(`^n${n} votes for n1`)),
+    /majority \(n1, n2 and n3\).* leader/,
+    /commits it/,
+  ],
   paxos: [/the value is chosen/, /^The proposer n1 crashes/, /must propose A instead of its own B/],
   bully: [/n5 crashes/, /n3 outranks n2/, /n4 becomes the coordinator/, /n5 has the highest number/],
   zab: [/prospective leader/, /^Discovery/, /^Synchronization/, /established leader/, /commits it/],
@@ -37,7 +42,7 @@ describe('captions', () => {
       'n2 is now watching.',
       'n1 crashes.',
       'n2 suspected n1.',
-      'The run ends with no violation found.',
+      'n1 is down. The run ends with no violation found.',
     ]);
   });
 

@@ -39,12 +39,12 @@ describe('automatic speed', () => {
   });
 
   it.each([
-    ['raft/intro', /^n1 leads term 1, and has committed/],
+    ['raft/intro', /^n1 leads term 1\. The log is committed/],
     ['paxos/intro', /^The value A is chosen/],
-    ['two-phase-commit/intro', /^The first transaction committed and the second aborted.*n2, n3 and n4 were blocked/],
+    ['two-phase-commit/intro', /^Transaction \S+ committed and \S+ aborted.*n2, n3 and n4 were blocked/],
     ['two-generals/intro', /a attacks alone.*More messengers would not help/],
     ['two-generals/lossy-messengers', /agree only by giving up/],
-    ['zab/intro', /^n3 is the established leader of epoch 1, and has delivered/],
+    ['zab/intro', /^n3 is the established leader of epoch 1\. The history is delivered/],
   ])('reaches the result of %s within a minute', (name, result) => {
     expect(framesOf(runModelOf(name)).at(-1)!.caption.text).toMatch(result);
   });

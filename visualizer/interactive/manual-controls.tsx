@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { Alert } from '../app/controls.js';
-import { RequestForm } from './request-form.js';
+import { RequestForm } from './lazy-request-form.js';
 import { actionsNow, intervene, pinnedLeg, toggleTool, type ManualAction } from './manual-actions.js';
 import type { LiveRun } from './live-run.js';
 import { PendingEvents } from './pending-events.js';

@@ -3,7 +3,7 @@ import { useRun } from '../../app/view-context.js';
 import { useSetup } from '../../interactive/live-run.js';
 import { nodeActions, toggleTool } from '../../interactive/manual-actions.js';
 import { ActionButtons } from '../../interactive/manual-controls.js';
-import { RequestForm } from '../../interactive/request-form.js';
+import { RequestForm } from '../../interactive/lazy-request-form.js';
 import { ActionCard } from './action-card.js';
 
 /** The actions for the selected node, or the request form for the selected client. The scene places them beside it. */

@@ -5,7 +5,7 @@ import { openRun } from '../../app/view-address.js';
 import { useRun, useRunComputed, type ViewContext } from '../../app/view-context.js';
 import { HEAL, intervene, isPartitioned } from '../../interactive/manual-actions.js';
 import { EngineStatus } from '../../interactive/manual-controls.js';
-import { RequestForm } from '../../interactive/request-form.js';
+import { RequestForm } from '../../interactive/lazy-request-form.js';
 import { togglePlay } from '../../playback/keep-playing.js';
 
 /** The controls below the scene that belong to no single node or message. */

@@ -159,7 +159,7 @@ function Details({ name, place, words, term, hasFacts }: DetailsProps): JSX.Elem
   return (
     <>
       <text class="node-role" y={roleY}>
-        {clip(words, Math.floor(place.box.width / 9.5))}
+        {clip(words, Math.floor(place.box.width / 8.8))}
       </text>
       {facts.map((fact, i) => (
         <text key={i} class="node-fact" y={firstY + FACT_LINE_HEIGHT * i}>

@@ -1,4 +1,4 @@
-import type { FaultBand } from '../../../../report/model/faults.js';
+import { blockedBy, type FaultBand } from '../../../../report/model/faults.js';
 
 /** A link that a partition blocks, from `from` to `to` or in both directions. */
 export interface BlockedLink {
@@ -19,8 +19,6 @@ export interface Connectivity {
 
 const BLOCKED_MAX = 40;
 
-type Blocks = (from: string, to: string) => boolean;
-
 /** Combines the partitions that are active at one time. */
 export function connectivityOf(
   partitions: readonly FaultBand[],
@@ -28,8 +26,7 @@ export function connectivityOf(
   clients: readonly string[],
 ): Connectivity {
   if (partitions.length === 0) return { sides: [], blocked: [] };
-  const rules = partitions.map(ruleOf);
-  const blocks: Blocks = (from, to) => rules.some((rule) => rule(from, to));
+  const blocks = blockedBy(partitions);
   const mentioned = new Set(partitions.flatMap(({ groups }) => groups.flat()));
   const all = [...nodes, ...clients.filter((client) => mentioned.has(client))];
   const shared = new Set(nodes.filter((a) => all.every((b) => a === b || (!blocks(a, b) && !blocks(b, a)))));
@@ -44,20 +41,6 @@ export function connectivityOf(
         if (there || back) blocked.push({ from: there ? a : b, to: there ? b : a, isOneWay: there !== back });
       }
   return { sides: sides.length > 1 ? sides : [], blocked: blocked.length > BLOCKED_MAX ? [] : blocked };
-}
-
-/** The meaning of `groups` depends on the shape of the partition. */
-function ruleOf({ action, groups, nodes }: FaultBand): Blocks {
-  const sets = groups.map((group) => new Set(group));
-  const shape = action?.do === 'partition' ? action.shape : {};
-  if ('from' in shape) return (from, to) => sets[0]!.has(from) && sets[1]?.has(to) === true;
-  if ('ring' in shape) {
-    // Each group is the neighbourhood of one node.
-    const reach = new Map(sets.map((set, i) => [nodes[i], set]));
-    return (from, to) => reach.has(to) && reach.get(from)?.has(to) === false;
-  }
-  const setsOf = new Map(groups.flat().map((name) => [name, sets.filter((set) => set.has(name))]));
-  return (from, to) => setsOf.has(to) && setsOf.get(from)?.some((set) => set.has(to)) === false;
 }
 
 /** Returns the connected components of a graph. Each keeps the order of `names`. */

@@ -1,0 +1,34 @@
+import { sameBallot } from '../parts/ballot.js';
+import { includesMajority, sentences, subject, type Conclusion } from '../parts/narration.js';
+import { sameValue, showValue } from '../parts/values.js';
+import type { Paxos } from './shape.js';
+
+/** States which value is chosen and whether it must stay so, or else why none has been learned. */
+export const paxosConclusion: Conclusion<Paxos> = (nodes, marks, { reachedBy, wiped }) => {
+  const ids = nodes.map(({ id }) => id);
+  const votes = nodes.map(({ durable }) => durable.acceptor).filter(({ maxVBal }) => maxVBal !== null);
+  const learned = marks.find(({ name }) => name === 'learned')?.detail['val'];
+  const chosen =
+    learned ??
+    votes.find((vote) => 2 * votes.filter(({ maxVBal }) => sameBallot(maxVBal, vote.maxVBal)).length > ids.length)
+      ?.maxVal;
+  if (chosen === undefined) {
+    if (!ids.some((id) => includesMajority(reachedBy(id), ids)))
+      return 'No node has learned a value. No majority can communicate, and a minority must never choose';
+    const ballots = marks.filter(({ name }) => name === 'began-ballot').length;
+    return sentences(
+      'No node has learned a value',
+      ballots > 1 ? `${ballots} ballots have begun: Paxos cannot promise to finish` : null,
+    );
+  }
+  if (wiped.length === 0)
+    return sentences(
+      `The value ${showValue(chosen)} is chosen, and no later ballot can change that`,
+      learned === undefined ? 'No node has learned it yet' : null,
+    );
+  const holders = nodes.filter(({ durable }) => sameValue(durable.outcome ?? durable.acceptor.maxVal, chosen));
+  return sentences(
+    `The value ${showValue(chosen)} was chosen, and is now on ${holders.length} of ${ids.length} disks`,
+    `${subject(wiped, 'was', 'were')} wiped, and Paxos is safe only if acceptors remember their votes`,
+  );
+};

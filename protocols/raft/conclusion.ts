@@ -1,0 +1,54 @@
+import type { PicturedNode, RunningNode } from '../../engine/index.js';
+import { includesMajority, sentences, type Conclusion } from '../parts/narration.js';
+import type { Raft } from './shape.js';
+
+type Server = RunningNode<Raft>;
+
+/** States who can commit new entries, and how many servers store the last committed one. */
+export const raftConclusion: Conclusion<Raft> = (nodes, _, { reachedBy }) => {
+  const alive = nodes.filter((node): node is Server => node.volatile !== null);
+  const leaders = alive.filter(({ volatile }) => volatile.role === 'leader');
+  const leader = leaders.find((one) => {
+    // A server that is in a later term rejects the leader's entries.
+    const willing = alive.filter(
+      ({ id, durable }) => reachedBy(one.id).includes(id) && durable.currentTerm <= one.durable.currentTerm,
+    );
+    return includesMajority(
+      willing.map(({ id }) => id),
+      votersOf(one),
+    );
+  });
+  const stale = leaders.find((one) => one !== leader);
+  const stored = storageText(nodes, alive);
+  if (!alive.some((one) => includesMajority(reachedBy(one.id), votersOf(one))))
+    return sentences('No majority can communicate, so no new write can be committed', stored);
+  return sentences(
+    leaders.length === 0 ? 'No server leads, and new writes must wait for an election' : null,
+    leader ? `${leader.id} leads term ${leader.durable.currentTerm}` : null,
+    stale ? `${stale.id} still believes that it leads, but cannot commit without a majority` : null,
+    stored,
+  );
+};
+
+function votersOf({ volatile }: Server): readonly string[] {
+  return volatile.configurations.at(-1)?.configuration.voters ?? [];
+}
+
+function storageText(nodes: readonly PicturedNode<Raft>[], alive: readonly Server[]): string | null {
+  const index = Math.max(0, ...alive.map(({ volatile }) => volatile.commitIndex));
+  if (index === 0) return null;
+  const witness = alive.find(({ volatile }) => volatile.commitIndex === index)!;
+  const term =
+    witness.durable.log.find((entry) => entry.index === index)?.term ?? witness.durable.snapshot?.lastIncludedTerm;
+  const holders = nodes
+    .filter(
+      ({ durable: { log, snapshot } }) =>
+        (snapshot?.lastIncludedIndex ?? 0) >= index ||
+        log.some((entry) => entry.index === index && entry.term === term),
+    )
+    .map(({ id }) => id);
+  const count = `${holders.length} of ${nodes.length} disks`;
+  return includesMajority(holders, votersOf(witness))
+    ? `The log is committed up to entry ${index}, which a majority stores (${count})`
+    : `Entry ${index} was committed, but is now on only ${count}`;
+}

@@ -1,0 +1,40 @@
+import type { PicturedNode } from '../../engine/index.js';
+import { includesMajority, sentences, type Conclusion } from '../parts/narration.js';
+import { zxidAt } from './history.js';
+import type { Zab } from './shape.js';
+import { compareZxids } from './zxid.js';
+
+/** States who can commit new transactions, and how many nodes store the last delivered one. */
+export const zabConclusion: Conclusion<Zab> = (nodes, _, { reachedBy }) => {
+  const ids = nodes.map(({ id }) => id);
+  const stored = storageText(nodes);
+  if (!ids.some((id) => includesMajority(reachedBy(id), ids)))
+    return sentences('No majority can communicate, so no new write can be committed', stored);
+  const leader = nodes.find(({ id, volatile }) => {
+    if (volatile?.state !== 'leading' || volatile.phase !== 'broadcast') return false;
+    const promised = nodes.filter(
+      (one) => reachedBy(id).includes(one.id) && one.durable.acceptedEpoch === volatile.epoch,
+    );
+    return 2 * promised.length > nodes.length;
+  });
+  return sentences(
+    leader
+      ? `${leader.id} is the established leader of epoch ${leader.volatile!.epoch}`
+      : 'No established leader has a majority, so new writes must wait',
+    stored,
+  );
+};
+
+function storageText(nodes: readonly PicturedNode<Zab>[]): string | null {
+  const index = Math.max(...nodes.map(({ volatile }) => volatile?.delivered ?? 0));
+  if (index === 0) return null;
+  const zxid = zxidAt(nodes.find(({ volatile }) => volatile?.delivered === index)!.durable.history, index);
+  const holders = nodes.filter(({ durable: { history } }) => {
+    const own = zxidAt(history, index);
+    return own && zxid ? compareZxids(own, zxid) === 0 : index < history.first;
+  });
+  const count = `${holders.length} of ${nodes.length} disks`;
+  return 2 * holders.length > nodes.length
+    ? `The history is delivered up to transaction ${index}, which a majority stores (${count})`
+    : `Transaction ${index} was delivered, but is now on only ${count}`;
+}

@@ -1,0 +1,73 @@
+/*
+ * Checks an ending sentence by sentence. The visualizer derives endings from the recorded changes of state, so the
+ * checks here read the engine's own nodes and links instead, and share no code with the narrations.
+ */
+import type { NodeView, Plain } from '../../../engine/index.js';
+import { statusOf, type PlayedRun } from './played-run.js';
+
+/** The final state of a run, as the engine holds it. */
+export interface Truth<P> extends Pick<PlayedRun, 'run'> {
+  readonly nodes: readonly NodeView<P>[];
+  readonly node: (id: string) => NodeView<P>;
+  readonly status: (id: string) => string;
+  /** True if both nodes are running, and messages pass in both directions. */
+  readonly talk: (a: string, b: string) => boolean;
+  readonly events: (name: string) => readonly { readonly node: string; readonly body: Record<string, Plain> }[];
+  readonly count: (holds: (node: NodeView<P>) => boolean) => number;
+  readonly isMajority: (holds: (node: NodeView<P>) => boolean) => boolean;
+  /** True if a list such as `n1 and n2` names exactly the nodes for which `holds` is true. */
+  readonly areExactly: (list: string, holds: (node: NodeView<P>) => boolean) => boolean;
+}
+
+/** For each form of sentence, as a regular expression, the condition under which it is true. */
+export type Meanings<P> = Readonly<Record<string, (truth: Truth<P>, ...groups: string[]) => boolean>>;
+
+const COMMON: Meanings<object> = {
+  '(.+) (?:is|are) (down|paused)': (t, list, status) => t.areExactly(list, ({ id }) => t.status(id) === status),
+  'No majority can communicate, (?:so no new write can be committed|and a minority must never choose)': (t) =>
+    t.nodes.every((hub) => !t.isMajority(({ id }) => t.talk(hub.id, id))),
+  'The checks are undecided': (t) => t.run.verdict === 'undecided',
+  'No request succeeds in time, which violates “progress”': (t) => t.run.violations[0]?.property === 'progress',
+  'The property “(.+)” is violated:.*': (t, name) => t.run.violations.some(({ property }) => property === name),
+  'The history is (not \\w+).*': (t, verdict) => t.run.violations.some(({ message }) => message.startsWith(verdict)),
+};
+
+/** Returns the sentences of an ending that are false, or that have no known meaning. */
+export function falseSentences<P>(played: PlayedRun, own: Meanings<P>): string[] {
+  const truth = truthOf<P>(played);
+  const meanings = Object.entries({ ...(COMMON as unknown as Meanings<P>), ...own });
+  // The messages of checks are quoted, and have their own tests.
+  const text = played.run.violations.reduce((rest, { message }) => rest.replace(`: ${message}`, ':'), played.ending);
+  return text
+    .replace(/\.$/, '')
+    .split(/[.;] /)
+    .filter(
+      (sentence) =>
+        !meanings.some(([form, holds]) => {
+          const match = new RegExp(`^${form}$`).exec(sentence);
+          return match !== null && holds(truth, ...match.slice(1));
+        }),
+    );
+}
+
+function truthOf<P>({ simulation, run }: PlayedRun): Truth<P> {
+  const nodes = simulation.world.nodes as unknown as NodeView<P>[];
+  const status = (id: string): string => statusOf(simulation, id);
+  const sends = (a: string, b: string): boolean =>
+    status(a) === 'up' && (a === b || simulation.link(a, b).cut === null);
+  return {
+    run,
+    nodes,
+    status,
+    node: (name) => nodes.find(({ id }) => id === name)!,
+    talk: (a, b) => sends(a, b) && sends(b, a),
+    events: (name) => [...run.result.trace!.events(['mark', 'disk'])].filter((one) => one.name === name) as never,
+    count: (holds) => nodes.filter(holds).length,
+    isMajority: (holds) => nodes.filter(holds).length > nodes.length / 2,
+    areExactly(list, holds) {
+      const [, names, others = 0] = /^(.+?)(?: and (\d+) others)?$/.exec(list)!;
+      const ids = nodes.filter(holds).map(({ id }) => id);
+      return names!.split(/, | and /).join() === ids.slice(0, ids.length - Number(others)).join();
+    },
+  };
+}

@@ -25,6 +25,8 @@ const SAMPLES = 24;
 const LINES_MAX = 10;
 /** Further nodes are left out of a section, because even lines that are scrolled out of sight slow down every frame. */
 const SECTION_NODES_MAX = 25;
+/** A system with more parts needs the whole width of the Stage, so only logs are shown beside it. */
+const PARTS_MAX = 4;
 
 /**
  * Chooses the sections once for the whole run, so that the grid keeps its size during playback. If there are logs, only
@@ -60,7 +62,9 @@ const planOf = perRun((model): readonly SectionPlan[] => {
   // Leave out named rows that exist only briefly, such as the row of one order.
   const others = [...plans.values()].filter(({ name, samples }) => name === undefined || 3 * samples.size >= SAMPLES);
   let lines = 0;
-  return (logs.length > 0 ? logs : others).filter(({ nodes }, i) => (lines += nodes.size) <= LINES_MAX || i === 0);
+  return (logs.length > 0 || model.parts.length > PARTS_MAX ? logs : others).filter(
+    ({ nodes }, i) => (lines += nodes.size) <= LINES_MAX || i === 0,
+  );
 });
 
 /** True if the figures of a run have rows to show. */

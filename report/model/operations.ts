@@ -21,6 +21,8 @@ export interface Operation {
   readonly beginsAt: number;
   /** The position of the response event. If the outcome is unknown, this is the total number of events. */
   readonly endsAt: number;
+  /** The position at which the client stopped waiting for an operation whose outcome is unknown. */
+  readonly abandonedAt?: number;
 }
 
 /**
@@ -63,7 +65,10 @@ export function findOperations(history: readonly HistoryEvent[], events: readonl
     open.delete(entry.process);
     operation.error = entry.error ?? null;
     operation.node = entry.node ?? operation.node;
-    if (entry.type === 'info') continue;
+    if (entry.type === 'info') {
+      operation.abandonedAt = place.at;
+      continue;
+    }
     operation.outcome = entry.type;
     operation.answered = entry.value;
     operation.endsAt = place.at;

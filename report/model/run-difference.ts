@@ -3,7 +3,7 @@ import { formatPlain } from '../../engine/content/format-plain.js';
 import { plainEquals, type Plain, type TraceEvent } from '../../engine/index.js';
 import { changesBetween, formatPath, valueAt } from '../../engine/trace/changes.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
-import { isRoutine, isSocketPacket, packetContent } from '../../search/explain/programs/packet-in-words.js';
+import { isRoutine, isSocketPacket, packetInWords } from '../../search/explain/programs/packet-in-words.js';
 import type { LogLine } from './program-logs.js';
 import type { RunModel } from './run-model.js';
 import { describeEvent } from './sentences.js';
@@ -43,9 +43,14 @@ function eventLines(model: RunModel, first: number): LogLine[] {
       sent !== undefined && isSocketPacket(sent.body) && (sent.name?.startsWith('SYN') === true || isRoutine(sent));
     if (at > first && leg !== undefined && (event.kind === 'send' || isHandshake || background.has(leg))) continue;
     if (at > first && event.kind === 'fault' && faultNoteOf(event).manual !== undefined) continue;
-    const content =
-      sent === undefined ? '' : isSocketPacket(sent.body) ? packetContent(sent) : formatPlain(sent.body, VALUE_MAX);
-    lines.push({ at, who: '', text: describeEvent(event) + (content && `: ${content}`) });
+    // The label of a packet is the start of its content, as in `SELECT balance`, so the two stay together.
+    const isPacket = sent !== undefined && isSocketPacket(sent.body);
+    const content = sent === undefined || isPacket ? '' : `: ${formatPlain(sent.body, VALUE_MAX)}`;
+    lines.push({
+      at,
+      who: '',
+      text: describeEvent(isPacket ? { ...event, name: `“${packetInWords(sent)}”` } : event) + content,
+    });
   }
   return lines;
 }

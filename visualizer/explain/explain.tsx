@@ -4,6 +4,7 @@ import { useSignal } from '@preact/signals';
 import { LowerPanel } from '../app/inspect.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 import { lowerPanels } from '../load/lower-panel.js';
+import { goTo } from '../playback/go-to.js';
 import { SpaceTime } from '../space-time/space-time.js';
 import { StatePanel } from '../state/state-panel.js';
 import { CompareRuns } from './compare-runs.js';
@@ -48,7 +49,13 @@ function ReplayedState(): JSX.Element {
   );
 }
 
-function showSteps({ axis, player }: ViewContext, steps: readonly PlacedStep[]): void {
+function showSteps(view: ViewContext, steps: readonly PlacedStep[]): void {
+  const { model, axis, player } = view;
+  const { about, footer } = model.record;
+  // An outage is reported at a deadline, when nothing of interest happens, so start at its cause instead.
+  const isAtDeadline =
+    about?.unrecovered !== undefined && footer.violations.some((one) => model.placeOf(one) === player.cursor.peek());
+  if (isAtDeadline && steps[0] !== undefined) goTo(view, steps[0].at);
   const [first, last] = [steps[0]?.at ?? 0, Math.max(steps.at(-1)?.at ?? Infinity, player.cursor.peek())];
   if (last - first > SPAN_MAX) return;
   const margin = 3 + (last - first) / 20;

@@ -25,7 +25,7 @@ export function KeyStepPanels({ keySteps, onCompare }: KeyStepProps): JSX.Elemen
   const chosen = steps.find((step) => step === clicked.value && step.at === player.cursor.value);
   const past = steps.filter(({ at }) => at <= player.cursor.value);
   const hasSource = ({ source }: PlacedStep): boolean => source !== undefined;
-  const coded = chosen ?? past.findLast(hasSource) ?? steps.find(hasSource);
+  const coded = chosen ?? past.findLast(hasSource) ?? past.at(-1) ?? steps.find(hasSource);
   const current = chosen ?? past.at(-1);
   const list = useRef<HTMLOListElement>(null);
   // A step that was just clicked stays under the pointer.

@@ -209,10 +209,8 @@ function drawClientOperations({ context, model, axis, geometry, theme }: Drawing
     if (operation.client === null || operation.endsAt < geometry.first || operation.beginsAt > geometry.last) continue;
     const y = geometry.y(operation.client);
     if (y === undefined) continue;
-    // An operation without a response has no end point, so draw a short tail.
     const x0 = geometry.x(axis.of(operation.beginsAt));
-    const open = operation.outcome === 'unknown';
-    const x1 = open ? x0 + 16 : geometry.x(axis.of(operation.endsAt));
+    const x1 = geometry.x(axis.of(operation.abandonedAt ?? operation.endsAt));
     context.fillStyle = theme[model.marked.has(operation.invoke) ? '--bad' : OUTCOME_COLOURS[operation.outcome]];
     context.beginPath();
     context.roundRect(x0, y - 4, Math.max(3, x1 - x0), 8, 3);

@@ -31,19 +31,23 @@ function Frame({
   readonly box: PartBox;
   readonly layout: SceneLayout;
 }): JSX.Element {
-  const { player } = useRun();
+  const { model, player } = useRun();
+  const { about: run, footer } = model.record;
+  const hasFailed =
+    run?.unrecovered?.[0]?.part === part.name &&
+    player.cursor.value >= Math.min(model.events.length - 1, ...footer.violations.map(model.placeOf));
   // Nodes without text may be too small to show their own terms.
   const termOf = (nodes: readonly string[]): string[] => {
     const term = layout.detail === 'none' ? latestTerm(nodes, player.image.value) : undefined;
     return term === undefined ? [] : [`${part.termName ?? 'term'} ${term}`];
   };
   const fitting = (width: number): number => Math.floor(width / textWidth('x', 12));
-  const name = clip(part.name, Math.floor((box.width - 20) / textWidth('x', 17)));
+  const name = clip(hasFailed ? `✗ ${part.name}` : part.name, Math.floor((box.width - 20) / textWidth('x', 17)));
   const [about = part.protocol] = copies.length > 1 ? [] : termOf(copies[0]!.nodes);
   const room = fitting(box.width - 22 - textWidth(name, 17));
   return (
     <>
-      <rect class="frame" {...box} rx="12" />
+      <rect class={hasFailed ? 'frame has-failed' : 'frame'} {...box} rx="12" />
       <g transform={translate({ x: box.x + 10, y: box.y })}>
         <text y="21">
           <tspan class="frame-name">{name}</tspan> {room < 4 ? '' : clip(about, room)}

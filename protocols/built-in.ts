@@ -50,6 +50,7 @@ import * as sessionRouter from './session-router/protocol.js';
 import * as bTree from './b-tree/protocol.js';
 import * as quadtree from './quadtree/protocol.js';
 import * as peerToPeer from './peer-to-peer/protocol.js';
+import * as broadcast from './broadcast/protocol.js';
 
 /** The built-in protocols. */
 export const protocols: readonly AnyProtocol[] = [
@@ -102,6 +103,7 @@ export const protocols: readonly AnyProtocol[] = [
   bTree.bTree,
   quadtree.quadtree,
   peerToPeer.peerToPeer,
+  broadcast.broadcast,
 ];
 
 /** The module of each built-in protocol, by its public import path. */
@@ -155,4 +157,5 @@ export const protocolModules: Readonly<Record<string, object>> = {
   'splitbrain/protocols/b-tree': bTree,
   'splitbrain/protocols/quadtree': quadtree,
   'splitbrain/protocols/peer-to-peer': peerToPeer,
+  'splitbrain/protocols/broadcast': broadcast,
 };

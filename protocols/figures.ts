@@ -50,6 +50,7 @@ import { sessionRouterFigure } from './session-router/figure.js';
 import { bTreeFigure } from './b-tree/figure.js';
 import { quadtreeFigure } from './quadtree/figure.js';
 import { peerToPeerFigure } from './peer-to-peer/figure.js';
+import { broadcastFigure } from './broadcast/figure.js';
 import { quorumOverviews } from './quorum/overviews.js';
 
 /** The function that draws a node's state, by protocol name. For other protocols, the visualizer lists the fields. */
@@ -102,6 +103,7 @@ export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, Fig
   ['b-tree', bTreeFigure],
   ['quadtree', quadtreeFigure],
   ['peer-to-peer', peerToPeerFigure],
+  ['broadcast', broadcastFigure],
 ]);
 
 /** The function that draws the whole system, for the protocols that have one. */

@@ -27,6 +27,7 @@ import { liveUpdatesNarration } from './live-updates/narration.js';
 import { multiSiteNarration } from './multi-site/narration.js';
 import { quadtreeNarration } from './quadtree/narration.js';
 import { peerToPeerNarration } from './peer-to-peer/narration.js';
+import { broadcastNarration } from './broadcast/narration.js';
 
 /** The words of the Stage view, by protocol name. Other protocols get generic captions and labels. */
 export const narrations: ReadonlyMap<string, object> = new Map<string, object>([
@@ -57,4 +58,5 @@ export const narrations: ReadonlyMap<string, object> = new Map<string, object>([
   ['multi-site', multiSiteNarration],
   ['quadtree', quadtreeNarration],
   ['peer-to-peer', peerToPeerNarration],
+  ['broadcast', broadcastNarration],
 ]);

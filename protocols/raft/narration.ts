@@ -8,7 +8,8 @@ import {
   type StepCaption,
 } from '../parts/narration.js';
 import { raftConclusion } from './conclusion.js';
-import { firstUnanswered, type Entry, type Raft } from './shape.js';
+import { firstUnanswered } from './replication.js';
+import type { Entry, Raft } from './shape.js';
 
 type RaftStep = NarratedStep<Raft>;
 

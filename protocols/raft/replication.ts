@@ -1,8 +1,15 @@
-import { ms, type MessageOfType, type Micros, type NodeId, type Session } from '../../engine/index.js';
+import {
+  ms,
+  type MessageOfType,
+  type DeepReadonly,
+  type Micros,
+  type NodeId,
+  type Session,
+} from '../../engine/index.js';
 import { advanceCommitIndex } from './commitment.js';
 import { appendEntry, discardCovered, entriesFrom, lastIncludedIndex, lastLogIndex, termAt } from './log.js';
 import { isAlone } from './quorum.js';
-import { firstUnanswered, type Entry, type Progress, type Raft, type RaftNode } from './shape.js';
+import type { Entry, Progress, Raft, RaftNode } from './shape.js';
 import { sendSnapshot } from './snapshot.js';
 
 /*
@@ -129,6 +136,12 @@ function resendOverdue(node: RaftNode, progress: Progress, now: Micros): void {
   if (oldest === undefined || now - oldest.sentAt < heartbeatInterval(node)) return;
   progress.nextIndex = firstUnanswered(progress) ?? progress.nextIndex;
   progress.inFlight = [];
+}
+
+/** Returns the first in-flight index that the follower has not acknowledged, or undefined if nothing is in flight. */
+export function firstUnanswered({ inFlight, matchIndex }: DeepReadonly<Progress>): number | undefined {
+  const oldest = inFlight[0];
+  return oldest === undefined ? undefined : Math.max(oldest.first, matchIndex + 1);
 }
 
 // -- Heartbeats --

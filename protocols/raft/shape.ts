@@ -1,4 +1,4 @@
-import type { DeepReadonly, Micros, Node, NodeId, RequestRef, Session } from '../../engine/index.js';
+import type { Micros, Node, NodeId, RequestRef, Session } from '../../engine/index.js';
 import type { ElectionTimerState } from '../parts/election-timer.js';
 import type { KeyValueCommand, KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 import type { RaftBug } from './bugs.js';
@@ -120,12 +120,6 @@ export interface Progress {
   heardAt: Micros;
   /** The send time of the last AppendEntries or snapshot. The next heartbeat is due one interval later. */
   sentAt: Micros;
-}
-
-/** Returns the first in-flight index that the follower has not acknowledged, or undefined if nothing is in flight. */
-export function firstUnanswered({ inFlight, matchIndex }: DeepReadonly<Progress>): number | undefined {
-  const oldest = inFlight[0];
-  return oldest === undefined ? undefined : Math.max(oldest.first, matchIndex + 1);
 }
 
 // -- Members and snapshots --

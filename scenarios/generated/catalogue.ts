@@ -51,6 +51,7 @@ import { scenarios as sessionRouter } from '../session-router/index.js';
 import { scenarios as bTree } from '../b-tree/index.js';
 import { scenarios as quadtree } from '../quadtree/index.js';
 import { scenarios as peerToPeer } from '../peer-to-peer/index.js';
+import { scenarios as broadcast } from '../broadcast/index.js';
 import { scenarios as outages } from '../outages/index.js';
 import { scenarios as compare } from '../compare/index.js';
 
@@ -104,6 +105,7 @@ export const definitions: readonly (ScenarioDefinition | SystemDefinition | Expe
   ...bTree,
   ...quadtree,
   ...peerToPeer,
+  ...broadcast,
   ...outages,
   ...compare,
 ];

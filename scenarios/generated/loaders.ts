@@ -53,6 +53,7 @@ export const loaders = new Map<string, () => Promise<{ readonly scenarios: typeo
   ['b-tree', () => import('../b-tree/index.js')],
   ['quadtree', () => import('../quadtree/index.js')],
   ['peer-to-peer', () => import('../peer-to-peer/index.js')],
+  ['broadcast', () => import('../broadcast/index.js')],
   ['outages', () => import('../outages/index.js')],
   ['compare', () => import('../compare/index.js')],
 ]);

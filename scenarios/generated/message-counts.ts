@@ -22,6 +22,7 @@ import { messageCount as floodMax } from '../flood-max/message-count.js';
 import { messageCount as bTree } from '../b-tree/message-count.js';
 import { messageCount as quadtree } from '../quadtree/message-count.js';
 import { messageCount as peerToPeer } from '../peer-to-peer/message-count.js';
+import { messageCount as broadcast } from '../broadcast/message-count.js';
 
 export const messageCounts: Readonly<Record<string, MessageCount>> = {
   paxos,
@@ -45,4 +46,5 @@ export const messageCounts: Readonly<Record<string, MessageCount>> = {
   'b-tree': bTree,
   quadtree,
   'peer-to-peer': peerToPeer,
+  broadcast,
 };

@@ -14,7 +14,7 @@ export const intro: ScenarioInput = {
   network: { latency: '20ms' },
   clocks: 'true',
   // Without faults, this is between two writes, and every follower knows of the last commit.
-  until: '4920ms',
+  until: '4940ms',
   clients: {
     count: 1,
     operations: [{ request: 'write' }],

@@ -1,3 +1,4 @@
+import type { LogicalClock } from '../../report/model/logical-clocks.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { TextNode } from './rich-text.js';
 
@@ -26,6 +27,7 @@ export interface LessonStep {
   readonly until: string | null;
   /** Nodes and panels to highlight. */
   readonly focus: readonly string[];
+  readonly clocks: LogicalClock | null;
   readonly task: Task | null;
   readonly question: Question | null;
 }

@@ -56,6 +56,7 @@ export function readLesson(text: string, file: string, name = file): Lesson {
       run: shows ? reproText(run) : null,
       until: input.until ?? null,
       focus: input.focus ?? [],
+      clocks: input.clocks ?? null,
       task: taskOf(input, (message) => fail(line, 1, message)),
       question: questionOf(input, (message) => fail(line, 1, message)),
     };

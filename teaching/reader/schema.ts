@@ -18,6 +18,7 @@ export const stepSchema = z.strictObject({
   set: z.record(text, scalar).optional().describe('Settings, as with --set'),
   until: scalar.optional().describe('A time or an event search; "before …" stops just before the event'),
   focus: z.union([text.transform((one) => [one]), z.array(text)]).optional(),
+  clocks: z.enum(['lamport', 'vector']).optional().describe('The logical clock to show in the `messages` panel'),
   try: text.optional().describe('Instructions for the student'),
   check: z.union([text.transform((action): z.infer<typeof check> => ({ action })), check]).optional(),
   solution: z

@@ -104,6 +104,39 @@ export const CLAIMS: Readonly<Record<string, Readonly<Record<number, Claim>>>> =
       solved: ['n2: learned {val: B}', 'Agreement is violated'],
     },
     7: { after: ['n1: began-ballot {number: 5}'], later: ['no learned'] },
+    8: {
+      after: ['n3: began-ballot {number: 2}'],
+      flying: ['n2 sends Phase1b to n1'],
+      solved: ['n2: learned {val: a}'],
+    },
+    9: {
+      later: ['learned', 'no began-ballot'],
+      solved: ['n1: began-ballot {number: 3}', 'n3: began-ballot {number: 4}', 'n3 sends Phase2a'],
+    },
+  },
+  'logical-clocks': {
+    1: { cells: { n1: 'Lunch?!', n3: 'Lunch?!' } },
+    2: { cells: { n3: 'Lunch?!' }, flying: ['n2 sends Post to n3'] },
+    3: { later: ['no receives'] },
+    4: { cells: { n3: 'Lunch?! You pay!' }, flying: ['n1 sends Post to n3'] },
+    5: { after: ['no n1: broadcast'], solved: ['n1 receives Post', 'n1: broadcast'] },
+    6: { later: ['no receives'] },
+  },
+  'broadcast-order': {
+    1: { cells: { n1: 'Lunch?!', n2: '' }, solved: ['n3 receives Post from n2', 'no n3 receives Post from n1'] },
+    2: { cells: { n1: 'Lunch?! You pay! Yes!', n2: 'Lunch?! Yes! You pay!', n3: 'You pay! Yes! Lunch?!' } },
+    3: {
+      facts: { n3: 'holds You pay' },
+      cells: { n2: 'Lunch?! Yes! You pay!' },
+      later: ['n3: delivered {text: Yes}', 'Lunch?', 'You pay'],
+    },
+    4: {
+      facts: { n3: 'holds You pay, Yes' },
+      cells: { n1: 'Lunch?! You pay! Yes!', n2: 'Lunch?! Yes! You pay!' },
+      later: ['Lunch?', 'You pay', 'Yes'],
+    },
+    5: { facts: { n2: 'holds Yes' }, solved: ['no delivered {text: Yes}'] },
+    6: { cells: { n2: 'Lunch?! You pay! Yes!', n3: 'Lunch?! You pay! Yes!' } },
   },
   zab: {
     1: { facts: { n1: 'votes for n1', n2: 'votes for n2', n3: 'votes for n3' }, later: ['n3: elected'] },

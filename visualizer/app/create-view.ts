@@ -38,6 +38,7 @@ export function createView(
     helpOpen: signal(false),
     foldsHeartbeats: signal(true),
     showsCones: signal(false),
+    shownClock: signal(null),
     showsFuture,
     live,
     openTool: signal(null),
@@ -53,12 +54,12 @@ export function createView(
  */
 export function viewOfBranch({ record, fork }: Branch, before: ViewContext): ViewContext {
   const { viewMode, pinnedNode, pinnedMessage, openTool, stateView, lowerPanel, foldsHeartbeats, showsCones } = before;
-  const { player, axis } = before;
+  const { player, axis, shownClock } = before;
   const isChange = fork?.from.record === before.model.record;
   const isStage = viewMode.peek() === 'stage';
   const view = {
     ...createView(record, before.live, before.showsFuture, viewMode),
-    ...{ stateView, lowerPanel, foldsHeartbeats, showsCones, differsAt: fork?.sameEvents ?? null },
+    ...{ stateView, lowerPanel, foldsHeartbeats, showsCones, shownClock, differsAt: fork?.sameEvents ?? null },
     // On the Stage, a selection would cover the effect of the action and hold playback.
     ...(isStage ? {} : { pinnedNode, openTool }),
     // The new branch has the same event IDs as its parent up to the user's intervention. The selected message can

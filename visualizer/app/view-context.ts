@@ -1,11 +1,13 @@
 import { createContext } from 'preact';
 import { useContext, useEffect, useMemo } from 'preact/hooks';
 import { computed, effect, type ReadonlySignal, type Signal } from '@preact/signals';
+import type { LogicalClock } from '../../report/model/logical-clocks.js';
 import type { ProgramLog } from '../../report/model/program-logs.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { Axis } from '../canvas/axis.js';
 import type { LiveRun } from '../interactive/live-run.js';
 import type { Player } from '../playback/player.js';
+import type { drawClocks } from '../space-time/draw-clocks.js';
 import type { ViewMode } from './view-mode.js';
 
 export type LowerPanelName = 'outcomes' | 'load' | 'history' | ProgramLog;
@@ -29,6 +31,8 @@ export interface ViewContext {
   readonly foldsHeartbeats: Signal<boolean>;
   /** True if the causal past and future of the current event are highlighted. */
   readonly showsCones: Signal<boolean>;
+  /** The logical clock with which the space-time diagram labels events. */
+  readonly shownClock: Signal<{ readonly name: LogicalClock; readonly draw: typeof drawClocks } | null>;
   /** True if the diagrams show events after the cursor. Lessons hide them so that students can predict what happens. */
   readonly showsFuture: boolean;
   /** Null if the run cannot be re-executed in the browser and is therefore read-only. */

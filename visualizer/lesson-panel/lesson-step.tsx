@@ -11,6 +11,7 @@ import type { Branch } from '../interactive/live-run.js';
 import { LessonSheet } from './lesson-sheet.js';
 import { useRun } from '../app/view-context.js';
 import { RichText } from '../app/rich-text.js';
+import { showClock } from '../space-time/clock-picker.js';
 import { updateSignal } from '../app/update-signal.js';
 
 /** The lesson panel: the current step's text, question and task. */
@@ -27,6 +28,8 @@ export function LessonStepPanel(props: { readonly player: LessonPlayer }): JSX.E
     scrollTo(0, 0);
     heading.current?.focus();
   }, [index]);
+  const view = useRun();
+  useEffect(() => void showClock(view, step.clocks), [step]);
   const isLast = index === lesson.steps.length - 1;
   return (
     <section class="panel lesson" aria-labelledby="lesson-title">

@@ -2,7 +2,8 @@ import { append } from '../../checkers/maps.js';
 import { shorten } from '../../engine/content/format-plain.js';
 import type { MessageLeg } from '../../report/model/messages.js';
 import { firstAbove } from '../../report/model/interval-index.js';
-import { messageColour } from '../../report/model/message-groups.js';
+import { messageColour, messageLegend } from '../../report/model/message-groups.js';
+import { messageLabel } from '../../report/model/message-label.js';
 import { isCallTimeout } from '../../report/model/sentences.js';
 import { crossAt, fillTriangle, outlinedText, strokeSegments, type Segment } from '../canvas/pen.js';
 import { drawFaults, drawLanes, drawLaneLabels, drawParts, drawTicks } from './space-time-lanes.js';
@@ -50,11 +51,15 @@ export interface Drawn {
   readonly folded: number;
 }
 
+interface DrawOptions {
+  readonly foldsHeartbeats: boolean;
+  readonly differsAt: number | null;
+  /** Logical clocks take the place of marks and timers, which they do not count. */
+  readonly showsClocks: boolean;
+}
+
 /** Draws the static layer: everything that does not depend on the cursor. */
-export function drawSpaceTime(
-  drawing: Drawing,
-  { foldsHeartbeats, differsAt }: { readonly foldsHeartbeats: boolean; readonly differsAt: number | null },
-): Drawn {
+export function drawSpaceTime(drawing: Drawing, { foldsHeartbeats, differsAt, showsClocks }: DrawOptions): Drawn {
   const { context, axis, geometry } = drawing;
   drawParts(drawing);
   drawTicks(drawing);
@@ -63,7 +68,8 @@ export function drawSpaceTime(
     drawLanes(drawing);
     const space = new LabelSpace();
     const { legs, ...drawn } = drawMessages(drawing, foldsHeartbeats, space);
-    drawPoints(drawing, space);
+    if (!showsClocks) drawPoints(drawing, space);
+    drawViolations(drawing);
     drawLaneLabels(drawing, space);
     if (legs.length < LABELLED_MAX) drawLegNames(drawing, legs, space);
     if (differsAt !== null) drawDifference(drawing, geometry.x(axis.of(differsAt)));
@@ -164,21 +170,24 @@ function drawLost({ context, axis, geometry, theme }: Drawing, legs: readonly Me
 
 /** Labels the message lines that are long enough and have a free stretch. */
 function drawLegNames(
-  { context, axis, geometry, theme }: Drawing,
+  { context, model, axis, geometry, theme }: Drawing,
   legs: readonly MessageLeg[],
   space: LabelSpace,
 ): void {
   context.font = `12px ${theme.sans}`;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
+  // If all messages have one type, only their contents tell them apart.
+  const areAlike = legs.every(({ type }) => type === legs[0]!.type) && messageLegend(model).length === 1;
   for (const leg of legs) {
+    const name = (areAlike && messageLabel(model, leg).values) || leg.type;
     const segment = legSegment(geometry, axis, leg);
     if (segment === undefined) continue;
     const length = Math.hypot(segment.x1 - segment.x0, segment.y1 - segment.y0);
-    const fitting = Math.floor((leg.type.length * (length - 40)) / widthOf(context, leg.type));
-    if (fitting < Math.min(leg.type.length, LABEL_CHARACTERS_MIN)) continue;
+    const fitting = Math.floor((name.length * (length - 40)) / widthOf(context, name));
+    if (fitting < Math.min(name.length, LABEL_CHARACTERS_MIN)) continue;
     if (Math.abs(segment.x1 - segment.x0) < LABELLED_WIDTH_MIN) continue;
-    const label = shorten(leg.type, fitting);
+    const label = shorten(name, fitting);
     const { x0, y0, x1, y1 } = segment;
     const angle = Math.atan2(y1 - y0, x1 - x0);
     const width = widthOf(context, label);
@@ -195,8 +204,8 @@ function drawLegNames(
 }
 
 /**
- * Draws timers as ticks, the timeouts of calls as triangles, protocol marks as flags, and violations as lines across
- * all lanes. Ticks or flags that fall on the same spot in a lane are drawn only once.
+ * Draws timers as ticks, the timeouts of calls as triangles, and protocol marks as flags. Ticks or flags that fall on
+ * the same spot in a lane are drawn only once.
  */
 function drawPoints(drawing: Drawing, space: LabelSpace): void {
   const { context, model, axis, geometry, theme } = drawing;
@@ -226,7 +235,6 @@ function drawPoints(drawing: Drawing, space: LabelSpace): void {
   }
   if (flags.length <= FLAGS_MAX) for (const flag of flags) drawFlag(context, theme, flag.x, flag.y);
   if (labelled) nameFlags(context, theme, flags, space);
-  drawViolations(drawing);
 }
 
 function drawTimeout(context: CanvasRenderingContext2D, theme: Theme, x: number, y: number): void {

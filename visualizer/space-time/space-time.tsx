@@ -6,6 +6,7 @@ import { messageLegend } from '../../report/model/message-groups.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { describeEvent } from '../../report/model/sentences.js';
 import { geometryOf, GUTTER, lanesHeight, type Geometry } from './space-time-geometry.js';
+import { ClockPicker } from './clock-picker.js';
 import { drawCones } from './draw-cones.js';
 import { drawNumbers } from './draw-numbers.js';
 import { drawSpaceTime, type Drawn } from './space-time-draw.js';
@@ -33,7 +34,7 @@ interface SpaceTimeProps {
  * The space-time diagram: a lane for each node and client, with messages as lines between lanes.
  */
 export function SpaceTime({ title = 'Messages over time', hasLegend = true, numbered }: SpaceTimeProps): JSX.Element {
-  const { model, player, axis, foldsHeartbeats, showsCones, showsFuture, differsAt } = useRun();
+  const { model, player, axis, foldsHeartbeats, showsCones, shownClock, showsFuture, differsAt } = useRun();
   const surface = useRef<HTMLDivElement>(null);
   const base = useRef<HTMLCanvasElement>(null);
   const over = useRef<HTMLCanvasElement>(null);
@@ -48,10 +49,11 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
     numbered ?? model,
     {
       canvas: base,
-      watch: () => void [axis.from.value, axis.to.value, axis.mode.value, theme.value, foldsHeartbeats.value],
+      watch: () =>
+        void [axis.from.value, axis.to.value, axis.mode.value, theme.value, foldsHeartbeats.value, shownClock.value],
       draw(context) {
         geometry.current = geometryOf(model, axis, size.width, size.height);
-        const how = { foldsHeartbeats: foldsHeartbeats.value, differsAt };
+        const how = { foldsHeartbeats: foldsHeartbeats.value, differsAt, showsClocks: shownClock.value !== null };
         const result = drawSpaceTime({ context, model, axis, geometry: geometry.current, theme: theme.value }, how);
         if (!sameCounts(result, drawn.peek())) drawn.value = result;
       },
@@ -59,7 +61,15 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
     {
       canvas: over,
       watch: () =>
-        void [player.now.value, player.cursor.value, player.playing.value, tip.value, dragged.value, showsCones.value],
+        void [
+          player.now.value,
+          player.cursor.value,
+          player.playing.value,
+          tip.value,
+          dragged.value,
+          showsCones.value,
+          shownClock.value,
+        ],
       draw(context) {
         if (geometry.current === null) return;
         if (!showsFuture) hideFuture(context, model, axis, player, geometry.current, theme.value);
@@ -67,6 +77,7 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
         if (showsCones.value) drawCones(drawing, player);
         const extras = { hover: tip.value?.hit ?? null, chain: showsCones.value ? player.chain.value : [] };
         drawOverlay(drawing, player, extras);
+        shownClock.value?.draw(drawing, shownClock.value.name, showsFuture ? Infinity : player.cursor.value);
         drawNumbers(drawing, numbered ?? []);
         if (dragged.value !== null) drawDraggedMessage(drawing, dragged.value);
       },
@@ -248,6 +259,7 @@ function AxisControls(): JSX.Element {
   const middle = (): number => (axis.from.value + axis.to.value) / 2;
   return (
     <div class="controls">
+      <ClockPicker />
       <button
         type="button"
         aria-pressed={showsCones.value}

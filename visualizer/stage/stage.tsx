@@ -56,7 +56,7 @@ export function Stage(props: { readonly lesson: LessonPlayer | undefined; readon
         <StageCaption isAsking={isAsking} />
         <StageTools canRestart={canRestart} />
       </div>
-      <div class="stage-panels">
+      <div class={lesson?.step.value.clocks ? 'stage-panels has-clocks' : 'stage-panels'}>
         {focus.includes('messages') ? <SpaceTime /> : null}
         {lower === null ? null : <LowerPanel />}
       </div>

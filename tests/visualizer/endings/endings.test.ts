@@ -45,6 +45,8 @@ describe.each([
   ['quorum/intro', '400ms'],
   ['two-generals/intro', '200ms'],
   ['two-phase-commit/intro', '500ms'],
+  ['broadcast/causal', '200ms'],
+  ['broadcast/total-order', '200ms'],
 ])('after random actions from the menus of %s', (name, until) => {
   const scenario = withSettings(named(name), { until });
 

@@ -34,6 +34,8 @@ const COMMON: Meanings<object> = {
 
 /** Returns the sentences of an ending that are false, or that have no known meaning. */
 export function falseSentences<P>(played: PlayedRun, own: Meanings<P>): string[] {
+  if (played.run.warnings.some(({ message }) => played.ending === `The run ends with no violation, but ${message}.`))
+    return [];
   const truth = truthOf<P>(played);
   const meanings = Object.entries({ ...(COMMON as unknown as Meanings<P>), ...own });
   // The messages of checks are quoted, and have their own tests.

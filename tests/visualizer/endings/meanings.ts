@@ -1,5 +1,6 @@
 import { isDeepStrictEqual as equal } from 'node:util';
 import type { NodeView } from '../../../engine/index.js';
+import type { Broadcast } from '../../../protocols/broadcast/protocol.js';
 import type { Bully } from '../../../protocols/bully/shape.js';
 import type { Paxos } from '../../../protocols/paxos/shape.js';
 import type { Quorum } from '../../../protocols/quorum/shape.js';
@@ -146,6 +147,17 @@ const twoPhaseCommit: Meanings<TwoPhaseCommit> = {
     (!list || t.areExactly(list, ({ id }) => t.events('blocked').some(({ node }) => node === id))),
 };
 
+const broadcast: Meanings<Broadcast> = {
+  '(.+) delivered (.+)': (t, list, chat) =>
+    t.areExactly(list, (n) =>
+      equal(
+        n.durable.delivered.map(({ text }) => text),
+        [...(chat.match(/(?<=“)[^”]+/g) ?? [])],
+      ),
+    ),
+  '(.+) (?:is|are) still holding posts back': (t, list) => t.areExactly(list, (n) => n.durable.held.length > 0),
+};
+
 /** The meanings of the sentences with which each protocol's runs can end. */
 export const MEANINGS = {
   raft,
@@ -153,6 +165,7 @@ export const MEANINGS = {
   paxos,
   bully,
   quorum,
+  broadcast,
   'two-generals': twoGenerals,
   'two-phase-commit': twoPhaseCommit,
 } as unknown as Readonly<Record<string, Meanings<object>>>;

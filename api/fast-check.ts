@@ -234,6 +234,8 @@ function actions(
     case 'pause':
     case 'shutdown':
       return fc.record({ do: fc.constant(family), whom: target });
+    case 'failover':
+      return fc.constant({ do: family, whom: 'primary' });
     case 'membership':
       return fc.record({ do: fc.constant('restart'), whom: target });
     case 'partition': {

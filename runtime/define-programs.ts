@@ -69,6 +69,10 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       files: table.files,
       addressedNodes: table.addresses.nodes,
       isService: (node) => table.programOf(node).isService === true,
+      replicas(nodes) {
+        const upstreams = nodes.map((node) => table.programOf(node).standbyOf);
+        return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
+      },
       ...(table.all.some((program) => 'prepare' in program) && {
         prepare: (machine) => prepare(definition as ProgramsDefinition, table, machine),
       }),
@@ -99,6 +103,7 @@ function prepare(definition: ProgramsDefinition, table: ProgramTable, machine: M
   table.programOf(node).prepare?.({
     node,
     env,
+    programs: new Map(machine.members().map((name) => [name, table.programOf(name)])),
     simulate(server, command, defaults) {
       // A service that needs a preparation of its own could depend on this one.
       const services = machine.members().flatMap((name) => {

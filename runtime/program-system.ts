@@ -12,6 +12,7 @@ import type {
   Machine,
   OperatingSystem,
   Packet,
+  RoleChange,
   WaitingEvent,
 } from '../engine/programs/operating-system.js';
 import type { StateAccess } from '../engine/programs/stored-state.js';
@@ -102,6 +103,7 @@ export class ProgramSystem implements OperatingSystem {
       childCrashes: this.hosts.flatMap(({ trouble }, index) =>
         this.tables[index]?.restartDelay ? [] : (trouble.childCrash ?? []),
       ),
+      lostCommits: this.hosts.flatMap(({ devices }) => devices.flatMap((device) => device.lostCommits?.() ?? [])),
       faultEffects: this.hosts.flatMap(({ trouble }) => trouble.faultEffects),
     };
   }
@@ -227,6 +229,10 @@ export class ProgramSystem implements OperatingSystem {
 
   wiped(node: Machine): void {
     for (const device of this.hostOf(node).devices) device.wiped?.();
+  }
+
+  changeRole({ name }: Machine, change: RoleChange): boolean {
+    return this.hosts.some(({ devices }) => devices.some((device) => device.changeRole?.(name, change)));
   }
 
   damage(node: Machine, how: DiskDamage, file: string | undefined): string | null {

@@ -140,7 +140,13 @@ export class ProgramTable {
   configure(host: Host): void {
     host.replacements = this.replacements;
     host.addresses = this.addresses;
+    host.nodeBehind = (name) => this.nodeBehind(name.toLowerCase(), host);
     if (!host.machine.isClient) host.decoders = this.decoders;
+  }
+
+  private nodeBehind(name: string, host: Host): string | undefined {
+    const owner = host.machine.members().find((node) => this.programOf(node).hostName?.name.toLowerCase() === name);
+    return owner && this.programOf(owner).hostName!.nodeOf(host.resolve(owner)!);
   }
 
   private addReplacement(name: string, file: string): void {

@@ -1,5 +1,5 @@
 import type { Invariant } from '../engine/index.js';
-import type { DeviceClass } from './system/host.js';
+import type { DeviceClass, Host } from './system/host.js';
 import type { SimulatedProcess } from './javascript/process/simulated-process.js';
 import type { BuiltInProgram } from './program.js';
 import type { RealServer } from './real-server.js';
@@ -31,13 +31,20 @@ export interface StartableProgram extends BuiltInProgram {
   readonly inputs?: readonly string[];
   /** The invariants that the program's options declare. */
   readonly invariants?: readonly Invariant<object>[];
+  /** The node from which a database server replicates at first. */
+  readonly standbyOf?: string | undefined;
+  /** A host name whose node can change during a run. `owner` is the host that runs this program. */
+  readonly hostName?: { readonly name: string; nodeOf(owner: Host): string } | undefined;
   /** Does slow work for a node before a run begins, outside any step. */
   prepare?(preparation: Preparation): void;
   /** Returns the program for one definition of programs. `resolve` makes a path of that definition absolute. */
   bind?(resolve: (path: string) => string): BoundProgram;
 }
 
-export type BoundProgram = Pick<StartableProgram, 'start' | 'inputs' | 'invariants' | 'prepare'>;
+export type BoundProgram = Pick<
+  StartableProgram,
+  'start' | 'inputs' | 'invariants' | 'prepare' | 'standbyOf' | 'hostName'
+>;
 
 type Environment = Readonly<Record<string, string | number | boolean>>;
 
@@ -51,6 +58,8 @@ export interface SetupServer extends StartableProgram {
 export interface Preparation {
   readonly node: string;
   readonly env: Environment;
+  /** The programs of all nodes. */
+  readonly programs: ReadonlyMap<string, StartableProgram>;
   /**
    * Runs a separate simulation, in which the node runs `server` and another node runs a file or a command line.
    * @param defaults the variables that the command gets unless `env` has them

@@ -1,7 +1,7 @@
 import type { Endpoint, EventId } from '../kernel/numbers.js';
 import type { Links } from '../network/links.js';
 import type { Clocks } from '../nodes/clock.js';
-import type { CrashScope } from '../programs/operating-system.js';
+import type { CrashScope, RoleChange } from '../programs/operating-system.js';
 import type { StartReason } from '../protocol/node.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Distribution } from '../random/distribution.js';
@@ -26,6 +26,8 @@ export interface FaultControls {
   readonly setDrift: (node: Endpoint, ppm: number) => void;
   /** Sends the held messages that no rule holds any more. */
   readonly releaseHeld: () => void;
+  /** Returns false if the node is no database server that replicates. */
+  readonly changeRole: (node: Endpoint, change: RoleChange, event: EventId) => boolean;
   /** Records that a node has lost durable data, so that a `survivable` plan counts it as failed. */
   readonly noteDataLoss: (node: Endpoint) => void;
 }

@@ -106,6 +106,7 @@ export class FaultDriver {
         timers.rescale(node, old);
       },
       releaseHeld: () => sender.releaseHeld(),
+      changeRole: (node, change, event) => kernel.os?.changeRole(node, change, event) === true,
       noteDataLoss: (node) => this.survival.lost(node),
     };
     this.injectionCounts = options.faults.map(() => 0);

@@ -8,6 +8,7 @@ export const FAULT_FAMILIES = [
   'disk',
   'membership',
   'shutdown',
+  'failover',
 ] as const;
 /** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];

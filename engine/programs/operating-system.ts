@@ -23,6 +23,9 @@ export type CrashScope = 'process' | 'machine';
 /** The disk faults that change stored data. */
 export type DiskDamage = 'corrupt' | 'misdirected' | 'unreadable';
 
+/** The faults that change the roles of database servers. */
+export type RoleChange = 'failover' | 'promote' | 'rejoin';
+
 /** A message between machines. Its `type` is the label that faults target and that traces show. */
 export type Packet = { readonly type: string } & Readonly<Record<string, Plain>>;
 
@@ -193,6 +196,8 @@ export interface OperatingSystem {
   trouble?(): ProgramTrouble;
   crashed(node: Machine, scope: CrashScope): void;
   wiped?(node: Machine): void;
+  /** Returns false if the node does not replicate. */
+  changeRole?(node: Machine, change: RoleChange): boolean;
   /** Damages a file, or the one that `file` names. Returns the damaged location, or null if there is no such file. */
   damage?(node: Machine, how: DiskDamage, file: string | undefined): string | null;
 }

@@ -1,7 +1,7 @@
 import type { Endpoint, EventId, PendingIndex } from '../kernel/numbers.js';
 import type { OpenConnection, TriggerMessage } from '../network/connections.js';
 import type { Plain } from '../protocol/shape.js';
-import type { ClientCall, CrashScope, DiskDamage } from './operating-system.js';
+import type { ClientCall, CrashScope, DiskDamage, RoleChange } from './operating-system.js';
 
 /** The notifications that the engine's components give to an operating system. `ProgramBridge` implements them. */
 export interface OsHooks {
@@ -12,6 +12,7 @@ export interface OsHooks {
   crashScope(node: Endpoint): CrashScope;
   crashed(node: Endpoint, scope: CrashScope, event: EventId): void;
   wiped(node: Endpoint): void;
+  changeRole(node: Endpoint, change: RoleChange, event: EventId): boolean;
   damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null;
   /** True if a message is the packet of a program, rather than a request, a reply or the message of a protocol. */
   carries(body: Plain, from: Endpoint): boolean;

@@ -18,6 +18,7 @@ import {
   type Machine,
   type OperatingSystem,
   type Packet,
+  type RoleChange,
   type WaitingEvent,
 } from './operating-system.js';
 import { RUNTIME_VERSION } from './runtime-version.js';
@@ -137,6 +138,12 @@ export class ProgramBridge implements OsHooks, MachineContext {
 
   wiped(node: Endpoint): void {
     this.system.wiped?.(this.machineAt(node));
+  }
+
+  changeRole(node: Endpoint, change: RoleChange, event: EventId): boolean {
+    let replicates = false;
+    this.causedBy(event, () => (replicates = this.system.changeRole?.(this.machineAt(node), change) === true));
+    return replicates;
   }
 
   damage(node: Endpoint, how: DiskDamage, file: string | undefined): string | null {

@@ -34,10 +34,21 @@ export interface FailedAssertion {
 /** The failure of a child process, whose parent may replace it without a word. */
 export type ChildCrash = Omit<FailedAssertion, 'calledAt'>;
 
+/** A commit that a database server has acknowledged, and that its successor `primary` does not have. */
+export interface LostCommit {
+  readonly node: string;
+  readonly primary: string;
+  readonly time: Micros;
+  readonly lsn: string;
+  /** The transaction's first write. */
+  readonly statement: string;
+}
+
 /** The trouble that an operating system has seen in its programs. */
 export interface ProgramTrouble {
   readonly waits: readonly Wait[];
   readonly assertions: readonly FailedAssertion[];
+  readonly lostCommits?: readonly LostCommit[];
   readonly childCrashes?: readonly ChildCrash[];
   /** The times at which a program met the late effect of a fault, such as a dead connection, or lost a packet. */
   readonly faultEffects: readonly Micros[];

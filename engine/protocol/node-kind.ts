@@ -65,6 +65,8 @@ export interface NodeKind {
   readonly addressedNodes?: readonly string[];
   /** True for a node such as a database, which clients call only if their target names it, or if there are no others. */
   readonly isService?: (node: string) => boolean;
+  /** Returns those of the nodes that are database servers with replication, to which `failover` applies. */
+  readonly replicas?: (nodes: readonly string[]) => readonly string[];
   /** True if a client has at most one open operation even in an open loop, so that arrivals wait for a free client. */
   readonly hasSerialClients?: boolean;
   /** True if a run ends with final reads unless its scenario turns them off. */

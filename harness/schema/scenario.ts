@@ -7,6 +7,7 @@ import { withWhomKey } from '../../engine/faults/target-key.js';
 import { readNamesOf } from '../check/read-names.js';
 import { unknownNames, unknownName, unknownRequest } from './known-names.js';
 import { loadProblems } from './load-problems.js';
+import { failoverProblems } from './failover-problems.js';
 import { missingNodes } from './missing-nodes.js';
 import { scenarioOptionProblems } from './option-problems.js';
 import { composeParts, entryProblems, unconnectedPorts, type PartProtocols } from './parts.js';
@@ -271,6 +272,7 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   problems.push(...unknownNames(data, [protocol, ...versions]), ...missingNodes(data));
   for (const node of new Set(protocolsOf(protocol).flatMap((one) => nodeKindOf(one).addressedNodes ?? [])))
     problems.push(...unknownName(node, ['addresses'], { what: 'node', owner: 'the scenario', known: nodesOf(data) }));
+  problems.push(...failoverProblems(data, protocol, nodesOf(data)));
   const ofParts = Object.entries(data.parts ?? {}).flatMap(([name, part]) => checkProblems(part, ['parts', name]));
   const ofCheck = checkProblems(data, []);
   return [...problems, ...(ofCheck.length > 0 ? ofCheck : finalReadsProblems(data)), ...ofParts];

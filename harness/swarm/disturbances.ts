@@ -38,7 +38,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
   const ofKind = (name: FaultKindName, weight: number, aim = () => target, typical = duration) =>
     [
       ifAllowed(frame, kindOf({ do: name }).family, weight),
-      () => singleFault(drawAction(frame, name, aim()), typical),
+      () => singleFault(drawAction(frame, name, name === 'failover' ? 'primary' : aim()), typical),
     ] as const;
   // Stored seeds refer to this list, so it must not change. New kinds come last, and only if the scenario asks.
   return random.weighted<() => Disturbance>([
@@ -59,6 +59,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     ofKind('disk', 1),
     [ifAllowed(frame, 'membership', 1), () => singleFault({ do: 'restart', whom: target }, duration)],
     ofKind('shutdown', 3),
+    ofKind('failover', 6),
     ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),
   ])();
 }

@@ -11,7 +11,7 @@ const CRASHES_MAX = [2, 2, 4, 4, 8, 24];
  */
 export function withFewerRestarts(draws: SeededDraws, faults: readonly Fault[]): Fault[] {
   const crashesMax = draws.pick('crashes', CRASHES_MAX);
-  const isCrash = (fault: Fault): boolean => familyOf(fault) === 'crash';
+  const isCrash = (fault: Fault): boolean => ['crash', 'failover'].includes(familyOf(fault));
   const crashes = faults.filter(isCrash);
   // Keep consecutive crashes, because some bugs need a second crash during the recovery from the first.
   const first = draws.integer('first crash', 0, Math.max(0, crashes.length - crashesMax));

@@ -69,6 +69,8 @@ class Planner {
       case 'crash':
       case 'shutdown':
         return { do: family, whom: target, ...times };
+      case 'failover':
+        return { do: family, whom: 'primary', ...times };
       case 'pause':
         return this.seeded.chance(at('slow'), 0.3)
           ? {

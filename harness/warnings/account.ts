@@ -8,6 +8,7 @@ import { patienceOf } from '../check/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import { asExpected, type JudgedRun, type RunOptions, type ScenarioRun } from '../run/scenario-run.js';
 import { findWarnings, healedNote, isMerelyLong, stallWarning, type Findings } from './find-warnings.js';
+import { lostCommits } from './lost-commits.js';
 import { NO_PROBES, Outstanding, resumedAt } from './outstanding.js';
 import { roughly } from './warning-text.js';
 import { strictProperty, WARNING_KINDS, type Warning } from './warning.js';
@@ -28,7 +29,8 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
   const isWanted = options.sought !== undefined || (options.warnings !== false && options.explored === undefined);
   const hasEnded = run.result.ending === 'finished' || run.verdict === 'ok';
   if (!isWanted) return { ...run, warnings: [] };
-  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first))) return withStallWarnings(run);
+  if (!hasEnded || (first !== undefined && !isLivenessViolation(run, first)))
+    return withStallWarnings(run, lostCommits(aftermath.trouble()));
   const locate = options.host?.locate ?? ((frame) => frame);
   const follow = (one: Aftermath): Findings => followUp(run, one, locate);
   let findings = options.live === true && mayContinue(run, aftermath) ? repeat({}, follow) : follow(aftermath);
@@ -48,8 +50,8 @@ export function account(run: JudgedRun, options: RunOptions, aftermath: Aftermat
 }
 
 /** Completes a run that cannot be continued. */
-export function withStallWarnings(run: JudgedRun): ScenarioRun {
-  return { ...run, warnings: run.stalls.map(stallWarning) };
+export function withStallWarnings(run: JudgedRun, others: readonly Warning[] = []): ScenarioRun {
+  return { ...run, warnings: [...others, ...run.stalls.map(stallWarning)] };
 }
 
 /** The processes of a live run are gone once it has reached its end, so only a repetition can show their waits. */
@@ -69,7 +71,7 @@ function followUp(run: JudgedRun, aftermath: Aftermath, locate: Findings['locate
   const later = isSettled(atEnd) ? atEnd : (impossible ?? aftermath.continue(outstanding.steer));
   const isCutShort =
     (later.violation ?? later.obstacle) !== undefined || later.trouble.now - outstanding.end < CONCLUSIVE_MIN;
-  return { ...later, run, outstanding, locate, isConclusive: !isCutShort || isSettled(later) };
+  return { ...later, atEnd: atEnd.trouble, run, outstanding, locate, isConclusive: !isCutShort || isSettled(later) };
 }
 
 function limitsOf({ run, isConclusive, trouble, outstanding, violation, obstacle }: Findings): CheckCoverage[] {

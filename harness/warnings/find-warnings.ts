@@ -2,7 +2,7 @@ import { groupBy } from '../../checkers/maps.js';
 import { TIMED_OUT, type Silence, type UnknownOutcome } from '../../engine/clients/operation-ledger.js';
 import type { Continuation } from '../../engine/control/aftermath.js';
 import type { StackFrame } from '../../engine/index.js';
-import type { Wait } from '../../engine/programs/wait.js';
+import type { ProgramTrouble, Wait } from '../../engine/programs/wait.js';
 import { FRAMES_MAX } from '../../engine/stack-frames.js';
 import { withoutNames } from '../without-names.js';
 import { growingQueues } from '../check/growing-queues.js';
@@ -11,6 +11,7 @@ import type { Stall } from '../check/stalls.js';
 import { beforeFinalReads } from '../run/final-reads.js';
 import type { JudgedRun } from '../run/scenario-run.js';
 import { Excuses } from './excuses.js';
+import { lostCommits } from './lost-commits.js';
 import type { Outstanding } from './outstanding.js';
 import { atLine, errorKey, oneLine, roughly } from './warning-text.js';
 import type { Warning } from './warning.js';
@@ -20,6 +21,8 @@ const NAMES_MAX = 4;
 /** A run, and its state at the end of its continuation. A run with nothing outstanding is its own continuation. */
 export interface Findings extends Continuation {
   readonly run: JudgedRun;
+  /** The state before the continuation. */
+  readonly atEnd: ProgramTrouble;
   readonly outstanding: Outstanding;
   /** False if the continuation was cut too short to tell late from never. */
   readonly isConclusive: boolean;
@@ -29,6 +32,7 @@ export interface Findings extends Continuation {
 export function findWarnings(findings: Findings): Warning[] {
   const stopped = findings.isConclusive ? [...waits(findings), ...silences(findings)] : [];
   return [
+    ...lostCommits(findings.atEnd),
     ...assertions(findings),
     ...stalls(findings),
     ...stopped,

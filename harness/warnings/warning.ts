@@ -2,6 +2,7 @@ import type { Micros, StackFrame } from '../../engine/index.js';
 
 /** The kinds of warning. A run lists its warnings in this order, in which causes usually precede their symptoms. */
 export const WARNING_KINDS = [
+  'lost-commit',
   'assertion',
   'hang',
   'stall',
@@ -29,6 +30,8 @@ export interface Warning {
   readonly time?: Micros;
   /** The code that failed or waits, innermost frame first. */
   readonly stack?: readonly StackFrame[];
+  /** For `lost-commit`: all lost commits, each with the time of its acknowledgement and its first write. */
+  readonly commits?: readonly { readonly time: Micros; readonly lsn: string; readonly statement: string }[];
 }
 
 /** Returns the property that a warning violates in a strict scenario. */

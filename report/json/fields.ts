@@ -40,6 +40,9 @@ export const violation = z.object({
   event: count.optional().describe('The trace event at which the violation was detected'),
   evidence: z.unknown().optional(),
   stack: stack.optional(),
+  commits: objects({ time: count, lsn: z.string(), statement: z.string() })
+    .optional()
+    .describe('The acknowledged commits that a failover has lost'),
   diagnosis: z.string().optional().describe('For a liveness violation: what is stuck, or when service resumed'),
   cause: z.string().optional().describe('Equal for violations of one property that have the same cause'),
 });
@@ -52,7 +55,7 @@ const warning = {
 
 export const warnings = objects({
   ...warning,
-  ...violation.pick({ node: true, part: true, time: true, stack: true }).shape,
+  ...violation.pick({ node: true, part: true, time: true, stack: true, commits: true }).shape,
 })
   .optional()
   .describe('Everything that went wrong without a fault to excuse it. Absent if there is nothing');

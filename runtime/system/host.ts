@@ -1,4 +1,5 @@
-import type { Cluster, CrashScope, Machine, Packet } from '../../engine/programs/operating-system.js';
+import type { Cluster, CrashScope, Machine, Packet, RoleChange } from '../../engine/programs/operating-system.js';
+import type { LostCommit } from '../../engine/programs/wait.js';
 import type { WireFormat } from './labels/wire-format.js';
 import type { Loopback } from './net/loopback.js';
 import type { Store } from './store.js';
@@ -40,6 +41,9 @@ export interface Device {
   crashed?(scope: CrashScope): void;
   /** Called when the disk is wiped, just after a crash. */
   wiped?(): void;
+  /** For a device that manages database servers. Returns false if the node is not one of them. */
+  changeRole?(node: string, change: RoleChange): boolean;
+  lostCommits?(): readonly LostCommit[];
   /** Called when the run has ended, to free real resources. */
   release?(): void;
 }
@@ -68,6 +72,8 @@ export class Host {
   decoders: ReadonlyMap<number, WireFormat> = new Map();
   /** The scenario's further addresses of nodes. */
   addresses = new AddressMap();
+  /** Returns the node to which a service's host name leads at present. */
+  nodeBehind: ((name: string) => string | undefined) | undefined;
   /** The real files that the scenario puts in place of packages. */
   replacements: ReadonlyMap<string, string> = new Map();
   readonly trouble: TroubleLog = new TroubleLog(this);
@@ -102,7 +108,8 @@ export class Host {
 
   /** Returns the IPv4 address of a node or a client, or of a name that the scenario maps to a node. */
   lookup(name: string): string | undefined {
-    return this.resolve(name)?.address ?? this.addresses.lookup(name, (node) => this.resolve(node)?.address);
+    const host = this.resolve(name) ?? this.resolve(this.nodeBehind?.(name) ?? name);
+    return host?.address ?? this.addresses.lookup(name, (node) => this.resolve(node)?.address);
   }
 
   /** Finds a host by its name or address. A loopback name or address refers to this host. */

@@ -13,6 +13,9 @@ import { heal } from './heal.js';
 import { link } from './link.js';
 import { clock } from './clock.js';
 import { disk } from './disk.js';
+import { failover } from './failover.js';
+import { promote } from './promote.js';
+import { rejoin } from './rejoin.js';
 import { reset } from './reset.js';
 import { shutdown } from './shutdown.js';
 
@@ -31,6 +34,9 @@ export const FAULT_KINDS = {
   link,
   clock,
   disk,
+  failover,
+  promote,
+  rejoin,
   reset,
   shutdown,
 };

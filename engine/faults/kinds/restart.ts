@@ -7,7 +7,7 @@ export const restart: NodeFaultKind = {
   caption: null,
   restarts: true,
   kills: true,
-  undoes: (_, earlier) => earlier.do === 'crash',
+  undoes: (_, earlier) => earlier.do === 'crash' || earlier.do === 'failover',
   begin(_, node, event, { lifecycle }) {
     lifecycle.crash(node, event, 'crash');
     lifecycle.start(node, 'restart', event);

@@ -27,6 +27,8 @@ export interface BackendHost {
   sessionOf(pid: number): number;
   /** Handles `pg_cancel_backend` and `pg_terminate_backend`, in a later step. */
   signal(session: number, action: string): void;
+  /** Handles a function such as `pg_promote`, in a later step. */
+  control(action: string): void;
   /** @param isAskable true if the session can parse the statement on trial */
   filter(isAskable: boolean): StatementFilter;
   refuse(refusal: Refusal, statement: Statement | undefined): never;
@@ -51,6 +53,8 @@ export class Backend {
   lastHeldTransaction: string | undefined;
   /** True from the opening of the gate until the backend stops again. */
   isLeavingGate = false;
+  /** True while a commit waits for synchronous standbys. If it leaves the gate in this state, its client is warned. */
+  awaitsStandby = false;
   /** True if a transaction may have committed since this was last cleared. */
   mayHaveCommitted = false;
   /** These times are on the monotonic clock. */
@@ -130,7 +134,7 @@ export class Backend {
     const { connection } = this.real;
     for (let reply; (reply = connection.poll()) !== null;) this.receive(reply);
     // A backend that is terminated at the gate sends no error, unlike one that is terminated while it syncs its log.
-    if (connection.hasEnded && this.isLeavingGate && this.cancelCause !== null)
+    if (connection.hasEnded && this.isLeavingGate && !this.awaitsStandby && this.cancelCause !== null)
       this.forward(errorMessage({ S: 'FATAL', V: 'FATAL' }));
     if (connection.hasEnded) this.state = 'ended';
     else if (this.state === 'running' && this.conversation.isComplete) this.state = 'idle';
@@ -178,8 +182,8 @@ export class Backend {
   }
 
   /** Ends the session with a fatal error, in any state but `running`. */
-  terminate(code: string, text: string): void {
-    this.interrupt('TERM', ({ S, V }) => ({ S, V, C: code, M: text }));
+  terminate(code: string, text: string, more?: ErrorFields): void {
+    this.interrupt('TERM', ({ S, V }) => ({ S, V, C: code, M: text, ...more }));
     this.conversation.expectExit();
   }
 
@@ -270,10 +274,12 @@ export class Backend {
       host.noteClockReading(Number(text));
     } else if (code === NOTICE.signal) {
       host.signal(Number(value), text);
+    } else if (code === NOTICE.control) {
+      host.control(text);
     } else if (code === NOTICE.setting && isVirtualSetting(text)) {
       const effect = { name: text, value: normalized(text, value) ?? null, isLocal: isLocal === 'true' };
       conversation.settings = conversation.settings.after({ kind: 'set', ...effect });
-    } else return isGateWarning(notice);
+    } else return isGateWarning(notice) && !this.awaitsStandby;
     return true;
   }
 }

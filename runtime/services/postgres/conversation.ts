@@ -54,6 +54,7 @@ export class Conversation {
   private readonly prepared = new Map<string, Statement | undefined>();
   private readonly parameterTypes = new Map<string, number[]>();
   private readonly portals = new Map<string, Statement | undefined>();
+  private readonly boundValues = new WeakMap<Statement, readonly (string | null)[]>();
   private hasFailed = false;
   /** The request that started a COPY FROM STDIN, while the server waits for the data. */
   private copy: 'Q' | 'E' | null = null;
@@ -78,6 +79,11 @@ export class Conversation {
   /** The unanswered statements without those that are only being parsed. */
   get executing(): Statement[] {
     return this.awaited.flatMap(({ type, statement }) => (type === 'P' ? [] : (statement ?? [])));
+  }
+
+  /** Returns the parameters with which a statement was last bound. */
+  valuesOf(statement: Statement): readonly (string | null)[] {
+    return this.boundValues.get(statement) ?? [];
   }
 
   queue(request: WireMessage): void {
@@ -179,6 +185,7 @@ export class Conversation {
     const statement = this.prepared.get(name);
     const isSuspect = (value: string | null): value is string => value !== null && isClockValue(value);
     this.portals.set(portal, statement);
+    if (statement !== undefined) this.boundValues.set(statement, values);
     this.awaited.push({ type });
     if (statement === undefined || !values.some(isSuspect)) return request;
     const types = this.parameterTypes.get(name);

@@ -1,5 +1,7 @@
 import type { Device, Host } from '../../system/host.js';
 import { EPOCH_MS } from '../../system/process.js';
+import type { Store } from '../../system/store.js';
+import type { CrashScope } from '../../../engine/programs/operating-system.js';
 import { US_PER_MS } from '../../../engine/time.js';
 import { DatabaseNames } from './database-names.js';
 import type { InitialState } from './init/initial-state.js';
@@ -8,11 +10,13 @@ import type { QueryChecks, RunQuery } from './invariants.js';
 import { LimitNotes } from './limits/limit-notes.js';
 import { readSchemaSummary } from './limits/schema-summary.js';
 import { Observers } from './observers.js';
+import { DATABASE } from './real/catalog.js';
 import { acquireCluster, releaseCluster } from './real/cluster-pool.js';
 import type { RealCluster } from './real/cluster.js';
 import type { Snapshot } from './real/data-directory.js';
 import type { RealSession } from './real/real-session.js';
 import { RunningCluster } from './real/running-cluster.js';
+import type { Member } from './replication/member.js';
 import type { Refusal } from './sql/refusals.js';
 import { PostgresStore } from './state/postgres-store.js';
 
@@ -25,14 +29,24 @@ export interface DatabaseSetup extends InitialState {
   /** The option `database`. */
   readonly declared: string | undefined;
   readonly maxConnections?: number | undefined;
+  /** For servers that replicate: the real position from which standbys need the log. */
+  readonly lsn?: number;
   readonly checks?: QueryChecks;
   /** Receives the state at the end of the run. */
   readonly keep?: (snapshot: Snapshot) => void;
 }
 
+/** The monitor has a connection, and so has the observer of each database. */
+export function realConnectionsMax({ maxConnections = DEFAULT_CONNECTIONS_MAX, databaseCount }: DatabaseSetup): number {
+  return maxConnections + 1 + databaseCount;
+}
+
 /** The real cluster of one node in one run. Its files outlive the node's processes. */
 export class Database implements Device {
-  readonly store = new PostgresStore(() => this.running && this.observe());
+  readonly tables = new PostgresStore(() => this.running && this.observe());
+  store: Store = this.tables;
+  /** Set if the server replicates. */
+  member: Member | undefined;
   setup!: DatabaseSetup;
   limits!: LimitNotes;
   /** True if a routine may run LISTEN, so that any session may be a listener. */
@@ -51,9 +65,9 @@ export class Database implements Device {
     return this.host.cluster.runtimeVersion < 3;
   }
 
-  install(setup: DatabaseSetup): void {
-    this.setup = setup;
-    setup.checks?.attach({
+  /** Makes the final queries run on this server. */
+  attachChecks(): void {
+    this.setup.checks?.attach(this.host.name, {
       query: this.query,
       releaseLocks: () => {
         this.limits.report(
@@ -63,6 +77,11 @@ export class Database implements Device {
         this.stop();
       },
     });
+  }
+
+  install(setup: DatabaseSetup, member?: Member): void {
+    [this.setup, this.member] = [setup, member];
+    this.attachChecks();
     // Another session would change the names of temporary schemas in a stored repro.
     this.limits = new LimitNotes(this.host.machine, setup.schema, () =>
       this.hasOldRules
@@ -83,7 +102,10 @@ export class Database implements Device {
   /** Returns the real name of the database to which a program connects. */
   route(name: string, user: string): string | Refusal {
     const { declared, hasMainSchema } = this.setup;
-    const hasRealNames = this.host.cluster.runtimeVersion > 3;
+    // A standby could not rename or create a database.
+    const hasRealNames = this.host.cluster.runtimeVersion > 3 && this.member === undefined;
+    if (this.member !== undefined && name === DATABASE && !this.start().databases().includes(name))
+      return this.setup.main;
     this.names ??= new DatabaseNames(declared, hasMainSchema || !hasRealNames, hasRealNames, (one) =>
       this.observe().hasObjects(one),
     );
@@ -96,6 +118,7 @@ export class Database implements Device {
 
   /** Prepares for a program's `CREATE DATABASE`, whose source must have no sessions. */
   expectNewDatabase(): void {
+    if (this.member?.role === 'standby') return;
     this.observers?.close();
     this.start().provideTemplate();
   }
@@ -108,21 +131,24 @@ export class Database implements Device {
 
   /** Starts the real server, if it is not running. After a crash, that includes its recovery. */
   start(): RunningCluster {
-    const { hasOldRules } = this;
-    const { initial, schema, databaseCount, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
-    this.cluster ??= acquireCluster(initial);
-    return (this.running ??= new RunningCluster(
-      this.cluster,
-      () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()),
-      {
-        // An init program must produce the same state for all runtime versions. A login trigger would commit before its
-        // backend is known.
-        hasGate: !hasOldRules && keep === undefined && schema.loginTriggers.size === 0,
-        hasFrozenClock: hasOldRules,
-        // The monitor has a connection, and so has the observer of each database.
-        maxConnections: maxConnections + (hasOldRules ? 0 : 1 + databaseCount),
-      },
-    ));
+    const { hasOldRules, member } = this;
+    if (this.running !== undefined) {
+      member?.catchUp();
+      return this.running;
+    }
+    const isRestart = this.cluster !== undefined;
+    const { initial, schema, keep, maxConnections = DEFAULT_CONNECTIONS_MAX } = this.setup;
+    this.cluster ??= acquireCluster(member?.initialFiles(initial) ?? initial);
+    this.running = new RunningCluster(this.cluster, () => EPOCH_MS * US_PER_MS + Math.floor(this.host.machine.wall()), {
+      // An init program must produce the same state for all runtime versions. A login trigger would commit before its
+      // backend is known.
+      hasGate: !hasOldRules && keep === undefined && schema.loginTriggers.size === 0,
+      hasFrozenClock: hasOldRules,
+      maxConnections: hasOldRules ? maxConnections : realConnectionsMax(this.setup),
+      synchronousCommit: member?.options.synchronousCommit,
+    });
+    member?.started(this.running, isRestart);
+    return this.running;
   }
 
   stop(): void {
@@ -140,14 +166,15 @@ export class Database implements Device {
   /** @param isCertain false if the transaction may have changed nothing */
   committed(isCertain = false): void {
     const { checks } = this.setup;
-    checks?.run('commit', this.query);
+    if (this.member === this.member?.peers.primary) checks?.run('commit', this.query);
     if (!isCertain) return;
     for (const name of checks?.lockedOut ?? [])
       this.limits.report(`"${name}" after every commit`, 'at some commits, a session had locked a table of its query');
     if (this.host.machine.isDiskFull()) this.limits.report('a full disk under PostgreSQL', 'its commits still succeed');
   }
 
-  crashed(): void {
+  crashed(scope: CrashScope): void {
+    this.member?.crashed(scope);
     this.end('crash');
   }
 
@@ -155,6 +182,7 @@ export class Database implements Device {
     this.end('discard');
     if (this.cluster !== undefined) releaseCluster(this.cluster);
     this.cluster = this.names = undefined;
+    this.member?.reset();
   }
 
   release(): void {

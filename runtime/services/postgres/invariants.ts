@@ -31,17 +31,15 @@ interface FinalAccess {
 /** The outcome of the last attempt to check an invariant. */
 type Finding = { readonly violation: string | null } | { readonly obstacle: string; readonly isLocked: boolean };
 
-/** The SQL invariants of one node in one run. */
+/** The SQL invariants of one node, or of a primary and its successors, in one run. */
 export class QueryChecks {
   readonly findings = new Map<SqlInvariant, Finding>();
   /** An error from the final check, which runs where nothing may be thrown. */
   finalError: UsageError | undefined;
   private database: FinalAccess | undefined;
+  private node = '';
 
-  constructor(
-    private readonly invariants: readonly SqlInvariant[],
-    private readonly node: string,
-  ) {}
+  constructor(private readonly invariants: readonly SqlInvariant[]) {}
 
   run(when: 'commit' | 'end', query: RunQuery): void {
     for (const invariant of this.invariants) {
@@ -57,7 +55,9 @@ export class QueryChecks {
     return [...this.findings].flatMap(([{ name }, last]) => ('obstacle' in last && last.isLocked ? name : []));
   }
 
-  attach(database: FinalAccess): void {
+  /** After a promotion, this is called again for the new primary. */
+  attach(node: string, database: FinalAccess): void {
+    this.node = node;
     this.database = database;
   }
 

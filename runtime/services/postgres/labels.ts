@@ -3,6 +3,7 @@ import { shorten } from '../../../engine/content/format-plain.js';
 import { rowCountText, rowsText, SQL_MAX, sqlValuesText } from '../../system/labels/sql-text.js';
 import { INCOMPLETE, INVALID, type TokenReader } from '../../system/labels/stream-scanner.js';
 import { bytesText, type WireFormat } from '../../system/labels/wire-format.js';
+import { decodeReplication, describeReplication, startupPacket } from './replication/messages.js';
 import { namedTables } from './sql/named-tables.js';
 import { tokensOf } from './sql/tokens.js';
 import {
@@ -32,8 +33,8 @@ const OTHER_REQUESTS: Readonly<Record<string, string>> = {
 export const POSTGRES_PROTOCOL: WireFormat = {
   // oxlint-disable-next-line no-control-regex -- a length, and then protocol 3 or the code of a request
   start: /^\0\0[^]{2}(\0\x03\0[\0-\x02][a-z_]|\x04\xd2\x16[\x2e-\x30])/,
-  routine: /^(startup|ssl|password|terminate|BEGIN|SET) (?!reply error)/,
-  statements: /^([A-Z]+|query)$/,
+  routine: /^(startup|ssl|password|terminate|BEGIN|SET|follow|status|keepalive) (?!reply error)/,
+  statements: /^(?!WAL$)([A-Z]+|query)$/,
   readers() {
     const connection = new ConnectionLabels();
     return [connection.readRequest, connection.readReply];
@@ -45,6 +46,7 @@ class ConnectionLabels {
   private readonly unanswered: string[] = [];
   private readonly prepared = new Map<string, string>();
   private hasStarted = false;
+  private isReplication = false;
   private awaitsOneByte = false;
   /** True if a request has begun, and more of its messages are expected. */
   private isInRequest = false;
@@ -54,6 +56,7 @@ class ConnectionLabels {
 
   readonly readRequest: TokenReader = (bytes, offset, scanner) => {
     if (!this.hasStarted) return this.readFirstPacket(bytes, offset, scanner);
+    if (this.isReplication) return readReplication(bytes, offset, scanner);
     const read = messageAt(bytes, offset);
     if (typeof read === 'number') return read;
     const { type } = read;
@@ -76,6 +79,7 @@ class ConnectionLabels {
   };
 
   readonly readReply: TokenReader = (bytes, offset, scanner) => {
+    if (this.isReplication) return readReplication(bytes, offset, scanner);
     if (this.awaitsOneByte) {
       this.awaitsOneByte = false;
       scanner.begin('ssl reply');
@@ -104,6 +108,7 @@ class ConnectionLabels {
     if (length < 8) return INVALID;
     this.awaitsOneByte = code === REQUEST.ssl || code === REQUEST.gssEncryption;
     this.hasStarted = !this.awaitsOneByte;
+    this.isReplication = startupPacket().equals(bytes.subarray(offset, offset + length));
     const label = this.awaitsOneByte ? 'ssl' : code === REQUEST.cancel ? 'cancel' : 'startup';
     if (this.hasStarted) this.unanswered.push(label);
     scanner.begin(label);
@@ -119,6 +124,15 @@ class ConnectionLabels {
     return sql;
   }
 }
+
+const readReplication: TokenReader = (bytes, offset, scanner) => {
+  const read = messageAt(bytes, offset);
+  if (typeof read === 'number') return read;
+  const message = decodeReplication(read);
+  if (message === undefined) return INVALID;
+  scanner.begin(message.type, () => describeReplication(message));
+  return read.end;
+};
 
 /** Returns the SQL of a Query or Parse message. */
 function sqlIn({ type, body }: WireMessage): string | undefined {
@@ -179,6 +193,6 @@ function replyText(head: Buffer): string {
   return count !== undefined ? rowCountText(Number(count)) : tag === 'ROLLBACK' ? 'rolled back' : '';
 }
 
-function valuesText(values: readonly (string | null)[]): string {
+export function valuesText(values: readonly (string | null)[]): string {
   return sqlValuesText(values, (value) => bytesText(Buffer.from(value, 'latin1')));
 }

@@ -19,8 +19,19 @@ const COMMIT_TIME = { instantFraction: 0.25, max: 10_000 } as const;
 /** A session, as the scheduler sees it. */
 export interface Scheduled {
   readonly backend: Backend;
+  readonly isDisconnected: boolean;
   /** Called at the end of a step in which the backend ran or received notifications. */
   settled(): void;
+}
+
+/** The part that replication takes in running a session. */
+export interface ReplicationHooks {
+  /** The startup process of a standby, which holds the exclusive locks of the primary's transactions. */
+  readonly recoveryPid: number | undefined;
+  beforeRun(): void;
+  ran(session: Scheduled): void;
+  /** Ends the local part of a commit. Returns true if the commit must now wait for standbys. */
+  flush(session: Scheduled): boolean;
 }
 
 /**
@@ -30,6 +41,7 @@ export interface Scheduled {
 export class Lockstep {
   /** The open sessions, oldest first. */
   readonly sessions = new Set<Scheduled>();
+  replication: ReplicationHooks | undefined;
   private readonly activityOf: (pid: number) => Activity;
 
   /** @param committed is called whenever a transaction may have committed, before any other session runs */
@@ -48,11 +60,13 @@ export class Lockstep {
   run(first: Scheduled, begin: () => void): void {
     const affected = new Set<Scheduled>();
     this.cluster.updateClock();
+    this.replication?.beforeRun();
     begin();
     for (let next: Scheduled | undefined = first; next !== undefined; next = this.resumeAfter(next)) {
       const { backend } = next;
       const wasCommitting = backend.isLeavingGate;
       this.runAlone(backend);
+      this.replication?.ran(next);
       affected.add(next);
       if (backend.state === 'ended') this.sessions.delete(next);
       // The reply to a commit is still in the server's buffer if a later statement of the batch has to wait.
@@ -66,10 +80,23 @@ export class Lockstep {
     for (const session of affected) session.settled();
   }
 
-  /** Returns the numbers of the sessions for which a blocked one is waiting. */
+  /** Continues a session whose commit has taken its time. */
+  finishCommit(session: Scheduled): void {
+    if (this.awaitsStandby(session)) session.settled();
+    else this.run(session, () => session.backend.resume());
+  }
+
+  /** Runs the sessions that have got a lock from the startup process. */
+  resumeGranted(): void {
+    const session = this.chooseGranted();
+    if (session !== undefined) this.run(session, () => session.backend.resume());
+  }
+
+  /** Returns the numbers of the sessions for which a blocked one is waiting. The startup process has 0. */
   blockers(backend: Backend): number[] {
     const pids = blockersOf(this.cluster.monitor, [pidOf(backend)])[0]!;
-    return this.backends().flatMap((other) => (pids.includes(pidOf(other)) ? other.real.number : []));
+    const numbers = this.backends().flatMap((other) => (pids.includes(pidOf(other)) ? other.real.number : []));
+    return pids.includes(this.replication?.recoveryPid ?? -1) ? [0, ...numbers] : numbers;
   }
 
   /**
@@ -108,7 +135,7 @@ export class Lockstep {
       }
       return backend.state !== 'running';
     });
-    backend.isLeavingGate = false;
+    backend.isLeavingGate = backend.awaitsStandby = false;
   }
 
   /** Finds out whether a backend that has not answered is waiting. */
@@ -142,9 +169,15 @@ export class Lockstep {
     if (backend.state !== 'committing') return this.resumeOne();
     const duration = this.commitTime(backend);
     backend.waitEnd = this.machine.monotonic() + duration;
-    if (duration > 0) return this.resumeOne();
-    backend.resume();
-    return last;
+    if (duration > 0 || this.awaitsStandby(last)) return this.resumeOne();
+    return this.resume(last);
+  }
+
+  private awaitsStandby(session: Scheduled): boolean {
+    const { backend } = session;
+    backend.awaitsStandby = this.replication?.flush(session) ?? false;
+    if (backend.awaitsStandby) backend.real.showCommitting(true, true);
+    return backend.awaitsStandby;
   }
 
   private commitTime({ conversation }: Backend): Micros {
@@ -154,7 +187,18 @@ export class Lockstep {
     return Math.ceil(slowness * slowness * max) + (syncTime ?? 0);
   }
 
+  private resume(session: Scheduled): Scheduled {
+    this.replication?.beforeRun();
+    session.backend.resume();
+    return session;
+  }
+
   private resumeOne(): Scheduled | undefined {
+    const session = this.chooseGranted();
+    return session && this.resume(session);
+  }
+
+  private chooseGranted(): Scheduled | undefined {
     const blocked = [...this.sessions].filter(({ backend }) => backend.state === 'blocked');
     if (blocked.length === 0) return undefined;
     const blockers = blockersOf(
@@ -162,9 +206,7 @@ export class Lockstep {
       blocked.map(({ backend }) => pidOf(backend)),
     );
     const granted = blocked.filter((_, i) => blockers[i]!.length === 0);
-    const chosen = granted[granted.length > 1 ? Math.floor(this.machine.draw('postgres.wake') * granted.length) : 0];
-    chosen?.backend.resume();
-    return chosen;
+    return granted[granted.length > 1 ? Math.floor(this.machine.draw('postgres.wake') * granted.length) : 0];
   }
 }
 

@@ -11,6 +11,11 @@ import { SUPERUSER } from './real/catalog.js';
 import { RealSession } from './real/real-session.js';
 import type { RunningCluster } from './real/running-cluster.js';
 import { refusalError } from './refusal-error.js';
+import { withServerSettings } from './replication/configuration.js';
+import { ReplicationContext } from './replication/context.js';
+import { SIMULATED_STANDBY } from './replication/messages.js';
+import { Replication } from './replication/replication.js';
+import { rewind } from './replication/rewind.js';
 import { Session, type SessionHost } from './session.js';
 import type { Refusal } from './sql/refusals.js';
 import type { Statement } from './sql/rewrite.js';
@@ -24,10 +29,20 @@ const ADMINISTRATOR_COMMAND = ['57P01', 'terminating connection due to administr
 /** The key that a client needs to cancel a statement. */
 const CANCEL_KEY = 0x5b5b5b5b;
 
+/** The session or the WAL sender that serves a connection. */
+type Receiver = Pick<Session, 'receive' | 'disconnected'>;
+
+export function startServer(process: SimulatedProcess, database: Database, port: number): void {
+  const start = (): void => new PostgresServer(process, database).listen(port);
+  if (database.member?.role === 'rejoining') rewind(process, database, start);
+  else start();
+}
+
 /** The simulated process of a PostgreSQL node. It gives each simulated connection a real one. */
 export class PostgresServer {
   private readonly cluster: RunningCluster;
   private readonly lockstep: Lockstep;
+  private readonly replication: Replication | undefined;
   private readonly sessions = new Map<number, Session>();
   /** The number of each session by the id of its backend. A notification can name a session that has ended. */
   private readonly numbers = new Map<number, number>();
@@ -40,6 +55,15 @@ export class PostgresServer {
   ) {
     this.cluster = database.start();
     this.lockstep = new Lockstep(this.cluster, process.host.machine, (isCertain) => database.committed(isCertain));
+    if (database.member === undefined) return;
+    const context = new ReplicationContext(process, database.member, (action) => this.guarded(action));
+    this.replication = this.lockstep.replication = new Replication(context, this.cluster, this.lockstep, {
+      promoted: () => database.committed(),
+      rejoin: () => {
+        this.shutDown();
+        this.handOver!();
+      },
+    });
   }
 
   get wasUsed(): boolean {
@@ -53,25 +77,34 @@ export class PostgresServer {
   listen(port: number): void {
     const net = builtIn(this.process, 'net') as typeof Net;
     const listener = net.createServer({ allowHalfOpen: true }, (socket) => this.accept(socket)).listen(port);
+    const self = this.process.local(processObject);
+    const terminate = (): void => {
+      this.guarded(() => this.shutDown());
+      self.exit(0);
+    };
     this.handOver = () => {
       this.handOver = undefined;
       listener.close();
+      self.off('SIGTERM', terminate);
+      this.replication?.close();
       for (const socket of this.sockets) socket.destroy();
-      new PostgresServer(this.process, this.database).listen(port);
+      startServer(this.process, this.database, port);
     };
-    this.guarded(() => this.database.committed());
-    const self = this.process.local(processObject);
-    // This is a fast shutdown, which is what the official container image and systemd ask for.
-    self.on('SIGTERM', () => {
-      this.guarded(() => {
-        // Waiters go first, so that none of them gets its lock and commits.
-        const rank = ({ backend }: Session): number => ['committing', 'idle'].indexOf(backend.state);
-        for (const session of [...this.sessions.values()].sort((a, b) => rank(a) - rank(b)))
-          if (session.backend.state !== 'ended') session.terminate(...ADMINISTRATOR_COMMAND);
-        this.database.stop();
-      });
-      self.exit(0);
+    self.on('SIGTERM', terminate);
+    this.guarded(() => {
+      this.replication?.start();
+      this.database.committed();
     });
+  }
+
+  /** This is a fast shutdown, which is what the official container image and systemd ask for. */
+  private shutDown(): void {
+    // Waiters go first, so that none of them gets its lock and commits.
+    const rank = ({ backend }: Session): number => ['committing', 'idle'].indexOf(backend.state);
+    for (const session of [...this.sessions.values()].sort((a, b) => rank(a) - rank(b)))
+      if (session.backend.state !== 'ended') session.terminate(...ADMINISTRATOR_COMMAND);
+    this.replication?.close();
+    this.database.stop();
   }
 
   /** Runs code that may find bad input. That ends the run, and is no crash of the node. */
@@ -89,7 +122,7 @@ export class PostgresServer {
   private accept(socket: Net.Socket): void {
     this.sockets.add(socket.on('close', () => this.sockets.delete(socket)));
     const reader = new MessageReader();
-    let session: Session | undefined;
+    let session: Receiver | undefined;
     let isOpen = true;
     const disconnect = (): void => {
       if (!isOpen) return;
@@ -118,7 +151,7 @@ export class PostgresServer {
   }
 
   /** Handles a packet from before the start of a session. */
-  private negotiate(socket: Net.Socket, packet: Buffer): Session | undefined {
+  private negotiate(socket: Net.Socket, packet: Buffer): Receiver | undefined {
     const code = packet.readInt32BE(0);
     if (code === REQUEST.ssl || code === REQUEST.gssEncryption) {
       // TLS is plaintext in a simulation, so accepting it takes no more than this.
@@ -129,7 +162,9 @@ export class PostgresServer {
       socket.destroySoon();
     } else if (code >> 16 === PROTOCOL_3 >> 16) {
       if (code !== PROTOCOL_3) socket.write(encode([message('v', PROTOCOL_3, 0)]));
-      return this.open(socket, startupParameters(packet.subarray(4)));
+      const parameters = startupParameters(packet.subarray(4));
+      const senders = parameters.get('replication') === SIMULATED_STANDBY ? this.replication?.senders : undefined;
+      return senders?.accept(socket) ?? this.open(socket, parameters);
     } else {
       socket.write(encode([fatalError('0A000', `unsupported frontend protocol ${code >>> 16}.${code & 0xffff}`)]));
       socket.destroySoon();
@@ -193,6 +228,7 @@ export class PostgresServer {
           if (action === 'cancel') session?.cancel();
           else session?.terminate(...ADMINISTRATOR_COMMAND);
         }),
+      control: (action) => this.replication?.control(action),
       refuse,
       filter(isAskable) {
         const inspector = database.inspector(name, isAskable ? real : undefined);
@@ -200,7 +236,7 @@ export class PostgresServer {
           statement(given) {
             if (given.command === 'create' || given.command === 'do') database.noteDefinition(given.text);
             if (given.createsDatabase) database.expectNewDatabase();
-            const statement = inspector.withVirtualConstants(given, real);
+            const statement = inspector.withVirtualConstants(database.member ? withServerSettings(given) : given, real);
             return statement.refusal === undefined ? statement : refuse(statement.refusal, statement);
           },
           parameter(statement, index, value, type) {

@@ -33,11 +33,11 @@ export interface SessionHost {
 
 /** Connects a simulated socket to a real backend, and keeps the session's timeouts in virtual time. */
 export class Session implements Scheduled {
+  isDisconnected = false;
   private timers: Timeout[] = [];
   private nextBatch: Timeout | null = null;
   private idleSince: Micros;
   private isAsynchronous = false;
-  private isDisconnected = false;
   /** True if a CancelRequest has arrived during a commit. It applies to the batch's next wait, if there is one. */
   private isCancelPending = false;
   private appliedSettings: SettingValues | undefined;
@@ -64,8 +64,11 @@ export class Session implements Scheduled {
 
   /** Handles a CancelRequest. */
   cancel(): void {
-    this.isCancelPending = this.backend.state === 'committing';
-    if (this.isWaiting) this.fail((canceled) => canceled);
+    const { backend } = this;
+    this.isCancelPending = backend.state === 'committing' && !backend.awaitsStandby;
+    // The commit then succeeds with a warning, although no standby may have it.
+    if (backend.awaitsStandby) this.run(() => backend.resume());
+    else if (this.isWaiting) this.fail((canceled) => canceled);
   }
 
   terminate(code: string, text: string): void {
@@ -90,10 +93,11 @@ export class Session implements Scheduled {
       this.nextBatch ??= host.after(gap, this.describe('the next statement'), () => this.submit());
     }
     this.applySettings();
+    if (backend.awaitsStandby) return this.awaitStandby();
     if (state === 'committing') {
       // No timeout interrupts a commit.
       host.mark('commit-wait', { session: backend.real.number });
-      return this.at(backend.waitEnd, 'the commit', () => this.run(() => backend.resume()));
+      return this.at(backend.waitEnd, 'the commit', () => host.lockstep.finishCommit(this));
     }
     if (state === 'idle') this.startIdleTimers();
     else this.startWaitTimers();
@@ -105,6 +109,13 @@ export class Session implements Scheduled {
 
   private get isWaiting(): boolean {
     return this.backend.state === 'blocked' || this.backend.state === 'sleeping';
+  }
+
+  /** `statement_timeout` has ended before a commit begins, so only a cancellation can end this wait. */
+  private awaitStandby(): void {
+    const { backend, host } = this;
+    host.mark('replication-wait', { session: backend.real.number });
+    if (this.isCancelPending) this.at(host.monotonic(), 'the cancellation', () => this.cancel());
   }
 
   private finishBatch(): void {

@@ -36,6 +36,7 @@ export function aimsAt(scenario: Scenario, point: Point): Aim[] {
     ...aim(node && !isCall, { do: 'pause', whom: 'subject' }, 'timeout'),
     ...aim(node, crashOf(scenario, 'subject', 'machine'), isCall ? 'instant' : 'timeout'),
     ...aim(node && !isCall, { do: 'partition', shape: { isolate: 'subject' } }, 'timeout'),
+    ...aim(node && isMessage, { do: 'failover', whom: 'primary' }, 'timeout'),
   ];
 }
 

@@ -42,5 +42,18 @@ describe.skipIf(lacksPostgres)('the state of PostgreSQL', () => {
     expect([restored, rows[6].Users, rows[6].many.length]).toEqual([[true, false, false, true], rows[0].Users, 300]);
   });
 
+  it('is restored on the standbys too, and read from the current primary', async () => {
+    const main = `import pg from 'pg';
+      const [db, db2] = ['db', 'db2'].map((host) => new pg.Pool({ host, user: 'postgres' }));
+      await db.query('create table t (n int)');
+      await at(1); await db.query('insert into t values (1)');
+      await at(2); console.log((await db2.query('table t')).rowCount); await db.query('insert into t values (2)');
+      await at(3); await db2.query('select pg_promote()'); await db2.query('insert into t values (3)')`;
+    const services = { db: postgres(), db2: postgres({ standbyOf: 'db' }) };
+    const { states, restored, output } = await probe(main, 'save restore skip restore', { services });
+    expect([restored, output]).toEqual([[true, false], ['0']]);
+    expect(states[2].tables).toMatchObject([{ node: 'db', rows: [{ n: 2 }, { n: 3 }] }]);
+  });
+
   it('is read without a change to the digest', () => expectSameDigest(MAIN, { services: { db: postgres() } }));
 });

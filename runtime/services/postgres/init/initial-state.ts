@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { assert } from '../../../../engine/errors.js';
 import { US_PER_MS } from '../../../../engine/time.js';
 import { EPOCH_MS } from '../../../system/process.js';
@@ -7,7 +8,9 @@ import { Observers } from '../observers.js';
 import { DATABASE, SUPERUSER } from '../real/catalog.js';
 import { acquireCluster, emptySnapshot, releaseCluster } from '../real/cluster-pool.js';
 import type { Snapshot } from '../real/data-directory.js';
-import { RunningCluster } from '../real/running-cluster.js';
+import { REPLICATION_CATALOG, REPLICATION_CONFIGURATION } from '../real/replication-catalog.js';
+import { RunningCluster, type ClusterOptions } from '../real/running-cluster.js';
+import { flushedLsn } from '../real/wal-files.js';
 import { quotedName } from '../sql/tokens.js';
 import { clientTools } from './client-tools.js';
 import type { InitContext } from './init-session.js';
@@ -32,11 +35,13 @@ export interface InitialState {
 export type InitOptions = Omit<InitContext, 'cluster' | 'nextSeed'>;
 
 const states = new WeakMap<Snapshot, InitialState>();
+let replicating: Snapshot | undefined;
 
 /** Returns the state before the first step, with the database and the user that Docker's entrypoint would create. */
-export function firstSnapshot({ user, declared = user }: InitOptions): Snapshot {
-  if (user === SUPERUSER && declared === DATABASE) return emptySnapshot();
-  return changed(emptySnapshot(), (cluster) => {
+export function firstSnapshot({ user, declared = user }: InitOptions, replicates: boolean): Snapshot {
+  const empty = replicates ? (replicating ??= withReplication(emptySnapshot())) : emptySnapshot();
+  if (user === SUPERUSER && declared === DATABASE) return empty;
+  return changed(empty, (cluster) => {
     if (user !== SUPERUSER) cluster.monitor.rows(`create user ${quotedName(user)} superuser createdb createrole`);
     cluster.monitor.rows(`alter database ${DATABASE} owner to ${quotedName(user)}`);
     cluster.renameDatabase(DATABASE, declared);
@@ -87,6 +92,22 @@ export function stateOf(initial: Snapshot, declared: string | undefined): Initia
   }
 }
 
+/** Returns files from which standbys can start. Their last server must have had the settings of a primary. */
+export function baseBackup(before: Snapshot, maxConnections: number): { initial: Snapshot; lsn: number } {
+  let lsn = 0;
+  const options = { hasGate: true, maxConnections, synchronousCommit: 'on' };
+  const initial = changed(before, ({ monitor }) => (lsn = flushedLsn(monitor)), options);
+  return { initial, lsn };
+}
+
+function withReplication(before: Snapshot): Snapshot {
+  const file = '/postgresql.conf';
+  const configuration = Buffer.concat([before.get(file)!, Buffer.from(REPLICATION_CONFIGURATION)]);
+  return changed(new Map(before).set(file, configuration), (cluster) =>
+    cluster.openOwn({ database: DATABASE }).connection.rows(REPLICATION_CATALOG),
+  );
+}
+
 function runFile(file: string, context: InitContext): void {
   const script = readScript(file);
   if (file.endsWith('.sh'))
@@ -99,10 +120,10 @@ function runFile(file: string, context: InitContext): void {
   psql.close();
 }
 
-function changed(before: Snapshot, change: (cluster: RunningCluster) => void): Snapshot {
+function changed(before: Snapshot, change: (cluster: RunningCluster) => void, options?: ClusterOptions): Snapshot {
   const cluster = acquireCluster(before);
   try {
-    const running = new RunningCluster(cluster, () => EPOCH_MS * US_PER_MS);
+    const running = new RunningCluster(cluster, () => EPOCH_MS * US_PER_MS, options);
     try {
       change(running);
     } finally {

@@ -48,12 +48,12 @@ while read -r command arguments; do
     stop) stop INT ;;
     crash) stop QUIT ;;
     signal) send $arguments ;;
-    interrupt) kill -s INT $arguments; continue ;;
+    post) kill -s $arguments; continue ;;
   esac
   echo $?
 done`;
 
-export type BackendSignal = 'STOP' | 'CONT' | 'INT' | 'TERM';
+export type BackendSignal = 'STOP' | 'CONT' | 'INT' | 'TERM' | 'HUP' | 'USR2';
 
 /** A private PostgreSQL cluster in a temporary folder. It listens only on a Unix socket in that folder. */
 export class RealCluster {
@@ -107,8 +107,8 @@ export class RealCluster {
 
   /** Sends a signal to one of the server's backends. */
   signal(name: BackendSignal, pid: number): void {
-    // SIGINT is sent for each commit, so it gets no answer. The caller waits for its effect.
-    if (name === 'INT') this.send(`interrupt ${pid}`);
+    // These are sent for each commit, so they get no answer. The caller waits for their effect.
+    if (name === 'INT' || name === 'USR2') this.send(`post ${name} ${pid}`);
     else this.command(`signal ${name} ${pid}`);
   }
 

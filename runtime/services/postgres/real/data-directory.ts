@@ -1,5 +1,16 @@
 import type { Buffer } from 'node:buffer';
-import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 
 /** The files of a cleanly stopped cluster, by relative path. A folder has null, and comes before its entries. */
 export type Snapshot = ReadonlyMap<string, Buffer | null>;
@@ -13,7 +24,7 @@ export interface Owner {
 /** Files that match `known` have this modification time, so any write shows, however coarse the file system's clock. */
 const UNCHANGED_SECONDS = 1;
 
-/** The data directory of a cluster. Its methods may be called only while the server is stopped. */
+/** The data directory of a cluster. It can be read and restored only while the server is stopped. */
 export class DataDirectory {
   /** The snapshot that was last taken or restored. */
   private known: Snapshot = new Map();
@@ -57,6 +68,15 @@ export class DataDirectory {
       if (this.owner !== undefined) chownSync(path, this.owner.uid, this.owner.gid);
     }
     this.known = snapshot;
+  }
+
+  /** Creates a file, which a running server sees whole or not at all. Zeros fill it up to `length`. */
+  add(name: string, content: Buffer, length: number): void {
+    const draft = `${this.path}/splitbrain/draft`;
+    writeFileSync(draft, content);
+    truncateSync(draft, length);
+    if (this.owner !== undefined) chownSync(draft, this.owner.uid, this.owner.gid);
+    renameSync(draft, this.path + name);
   }
 
   private isUnchanged(name: string): boolean {

@@ -57,9 +57,9 @@ export class RealSession {
     this.cluster.signal(name, this.connection.pid);
   }
 
-  /** Tells `pg_stat_activity` whether the backend is at the commit gate. */
-  showCommitting(isCommitting: boolean): void {
-    this.committing = [Number(isCommitting)];
+  /** Tells `pg_stat_activity` whether the backend is at the commit gate, and whether it waits there for a standby. */
+  showCommitting(isCommitting: boolean, awaitsStandby = false): void {
+    this.committing = [Number(isCommitting) + Number(awaitsStandby)];
     this.write();
   }
 

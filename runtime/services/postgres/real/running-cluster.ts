@@ -12,7 +12,19 @@ import { acknowledgeCommits, awaitGate, GATE_SETTINGS, NO_GATE } from './commit-
 import type { QueryResult, RealConnection } from './connection.js';
 import { NOTICE } from './notices.js';
 import { RealSession } from './real-session.js';
+import { IS_REPLICATED, REPLICATION_CATALOG } from './replication-catalog.js';
 import { StateFile } from './state-file.js';
+import { waitUntil } from './wait.js';
+
+/** A standby replays only when the simulation wakes it, and leaves its conflicts to the simulation. */
+const REPLICATION_SETTINGS = {
+  wal_keep_size: '10GB',
+  max_standby_archive_delay: -1,
+  wal_retrieve_retry_interval: '1s',
+};
+/** A program can lock a shared catalog, and nothing else would end the monitor's wait for it. */
+const MONITOR_SETTINGS = { ...NO_GATE, lock_timeout: '10s', default_transaction_read_only: 'off' };
+const ON_PRIMARY = 'where not pg_is_in_recovery()';
 
 export interface ClusterOptions {
   /** True if the commits of programs stop at the gate. */
@@ -21,6 +33,8 @@ export interface ClusterOptions {
   readonly hasFrozenClock?: boolean;
   /** The real server's limit, which includes splitbrain's own connections. */
   readonly maxConnections?: number | undefined;
+  /** The default of `synchronous_commit`, for a server that replicates. */
+  readonly synchronousCommit?: string | undefined;
 }
 
 /** A cluster from its start until it stops or crashes. */
@@ -29,6 +43,7 @@ export class RunningCluster {
   readonly monitor: RealConnection;
   hasEnded = false;
   private readonly clock: StateFile;
+  private readonly files: StateFile[] = [];
   private readonly sessions = new Set<RealSession>();
   private readonly startedAt: Micros;
   /** The last result of `clock_timestamp()`, and the time on the node's clock at that call. */
@@ -36,22 +51,47 @@ export class RunningCluster {
 
   /** @param nodeWall returns the node's virtual time, in microseconds since 1970 */
   constructor(
-    private readonly cluster: RealCluster,
+    readonly cluster: RealCluster,
     private readonly nodeWall: () => Micros,
     readonly options: ClusterOptions = {},
   ) {
-    const { hasGate = false, maxConnections } = options;
+    const { hasGate = false, maxConnections, synchronousCommit } = options;
     cluster.start({
       ...(hasGate && GATE_SETTINGS),
+      ...(synchronousCommit && { ...REPLICATION_SETTINGS, 'splitbrain.synchronous_commit': synchronousCommit }),
       ...(maxConnections !== undefined && { max_connections: maxConnections }),
     });
     this.startedAt = nodeWall();
-    // A program can lock a shared catalog, and nothing else would end the monitor's wait for it.
-    this.monitor = cluster.connect({ user: SUPERUSER, database: MONITOR_DATABASE, ...NO_GATE, lock_timeout: '10s' });
+    this.monitor = cluster.connect({ user: SUPERUSER, database: MONITOR_DATABASE, ...MONITOR_SETTINGS });
     this.monitor.block();
     if (hasGate) awaitGate(this.monitor);
-    this.clock = new StateFile(join(cluster.data.path, 'splitbrain', 'clock'));
+    this.clock = this.stateFile('clock');
     this.updateClock();
+  }
+
+  get hasOpenTransaction(): boolean {
+    const sql = `select from pg_stat_get_activity(null) where xact_start is not null and pid <> ${this.monitor.pid}`;
+    return this.monitor.rows(sql).length > 0;
+  }
+
+  /** Creates a file that lasts until the server ends. */
+  stateFile(name: string): StateFile {
+    const file = new StateFile(join(this.cluster.data.path, 'splitbrain', name));
+    this.files.push(file);
+    return file;
+  }
+
+  /** Flushes the write-ahead log with a commit, unless the server is a standby. */
+  flushLog(): void {
+    this.monitor.rows(`select pg_logical_emit_message(true, '', '') ${ON_PRIMARY}`);
+  }
+
+  /** Makes all sessions read the configuration files before their next statement. */
+  reloadConfiguration(): void {
+    const [before] = this.monitor.rows('select pg_conf_load_time(), pg_reload_conf()')[0]!;
+    waitUntil('reload its configuration', () => this.monitor.rows('select pg_conf_load_time()')[0]![0] !== before);
+    // The postmaster may not have signalled all of them yet.
+    for (const session of this.sessions) session.signal('HUP');
   }
 
   /** Returns the server's virtual time, in microseconds since 1970. */
@@ -91,6 +131,7 @@ export class RunningCluster {
     this.monitor.rows(`create database ${TEMPLATE} is_template true`);
     const connection = this.cluster.connect({ user: SUPERUSER, database: TEMPLATE, ...NO_GATE });
     connection.rows(catalogChanges(this.cluster.binaries.version, false));
+    if (this.monitor.rows(IS_REPLICATED).length > 0) connection.rows(REPLICATION_CATALOG);
     connection.close();
   }
 
@@ -172,16 +213,17 @@ export class RunningCluster {
    */
   end(how: 'stop' | 'crash' | 'discard'): void {
     this.hasEnded = true;
-    if (how === 'crash' && !this.monitor.hasEnded) this.monitor.rows("select pg_logical_emit_message(true, '', '')");
+    if (how === 'crash' && !this.monitor.hasEnded) this.flushLog();
     const open = [...this.sessions].filter(({ number, connection }) => number > 0 && !connection.hasEnded);
     if (how === 'stop' && this.options.hasGate === true && open.length > 0) {
       // Without the signal, a procedure that is at the gate would continue.
       for (const session of open) session.signal('TERM');
-      acknowledgeCommits(this.cluster, this.monitor, 'for ever');
+      if (this.monitor.rows(`select ${ON_PRIMARY}`).length > 0)
+        acknowledgeCommits(this.cluster, this.monitor, 'for ever');
     }
     this.cluster.end(how === 'stop' ? 'stop' : 'crash');
     for (const session of this.sessions) this.forget(session);
-    this.clock.close();
+    for (const file of this.files) file.close();
     const folder = join(this.cluster.data.path, 'splitbrain');
     outsideProcess(() => readdirSync(folder).forEach((name) => unlinkSync(join(folder, name))));
   }

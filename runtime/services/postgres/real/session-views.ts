@@ -10,7 +10,8 @@ create view pg_catalog.splitbrain_sessions as
     offset 0) activity
   where splitbrain_field(pid::text, 1) > 0;`;
 
-const IS_COMMITTING = "split_part(splitbrain_read('splitbrain/' || s.pid), ' ', 7) like '%1'";
+const COMMIT_STATE = "right(split_part(splitbrain_read('splitbrain/' || s.pid), ' ', 7), 1)";
+const [IS_COMMITTING, AWAITS_STANDBY] = [`${COMMIT_STATE} = '1'`, `${COMMIT_STATE} = '2'`];
 
 /** Only one backend runs at a time, so any other active one is waiting for a lock, committing or sleeping. */
 const ACTIVITY = `
@@ -21,9 +22,9 @@ create view pg_catalog.pg_stat_activity as
     splitbrain_time(splitbrain_field(s.pid::text, 3)) as query_start,
     splitbrain_time(splitbrain_field(s.pid::text, 3)) as state_change,
     case when state <> 'active' then 'Client' when locktype is not null then 'Lock' when ${IS_COMMITTING} then 'IO'
-      when number <> pg_backend_pid() then 'Timeout' end as wait_event_type,
+      when ${AWAITS_STANDBY} then 'IPC' when number <> pg_backend_pid() then 'Timeout' end as wait_event_type,
     case when state <> 'active' then 'ClientRead' when locktype is not null then locktype when ${IS_COMMITTING} then 'WALSync'
-      when number <> pg_backend_pid() then 'PgSleep' end as wait_event,
+      when ${AWAITS_STANDBY} then 'SyncRep' when number <> pg_backend_pid() then 'PgSleep' end as wait_event,
     state, backend_xid, backend_xmin, query_id, query, backend_type
   from splitbrain_sessions s left join splitbrain_real_pg_locks l on l.pid = s.pid and not granted
   order by number;`;
@@ -35,12 +36,13 @@ create view pg_catalog.pg_locks as
   from splitbrain_real_pg_locks where pid <> splitbrain_field('clock', 3) and mode <> 'SIReadLock'
   order by 12, 1, 3, 4, 5, 6, transactionid::text, 8, 9, 10, 13;`;
 
-const SETTINGS = `
-create view pg_catalog.pg_settings as
+/** Defines `pg_settings`, with the virtual values of these settings. */
+export const settingsView = (names: readonly string[]): string => `
+create or replace view pg_catalog.pg_settings as
   select name, case
-      when name not in ('${SETTING_NAMES.join("', '")}') then setting
+      when name not in ('${names.join("', '")}') then setting
       when current_setting(name) !~ '^[0-9.]+ *[a-z]+$' then current_setting(name)
-      else round(extract(epoch from current_setting(name)::interval) * 1000)::text end as setting,
+      else round(extract(epoch from current_setting(name)::interval) * case unit when 's' then 1 else 1000 end)::text end as setting,
     unit, category, short_desc, extra_desc, context, vartype, source, min_val, max_val, enumvals, boot_val, reset_val,
     sourcefile, sourceline, pending_restart
   from splitbrain_real_pg_settings;`;
@@ -72,5 +74,5 @@ export const SESSION_VIEWS = `
 alter view pg_catalog.pg_stat_activity rename to splitbrain_real_pg_stat_activity;
 alter view pg_catalog.pg_locks rename to splitbrain_real_pg_locks;
 alter view pg_catalog.pg_settings rename to splitbrain_real_pg_settings;
-${SESSIONS}${ACTIVITY}${LOCKS}${SETTINGS}${FUNCTIONS}
+${SESSIONS}${ACTIVITY}${LOCKS}${settingsView(SETTING_NAMES)}${FUNCTIONS}
 grant select on splitbrain_sessions, pg_stat_activity, pg_locks, pg_settings to public;`;

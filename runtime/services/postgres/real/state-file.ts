@@ -9,6 +9,7 @@ const FIELD_WIDTH = 17;
  */
 export class StateFile {
   private readonly descriptor: number;
+  private text = '';
 
   constructor(path: string) {
     this.descriptor = outsideProcess(() => openSync(path, 'w'));
@@ -19,6 +20,12 @@ export class StateFile {
   /** Fields have a fixed width, so a concurrent read of one that has not changed is never torn. */
   write(...fields: readonly number[]): void {
     writeSync(this.descriptor, fields.map((field) => String(field).padStart(FIELD_WIDTH, '0')).join(' '), 0);
+  }
+
+  /** Replaces the content, while no backend reads it. Spaces may follow it. */
+  writeText(text: string): void {
+    const padded = text.padEnd(this.text.length);
+    if (padded !== this.text) writeSync(this.descriptor, (this.text = padded), 0, 'latin1');
   }
 
   close(): void {

@@ -85,6 +85,10 @@ export class SessionSettings {
     return new SessionSettings(initial, values, values, [{ savepoint: null, current: values, lasting: values }]);
   }
 
+  get hasSavepoint(): boolean {
+    return this.levels.length > 1;
+  }
+
   after(effect: SettingEffect): SessionSettings {
     const { initial, current, lasting, levels } = this;
     switch (effect.kind) {

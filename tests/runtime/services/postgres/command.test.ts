@@ -69,40 +69,48 @@ test.skipIf(lacksExamples).each([
   expect((await place.run(['replay', place.write('stored.json', repro)])).stdout).toMatch(expected);
 });
 
-test.skipIf(lacksPostgres)('kill -9 leaves neither a process nor a file, even with a suspended backend', async () => {
-  const folder = folderWith({
-    'scenario.yaml':
-      'name: a\nsummary: A.\nnodes: [app, db]\nprograms: { app: ./app.mjs, db: { postgres: {} } }\nuntil: 9s',
-    'app.mjs': `
+test.skipIf(lacksPostgres)(
+  'kill -9 leaves neither a process nor a file, even with a suspended backend and a suspended replay',
+  async () => {
+    const folder = folderWith({
+      'scenario.yaml':
+        'name: a\nsummary: A.\nnodes: [app, db, db2]\nprograms: { app: ./app.mjs, db: { postgres: {} }, db2: { postgres: { standbyOf: db } } }\nuntil: 9s',
+      'app.mjs': `
       import pg from 'pg';
-      for (const sql of ['select pg_advisory_lock(1)', 'select pg_advisory_lock(1)', 'do $$ begin loop end loop; end $$']) {
-        const client = new pg.Client('postgres://postgres@db');
+      for (const sql of ['create table t ()', 'begin; table t', 'begin; lock t', 'table t', 'do $$ begin loop end loop; end $$']) {
+        const client = new pg.Client({ user: 'postgres', host: sql === 'begin; table t' ? 'db2' : 'db' });
         await client.connect();
         client.query(sql);
+        await new Promise((resolve) => setTimeout(resolve, 500));
       }`,
-  });
-  const temporary = mkdtempSync('/tmp/splitbrain-');
-  chmodSync(temporary, 0o1777);
-  const child = spawn(process.execPath, [bin, 'run', 'scenario.yaml'], {
-    cwd: folder,
-    env: { ...process.env, TMPDIR: temporary },
-    stdio: 'ignore',
-  });
-  onTestFinished(() => void (child.kill('SIGKILL'), rmSync(temporary, { recursive: true, force: true })));
-  const clusters = (): string[] => readdirSync(temporary).filter((name) => name.startsWith('splitbrain-postgres-'));
-  const data = (): string => join(temporary, clusters()[0]!, 'data');
-  const backends = (): number[] => readdirSync(join(data(), 'splitbrain')).map(Number).filter(Boolean);
-  await expect.poll(() => backends().length, { timeout: 40_000 }).toBe(3);
-  const pids = [parseInt(readFileSync(join(data(), 'postmaster.pid'), 'utf8')), ...backends()];
-  const isAlive = (pid: number): boolean => {
-    try {
-      return process.kill(pid, 0);
-    } catch {
-      return false;
-    }
-  };
-  expect(pids.filter(isAlive)).toEqual(pids);
-  child.kill('SIGKILL');
-  await expect.poll(clusters, { timeout: 15_000 }).toEqual([]);
-  expect(pids.filter(isAlive)).toEqual([]);
-});
+    });
+    const temporary = mkdtempSync('/tmp/splitbrain-');
+    chmodSync(temporary, 0o1777);
+    const child = spawn(process.execPath, [bin, 'run', 'scenario.yaml'], {
+      cwd: folder,
+      env: { ...process.env, TMPDIR: temporary },
+      stdio: 'ignore',
+    });
+    onTestFinished(() => void (child.kill('SIGKILL'), rmSync(temporary, { recursive: true, force: true })));
+    const clusters = (): string[] => readdirSync(temporary).filter((name) => name.startsWith('splitbrain-postgres-'));
+    const paths = (name: string): string[] => clusters().map((cluster) => join(temporary, cluster, 'data', name));
+    const backends = (): number[] =>
+      paths('splitbrain')
+        .flatMap((path) => readdirSync(path))
+        .map(Number)
+        .filter(Boolean);
+    await expect.poll(() => backends().length, { timeout: 40_000 }).toBeGreaterThanOrEqual(6);
+    const pids = [...paths('postmaster.pid').map((path) => parseInt(readFileSync(path, 'utf8'))), ...backends()];
+    const isAlive = (pid: number): boolean => {
+      try {
+        return process.kill(pid, 0);
+      } catch {
+        return false;
+      }
+    };
+    expect(pids.filter(isAlive)).toEqual(pids);
+    child.kill('SIGKILL');
+    await expect.poll(clusters, { timeout: 15_000 }).toEqual([]);
+    expect(pids.filter(isAlive)).toEqual([]);
+  },
+);

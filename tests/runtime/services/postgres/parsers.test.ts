@@ -5,12 +5,34 @@ import { describe, expect, test } from 'vitest';
 import { definePrograms, postgres } from '../../../../runtime/index.js';
 import { POSTGRES_PROTOCOL } from '../../../../runtime/services/postgres/labels.js';
 import { findBinaries } from '../../../../runtime/services/postgres/real/binaries.js';
+import { withServerSettings } from '../../../../runtime/services/postgres/replication/configuration.js';
 import { rewrite } from '../../../../runtime/services/postgres/sql/rewrite.js';
+import { parseConnectionInfo, parseStandbyNames } from '../../../../runtime/services/postgres/sql/server-settings.js';
 import { literal, tokensOf } from '../../../../runtime/services/postgres/sql/tokens.js';
 import { bodyOf, encode, message, MessageReader, PROTOCOL_3 } from '../../../../runtime/services/postgres/wire.js';
 import { StreamScanner } from '../../../../runtime/system/labels/stream-scanner.js';
 import { UnsentMessages } from '../../../../runtime/system/labels/unsent-messages.js';
 import { folderWith } from '../../programs.js';
+
+describe('the settings of replication', () => {
+  test('are read as the server reads them', () => {
+    expect(parseStandbyNames('Any 2(a, "B-1",*)')).toEqual({ method: 'any', count: 2, names: ['a', 'b-1', '*'] });
+    for (const text of ['0 (a)', 'any (a)', 'a,', 'a b', 'first']) expect(parseStandbyNames(text)).toBeUndefined();
+    for (const text of ["host = 'db2' port=5 application_name=x", 'postgresql://u:p@db2:5/d?application_name=x'])
+      expect(parseConnectionInfo(text)).toEqual({ host: 'db2', port: 5, applicationName: 'x' });
+  });
+
+  test('never reach the real server, whatever their values', () => {
+    const unit = fc.constantFrom(...'any |first |1|0|(|)|,|"|*|a| |host=|port=|postgres://|:|@|s|-|\\'.split('|'), "'");
+    const name = fc.constantFrom('primary_conninfo', 'synchronous_standby_names', 'wal_sender_timeout', 'fsync');
+    const property = fc.property(name, fc.string({ unit }), fc.boolean(), (one, value, isQuoted) => {
+      const [given] = rewrite(`alter system set ${one} = ${isQuoted ? literal(value) : value}`).statements;
+      const { refusal, rewritten } = withServerSettings(given!);
+      return refusal !== undefined || rewritten.startsWith(`alter system set splitbrain.${one} = E'`);
+    });
+    fc.assert(property, { seed: 1, numRuns: 500 });
+  });
+});
 
 describe('rewriting', () => {
   test.each([

@@ -1,0 +1,22 @@
+import { groupBy } from '../../checkers/maps.js';
+import type { ProgramTrouble } from '../../engine/programs/wait.js';
+import { formatDuration } from '../../engine/time.js';
+import type { Warning } from './warning.js';
+
+const SHOWN_MAX = 3;
+
+/** Returns a warning for each server that has acknowledged commits which the current primary does not have. */
+export function lostCommits({ lostCommits: all = [] }: ProgramTrouble): Warning[] {
+  return Array.from(
+    groupBy(all, ({ node }) => node),
+    ([node, lost]): Warning => {
+      const { time, primary } = lost[0]!;
+      const commits = lost.map(({ node: _node, primary: _primary, ...commit }) => commit);
+      const shown = commits.slice(0, SHOWN_MAX).map((one) => `${one.statement} at ${formatDuration(one.time)}`);
+      const list = shown.join(', ') + (lost.length > SHOWN_MAX ? `, and ${lost.length - SHOWN_MAX} more` : '');
+      const count = lost.length === 1 ? 'a commit' : `${lost.length} commits`;
+      const message = `${node} acknowledged ${count} that the current primary, ${primary}, does not have: ${list}`;
+      return { kind: 'lost-commit', message, cause: 'failover', node, time, commits };
+    },
+  );
+}

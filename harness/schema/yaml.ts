@@ -142,7 +142,8 @@ function isMapping(value: unknown): value is object {
  */
 function problemsIn(error: unknown, field: string): readonly Problem[] {
   if (error instanceof ScenarioError) return error.problems;
-  if (!(error instanceof UsageError)) throw error;
+  // A compiler's errors have their own locations, and the scenario is not at fault.
+  if (!(error instanceof UsageError) || error.code === 'build') throw error;
   return [{ path: [field], message: `${error.message}${error.hint === undefined ? '' : `; ${error.hint}`}` }];
 }
 

@@ -17,7 +17,17 @@ export const POSTGRES: Backend = {
   service: { name: 'postgres', node: 'db' },
   word: /^(pg|pgsql|postgres(ql)?|postgis|pgvector|timescaledb(-ha)?)$/i,
   ports: [5432],
-  drivers: ['pg', 'postgres', 'pg-promise', 'slonik', '@mikro-orm/postgresql', '@prisma/adapter-pg'],
+  drivers: [
+    'pg',
+    'postgres',
+    'pg-promise',
+    'slonik',
+    '@mikro-orm/postgresql',
+    '@prisma/adapter-pg',
+    'github.com/lib/pq',
+    'github.com/jackc/pgx',
+    'gorm.io/driver/postgres',
+  ],
 };
 
 export const SQLITE_DRIVERS = ['better-sqlite3', 'sqlite3', '@libsql/client', 'libsql'];
@@ -29,7 +39,15 @@ export const BACKENDS: readonly Backend[] = [
     service: { name: 'redis', node: 'redis' },
     word: /^(rediss?|redis-stack(-server)?|valkey|keydb|dragonfly)$/i,
     ports: [6379],
-    drivers: ['redis', 'ioredis', '@redis/client', 'bull', 'bullmq'],
+    drivers: [
+      'redis',
+      'ioredis',
+      '@redis/client',
+      'bull',
+      'bullmq',
+      'github.com/redis/go-redis',
+      'github.com/go-redis/redis',
+    ],
   },
   {
     title: 'SMTP',

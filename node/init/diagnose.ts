@@ -143,6 +143,15 @@ function lastLines(output: string): string[] {
 }
 
 function errorObstacle({ stage, output }: TrialStart, { code, message, hint }: TrialStart['errors'][0]): Obstacle {
+  if (code === 'build') {
+    const [first, ...errors] = message.split('\n');
+    return {
+      kind: 'build',
+      message: first!,
+      remedy: hint ?? 'correct the source',
+      output: lastLines(errors.join('\n')),
+    };
+  }
   if (stage === 'prepare') {
     const remedy =
       "correct this step of the database's init, or replace it with a SQL file such as the output of pg_dump";

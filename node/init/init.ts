@@ -41,7 +41,7 @@ interface Work {
 
 /**
  * Writes a scenario for the application in a folder, unless there is one, and reports the obstacles to its start.
- * @throws UsageError if the folder has no valid `package.json`, a source is invalid, or a file cannot be written
+ * @throws UsageError if the folder has no `go.mod` or valid `package.json`, a source is invalid, or a file cannot be written
  */
 export async function init(folder: string, sources: RequestSources, executor: Executor): Promise<InitReport> {
   const project = applicationAt(folder);
@@ -203,6 +203,12 @@ function serversIn(root: Project): Project[] {
 }
 
 function noStart(project: Project): Obstacle {
+  if (!project.has('package.json'))
+    return {
+      kind: 'start',
+      message: 'the Go module has no package main',
+      remedy: 'add a command that starts the server, such as cmd/server/main.go',
+    };
   const commands = serversIn(project).map(({ folder }) => `splitbrain init ${shellWord(shown(folder))}`);
   return commands.length > 0
     ? {

@@ -11,6 +11,8 @@ const TOOLS = [
   [/^knexfile\./, 'knex migrate:latest'],
   [/^\.sequelizerc$/, 'sequelize-cli db:migrate'],
 ] as const;
+const GO_SCHEMAS = ['migrations', 'db/migrations', 'db/migration', 'sql/schema', 'schema.sql'];
+const GO_MIGRATORS = ['github.com/golang-migrate/migrate', 'github.com/pressly/goose', 'github.com/rubenv/sql-migrate'];
 
 /**
  * Adds the steps that create the schema: to PostgreSQL's `init`, or else in front of the start command.
@@ -33,6 +35,14 @@ export function addMigrations(draft: Draft, deployment: string): void {
   const unused = names.find((name) => /^(db:)?seed(:run)?$/.test(name));
   if (seeds.length === 0 && unused !== undefined)
     draft.notes.push(`If requests need the data of "${runScript(unused)}", add that command after the migrations.`);
+}
+
+/** Adds a Go module's SQL files to PostgreSQL's `init`, unless the program has a library with which it applies them. */
+export function addGoMigrations(draft: Draft): void {
+  const options = draft.find(POSTGRES)?.options;
+  const sql = GO_SCHEMAS.find((path) => draft.project.has(path));
+  if (options === undefined || sql === undefined || draft.project.uses(...GO_MIGRATORS)) return;
+  if (!options.init?.length) options.init = [draft.pathTo(sql)];
 }
 
 /** Prefers `migrate:up` to `migrate`, which is then often the bare tool. */

@@ -25,20 +25,29 @@ const manifestSchema = z.object({
   workspaces,
 });
 
+/** A line of `go.mod`. The path is captured without its major version. */
+const DIRECT_REQUIREMENT = /^(?:require)?[ \t]+(\S+?)(?:\/v\d+)? v\d(?!.*\/\/ indirect)/gm;
 const LOCK_FILES = { 'pnpm-lock.yaml': 'pnpm', 'yarn.lock': 'yarn', 'bun.lock': 'bun', 'package-lock.json': 'npm' };
 
-/** A folder with a `package.json`. */
+/** A folder with a `package.json`, a `go.mod`, or both. */
 export class Project {
   readonly folder: string;
   readonly manifest: z.output<typeof manifestSchema>;
+  /** The text of `go.mod`, or an empty string. */
+  readonly goMod: string;
 
-  /** @throws UsageError if the folder has no valid `package.json` */
+  /** @throws UsageError if the folder has neither file, or an invalid `package.json` */
   constructor(folder: string) {
     this.folder = resolve(folder);
     const file = shown(this.path('package.json'));
-    if (!existsSync(file))
-      throw new UsageError('file', `there is no file ${file}`, 'name the folder of a Node application');
-    const text = readText(file).replace(/^\ufeff/, '');
+    this.goMod = this.text('go.mod');
+    if (!existsSync(file) && this.goMod === '')
+      throw new UsageError(
+        'file',
+        `there is no file ${file}`,
+        'name the folder of a Node application, or one with a go.mod',
+      );
+    const text = existsSync(file) ? readText(file).replace(/^\ufeff/, '') : '{}';
     try {
       this.manifest = manifestSchema.parse(JSON.parse(text));
     } catch (error) {
@@ -81,7 +90,8 @@ export class Project {
   /** True if the application depends on one of the packages in production. */
   uses(...names: readonly string[]): boolean {
     const { dependencies, optionalDependencies } = this.manifest;
-    return names.some((name) => name in dependencies || name in optionalDependencies);
+    const modules = new Set(Array.from(this.goMod.matchAll(DIRECT_REQUIREMENT), ([, path]) => path));
+    return names.some((name) => name in dependencies || name in optionalDependencies || modules.has(name));
   }
 
   installed(name: string): Project | undefined {

@@ -6,7 +6,7 @@ import { Connections, isSwitchedOff } from './connections.js';
 import { Draft } from './draft.js';
 import { interpolate } from './interpolate.js';
 import { madeUpValue } from './made-up-values.js';
-import { addMigrations } from './migrations.js';
+import { addGoMigrations, addMigrations } from './migrations.js';
 import type { Project } from './project.js';
 import { findSample, readSample, skippedSamples } from './sample-env.js';
 import type { Start } from './start-command.js';
@@ -16,9 +16,15 @@ const LISTED_MAX = 8;
 /** Derives a scenario from a project's files, without running anything. */
 export function readManifests(project: Project, start: Start | undefined): Draft {
   const draft = new Draft(project);
-  draft.read.push(project.path('package.json'));
-  checkInstallation(draft, start);
-  checkPrisma(draft);
+  const goCommands = start?.otherGoCommands;
+  draft.read.push(project.path(goCommands || !project.has('package.json') ? 'go.mod' : 'package.json'));
+  if (goCommands === undefined) {
+    checkInstallation(draft, start);
+    checkPrisma(draft);
+  } else if (goCommands.length > 0)
+    draft.notes.push(
+      `The scenario runs "${start!.command}". Other commands: ${goCommands.slice(0, LISTED_MAX).join(', ')}.`,
+    );
   attempt(draft, () => addSample(draft));
   makeUpSecrets(draft);
   const { files = [], services = [] } = attempt(draft, () => findCompose(project, draft.variables)) ?? {};
@@ -45,7 +51,8 @@ export function readManifests(project: Project, start: Start | undefined): Draft
   draft.commands.push(start.command);
   const deployment =
     attempt(draft, () => [project.text('Procfile'), project.text('Dockerfile').match(/^CMD.*/m)?.[0]]) ?? [];
-  addMigrations(draft, [...deployment, ...services.map(({ command }) => command)].join('\n'));
+  if (goCommands !== undefined) addGoMigrations(draft);
+  else addMigrations(draft, [...deployment, ...services.map(({ command }) => command)].join('\n'));
   return draft;
 }
 

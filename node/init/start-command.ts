@@ -1,5 +1,6 @@
 import { basename, posix } from 'node:path';
 import { shellWord } from '../../report/reproduce.js';
+import { goCommands } from './go-commands.js';
 import type { Project } from './project.js';
 
 const START_SCRIPTS = [
@@ -31,6 +32,8 @@ export interface Start {
   readonly unbuilt?: string;
   /** A command that runs the sources in its place. */
   readonly fromSource?: string;
+  /** Set for a Go module: its other commands. */
+  readonly otherGoCommands?: readonly string[];
 }
 
 export function runScript(name: string): string {
@@ -53,7 +56,15 @@ export function withScripts(project: Project, line: string): string {
   return [...lines].join('\n');
 }
 
+/** A Go module often has a `package.json` for its front end, so that needs a start script to take precedence. */
 export function findStart(project: Project): Start | undefined {
+  const node = project.has('package.json') ? nodeStart(project) : undefined;
+  if (project.goMod === '' || /^npm (run )?start/.test(node?.command ?? '')) return node;
+  const [command, ...otherGoCommands] = goCommands(project);
+  return command === undefined ? node : { command, otherGoCommands };
+}
+
+function nodeStart(project: Project): Start | undefined {
   const { scripts, main, bin } = project.manifest;
   const commands = START_SCRIPTS.filter((name) => name in scripts).flatMap((name) => [
     runScript(name),

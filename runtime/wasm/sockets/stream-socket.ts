@@ -1,10 +1,12 @@
 import type { StackFrame } from '../../../engine/stack-frames.js';
 import { US_PER_SECOND } from '../../../engine/time.js';
+import { nameOf } from '../../javascript/net/lookup.js';
 import { createSocketFile, findSocketFile } from '../../javascript/net/socket-files.js';
 import { FAILURE_TIME } from '../../javascript/net/socket-handle.js';
 import { destinationOf, UNIX_PORT, type SocketAddress } from '../../system/net/addresses.js';
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack, type Listener } from '../../system/net/tcp-stack.js';
+import { survey } from '../../system/survey.js';
 import { AF_UNIX, GuestSocket, type Pollable, type SocketOption, type SocketResult } from './guest-socket.js';
 
 /** A longer write is partial, so that the program waits for room in the send buffer. */
@@ -99,6 +101,11 @@ export class StreamSocket extends GuestSocket implements Pollable {
   takeError(): string | null {
     const error = this.hasReportedError ? null : (this.connection?.error ?? this.failure);
     this.hasReportedError ||= error !== null;
+    // Go asks for the error as soon as a connect has ended.
+    if (survey.current !== null && this.dialled !== undefined && this.family !== AF_UNIX) {
+      const [{ host }, { address, port }] = [this.process, this.dialled];
+      survey.current.note(host, { kind: 'connect', host: nameOf(host, address) ?? address, port, error });
+    }
     return error;
   }
 

@@ -177,3 +177,21 @@ describe('an application without a sample .env', () => {
     expect(derive(project).draft.notes[0]).toContain('.env.example is not read');
   });
 });
+
+it('finds the server, the database and the schema of a Go module', () => {
+  const main = 'package main\nfunc main() {}';
+  const folder = folderWith({
+    'go.mod':
+      'module shop\nrequire (\n\tgithub.com/jackc/pgx/v5 v5.7.1\n\tgithub.com/pressly/goose v2.7.0 // indirect\n)',
+    'package.json': '{ "scripts": { "dev": "vite" }, "dependencies": { "vue": "3" } }',
+    'src/main.js': '',
+    'generate.go': `//go:build ignore\n\n${main}`,
+    'cmd/admin/main.go': main,
+    'cmd/server/main.go': main,
+    'vendor/server/main.go': main,
+    'migrations/1.up.sql': '',
+  });
+  const { draft, scenario } = derive(new Project(folder));
+  expect(scenario['programs']).toEqual({ web: '../cmd/server', db: { postgres: { init: ['../migrations'] } } });
+  expect([draft.obstacles, draft.notes]).toEqual([[], [expect.stringMatching(/commands: \.\.\/cmd\/admin\.$/)]]);
+});

@@ -68,6 +68,7 @@ const RULES: Readonly<Record<keyof ProgramsDefinition, Rule>> = {
   onFailure: oneOf('violation', 'restart'),
   restartDelayMs: ['a number above 0', (value) => Number.isFinite(value) && (value as number) > 0],
   crashScope: oneOf('process', 'machine'),
+  fileSystem: oneOf('posix', 'ext4'),
   invariants: ['a list', Array.isArray],
   messages: STRINGS,
   decoders: [
@@ -139,6 +140,7 @@ export class ProgramTable {
   /** Applies the settings that concern a whole host. */
   configure(host: Host): void {
     host.replacements = this.replacements;
+    host.fileSystem = this.definition.fileSystem ?? 'posix';
     host.addresses = this.addresses;
     host.nodeBehind = (name) => this.nodeBehind(name.toLowerCase(), host);
     if (!host.machine.isClient) host.decoders = this.decoders;

@@ -61,6 +61,11 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly restartDelayMs?: number;
   /** The scope of a crash whose fault does not specify one, as in fuzzing. Default: a random choice for each crash. */
   readonly crashScope?: 'process' | 'machine';
+  /**
+   * The guarantees of files in a power failure. With `ext4`, syncing a file also syncs its name, and a rename that
+   * replaces a file first syncs the new content. Default `posix`.
+   */
+  readonly fileSystem?: 'posix' | 'ext4';
   /** The invariants to check after every step, on the state that programs expose. */
   readonly invariants?: readonly Invariant<ProgramsShape<State>>[];
   /** Labels of important messages, such as `POST /orders`. Fuzzing aims faults at them more often than at others. */

@@ -58,6 +58,12 @@ export const programsSchema = z.strictObject({
     .enum(['process', 'machine'])
     .optional()
     .describe('The scope of a crash whose fault does not specify one. Default: a random choice for each crash'),
+  fileSystem: z
+    .enum(['posix', 'ext4'])
+    .optional()
+    .describe(
+      'The guarantees of files in a power failure. With ext4, syncing a file also syncs its name. Default: posix',
+    ),
   messages: names
     .optional()
     .describe('Labels of important messages, such as POST /orders, at which fuzzing aims faults'),

@@ -76,6 +76,7 @@ export class Host {
   nodeBehind: ((name: string) => string | undefined) | undefined;
   /** The real files that the scenario puts in place of packages. */
   replacements: ReadonlyMap<string, string> = new Map();
+  fileSystem: 'posix' | 'ext4' = 'posix';
   readonly trouble: TroubleLog = new TroubleLog(this);
   private readonly byClass = new Map<DeviceClass, Device>();
   private readonly resolved = new Map<string, Host>();

@@ -147,11 +147,14 @@ export class Descriptors {
     if (!(inode instanceof RegularFile || inode instanceof Directory)) return () => {};
     const log = inode instanceof RegularFile ? inode.unsynced : this.paths.tree.journal;
     const mark = inode instanceof RegularFile ? log.mark : inode.journalMark;
+    const { linkMark } = inode;
     return () => {
       const { machine, cluster } = this.process.host;
       const lying = cluster.disk?.lyingSync ?? 0;
       const isLie = lying > 0 && machine.draw('fs.lying-sync') >= 1 - lying;
-      if (this.beginCall('fsync', inode) && !isLie) log.commit(mark);
+      if (!this.beginCall('fsync', inode) || isLie) return;
+      log.commit(mark);
+      this.paths.tree.ext4Mark = Math.max(this.paths.tree.ext4Mark, linkMark);
     };
   }
 

@@ -115,6 +115,9 @@ export class PathCalls {
     if (to.inode !== undefined && inode instanceof Directory) this.requireEmptyDirectory(to.inode);
     else if (to.inode instanceof Directory) throw new Errno('EISDIR');
     this.change('rename', `the renaming of ${from.path} to ${to.path}`, [to, inode], [from, null]);
+    // With its default auto_da_alloc, ext4 writes a file's content before a rename that replaces another file.
+    if (this.process.host.fileSystem === 'ext4' && to.inode !== undefined && inode instanceof RegularFile)
+      inode.unsynced.commit(inode.unsynced.mark);
   }
 
   readdir(path: string): [name: string, inode: Inode][] {

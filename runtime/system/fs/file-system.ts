@@ -34,6 +34,7 @@ export class FileSystem implements Device {
   crashed(scope: CrashScope): void {
     const { machine, cluster } = this.host;
     if (this.tree === null || scope === 'process' || cluster.disk?.loseUnsynced === false) return;
+    if (this.host.fileSystem === 'ext4') this.tree.journal.commit(this.tree.ext4Mark);
     loseUnsynced(this.tree, machine, cluster.now(), cluster.disk?.torn ?? TORN_PROBABILITY, this.lostByDefault);
     this.flush();
   }

@@ -37,6 +37,8 @@ export interface TreeChange {
 /** The directories of one disk. As in ext4, their changes go through one journal, and reach the disk in order. */
 export class FileTree {
   readonly journal = new UnsyncedLog<TreeChange>(COMMIT_INTERVAL);
+  /** The journal's mark up to which ext4 would have committed it, because a sync of a file also syncs its name. */
+  ext4Mark = 0;
   readonly usage: DiskUsage = { bytes: 0, isBaseChanged: false };
   readonly watches = new Watches();
   /** Each entry that programs have changed, as it was before its first change. */
@@ -136,6 +138,7 @@ export class FileTree {
       if (!this.firstChanges.has(key)) this.firstChanges.set(key, location);
     }
     for (const [{ parent, name }, inode] of updates) {
+      if (inode !== null) inode.linkMark = this.journal.mark;
       for (const directory of this.setEntry(parent, name, inode)) {
         directory.touch(wallMs);
         directory.journalMark = this.journal.mark;

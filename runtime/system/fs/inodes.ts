@@ -13,6 +13,8 @@ export abstract class Inode {
   links = 0;
   /** The entry that was last made to refer to the inode, while it exists. Watches report changes under this name. */
   entry: { readonly parent: Directory; readonly name: string } | null = null;
+  /** The journal's mark after an entry was last made to refer to the inode. */
+  linkMark = 0;
   uid: number = USER_IDS.uid;
   gid: number = USER_IDS.gid;
   atimeMs: number;

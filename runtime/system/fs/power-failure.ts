@@ -7,7 +7,7 @@ import { SECTOR_BYTES, type FileChange, type RegularFile } from './regular-file.
 // Crafting Crash-Consistent Applications" (OSDI 2014). As in ext4's default mode, directory changes reach the disk in
 // order, and an append leaves a prefix of its data, never garbage. Each file's data is written independently of
 // directories and of other files: after write("new") and rename("new", "state") without a sync, "state" can be empty.
-// Unlike ext4, and as POSIX allows, syncing a file does not sync its directory entry.
+// Unlike ext4, and as POSIX allows, syncing a file does not sync its directory entry, unless `fileSystem` is ext4.
 
 /** The probabilities that none, and that all, of a log's unsynced changes are lost. */
 const NONE_LOST = 0.25;
@@ -29,6 +29,8 @@ export function loseUnsynced(
   for (const { description } of undone.slice(0, REPORTED_MAX))
     report(`${description} was undone, because its directory was not synced`);
   if (undone.length > REPORTED_MAX) report(`${undone.length - REPORTED_MAX} later directory changes were undone`);
+  if (tree.journal.mark - undone.length < tree.ext4Mark)
+    report('POSIX allows that, but ext4 keeps the name of a synced file; to assume so, set fileSystem: ext4');
 
   for (const [file, path] of tree.writtenFiles()) {
     const lost = lostSuffix(file.unsynced.takeUnsynced(now), () =>

@@ -114,6 +114,25 @@ describe('write-then-rename', () => {
   });
 });
 
+describe('fileSystem: ext4', () => {
+  test.each([
+    ['keeps the name of a synced file', writeAheadLog({ directorySync: false }), []],
+    ['writes a file before it replaces another', writeThenRename({ fsync: false }), []],
+    ['still loses unsynced data', writeAheadLog({ fsync: false }), ['lost']],
+    ['still undoes an unsynced rename', writeThenRename({ directorySync: false }), ['lost']],
+  ])('%s', async (_, program, expected) => {
+    expect(await problems(program, { define: { fileSystem: 'ext4' } })).toEqual(expected);
+  });
+
+  test.each([true, false])('is suggested only if it would have kept a lost name: %s', async (fsync) => {
+    const runs = await runSeeds(writeAheadLog({ fsync, directorySync: false }), 4, {
+      until: '22ms',
+      faults: crashes([20]),
+    });
+    expect(runs.flatMap((run) => printed(run)).some((line) => line.includes('ext4'))).toBe(fsync);
+  });
+});
+
 /** Returns every distinct output of a program that creates the durable file `f`, changes it, and then crashes. */
 async function outcomes(initial: string, change: string, setup: Setup = {}, seeds = 16): Promise<string[]> {
   const program = `

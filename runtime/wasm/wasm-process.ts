@@ -5,7 +5,7 @@ import type { Micros } from '../../engine/time.js';
 import { locationText } from '../javascript/process/call-site.js';
 import type { SimulatedProcess } from '../javascript/process/simulated-process.js';
 import { RuntimeError } from '../system/web-assembly-api.js';
-import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, PendingSync } from './guest.js';
+import type { Guest, GuestExports, GuestHost, GuestRequest, Imports, Panic, PendingSync } from './guest.js';
 import { PackageLink } from './go/package-link.js';
 import { signalCalls } from './sockets/signal-calls.js';
 import { SocketCalls } from './sockets/socket-calls.js';
@@ -172,17 +172,11 @@ export class WasmProcess implements GuestHost {
   private end(how: number | Error): void {
     if (how === 0) this.onReturn?.();
     const panic = this.guest.panicIn(this.streams.stderr, how);
-    if (panic?.isOutOfMemory === true) this.fail(`ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, panic.frames);
-    else if (panic !== undefined) this.fail(`panicked: ${shorten(panic.message, PANIC_CHARS_MAX)}`, panic.frames);
+    if (panic?.isOutOfMemory === true)
+      fail(this.process, `ran out of memory (the limit is ${MEMORY_MB_MAX} MB)`, panic.frames);
+    else if (panic !== undefined) endWithPanic(this.process, panic);
     else if (typeof how === 'number') this.process.end ??= { kind: 'exit', code: how & 255 };
-    else this.fail(`crashed: ${how.message}`, this.guest.frames(how));
-  }
-
-  private fail(what: string, frames: readonly StackFrame[]): void {
-    const error = new ProtocolFault('no-exceptions', `${this.process.host.name} ${what}`, {
-      frames: frames.slice(0, FRAMES_MAX),
-    });
-    this.process.end ??= { kind: 'exception', error };
+    else fail(this.process, `crashed: ${how.message}`, this.guest.frames(how));
   }
 
   private refuseFeature(feature: string, trap?: Error): UsageError {
@@ -200,4 +194,15 @@ export class WasmProcess implements GuestHost {
     const message = `${site}: ${process.host.name} uses ${what}`;
     return process.abort(new UsageError('not-simulated', message, advice));
   }
+}
+
+export function endWithPanic(process: SimulatedProcess, { message, frames }: Panic): void {
+  fail(process, `panicked: ${shorten(message, PANIC_CHARS_MAX)}`, frames);
+}
+
+function fail(process: SimulatedProcess, what: string, frames: readonly StackFrame[]): void {
+  const error = new ProtocolFault('no-exceptions', `${process.host.name} ${what}`, {
+    frames: frames.slice(0, FRAMES_MAX),
+  });
+  process.end ??= { kind: 'exception', error };
 }

@@ -5,7 +5,7 @@ import type { GoPackage } from './go-packages.js';
 /** The heading of a package's compiler errors, or the message for a package without files for the target. */
 const FAILED_PACKAGE = /^# (\S+)|(\S+): build constraints exclude all Go files/gm;
 const MISSING_PACKAGE = /cannot find (package|module)|no required module provides|missing go\.sum entry/;
-const SYSTEM_CALL = /undefined: (syscall|unix)\.|unknown field .* syscall\./;
+const SYSTEM_CALL = /\b(syscall|unix)\.[A-Z]/;
 /** Nobody can port these packages, so the packages that import them have to change. */
 const SYSTEM_PACKAGE = /(^|\/)golang\.org\/x\/sys\//;
 const TAGS = 'mark the files that need Unix with //go:build !wasip1, and define what is then missing in port_wasip1.go';

@@ -6,11 +6,13 @@ import { boltPort } from './bolt-port.js';
 import { buildHint } from './build-hint.js';
 import { filesOf, isInside, listPackages, type GoPackage } from './go-packages.js';
 import { mirrorFolder } from './mirror-folder.js';
-import { OVERLAY_RECIPE, overlayOf } from './overlay.js';
+import type { OverlayEdit } from './overlay-edit.js';
+import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
 
 /** The first version with the target wasip1 is 1.21. */
 const MINOR_VERSION_MIN = 21;
 const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or conda install -c conda-forge go-nocgo, or see https://go.dev/dl`;
+const KNOWN_VERSIONS = 'use Go 1.21 to 1.26';
 const WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
 
@@ -71,6 +73,34 @@ export function buildNativeGo(path: string): string {
   return project.build([], () => [project.tool]);
 }
 
+/**
+ * Like `buildNativeGo`, but without cgo, and with an edited standard library.
+ * @param additions a further file for each of these packages
+ * @param check throws if a package is unsuitable
+ */
+export function buildEditedNativeGo(
+  path: string,
+  edits: readonly OverlayEdit[],
+  additions: Readonly<Record<string, string>>,
+  check: (one: GoPackage) => void,
+): string {
+  const project = new GoProject(path, { CGO_ENABLED: '0' });
+  for (const one of project.packages) check(one);
+  return project.build([...edits.flat().map(String), ...Object.values(additions)], (folder) => {
+    const [tool, goRoot] = outsideModuleCache(project);
+    const source = join(goRoot, 'src');
+    const files = new Map(Object.entries(additions).map(([name, text]) => [join(source, name, 'splitbrain.go'), text]));
+    for (const edit of edits)
+      if (!applyEdit(edit, source, files))
+        throw buildError(
+          path,
+          `the package ${edit[0]} of ${project.settings.GOVERSION} is not as expected`,
+          KNOWN_VERSIONS,
+        );
+    return withFiles(tool, files, project.settings, folder);
+  });
+}
+
 /** Builds a Go program for WASI, with preemption points. */
 export function buildGo(path: string): Build {
   const project = new GoProject(path, WASI);
@@ -84,7 +114,7 @@ export function buildGo(path: string): Build {
       buildError(
         path,
         `cannot add preemption points to the package ${name} of ${project.settings.GOVERSION}`,
-        'use Go 1.21 to 1.26',
+        KNOWN_VERSIONS,
       );
     const hintFor = (errors: string): string | undefined => buildHint(errors, project);
     const files = new Map([...overlayOf(goRoot, unknown), ...ports]);

@@ -180,17 +180,17 @@ export const OVERLAY_RECIPE = [
 export function overlayOf(goRoot: string, unknown: (folder: string) => Error): Map<string, string> {
   const source = join(goRoot, 'src');
   const overlay = new Map<string, string>();
-  for (const edit of EDITS) if (!apply(edit, source, overlay)) throw unknown(edit[0]);
+  for (const edit of EDITS) if (!applyEdit(edit, source, overlay)) throw unknown(edit[0]);
   overlay.set(join(source, 'syscall', 'splitbrain_identity.go'), IDENTITY);
   useLinuxErrors(join(source, 'syscall'), overlay);
   const withSockets = new Map(overlay);
   for (const [folder, text] of Object.entries(SOCKET_FILES))
     withSockets.set(join(source, folder, 'splitbrain_sockets.go'), text);
-  return SOCKET_EDITS.every((edit) => apply(edit, source, withSockets)) ? withSockets : overlay;
+  return SOCKET_EDITS.every((edit) => applyEdit(edit, source, withSockets)) ? withSockets : overlay;
 }
 
 /** Returns false if the pattern matches nothing. */
-function apply(
+export function applyEdit(
   [folder, files, pattern, replacement]: OverlayEdit,
   source: string,
   overlay: Map<string, string>,

@@ -9,6 +9,7 @@ import { filledIn } from '../engine/clients/template.js';
 import { keyName, usualArguments } from '../engine/clients/workload.js';
 import type { FaultFamily, Micros, NodeSelector } from '../engine/index.js';
 import { isComposed, partsOf } from '../engine/parts/parts-of.js';
+import { byzantineLimits } from '../harness/swarm/byzantine-limits.js';
 import { kindsOf } from '../engine/protocol/request-kinds.js';
 import { REQUEST_PREFIX } from '../engine/protocol/runtime.js';
 import { qualified } from '../engine/protocol/system-layout.js';
@@ -141,10 +142,12 @@ function hasWorkload({ clients }: Scenario): boolean {
 export function faultPlans(scenario: Scenario, { min = 0, max = 6 }: Bounds = {}): fc.Arbitrary<Fault[]> {
   const { until, protocol } = scenario;
   const { families } = allowedFaults(scenario);
-  if (families.length === 0) return fc.constant([]);
+  const traitors = byzantineLimits(scenario).flatMap(({ nodes, fuzzed }) => nodes.slice(0, fuzzed));
+  if (families.length + traitors.length === 0) return fc.constant([]);
   const target = fc.constantFrom<NodeSelector[]>(...targetsOf(scenario), { random: 1 }, { random: 2 });
   const types = [...Object.keys(protocol.onMessage), ...(isComposed(protocol) ? callTypes(scenario) : [])];
   const kinds = families.map((family) => actions(family, target, types));
+  if (traitors.length > 0) kinds.push(actions('byzantine', fc.constantFrom(...traitors), types));
   const fault = fc
     .record({
       action: fc.oneof(...kinds),
@@ -236,6 +239,13 @@ function actions(
       return fc.record({ do: fc.constant(family), whom: target });
     case 'failover':
       return fc.constant({ do: family, whom: 'primary' });
+    case 'byzantine':
+      return fc.record({
+        do: fc.constant('twin'),
+        whom: target,
+        peers: fc.record({ random: fc.integer({ min: 1, max: 5 }), of: fc.constant(['all', 'clients']) }),
+        amnesia: fc.boolean(),
+      });
     case 'membership':
       return fc.record({ do: fc.constant('restart'), whom: target });
     case 'partition': {

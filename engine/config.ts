@@ -325,6 +325,8 @@ export interface SimulationConfig {
   readonly groupSize?: number;
   /** Nodes that do not run until a `start` fault starts them. */
   readonly standby?: readonly string[];
+  /** Lets `intervene` start twins. It changes the digest. A `twin` in `faults` or `interventions` implies it. */
+  readonly twins?: boolean;
   /** Named sets of nodes, for use in fault selectors. */
   readonly zones?: Readonly<Record<string, readonly string[]>>;
   /** Overrides the protocol's default options for all nodes. */

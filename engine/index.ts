@@ -43,6 +43,7 @@ export {
   type RequestName,
   type RequestRef,
   type Session,
+  type Signed,
   type Shape,
   type TimerName,
   type VolatileOf,
@@ -144,6 +145,7 @@ export {
 } from './trace/file.js';
 export { applyChanges } from './trace/apply-changes.js';
 export { formatPath } from './trace/changes.js';
+export { digestOf } from './byzantine/signatures.js';
 export { clone } from './content/clone.js';
 export { fromJson, toJson } from './content/plain.js';
 export { happenedBefore, vectorClocks, type VectorClock } from './trace/vector-clock.js';

@@ -56,6 +56,8 @@ export interface RunResult {
    * by clients.
    */
   readonly hasMajority: boolean;
+  /** The nodes that had a twin or lied, followed by the twins that ran, such as `n1'`. Absent if there are none. */
+  readonly byzantine?: readonly string[];
   /** With `clients.warmUp`, the number of its requests, and of those that were served before the workload started. */
   readonly warmUp?: { readonly requests: number; readonly served: number };
   /** The outcome of the final reads, if the run has reached them. */

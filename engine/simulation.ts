@@ -29,6 +29,7 @@ import { System } from './system.js';
 import type { Micros } from './time.js';
 import type { TraceLog } from './trace/log.js';
 import type { Ending, Violation } from './trace/record.js';
+import { STATUS } from './nodes/nodes.js';
 
 /** A position in a run: after a number of events, or after all events up to a time. */
 export type RunPosition = { readonly event: number } | { readonly time: Micros };
@@ -169,13 +170,22 @@ export class Simulation {
   }
 
   /**
+   * The interventions before the current position.
+   *
+   * @internal
+   */
+  get madeInterventions(): readonly Intervention[] {
+    return this.interventions.slice(0, this.driver.made);
+  }
+
+  /**
    * The interventions that have had an effect so far.
    *
    * @internal
    */
   get effectiveInterventions(): readonly Intervention[] {
-    const { made, unused } = this.driver;
-    return this.interventions.slice(0, made).filter((one) => unused.every(({ intervention }) => intervention !== one));
+    const { unused } = this.driver;
+    return this.madeInterventions.filter((one) => unused.every(({ intervention }) => intervention !== one));
   }
 
   /** The current branch, or null if the run is not live. */
@@ -288,7 +298,7 @@ export class Simulation {
 
   private finish(isComplete: boolean): RunResult {
     const { driver, planned } = this;
-    const { kernel, clients, faults, invariants, finalPhase } = this.system;
+    const { kernel, nodes, clients, faults, invariants, finalPhase } = this.system;
     const { ending, message } = driver.loop;
     const hasFinalChecks = isComplete && ending === 'finished';
     // A final phase makes these checks when it begins.
@@ -302,6 +312,8 @@ export class Simulation {
       .slice(driver.made)
       .map((intervention) => ({ intervention, why: 'the run ended before this point' }));
     const { history } = clients;
+    const hasRun = (node: number): boolean => !nodes.isTwin(node) || nodes.status[node] !== STATUS.unborn;
+    const byzantine = nodes.ids.filter((_, node) => nodes.byzantine[node] === 1 && hasRun(node));
     const latencies = clients.seen.latencies(history);
     return {
       ending: kernel.recorder.violations.length > 0 ? 'violation' : ending!,
@@ -320,6 +332,7 @@ export class Simulation {
       operations: clients.seen.asked,
       quietSince: faults.quietSince,
       hasMajority: hasReachableMajority(kernel),
+      ...(byzantine.length > 0 && { byzantine }),
       ...(clients.warmUp && { warmUp: { ...clients.warmUp.progress } }),
       ...(finalPhase?.result && { finalPhase: { ...finalPhase.result } }),
       marks: kernel.recorder.marks,

@@ -32,6 +32,8 @@ import type { Runtime } from './protocol/runtime.js';
 import type { Plain } from './protocol/shape.js';
 import { US_PER_MS, type Micros } from './time.js';
 import { NONE } from './trace/log.js';
+import { TwinSender } from './byzantine/twin-sender.js';
+import { checkMayBeByzantine } from './byzantine/twins.js';
 
 const NO_CLIENTS: ClientsConfig = { count: 0, operations: [] };
 const RETRANSMIT: Micros = 200 * US_PER_MS;
@@ -71,13 +73,15 @@ export class System {
     const types = new Interner();
     const timerNames = new Interner();
     const { nodes, runtimes, versions } = setUpNodes(config, types, timerNames);
+    const hasTwins = nodes.count > nodes.originals;
+    if (hasTwins) checkMayBeByzantine(config.protocol);
     this.nodes = nodes;
     this.runtimes = runtimes;
     const clientNames = Array.from({ length: clientCount(config) }, (_, i) => `c${i + 1}`);
     const zones = config.zones ?? {};
     this.kernel = new Kernel(config, this.nodes, clientNames, types, timerNames, this.networkOptions(clientNames));
     const { kernel } = this;
-    this.sender = new MessageSender(kernel);
+    this.sender = hasTwins ? new TwinSender(kernel) : new MessageSender(kernel);
     this.timers = new NodeTimers(kernel);
     const { sender, timers } = this;
     const hooks = new PostStepHooks(kernel);
@@ -103,7 +107,7 @@ export class System {
     // Schedule this first, so that the nodes are running before any fault or client operation at time 0.
     kernel.call(0, 0, CALL.startAll, NONE, () => {
       this.invariants.begin();
-      this.lifecycle.startAll(new Set(config.standby ?? []));
+      this.lifecycle.startAll(new Set(config.standby ?? []), this.faults.initial);
     });
     this.world = new TableWorld(this.nodes, () => kernel.now);
     this.setClocks();
@@ -153,6 +157,7 @@ export class System {
       arePeers: (from, to) =>
         from < count && to < count && (protocol.system === undefined || groups.of(from) === groups.of(to)),
       endpoints: this.nodes.count + clients.length,
+      originalOf: count > this.nodes.originals ? (endpoint) => this.nodes.originalOf(endpoint) : undefined,
     };
   }
 }

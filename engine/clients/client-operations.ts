@@ -14,6 +14,7 @@ import { NOT_TAKEN, TIMED_OUT } from './operation-ledger.js';
 import { completionOf, isRecord, keyOf, valueOf } from './operation-value.js';
 import type { Route } from './script-route.js';
 import type { Operation, RequestGenerator } from './workload.js';
+import { ReplyVotes } from '../byzantine/reply-votes.js';
 
 /** Opens and completes operations, and reports them to the history, the workload and the boundaries of parts. */
 export class ClientOperations {
@@ -30,6 +31,10 @@ export class ClientOperations {
   begin(index: ClientIndex, process: number, operation: Operation, route: Route): OpenOperation {
     const client = this.pool.clients[index]!;
     const args = this.workload.argumentsOf(operation, client.name);
+    const { groups, runtimes, members } = this.kernel.nodes;
+    const group = route.group === NONE ? groups.ofClient(index) : route.group;
+    const first = groups.range(group)[0];
+    const quorum = runtimes[first]!.protocol.replyQuorum?.(members[first]!.length);
     const open: OpenOperation = {
       client: index,
       process,
@@ -41,7 +46,8 @@ export class ClientOperations {
       startedAt: this.kernel.now,
       deadline: this.kernel.now + this.pool.phase.timeout,
       route,
-      group: route.group === NONE ? this.kernel.nodes.groups.ofClient(index) : route.group,
+      group,
+      votes: quorum === undefined ? null : new ReplyVotes(quorum),
       boundaryCall: null,
       beside: process !== client.process,
       attempt: 0,
@@ -74,10 +80,10 @@ export class ClientOperations {
   /**
    * Returns the request's idempotency key (session and sequence number). Requests within a session must be sequential,
    * so if a client has two operations open at once, the later one gets a separate session. A client that does not retry
-   * sends no key.
+   * sends no key, unless the protocol has a `replyQuorum`.
    */
   session(open: OpenOperation, client: Client): Session | null {
-    if (this.config.retry !== true) return null;
+    if (this.config.retry !== true && open.votes === null) return null;
     return { client: open.beside ? `${client.name}/${open.process}` : client.name, sequence: open.sequence };
   }
 

@@ -19,6 +19,7 @@ import { formatRef, parseRef, REDIRECT_PAUSE } from './request-ref.js';
 import { BY_POLICY, type Route } from './script-route.js';
 import type { Operation } from './workload.js';
 import type { SetupPhase } from './setup-phase.js';
+import { signAs } from '../byzantine/signatures.js';
 
 const ATTEMPT_TIMEOUT: Micros = 200_000;
 
@@ -60,13 +61,19 @@ export class ClientRequests {
     const session = this.operations.session(open, client);
     const ref = formatRef(client.name, open.sequence, open.attempt);
     const taped = kernel.walker.tape?.length ?? NONE;
+    const fields = { ref, name: request, args, session };
+    const signed = open.votes && signAs(client.name, { ...fields, ref: formatRef(client.name, open.sequence, 1) });
     const body = withArgumentErrors(() =>
-      kernel.copy({ ref, name: request, args, session }, request, () => `the request ${request}`),
+      kernel.copy(signed === null ? fields : { ...fields, signed }, request, () => `the request ${request}`),
     );
     const endpoint = kernel.nodes.count + open.client;
     if (kernel.os === null || nodeKindOf(kernel.nodes.runtimes[open.asked]!.protocol).client === undefined) {
       const type = kernel.types.prefixed(REQUEST_PREFIX, request);
       this.sender.send(endpoint, open.asked, type, body, taped, ref.length + 16, cause);
+      if (open.votes !== null) {
+        for (const peer of kernel.nodes.peersOf(open.asked))
+          this.sender.send(endpoint, kernel.nodes.index(peer), type, body, taped, ref.length + 16, cause);
+      }
     } else {
       const complete = (outcome: CallOutcome): void => this.completeLater(open, ref, outcome);
       const target = kernel.endpointName(open.asked);
@@ -97,7 +104,7 @@ export class ClientRequests {
     const { ref } = body as { readonly ref: string };
     const [sequence, attempt] = parseRef(ref);
     const open = client.open.get(sequence);
-    if (open === undefined) return;
+    if (open === undefined || open.votes?.add(from, type, body) === false) return;
     // A refused connection has a definite outcome, but it is not an answer from the server.
     const { reason: refusal } = type === 'reply:fail' && from === NONE ? (body as { readonly reason?: string }) : {};
     if (refusal?.includes('ECONNREFUSED') === true) this.seen.ledger.unanswered(open);
@@ -106,7 +113,7 @@ export class ClientRequests {
     if (type === 'reply:ok') {
       client.leader = from;
       this.operations.succeed(open, (body as { readonly result: Plain }).result, from, event);
-    } else if (attempt === open.attempt && open.waiting) {
+    } else if ((attempt === open.attempt || open.votes !== null) && open.waiting) {
       open.waiting = false;
       if (type === 'reply:fail') {
         const reason = (body as { readonly reason: string }).reason;

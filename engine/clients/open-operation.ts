@@ -5,6 +5,7 @@ import type { Plain } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import type { Route } from './script-route.js';
 import type { Operation } from './workload.js';
+import type { ReplyVotes } from '../byzantine/reply-votes.js';
 
 /** An operation that has been invoked and has not completed. */
 export interface OpenOperation {
@@ -26,6 +27,8 @@ export interface OpenOperation {
   boundaryCall: BoundaryCall | null;
   /** True if the operation was issued while the same client had another one open. */
   readonly beside: boolean;
+  /** Set if the protocol has a `replyQuorum`. */
+  readonly votes: ReplyVotes | null;
   attempt: number;
   /** The number of attempts with an unknown outcome. Any of them may have taken effect, or may do so later. */
   unknownAttempts: number;

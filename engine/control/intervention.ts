@@ -30,6 +30,8 @@ export type HandAction =
   | { readonly do: 'lose'; readonly message: string }
   /** Duplicates the message. The copy arrives right after the original. */
   | { readonly do: 'double'; readonly message: string }
+  /** Changes values in the message, by paths such as `entries.0.term`. Its sender is Byzantine from then on. */
+  | { readonly do: 'lie'; readonly message: string; readonly set: Readonly<Record<string, Plain>> }
   /** Delays the message until the given time. */
   | { readonly do: 'delay'; readonly message: string; readonly until: Micros }
   /**

@@ -6,6 +6,11 @@ import { NONE } from '../trace/log.js';
 import type { HandAction, Intervention } from './intervention.js';
 import { nodeIndex } from './inspection.js';
 import { isStale, messagesInFlight, type MessageInFlight } from './messages-in-flight.js';
+import { falsify } from '../byzantine/falsify.js';
+import { checkMayBeByzantine } from '../byzantine/twins.js';
+import { formatValue } from '../content/format-plain.js';
+import type { Plain } from '../protocol/shape.js';
+import { digestOf } from '../byzantine/signatures.js';
 
 /**
  * The maximum number of timers that one tick may fire. It prevents an endless loop if a timer restarts itself with no
@@ -60,6 +65,8 @@ export class ManualActions {
         return this.withMessage(action.message, (message) => this.lose(message));
       case 'double':
         return this.withMessage(action.message, (message) => this.double(message));
+      case 'lie':
+        return this.withMessage(action.message, (message) => this.lie(message, action.set));
       case 'delay':
         return this.withMessage(action.message, (message) => this.delay(message, action.until));
       default:
@@ -191,6 +198,24 @@ export class ManualActions {
     if (message.entry === null || message.time === null) return heldByFaultReason(message);
     this.record(message, 'is doubled');
     this.system.sender.double(message.entry, message.time);
+    return null;
+  }
+
+  private lie(message: MessageInFlight, changes: Readonly<Record<string, Plain>>): string | null {
+    const { kernel, nodes, faults, config } = this.system;
+    const { name, from, to, entry, cause } = message;
+    checkMayBeByzantine(config.protocol);
+    if (from >= nodes.count) throw new UsageError('lie', `${name} comes from a client, and only nodes can lie`);
+    if (entry === null) return heldByFaultReason(message);
+    const liar = nodes.originalOf(from);
+    const body = falsify(message.body, changes, nodes.ids[liar]!);
+    if (digestOf(body) === digestOf(message.body)) return `${name} already has these values`;
+    nodes.byzantine[liar] = 1;
+    const claims = Object.entries(changes).map(([path, value]) => `${path} is ${formatValue(value)}`);
+    faults.recordManualAction(`${nodes.ids[liar]} lies in ${name} that ${claims.join(' and ')}`, [liar], 'byzantine');
+    kernel.pending.body[entry] = kernel.copy(body, 'lie', () => 'a lie');
+    const ids = { from, to, type: kernel.pending.subjectOf(entry), message: message.number };
+    kernel.recorder.recordCorrupt(ids, cause, body, 'lie');
     return null;
   }
 

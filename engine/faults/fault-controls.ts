@@ -6,6 +6,8 @@ import type { StartReason } from '../protocol/node.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Distribution } from '../random/distribution.js';
 import type { Micros } from '../time.js';
+import type { Plain } from '../protocol/shape.js';
+import type { NodeSelector } from './node-selector.js';
 
 /** A function that ends an injected fault, or null if there is nothing to undo. */
 export type EndFault = ((event: EventId) => void) | null;
@@ -20,6 +22,9 @@ export interface FaultControls {
   readonly clocks: Pick<Clocks, 'jump' | 'driftOf'>;
   readonly links: Links;
   readonly layers: FaultLayers;
+  readonly twins: TwinControls;
+  /** Returns the endpoints in a field of a node fault, whose selector the driver has already replaced by names. */
+  readonly select: (names: NodeSelector) => readonly Endpoint[];
   /** The protocol versions that a node can be upgraded to. */
   readonly versions: Readonly<Record<string, Runtime>>;
   /** Sets the drift of a node's clock, and reschedules its timers. */
@@ -51,6 +56,17 @@ interface LifecycleControls {
     restart(node: Endpoint, reason: StartReason, cause: EventId): void;
   };
   connectionsChanged(cause: EventId): void;
+}
+
+/** The ways in which a new twin differs from its original. */
+export type TwinStart = { readonly amnesia?: boolean; readonly options?: Readonly<Record<string, Plain>> };
+
+/** `peers` are the endpoints that talk to the twin instead of the original, or null if all talk to both. */
+export interface TwinControls {
+  /** Starts a node's twin. A twin that is already running continues, unless the new one must differ. */
+  start(node: Endpoint, peers: ReadonlySet<Endpoint> | null, how: TwinStart, event: EventId): void;
+  divide(node: Endpoint, peers: ReadonlySet<Endpoint> | null): void;
+  stop(node: Endpoint, event: EventId): void;
 }
 
 export type DiskDamage = 'corrupt' | 'misdirected' | 'unreadable';

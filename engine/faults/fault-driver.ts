@@ -21,6 +21,8 @@ import { openConnections } from './open-connections.js';
 import { ascending, resolveTarget, type TargetContext } from './resolve-target.js';
 import { Survival } from './survival.js';
 import { Triggers, type Fired } from './triggers.js';
+import { Twins } from '../byzantine/twins.js';
+import type { FaultFamily } from './fault-model.js';
 
 /** One attempt to inject a fault. */
 interface Injection {
@@ -82,6 +84,8 @@ export class FaultDriver {
   /** The functions with which `heal` ends the active injections, by id. */
   private readonly healers = new Map<number, () => void>();
   private healedAt: Micros = Infinity;
+  /** The injections that precede the nodes' `onStart`. */
+  readonly initial: (() => void)[] = [];
 
   constructor(
     private readonly kernel: Kernel,
@@ -99,6 +103,8 @@ export class FaultDriver {
       clocks,
       links: network.links,
       layers: new FaultLayers(),
+      twins: new Twins(kernel, lifecycle, timers),
+      select: (names) => resolveTarget(names, this.context('', NONE, NONE)),
       versions: options.versions,
       setDrift(node, ppm) {
         const old = clocks.driftOf(node);
@@ -187,9 +193,10 @@ export class FaultDriver {
     const times = fault.times ?? 1;
     const first = Math.max(fault.at ?? 0, this.kernel.setupEnd) + (fault.after ?? 0);
     for (let i = 0; i < times; i++) {
-      this.begins(first + i * (fault.every ?? 0), 0, () =>
-        this.inject({ fault, number, event: 0, subject: NONE, peer: NONE }),
-      );
+      const at = first + i * (fault.every ?? 0);
+      const injection = (): void => this.inject({ fault, number, event: 0, subject: NONE, peer: NONE });
+      if (at === 0 && kindOf(fault).precedesStart === true) this.initial.push(injection);
+      else this.begins(at, 0, injection);
     }
   }
 
@@ -211,8 +218,8 @@ export class FaultDriver {
   }
 
   /** Records a manual action that is not a fault, such as delivering a message. */
-  recordManualAction(manual: string, endpoints: readonly Endpoint[]): void {
-    const note = { fault: ++this.injections, family: 'link', nodes: this.names(ascending(endpoints)), manual };
+  recordManualAction(manual: string, endpoints: readonly Endpoint[], family: FaultFamily = 'link'): void {
+    const note = { fault: ++this.injections, family, nodes: this.names(ascending(endpoints)), manual };
     this.lastChange = this.kernel.now;
     this.periods.end(note.fault, this.kernel.now);
     this.kernel.recorder.recordFault('begin', 0, `by hand: ${manual}`, note);
@@ -290,7 +297,9 @@ export class FaultDriver {
   }
 
   private prepareOnNodes(kind: NodeFaultKind, injection: Injection): PreparedFault | Skipped {
-    const { fault, cause, context, keepsMajority } = injection;
+    const { cause, context, keepsMajority } = injection;
+    const selected = this.selectedBy(kind, injection);
+    const fault = selected === undefined ? injection.fault : ({ ...injection.fault, ...selected } as Fault);
     const { whom: target } = fault as { readonly whom: NodeSelector };
     const asked = this.nodesOf(target, context);
     const skip = (sentence: string): EventId =>
@@ -308,7 +317,7 @@ export class FaultDriver {
     return {
       sentence: sentenceOf(names),
       endpoints: nodes,
-      resolved: { whom: selectorOf(names) },
+      resolved: { whom: selectorOf(names), ...selected },
       begin(event, controls, prolong) {
         const ends = nodes.map((node) => kind.begin(fault, node, event, controls, prolong));
         return ends.every((end) => end === null) ? null : (ended) => ends.forEach((end) => end?.(ended));
@@ -316,11 +325,23 @@ export class FaultDriver {
     };
   }
 
+  /** Returns the kind's own fields that hold selectors, with names in their place. */
+  private selectedBy({ fields }: NodeFaultKind, { fault, context }: Injection): object | undefined {
+    let selected: object | undefined;
+    for (const key in fields) {
+      const selector = fault[key as keyof Fault] as NodeSelector | undefined;
+      if (fields[key]!.type === 'selector' && selector !== undefined)
+        selected = { ...selected, [key]: this.names(resolveTarget(selector, context)) };
+    }
+    return selected;
+  }
+
   private prepareOnNetwork(kind: NetworkFaultKind, injection: Injection): PreparedFault | Skipped {
     const { fault, cause, context, keepsMajority } = injection;
     const prepared = kind.prepare(fault, {
       select: (target) => resolveTarget(target, context),
       nameOf: (endpoint) => this.kernel.endpointName(endpoint),
+      originalOf: (endpoint) => context.nodes.originalOf(endpoint),
       choices: context.choices,
       scope: context.scope,
       hasMessage: injection.message !== undefined,
@@ -360,7 +381,7 @@ export class FaultDriver {
   }
 
   private nodesOf(target: NodeSelector, context: TargetContext): Endpoint[] {
-    return resolveTarget(target, context).filter((index) => index < this.kernel.nodes.count);
+    return resolveTarget(target, context).filter((index) => index < context.nodes.count && context.nodes.exists(index));
   }
 
   private names(indices: readonly number[]): string[] {

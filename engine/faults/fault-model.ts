@@ -1,3 +1,5 @@
+import { UsageError } from '../errors.js';
+
 /** The families of related faults. Swarm testing enables or disables each family as a whole. */
 export const FAULT_FAMILIES = [
   'crash',
@@ -9,6 +11,7 @@ export const FAULT_FAMILIES = [
   'membership',
   'shutdown',
   'failover',
+  'byzantine',
 ] as const;
 /** A group of related fault kinds. For example, `crash` covers both `crash` and `restart`. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
@@ -17,7 +20,7 @@ export type FaultFamily = (typeof FAULT_FAMILIES)[number];
  * The faults that a protocol is designed to tolerate. Fuzzing injects no others, unless the scenario's `swarm` field
  * asks for them. For example, three-phase commit assumes a reliable network, so it declares `{ families: ['crash'] }`.
  */
-export interface FaultModel {
+export interface FaultModel<Options = unknown> {
   /** The tolerated fault families. Default: `crash`, `pause`, `partition`, `link` and `clock`. */
   readonly families?: readonly FaultFamily[];
   /** False if the network must not duplicate messages. Default true. */
@@ -30,7 +33,7 @@ export interface FaultModel {
   /**
    * Whether the protocol keeps serving requests while a minority of its nodes stays down for good. The default is true
    * if the scenario gives `nodes` as a number. It is false if the nodes have names, because named nodes often have
-   * different jobs.
+   * different jobs, and if the model declares `byzantine`, because such a protocol needs more than a majority.
    */
   readonly permanent?: boolean;
   /**
@@ -38,4 +41,18 @@ export interface FaultModel {
    * may crash such a node is then `survivable`. Default false.
    */
   readonly survivable?: boolean;
+  /**
+   * Returns how many of `nodes` may be Byzantine, such as `Math.floor((nodes - 1) / 3)`. Fuzzing gives twins to at most
+   * this many nodes. Default: none.
+   */
+  byzantine?(nodes: number, options: Options): number;
+}
+
+/** @throws UsageError if the model's declaration is invalid */
+export function byzantineTolerance(model: FaultModel | undefined, nodes: number, options: object): number {
+  if (model?.byzantine === undefined) return 0;
+  const count = typeof model.byzantine === 'function' ? model.byzantine(nodes, options) : Number.NaN;
+  if (count >= 0) return Math.floor(count);
+  const expected = 'a function that returns a number ≥ 0, such as (nodes) => Math.floor((nodes - 1) / 3)';
+  throw new UsageError('fault-model', `faultModel.byzantine: expected ${expected}, got ${model.byzantine.toString()}`);
 }

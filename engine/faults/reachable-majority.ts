@@ -1,6 +1,7 @@
 import type { Kernel } from '../kernel/kernel.js';
 import type { Endpoint } from '../kernel/numbers.js';
 import { STATUS } from '../nodes/nodes.js';
+import { byzantineTolerance } from './fault-model.js';
 
 /**
  * True if the active faults leave a majority that clients can reach. In a system with several groups, it is enough for
@@ -24,8 +25,11 @@ function hasMajorityIn(kernel: Kernel, from: Endpoint, to: Endpoint): boolean {
   const initialMembers = all.filter((node) => !standby.has(nodes.ids[node]!));
   const present = all.filter((node) => nodes.status[node] === STATUS.up || nodes.status[node] === STATUS.down);
   // A stopped node still counts as a member, unless a standby node has replaced it.
-  const majority = Math.floor(Math.max(initialMembers.length, present.length) / 2) + 1;
-  const running = present.filter((node) => isSparedByFaults(kernel, node));
+  const members = Math.max(initialMembers.length, present.length);
+  // Byzantine quorums must overlap in f + 1 nodes, and cannot count on a Byzantine node.
+  const f = byzantineTolerance(nodes.runtimes[from]!.protocol.faultModel, members, nodes.options[from]!);
+  const majority = Math.floor((members + f) / 2) + 1;
+  const running = present.filter((node) => nodes.byzantine[node] === 0 && isSparedByFaults(kernel, node));
   if (running.length < majority) return false;
   const connected = (a: Endpoint, b: Endpoint): boolean => network.links.delivers(a, b) && network.links.delivers(b, a);
   const hasClient = (node: Endpoint): boolean =>

@@ -71,11 +71,11 @@ function named(name: string, context: TargetContext): number[] {
   if (Object.hasOwn(context.zones, name)) return zone(name, context);
   const [part, role] = splitQualified(name);
   if (part !== undefined && Object.hasOwn(context.zones, part)) return inRole(role, context, zone(part, context));
-  if (/^[a-z]\d+$/.test(name)) {
+  if (/^[a-z]\d+$|'$/.test(name)) {
     throw new UsageError(
       'unknown-node',
       `unknown node or client ${JSON.stringify(name)}`,
-      `nodes: ${range(nodes.ids)}`,
+      `nodes: ${range(nodes.ids.slice(0, nodes.originals))}`,
     );
   }
   return inRole(name, context);
@@ -86,7 +86,7 @@ function range(ids: readonly string[]): string {
 }
 
 function all({ nodes }: TargetContext): number[] {
-  return nodes.withoutServices(nodes.ids.map((_, i) => i));
+  return nodes.withoutServices(nodes.ids.slice(0, nodes.originals).map((_, i) => i));
 }
 
 function running(context: TargetContext): number[] {

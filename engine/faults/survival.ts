@@ -41,8 +41,8 @@ export class Survival {
     const clusters = this.clusters();
     const allowed: number[] = [];
     for (const node of nodes) {
-      const cluster = clusters.find((members) => members.includes(node))!;
-      if (impaired.has(node) || spareNodes(cluster, impaired) > 0) {
+      const cluster = clusters.find((members) => members.includes(node));
+      if (cluster === undefined || impaired.has(node) || spareNodes(cluster, impaired) > 0) {
         impaired.add(node);
         allowed.push(node);
       }

@@ -96,7 +96,7 @@ export class Recorder {
 
   // Node lifecycle.
 
-  recordStart(node: Endpoint, cause: EventId, reason: StartReason, damage: readonly Damage[]): EventId {
+  recordStart(node: Endpoint, cause: EventId, reason: StartReason | 'twin', damage: readonly Damage[]): EventId {
     const body = damage.length === 0 ? undefined : (damage as unknown as Plain);
     return this.add(KIND.start, node, cause, { body, why: this.types.index(reason) });
   }
@@ -149,8 +149,9 @@ export class Recorder {
   }
 
   /** @param body the message content as the receiver will get it */
-  recordCorrupt({ from, to, type, message }: MessageIds, cause: EventId, body: Plain): number {
-    return this.add(KIND.corrupt, from, cause, { peer: to, message, name: type, body });
+  recordCorrupt({ from, to, type, message }: MessageIds, cause: EventId, body: Plain, reason?: 'lie'): number {
+    const why = reason === undefined ? NONE : this.types.index(reason);
+    return this.add(KIND.corrupt, from, cause, { peer: to, message, name: type, body, why });
   }
 
   /**

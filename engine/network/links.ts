@@ -105,6 +105,8 @@ export interface NetworkOptions {
    */
   readonly arePeers: (from: Endpoint, to: Endpoint) => boolean;
   readonly endpoints: number;
+  /** Set if the run may have twins. A rule for a node also applies to its twin. */
+  readonly originalOf?: ((endpoint: Endpoint) => Endpoint) | undefined;
 }
 
 /** Returns the name of an endpoint or a message type, for use in the names of random streams. */
@@ -374,10 +376,12 @@ export class Links {
   /** Merges the matching rules. For each field, the last rule that sets it wins. */
   private ruleFor(link: Pick<Link, 'from' | 'to'>, type: string | undefined, base = type): LinkRule {
     const merged: LinkRule = {};
+    const from = this.options.originalOf?.(link.from) ?? link.from;
+    const to = this.options.originalOf?.(link.to) ?? link.to;
     for (const rules of [this.baseRules, this.addedRules]) {
       for (const scoped of rules) {
-        if (scoped.from !== undefined && !scoped.from.has(link.from)) continue;
-        if (scoped.to !== undefined && !scoped.to.has(link.to)) continue;
+        if (scoped.from !== undefined && !scoped.from.has(link.from) && !scoped.from.has(from)) continue;
+        if (scoped.to !== undefined && !scoped.to.has(link.to) && !scoped.to.has(to)) continue;
         if (scoped.types !== undefined && !includesType(scoped.types, type) && !includesType(scoped.types, base))
           continue;
         Object.assign(merged, scoped.rule);

@@ -100,7 +100,7 @@ export class MessageReceiver {
     if (this.kernel.cpus !== null && this.passToCpu(entry, to)) return;
     const from = pending.peerOf(entry);
     const event = this.recordArrival(entry);
-    this.steps.run(to, event, handler, body, from < nodes.count ? nodes.ids[from] : this.clientName(from), type);
+    this.steps.run(to, event, handler, body, from < nodes.count ? nodes.identities[from] : this.clientName(from), type);
   }
 
   /** Postpones a request until the node's CPU has done its work. Returns false if the message needs no CPU time. */
@@ -130,7 +130,7 @@ export class MessageReceiver {
     const type = types.text(pending.subjectOf(entry));
     const from = pending.peerOf(entry);
     const body = pending.body[entry] as Plain;
-    this.toCaller(to, type, body, from, this.recordArrival(entry));
+    this.toCaller(to, type, body, this.kernel.nodes.originalOf(from), this.recordArrival(entry));
   }
 
   /** Records the delivery and removes the message from the pending events. */

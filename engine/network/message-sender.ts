@@ -39,7 +39,7 @@ export class MessageSender {
   private sent: Map<string, number> | null;
   private onScheduled: ((entry: PendingIndex, time: Micros) => void) | null = null;
 
-  constructor(private readonly kernel: Kernel) {
+  constructor(protected readonly kernel: Kernel) {
     this.sent = kernel.countsMessages ? new Map() : null;
   }
 

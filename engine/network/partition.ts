@@ -41,13 +41,23 @@ export interface InjectionContext {
   /** Returns the endpoints that a selector matches now, in ascending order. */
   readonly select: (target: NodeSelector) => readonly Endpoint[];
   readonly nameOf: NameOf;
+  readonly originalOf: (endpoint: Endpoint) => Endpoint;
   readonly choices: Choices;
   /** The scope of the injection's random choices. */
   readonly scope: string;
 }
 
-/** Builds a partition by resolving the shape's selectors now. */
+/** Builds a partition by resolving the shape's selectors now. A twin that it does not name is on its original's side. */
 export function makePartition(shape: PartitionShape, name: string, context: InjectionContext): Partition {
+  const partition = ofShape(shape, name, context);
+  const placed = (endpoint: Endpoint): Endpoint => {
+    const original = context.originalOf(endpoint);
+    return original === endpoint || partition.groups.some((group) => group.includes(endpoint)) ? endpoint : original;
+  };
+  return { ...partition, blocks: (from, to) => partition.blocks(placed(from), placed(to)) };
+}
+
+function ofShape(shape: PartitionShape, name: string, context: InjectionContext): Partition {
   const { select, nameOf } = context;
   const all = select('all');
   const others = (inside: readonly number[]): number[] => all.filter((index) => !inside.includes(index));

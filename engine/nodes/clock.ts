@@ -134,6 +134,12 @@ export class Clocks {
     this.anchorLocal[node]! -= reading;
   }
 
+  /** Gives a twin the clocks of its original, whose readings are in the state that it inherits. */
+  copy(from: Endpoint, to: Endpoint): void {
+    for (const column of [this.made, this.ppm, this.anchorTrue, this.anchorLocal, this.wallOffset])
+      column[to] = column[from]!;
+  }
+
   /** Advances both clocks of a node. */
   advance(node: Endpoint, by: Micros): void {
     if (this.made[node] === 0) this.make(node);

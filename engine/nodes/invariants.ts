@@ -141,7 +141,7 @@ export class Invariants implements Restorable {
   whileDown(node: Endpoint, event: EventId, syncedChanged: boolean): void {
     const { nodes, recorder } = this.kernel;
     const hasState = nodes.status[node] !== STATUS.unborn && nodes.durables[node] !== undefined;
-    if (!this.any || recorder.stopping || !hasState) return;
+    if (!this.any || recorder.stopping || !hasState || nodes.byzantine[node] === 1) return;
     const group = this.groupOf(node);
     for (const { invariant, family, notes } of group.checked) {
       const isFirstOfFamily = notes || invariant.note === undefined;
@@ -158,7 +158,7 @@ export class Invariants implements Restorable {
     const members = group.checked.filter((checked) => checked.family === family);
     const active = members.filter(({ broken, disabled }) => !broken && disabled === null);
     const { invariant: owner, title } = members[0]!;
-    if (active.length === 0 || owner.whileDown === false) return;
+    if (active.length === 0 || owner.whileDown === false || nodes.byzantine[node] === 1) return;
     if (owner.whileDown === true) return void this.check(node, event, 0, family);
     const memory = group.memories[group.checked.indexOf(members[0]!)];
     const call = (view: NodeView<object>): unknown[] => {
@@ -249,11 +249,13 @@ export class Invariants implements Restorable {
     const { checked: all, memories, world } = this.groupOf(node);
     const view = nodes.view(node);
     const before = code.enter(0);
+    const isByzantine = nodes.byzantine[node] === 1;
     let allReads = 0;
     for (let i = 0; i < all.length; i++) {
       const checked = all[i]!;
       const { family } = checked;
       if ((family.reads & reads) !== reads || (only !== undefined && family !== only)) continue;
+      if (isByzantine && checked.invariant.seesByzantine !== true) continue;
       const isSkipped = checked.broken || checked.disabled !== null;
       if (isSkipped && !checked.notes) continue;
       nodes.reads = 0;
@@ -322,10 +324,12 @@ export class Invariants implements Restorable {
    */
   notChecked(isFinished: boolean): NotChecked[] {
     if (this.kernel.recorder.violations.length === 0) this.reportLimits();
+    const noneHonest = this.kernel.nodes.byzantine.includes(0) ? null : 'no node remained honest';
     return this.all.flatMap((checked) => {
       if (checked.broken) return [];
       const isCutOff = !isFinished && checked.invariant.atEnd !== undefined;
-      const reason = checked.disabled ?? (isCutOff ? 'the run stopped before its final check' : this.vacuity(checked));
+      const reason =
+        checked.disabled ?? noneHonest ?? (isCutOff ? 'the run stopped before its final check' : this.vacuity(checked));
       return reason === null ? [] : [{ check: checked.invariant.name, reason }];
     });
   }

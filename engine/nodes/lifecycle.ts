@@ -28,6 +28,8 @@ const FIRST: Start = { reason: 'first', damage: [] };
 export class Lifecycle {
   /** True if any node is slow, in which case `stepped` must be called after every step. */
   slows = false;
+  /** True while the nodes of a new run are up, but none has run its `onStart`. */
+  isBooting = false;
   readonly syncs: DiskSyncs;
   readonly shutdowns: Shutdowns;
   private readonly nodes: NodeTable;
@@ -62,10 +64,14 @@ export class Lifecycle {
   }
 
   /** Starts all nodes except the standby ones. Every node is up before any `onStart` handler runs. */
-  startAll(standby: ReadonlySet<string>): void {
+  startAll(standby: ReadonlySet<string>, initialFaults: readonly (() => void)[]): void {
     const { nodes, kernel } = this;
     const events = new Int32Array(nodes.count);
-    for (let i = 0; i < nodes.count; i++) if (!standby.has(nodes.ids[i]!)) events[i] = this.boot(i, FIRST, 0);
+    for (let i = 0; i < nodes.originals; i++) if (!standby.has(nodes.ids[i]!)) events[i] = this.boot(i, FIRST, 0);
+    this.isBooting = true;
+    for (const inject of initialFaults) inject();
+    this.isBooting = false;
+    for (const node of nodes.twinned.keys()) events[nodes.twinOf(node)] = this.boot(nodes.twinOf(node), FIRST, 0);
     for (let i = 0; i < nodes.count && !kernel.recorder.stopping; i++) {
       // Skip a node that a fault has crashed in the meantime.
       if (events[i] !== 0 && nodes.isUp(i) && nodes.incarnation[i] === 0) this.begin(i, events[i]!, FIRST);
@@ -91,14 +97,24 @@ export class Lifecycle {
     this.start(node, nodes.status[node] === STATUS.unborn ? 'first' : 'restart', cause);
   }
 
+  /** Starts a twin in mid-run. Its first step is `resume`, in place of `onStart`. */
+  startFrom(twin: Endpoint, volatile: object, cause: EventId, resume: () => void): void {
+    const event = this.boot(twin, { reason: 'twin', damage: [] }, cause);
+    this.nodes.volatiles[twin] = volatile;
+    this.steps.run(twin, event, resume, undefined, undefined, this.kernel.types.index('onStart'));
+  }
+
+  /** Gives a node a new disk, by default with the initial state. */
+  install(node: Endpoint, durable = this.made(this.nodes.runtimes[node]!.protocol, 'durable')): void {
+    this.nodes.durables[node] = durable;
+    if (this.disk !== undefined) this.nodes.disks[node] = idleState(new Disk(durable as Durable));
+  }
+
   /** Marks the node as up, without running `onStart`. */
-  private boot(node: Endpoint, { reason, damage }: Start, cause: EventId): number {
+  private boot(node: Endpoint, { reason, damage }: Start | { reason: 'twin'; damage: [] }, cause: EventId): number {
     const { nodes, kernel } = this;
     const { protocol } = nodes.runtimes[node]!;
-    if (nodes.durables[node] === undefined) {
-      nodes.durables[node] = this.made(protocol, 'durable');
-      if (this.disk !== undefined) nodes.disks[node] = idleState(new Disk(nodes.durables[node] as Durable));
-    }
+    if (nodes.durables[node] === undefined) this.install(node);
     nodes.volatiles[node] = this.made(protocol, 'volatile');
     nodes.status[node] = STATUS.up;
     nodes.haltedItself[node] = 0;
@@ -328,7 +344,14 @@ export class Lifecycle {
       if (!nodes.isUp(node)) return;
       const event = kernel.recorder.recordConnection(node, peer, at, what);
       if (handler === undefined) return;
-      this.steps.run(node, event, handler, nodes.ids[peer], undefined, kernel.types.index(`onConnection.${what}`));
+      this.steps.run(
+        node,
+        event,
+        handler,
+        nodes.identities[peer],
+        undefined,
+        kernel.types.index(`onConnection.${what}`),
+      );
     };
     if (handler !== undefined && kernel.held.isHolding && nodes.isUp(node)) kernel.held.add(node, peer, cause, notify);
     else kernel.inTurn(node, cause, notify);

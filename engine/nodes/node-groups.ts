@@ -8,6 +8,7 @@ export interface NodeGroups {
   readonly count: number;
   /** The number of groups over which the clients are spread. */
   readonly clientGroups: number;
+  /** A twin belongs to the group of its original, but is outside its `range`. */
   of(node: Endpoint): number;
   ofClient(client: ClientIndex): number;
   /** Returns the half-open range of a group's node indices. */
@@ -27,7 +28,7 @@ export class EqualGroups implements NodeGroups {
   }
 
   of(node: Endpoint): number {
-    return this.count === 1 ? 0 : Math.floor(node / this.size);
+    return this.count === 1 ? 0 : Math.floor((node % this.nodes) / this.size);
   }
 
   ofClient(client: ClientIndex): number {
@@ -58,7 +59,7 @@ export class PartGroups implements NodeGroups {
   }
 
   of(node: Endpoint): number {
-    return this.groupOf[node]!;
+    return this.groupOf[node % this.groupOf.length]!;
   }
 
   ofClient(): number {

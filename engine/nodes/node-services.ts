@@ -36,6 +36,7 @@ export class NodeServices implements StepHost {
   nodeIndex(id: string, sender: Endpoint): number {
     const { nodes, calls } = this.kernel;
     const index = nodes.index(id);
+    if (index >= nodes.originals) return -1;
     // Parts reach each other only through ports.
     return calls === null || index < 0 || nodes.groups.of(index) === nodes.groups.of(sender) ? index : -1;
   }

@@ -14,6 +14,7 @@ import { nodeId } from '../protocol/shape.js';
 import { EqualGroups, PartGroups, type NodeGroups } from './node-groups.js';
 import { nodeNames } from './node-names.js';
 import { NodeTable } from './nodes.js';
+import { startsTwins } from '../byzantine/twin-names.js';
 
 type Options = SimulationConfig['options'];
 
@@ -37,6 +38,7 @@ export function setUpNodes(config: SimulationConfig, types: Interner, timerNames
     new ProtocolCode(config.host),
     groupsOf(config, ids.length),
     nodeKindOf(protocol).reliableNodes,
+    config.twins === true || startsTwins(config.faults, config.interventions),
   );
   const added = addedRequestsOf(config);
   const prepared = (one: AnyProtocol): Runtime => new Runtime(one, types, timerNames, added);
@@ -58,6 +60,7 @@ export function setUpNodes(config: SimulationConfig, types: Interner, timerNames
     for (const part of protocol.system.parts)
       assign(part.protocol, options && optionsOfPart(part.name, options), part.copies.length);
   }
+  for (const column of [nodes.runtimes, nodes.options, nodes.members]) column.copyWithin(nodes.originals, 0);
   const requests = new Map(Object.keys(protocol.onRequest).map((name) => [name, undefined]));
   const versions = Object.fromEntries(
     Object.entries(config.versions ?? {}).map(([name, version]) => [name, prepared(withForwarding(version, requests))]),
@@ -88,7 +91,7 @@ function setUpGroup(
   const { ids, groups } = nodes;
   const standby = new Set(standbyNames);
   const [from, to] = groups.range(group);
-  const all = groups.count === 1 ? ids : ids.slice(from, to);
+  const all = to - from === ids.length ? ids : ids.slice(from, to);
   const members = standby.size === 0 ? all : all.filter((id) => !standby.has(id));
   for (let i = from; i < to; i++) {
     const id = ids[i]!;

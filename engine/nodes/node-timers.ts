@@ -61,6 +61,12 @@ export class NodeTimers {
     if (key !== undefined) this.timers.forget(slot);
   }
 
+  /** Sets the running timers of a node on its twin. */
+  copy(from: Endpoint, to: Endpoint): void {
+    for (const { name, key, left } of this.runningOn(from))
+      this.set(to, name, Math.max(0, left), this.timers.payload(this.slot(from, name, key)), key);
+  }
+
   /** Cancels all timers of a crashed node. */
   cancelAll(node: Endpoint): void {
     this.timers.cancelAll(node);

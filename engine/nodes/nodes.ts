@@ -9,6 +9,7 @@ import type { Role } from '../protocol/protocol.js';
 import type { NodeId, Plain } from '../protocol/shape.js';
 import type { Runtime } from '../protocol/runtime.js';
 import type { Micros } from '../time.js';
+import { twinName } from '../byzantine/twin-names.js';
 
 export const STATUS = { unborn: 0, up: 1, down: 2, left: 3 } as const;
 /** Bit flags for the reasons why a node defers events: it is paused, or it is slow and still busy. */
@@ -63,9 +64,20 @@ export class NodeTable {
     members: 'items',
     runtimes: 'items',
     ids: 'itself',
+    identities: 'itself',
     reliableNodes: 'itself',
   };
+  /** The number of rows. If the run may have twins, the second half of the rows is reserved for them. */
   readonly count: number;
+  /** The number of nodes without their twins. */
+  readonly originals: number;
+  readonly ids: readonly NodeId[];
+  /** The names that protocols see. They differ from `ids` only for twins. */
+  readonly identities: readonly NodeId[];
+  /** 1 for a twin, and for a node that has had a twin or has lied. */
+  readonly byzantine: Uint8Array;
+  /** The nodes that have a twin now, each with the endpoints that talk to the twin, or null if all talk to both. */
+  readonly twinned = new Map<Endpoint, ReadonlySet<Endpoint> | null>();
   readonly status: Uint8Array;
   readonly paused: Uint8Array;
   /** 1 if the node is down because it called `node.halt`, rather than because of a fault. */
@@ -88,14 +100,19 @@ export class NodeTable {
   private latest = 0;
 
   constructor(
-    readonly ids: readonly NodeId[],
+    names: readonly NodeId[],
     /** Runs protocol code other than handlers. */
     readonly code = new ProtocolCode(),
-    readonly groups: NodeGroups = new EqualGroups(ids.length, ids.length),
+    readonly groups: NodeGroups = new EqualGroups(names.length, names.length),
     /** See `NodeKind.reliableNodes`. */
     private readonly reliableNodes: readonly string[] = [],
+    hasTwins = false,
   ) {
+    const ids = (this.ids = hasTwins ? [...names, ...names.map(twinName)] : names);
+    this.identities = hasTwins ? [...names, ...names] : names;
+    this.originals = names.length;
     this.count = ids.length;
+    this.byzantine = new Uint8Array(this.count).fill(1, names.length);
     this.durables = new Array<object>(this.count);
     this.volatiles = new Array<object>(this.count);
     this.runtimes = new Array<Runtime>(this.count);
@@ -136,6 +153,24 @@ export class NodeTable {
     return (this.latest = index);
   }
 
+  isTwin(endpoint: Endpoint): boolean {
+    return endpoint >= this.originals && endpoint < this.count;
+  }
+
+  twinOf(node: Endpoint): Endpoint {
+    return node + this.originals;
+  }
+
+  /** Returns the original of a twin, and any other endpoint unchanged. */
+  originalOf(endpoint: Endpoint): Endpoint {
+    return this.isTwin(endpoint) ? endpoint - this.originals : endpoint;
+  }
+
+  /** False for the row of a twin while no fault asks for that twin. */
+  exists(endpoint: Endpoint): boolean {
+    return !this.isTwin(endpoint) || this.twinned.has(this.originalOf(endpoint));
+  }
+
   isUp(index: Endpoint): boolean {
     return this.status[index] === STATUS.up;
   }
@@ -150,7 +185,7 @@ export class NodeTable {
   }
 
   peersOf(index: Endpoint): readonly NodeId[] {
-    return (this.peers[index] ??= this.members[index]!.filter((id) => id !== this.ids[index]));
+    return (this.peers[index] ??= this.members[index]!.filter((id) => id !== this.identities[index]));
   }
 
   /** Returns a read-only view of a node. Each node has one view object, which always reflects its current state. */
@@ -172,7 +207,7 @@ class TableView implements NodeView<object> {
     private readonly index: Endpoint,
   ) {}
   get id(): NodeId {
-    return this.table.ids[this.index]!;
+    return this.table.identities[this.index]!;
   }
   get members(): readonly NodeId[] {
     return this.table.members[this.index]!;
@@ -195,7 +230,7 @@ class TableView implements NodeView<object> {
   }
 }
 
-/** The `World` seen by invariants: all nodes that have ever started, optionally limited to one group. */
+/** The `World` seen by invariants: all honest nodes that have ever started, optionally limited to one group. */
 export class TableWorld implements World<object> {
   constructor(
     private readonly table: NodeTable,
@@ -211,7 +246,9 @@ export class TableWorld implements World<object> {
     this.table.reads |= READS.world;
     const views: NodeView<object>[] = [];
     const [from, to] = this.range;
-    for (let i = from; i < to; i++) if (this.table.status[i] !== STATUS.unborn) views.push(this.table.view(i));
+    const { status, byzantine } = this.table;
+    for (let i = from; i < to; i++)
+      if (status[i] !== STATUS.unborn && byzantine[i] === 0) views.push(this.table.view(i));
     return views;
   }
   node(id: NodeId): NodeView<object> | undefined {

@@ -106,7 +106,7 @@ export class StepRunner {
     const { step } = this;
     const { nodes } = this.kernel;
     step.index = node;
-    step.id = nodes.ids[node]!;
+    step.id = nodes.identities[node]!;
     step.options = nodes.options[node]!;
     step.effects.clear();
     step.durable = nodes.durables[node]!;
@@ -278,6 +278,8 @@ export class StepRunner {
     const handler = this.handlers.nameOf(node, name);
     const fault = asProtocolFault(error, handler);
     if (!(fault instanceof ProtocolFault)) throw fault;
+    // A Byzantine node may do anything, and a twin with amnesia often trips its own assertions.
+    if (this.kernel.nodes.byzantine[node] === 1) return this.hooks.halted(node, 'its handler threw', event);
     const where = fault === error ? ` (in ${handler})` : '';
     this.kernel.recorder.recordThrown(fault, node, event, `${fault.message}${where}`);
   }

@@ -5,9 +5,11 @@ import { formatPlain } from '../content/format-plain.js';
 import { ProtocolFault, RUNTIME_ADVICE } from '../errors.js';
 import type { Node, Random } from '../protocol/node.js';
 import type { AnyRequest, Backend, CallOptions, RequestOutcome } from '../protocol/ports.js';
-import type { NodeId, Plain, RequestRef } from '../protocol/shape.js';
+import type { NodeId, Plain, RequestRef, Signed } from '../protocol/shape.js';
 import type { Micros } from '../time.js';
 import { Effects, type CallRoute, type OutgoingCall } from './effects.js';
+import { isAuthentic, signAs } from '../byzantine/signatures.js';
+import { identityOf } from '../byzantine/twin-names.js';
 
 const OUTCOMES = ['ok', 'failed', 'unknown'];
 
@@ -51,6 +53,11 @@ export class StepNode implements Node<object> {
 
   constructor(private readonly host: StepHost) {
     this.random = new NodeRandom(this, host);
+  }
+
+  /** The node's name in the trace, which differs from `id` for a twin. */
+  get endpoint(): string {
+    return this.host.endpointName(this.index);
   }
 
   get members(): readonly NodeId[] {
@@ -158,6 +165,15 @@ export class StepNode implements Node<object> {
     this.effects.halt(reason);
   }
 
+  sign<T>(value: T): Signed<T> {
+    this.check();
+    return signAs(identityOf(this.endpoint), value);
+  }
+
+  verify(signed: Signed<unknown>): boolean {
+    return isAuthentic(signed);
+  }
+
   monotonic(): Micros {
     this.check();
     return this.host.monotonic(this.index);
@@ -233,6 +249,6 @@ class NodeRandom implements Random {
     const { choices } = this.host;
     let streams = this.streams.get(label);
     if (streams === undefined) this.streams.set(label, (streams = []));
-    return choices.draw((streams[index] ??= choices.stream(`node.${label}`, this.node.id, defaultDraw)));
+    return choices.draw((streams[index] ??= choices.stream(`node.${label}`, this.node.endpoint, defaultDraw)));
   }
 }

@@ -75,7 +75,7 @@ export class Calls implements CallHooks {
   }
 
   backends(node: Endpoint, port: string): readonly Backend[] | undefined {
-    const { ports } = this.layout.partByNode.get(this.kernel.nodes.ids[node]!)!;
+    const { ports } = this.layout.partByNode.get(this.kernel.nodes.identities[node]!)!;
     return Object.hasOwn(ports, port) ? ports[port] : undefined;
   }
 

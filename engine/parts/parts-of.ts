@@ -4,6 +4,7 @@ import type { AnyProtocol } from '../protocol/protocol.js';
 import { nodeId } from '../protocol/shape.js';
 import type { Part, SystemLayout } from '../protocol/system-layout.js';
 import { layoutOf } from './lay-out.js';
+import { identityOf } from '../byzantine/twin-names.js';
 
 /** The fields of a scenario, or of a simulation's configuration, that determine its parts. */
 interface HasParts {
@@ -53,7 +54,7 @@ export function protocolOfNode(protocol: AnyProtocol, node: string): AnyProtocol
 
 /** Returns the named part to which a node belongs, if there is one. */
 export function partOfNode({ system }: AnyProtocol, node: string): Part<AnyProtocol> | undefined {
-  return system?.partByNode.get(node);
+  return system?.partByNode.get(identityOf(node));
 }
 
 /** Finds a part by its name, or by that of one of its copies or nodes. */

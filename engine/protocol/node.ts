@@ -13,6 +13,7 @@ import type {
   RequestRef,
   ResultOf,
   Shape,
+  Signed,
   TimerName,
   TimersOf,
   VolatileOf,
@@ -195,6 +196,11 @@ export interface Node<P = Shape> {
   /** Reads this node's wall clock, in microseconds. It may be offset, drift or jump, and can be negative. */
   wall(): Micros;
 
+  /** Signs plain data in this node's name. No other node can produce the signature, but any node can pass it on. */
+  sign<T>(value: T): Signed<T>;
+  /** True if `signer` has signed exactly this `value`. The caller must still check that it is the expected signer. */
+  verify(signed: Signed<unknown>): boolean;
+
   /** Seeded random choices. Use this instead of `Math.random`. */
   readonly random: Random;
   /**
@@ -237,6 +243,7 @@ export interface NodeView<P = Shape> {
 export interface World<P = Shape> {
   /** The true virtual time, unaffected by any node's clock error. */
   readonly now: Micros;
+  /** The honest nodes: a node leaves this list when it gets a twin or lies. */
   readonly nodes: readonly NodeView<P>[];
   /** Returns a node by name, or undefined if it does not exist or has never started. */
   node(id: NodeId): NodeView<P> | undefined;

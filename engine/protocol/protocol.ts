@@ -66,6 +66,12 @@ export interface Invariant<P, Memory = unknown> {
    */
   readonly whileDown?: boolean;
   /**
+   * True for an observer that must also see the steps of Byzantine nodes.
+   *
+   * @internal
+   */
+  readonly seesByzantine?: boolean;
+  /**
    * Checks the invariant once, when the run finishes normally. The return value has the same meaning as in `afterStep`.
    */
   atEnd?(memory: Memory, world: World<P>): string | null | undefined;
@@ -272,7 +278,12 @@ interface ProtocolCore<P> {
    */
   recovered?(node: NodeView<P>, world: World<P>): boolean;
   /** The faults that the protocol is designed to tolerate. Fuzzing stays within them by default. */
-  readonly faultModel?: FaultModel;
+  readonly faultModel?: FaultModel<DeepReadonly<OptionsOf<P>>>;
+  /**
+   * Returns the number of nodes, out of `nodes`, that must send the same reply before a client accepts it. With this
+   * function, a client sends each request to all nodes, always with a session, and signs it (`Request.signed`).
+   */
+  replyQuorum?(nodes: number): number;
   /**
    * Returns the consistency that the protocol promises with these options, or nothing if it promises none.
    *

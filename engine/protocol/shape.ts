@@ -169,4 +169,9 @@ export interface Request<P, K extends RequestName<P>> {
   readonly args: DeepReadonly<ArgsOf<P, K>>;
   /** Set when the client retries with an idempotency key. */
   readonly session: Session | null;
+  /** With `replyQuorum`, the other fields as the client has signed them. All attempts have the first one's `ref` here. */
+  readonly signed?: Signed<Omit<Request<P, K>, 'signed' | 'session'> & { readonly session: Session }>;
 }
+
+/** A value with the signature of a node or a client. It is plain data, so nodes can store it and pass it on as proof. */
+export type Signed<T> = { readonly signer: string; readonly value: T; readonly signature: string };

@@ -4,6 +4,7 @@ import { namesOfChecks } from './coverage.js';
 import { OnlineProperties } from './online-properties.js';
 import { Recovery } from './recovery.js';
 import { modelOf, nodesOf, stalenessOf, type Scenario } from '../schema/scenario.js';
+import { HonestEvents } from './honest-events.js';
 
 /** The results of the checks made during a run. */
 export interface OnlineFindings {
@@ -28,6 +29,7 @@ export interface OnlineFindings {
 export class Watch {
   readonly events: ObservedEvent[] = [];
   private readonly keeps: boolean;
+  private readonly honest = new HonestEvents();
   private readonly check: HistoryCheck | null;
   private readonly properties: OnlineProperties | null;
   private readonly leftOut: ReadonlySet<string>;
@@ -85,12 +87,21 @@ export class Watch {
 
   private see(event: ObservedEvent): 'stop' | undefined {
     const isOfWorkload = event.time <= this.workloadEnd;
-    if (this.keeps && isOfWorkload) this.events.push(event);
-    const broken = isOfWorkload ? this.properties?.see(event) : undefined;
+    const broken = this.keeps && isOfWorkload ? this.seeProperties(event) : undefined;
     const property = broken ?? (this.refutesHistory(event) ? this.check?.level : undefined);
     if (property === undefined) return isOfWorkload && HISTORY.has(event.kind) ? this.seeRecovery(event) : undefined;
     this.refuted ??= { property, event: event.id, time: event.time };
     return 'stop';
+  }
+
+  /** Returns the name of a property that the event violates. */
+  private seeProperties(event: ObservedEvent): string | undefined {
+    let broken: string | undefined;
+    for (const seen of this.honest.of(event)) {
+      this.events.push(seen);
+      broken ??= this.properties?.see(seen);
+    }
+    return broken;
   }
 
   private seeRecovery({ body, time }: ObservedEvent): 'stop' | undefined {

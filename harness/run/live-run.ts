@@ -4,6 +4,7 @@ import { checkExplored } from '../check/explored-run.js';
 import { finishRun, simulationConfig } from './run.js';
 import type { RunOptions, ScenarioRun } from './scenario-run.js';
 import type { Scenario } from '../schema/scenario.js';
+import { HonestEvents } from '../check/honest-events.js';
 
 /** An interactive run of a scenario. It can be paused at any event, inspected, modified and rewound. */
 export interface LiveRun {
@@ -41,5 +42,6 @@ export function openRun(scenario: Scenario, options: Omit<RunOptions, 'online' |
 const OBSERVED: ReadonlySet<string> = new Set(OBSERVED_KINDS);
 
 function observed(trace: TraceLog | null): ObservedEvent[] {
-  return [...(trace?.events() ?? [])].filter(({ kind }) => OBSERVED.has(kind));
+  const honest = new HonestEvents();
+  return [...(trace?.events() ?? [])].filter(({ kind }) => OBSERVED.has(kind)).flatMap((event) => honest.of(event));
 }

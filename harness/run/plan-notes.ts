@@ -5,6 +5,7 @@ import { stringResultNote, whyNoPacketMatched } from './program-notes.js';
 import type { ScenarioRun } from './scenario-run.js';
 import type { ScenarioInput } from '../schema/schema.js';
 import { setupEnd } from '../../engine/config.js';
+import { byzantineLimits } from '../swarm/byzantine-limits.js';
 
 const SHOWN_MAX = 3;
 /**
@@ -28,6 +29,7 @@ export function planNotes(run: ScenarioRun): string[] {
     ...lateFaults([...(scenario.faults ?? []), ...(added.faults ?? [])], scenario.until),
     ...lateScript(scenario.script ?? [], scenario.until),
     ...(nodeKindOf(scenario.protocol).declaresMessages ? [] : programNotes(run)),
+    ...byzantineNotes(run),
   ];
   const { start = 0, stop = scenario.until } = scenario.clients ?? {};
   if (start > scenario.until)
@@ -43,6 +45,15 @@ export function planNotes(run: ScenarioRun): string[] {
           `{ property: eventually, holds: { event: ok, name: ${request} }, within: ${formatDuration(scenario.progress!).replace(' ', '')} }`,
       );
   return notes;
+}
+
+function byzantineNotes({ scenario, result: { byzantine } }: ScenarioRun): string[] {
+  if (byzantine === undefined) return [];
+  return byzantineLimits(scenario).flatMap(({ protocol, nodes, tolerated }) => {
+    const names = nodes.filter((node) => byzantine.includes(node)).join(', ');
+    const limit = `${protocol} tolerates ${tolerated} of ${nodes.length}`;
+    return names === '' ? [] : `Byzantine, and so not judged by invariants and properties: ${names} (${limit})`;
+  });
 }
 
 function postponed(scenario: ScenarioRun['scenario']): string[] {

@@ -62,6 +62,7 @@ export function simulationConfig(scenario: Scenario, options: RunOptions): Simul
       'fork',
       'interventions',
       'live',
+      'twins',
       'host',
     ]),
   };

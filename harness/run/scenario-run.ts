@@ -41,6 +41,8 @@ export interface RunOptions extends Added {
   readonly fork?: { readonly afterEvent: number; readonly seed: string };
   /** Makes the run interactive, so it can be paused, modified and rewound. `openRun` sets this. */
   readonly live?: boolean;
+  /** Passed to the engine; see `SimulationConfig.twins`. */
+  readonly twins?: boolean;
   /** Services that the host environment provides to the engine. */
   readonly host?: HostServices;
   /** Receives marks, faults, node lifecycle events and client operations as they happen, even without a trace. */

@@ -6,13 +6,13 @@ import type { Settings } from '../schema/settings.js';
 import { VERSION } from '../version.js';
 import { clientsOf } from './run.js';
 import type { ScenarioRun } from './scenario-run.js';
-import { traceLayout } from './trace-layout.js';
+import { traceLayout, withTwins } from './trace-layout.js';
 
 /** Returns the header record for this run's trace file. */
 export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLevel): TraceHeader {
   const { scenario } = run;
   const { onMessage, roles } = scenario.protocol;
-  const layout = traceLayout(scenario);
+  const layout = traceLayout(scenario, run.result.byzantine);
   return {
     format: 'splitbrain-trace',
     version: 1,
@@ -28,7 +28,7 @@ export function traceHeader(run: ScenarioRun, settings: Settings, level: TraceLe
     ...(run.runtimeVersion !== undefined && { runtimeVersion: run.runtimeVersion }),
     ...(nodeKindOf(scenario.protocol).isRealTime === true && { realTime: true }),
     level,
-    nodes: nodesOf(scenario),
+    nodes: withTwins(nodesOf(scenario), run.result.byzantine),
     clients: clientsOf(scenario, run.added),
     messageTypes: Object.keys(onMessage),
     ...(roles !== undefined && { roles }),

@@ -1,9 +1,10 @@
 import type { TraceLayout, TracePart } from '../../engine/index.js';
 import { entryOf, isComposed, partsOf } from '../../engine/parts/parts-of.js';
 import type { Scenario } from '../schema/scenario.js';
+import { twinName } from '../../engine/byzantine/twin-names.js';
 
 /** Describes the parts of a scenario as plain data. Returns undefined if the scenario has no parts. */
-export function traceLayout(scenario: Scenario): TraceLayout | undefined {
+export function traceLayout(scenario: Scenario, byzantine: readonly string[] = []): TraceLayout | undefined {
   if (!isComposed(scenario.protocol)) return undefined;
   const parts = partsOf(scenario).map(({ name, protocol, copies, ports }): TracePart => {
     const uses = Object.entries(ports).map(([port, backends]) => [
@@ -13,13 +14,18 @@ export function traceLayout(scenario: Scenario): TraceLayout | undefined {
     return {
       name,
       protocol: protocol.name,
-      copies: copies.map((copy) => ({ name: copy.name, nodes: copy.nodes })),
+      copies: copies.map((copy) => ({ name: copy.name, nodes: withTwins(copy.nodes, byzantine) })),
       uses: Object.fromEntries(uses) as TracePart['uses'],
       ...(protocol.termName !== undefined && { termName: protocol.termName }),
     };
   });
   const entry = entryOf(scenario).name;
   return { entry, parts: inRequestOrder(parts, entry) };
+}
+
+/** Lists the nodes, each followed by its twin if that has run. */
+export function withTwins(nodes: readonly string[], byzantine: readonly string[] = []): string[] {
+  return nodes.flatMap((node) => (byzantine.includes(twinName(node)) ? [node, twinName(node)] : node));
 }
 
 /**

@@ -176,6 +176,12 @@ export const intervention = z
     z.strictObject({ do: z.literal('deliver'), message, ...placed }),
     z.strictObject({ do: z.literal('lose'), message, ...placed }),
     z.strictObject({ do: z.literal('double'), message, ...placed }),
+    z.strictObject({
+      do: z.literal('lie'),
+      message,
+      set: z.record(name, plain).describe('The false values, by paths such as entries.0.term'),
+      ...placed,
+    }),
     z.strictObject({ do: z.literal('delay'), message, until: duration, ...placed }),
     z.strictObject({
       do: z.literal('tick'),

@@ -9,6 +9,7 @@ import { qualified, splitQualified } from '../../engine/protocol/system-layout.j
 import type { Path, Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 import { didYouMean } from '../nearest.js';
+import { identityOf } from '../../engine/byzantine/twin-names.js';
 
 /**
  * A set of valid names. For error messages, `what` is the kind of name (such as `role`), and `owner` says where the
@@ -141,7 +142,7 @@ const SELECTOR_KEYWORDS = ['all', 'clients', 'subject', 'peer'];
 
 /** Returns the names in a selector that must be roles, because they are not nodes, clients, zones or keywords. */
 function rolesIn(selector: NodeSelector, path: Path, data: ScenarioData): { role: string; at: Path }[] {
-  if (typeof selector === 'string') return isRole(selector, data) ? [{ role: selector, at: path }] : [];
+  if (typeof selector === 'string') return isRole(identityOf(selector), data) ? [{ role: selector, at: path }] : [];
   if (isSelectorList(selector)) return selector.flatMap((part, i) => rolesIn(part, [...path, i], data));
   if ('role' in selector) return [{ role: selector.role, at: [...path, 'role'] }];
   if ('not' in selector) return rolesIn(selector.not, [...path, 'not'], data);

@@ -178,6 +178,9 @@ function backendProblems({ name, protocol, ports, copies }: LaidOut, configs: Co
       return invalid(
         `${subject} cannot call ${mute.part}, whose programs declare no requests; list them under "requests", and pass their functions to splitbrain.serve`,
       );
+    const voting = backends.find(({ part }) => configs[part]!.protocol.replyQuorum !== undefined);
+    if (voting !== undefined)
+      return invalid(`${subject} cannot call ${voting.part}, because only clients can collect its replyQuorum`);
     for (const request of needs) {
       const refuser = backends.map(({ part }) => refuserOf(request, part, configs)).find((one) => one !== undefined);
       if (refuser !== undefined)

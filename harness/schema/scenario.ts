@@ -247,6 +247,8 @@ function crossProblems(data: ScenarioData, protocol: AnyProtocol, named: Scenari
   );
   for (const family of protocol.faultModel?.families ?? [])
     problems.push(...unknownName(family, ['protocol', 'faultModel', 'families'], FAMILY_NAMES));
+  if ((data.swarm?.byzantine ?? data.swarm?.families?.includes('byzantine')) && !nodeKindOf(protocol).canCopyState)
+    problems.push({ path: ['swarm'], message: `twins need a protocol of handlers, not ${nodeKindOf(protocol).name}` });
   problems.push(...scenarioOptionProblems(data, protocol, named));
   if (
     data.clients !== undefined &&

@@ -21,6 +21,13 @@ export const swarm = z
       .array(z.enum(FAULT_KIND_NAMES.filter((kind) => kindOf({ do: kind }).draw !== undefined)))
       .optional()
       .describe("Kinds of fault to draw in addition to the planner's own. Listing one of those makes it more frequent"),
+    byzantine: z
+      .int()
+      .min(0)
+      .optional()
+      .describe(
+        "The number of nodes that may get twins. Default: the number that the protocol's fault model tolerates",
+      ),
     faultsMax: count.optional(),
     duplicates: z.boolean().optional(),
     disk: z
@@ -61,13 +68,16 @@ export const swarm = z
   })
   .superRefine((profile, context) => {
     const families = swarmFamilies(profile);
-    const need = (key: 'late' | 'powerCutsAfter' | 'kinds', message: string): void =>
+    const need = (key: 'byzantine' | 'late' | 'powerCutsAfter' | 'kinds', message: string): void =>
       context.addIssue({ code: 'custom', path: [key], message, input: profile[key] });
     for (const kind of profile.kinds ?? []) {
       const { family } = kindOf({ do: kind });
       if (profile.families?.includes(family) === false) need('kinds', `${kind} requires ${family} in swarm.families`);
     }
     if (profile.kinds !== undefined && profile.planner === 1) need('kinds', 'this setting requires planner 2 or later');
+    const asksForTwins = (profile.byzantine ?? Number(families.includes('byzantine'))) > 0;
+    if (asksForTwins && profile.strategies !== undefined && ![profile.strategies].flat().includes('twins'))
+      need('byzantine', 'Byzantine faults require twins in swarm.strategies');
     if (profile.late === true && !families.includes('link'))
       need('late', 'this setting requires link in swarm.families');
     if (profile.powerCutsAfter !== undefined && !families.includes('crash'))

@@ -5,12 +5,15 @@ import { DURATION_UNITS } from '../../engine/time.js';
 import { LocatedDocument } from '../schema/located-document.js';
 import { nearest } from '../nearest.js';
 import { ScenarioFileError } from '../schema/yaml.js';
+import { twinName } from '../../engine/byzantine/twin-names.js';
 
 /** The context needed to resolve the names on a line. */
 export interface ScriptContext {
   readonly file: string;
   readonly nodes: readonly string[];
   readonly protocol: AnyProtocol;
+  /** Set once a line has started a twin, so that later lines may name twins. */
+  hasTwins?: boolean;
 }
 
 interface Word {
@@ -64,12 +67,12 @@ export class ActionLine {
 
   /** The words that select nodes: their names and, in a composed system, words such as `db`, `db2` and `db/leader`. */
   get selectors(): readonly string[] {
-    const { nodes, protocol } = this.cast;
+    const { nodes, protocol, hasTwins = false } = this.cast;
     const ofParts = Object.keys(zonesOfParts(protocol)).flatMap((group) => {
       const { roles = [] } = partNamed(protocol, group)!.protocol;
       return [group, ...roles.map((role) => qualified(group, role))];
     });
-    return [...nodes, ...ofParts];
+    return [...nodes, ...ofParts, ...(hasTwins ? nodes.map(twinName) : [])];
   }
 
   /** Consumes one of the `selectors`. `StillRun.select` resolves it when the action runs. */

@@ -7,6 +7,8 @@ export const ACTIONS = {
   deliver: { form: 'MESSAGE …', says: 'deliver messages that are in flight; any replies stay in flight' },
   lose: { form: 'MESSAGE …', says: 'drop messages' },
   double: { form: 'MESSAGE …', says: 'duplicate messages' },
+  lie: { form: 'MESSAGE FIELD: VALUE, …', says: 'change messages in flight, which makes their senders Byzantine' },
+  twin: { form: 'NODE [with NODE …]', says: "start a copy, such as n1', that talks to these nodes in place of n1" },
   settle: { form: '[NODE …]', says: 'deliver messages among these nodes, including replies, until none remain' },
   ask: { form: 'NODE REQUEST [ARGUMENTS]', says: 'send a request from a new client: ask n1 write key: x, value: 1' },
   crash: { form: 'NODE …', says: 'crash nodes, keeping their disks' },

@@ -51,6 +51,7 @@ export class Answers {
     const { kind, node, peer, name = '', why, body } = event;
     switch (kind) {
       case 'start':
+        if (why === 'twin') return [{ text: `${node} starts as a copy` }];
         return why === 'first' ? [] : [{ text: `${node} starts again` }];
       case 'crash':
         return [
@@ -62,6 +63,10 @@ export class Answers {
         return this.sending(event);
       case 'deliver':
         return this.arrival(event);
+      case 'corrupt': {
+        const { type: _, ...fields } = body as Readonly<Record<string, Plain>>;
+        return why === 'lie' ? [{ text: `${this.messageName(event)} now says${this.detail(fields)}` }] : [];
+      }
       case 'duplicate':
         return [{ text: `${this.messageName(event)} will arrive twice` }];
       case 'drop': {

@@ -7,9 +7,11 @@ import { parseWith } from '../schema/problems.js';
 import { argumentProblems } from '../schema/request-arguments.js';
 import type { ActionLine } from './action-line.js';
 import { ACTIONS, type ActionName, type Result } from './actions.js';
-import { selections } from './selection-words.js';
+import { selection as oneSelection, selections } from './selection-words.js';
 import { readShow } from './show.js';
 import type { Selection, StillRun } from './scripted-run.js';
+import { startsTwins } from '../../engine/byzantine/twin-names.js';
+import { isRecord } from '../../engine/clients/operation-value.js';
 
 /** Executes one line of a script. */
 export type Command = (run: StillRun) => Result;
@@ -20,8 +22,20 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   deliver: (line) => withMessages(line, (run, selection) => run.deliver(selection)),
   lose: (line) => withMessages(line, (run, selection) => run.lose(selection)),
   double: (line) => withMessages(line, (run, selection) => run.double(selection)),
+  lie(line) {
+    const wanted = oneSelection(line);
+    const set = line.rest();
+    if (!isRecord(set)) throw line.problem('expected the false values, as in: lie n1>n2 Vote granted: true');
+    return withMessages(line, (run, selection) => run.lie(selection, set), [wanted]);
+  },
+  twin(line) {
+    const whom = line.node();
+    const peers = line.takes('with') && { peers: line.someNodes() };
+    line.cast.hasTwins = true;
+    return injecting({ do: 'twin', whom, ...peers });
+  },
   settle(line) {
-    const nodes = line.isAtEnd ? line.cast.nodes : line.someNodes();
+    const nodes = line.isAtEnd ? [] : line.someNodes();
     return (run) => ({ lines: run.settle(selected(run, nodes)) ? [] : ['they never fall silent'] });
   },
   ask(line) {
@@ -47,8 +61,10 @@ const READERS: Readonly<Record<ActionName, (line: ActionLine) => Command>> = {
   heal: (line) => injecting(line.isAtEnd ? { do: 'heal' } : { do: 'heal', name: readCut(line).name }),
   fault(line) {
     const parsed = parseWith(fault, line.rest() ?? {});
-    if ('data' in parsed) return injecting(parsed.data as Fault);
-    throw line.before(parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '));
+    if ('problems' in parsed)
+      throw line.before(parsed.problems.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '));
+    line.cast.hasTwins ||= startsTwins([parsed.data]);
+    return injecting(parsed.data as Fault);
   },
   wait(line) {
     const time = line.duration();
@@ -68,9 +84,8 @@ export function readCommand(line: ActionLine): Command {
 
 function readTick(line: ActionLine): Command {
   const isTimeNext = (): boolean => line.isAtEnd || line.next === 'until' || /^\d/.test(line.next);
-  const named: string[] = [];
-  while (!isTimeNext()) named.push(line.node());
-  const nodes = named.length === 0 ? line.cast.nodes : named;
+  const nodes: string[] = [];
+  while (!isTimeNext()) nodes.push(line.node());
   if (!line.takes('until')) {
     const time = line.duration();
     return silent((run) => selected(run, nodes).forEach((node) => run.tick(node, time)));
@@ -85,8 +100,11 @@ function readTick(line: ActionLine): Command {
   };
 }
 
-function withMessages(line: ActionLine, act: (run: StillRun, selection: Selection) => number): Command {
-  const wanted = selections(line);
+function withMessages(
+  line: ActionLine,
+  act: (run: StillRun, selection: Selection) => number,
+  wanted = selections(line),
+): Command {
   return (run) => {
     const missing = wanted.filter(({ selection }) => act(run, selection) === 0);
     const lines = missing.map(({ text }) => `no such message is in flight: ${text}`);
@@ -109,8 +127,9 @@ function readCut(line: ActionLine): { readonly name: string; readonly shape: Par
   return { name, shape: groups.length === 1 ? { isolate: groups[0]! } : { groups } };
 }
 
-function selected(run: StillRun, selectors: readonly string[]): string[] {
-  return selectors.flatMap((selector) => run.select(selector));
+/** An empty list selects all nodes. */
+function selected(run: StillRun, selectors: readonly string[]): readonly string[] {
+  return selectors.length === 0 ? run.nodes : selectors.flatMap((selector) => run.select(selector));
 }
 
 /** Returns the protocol of the nodes that a word such as `db-1`, `db` or `db2/leader` selects. */

@@ -13,6 +13,8 @@ export interface Script {
   /** The fields to omit from the output. */
   readonly leftOut: readonly string[];
   readonly steps: readonly ScriptStep[];
+  /** True if an action starts a twin. */
+  readonly twins: boolean;
   /** All lines of the source. */
   readonly lines: readonly string[];
 }
@@ -57,7 +59,7 @@ export function readScript(text: string, file: string, protocolNamed?: (name: st
     while (/^\s+\S/.test(lines[at + 1] ?? '')) at++;
     steps.push(readStep(lines[begin]!, begin + 1, lines.slice(begin + 1, at + 1), cast));
   }
-  return { ...header, steps, lines };
+  return { ...header, steps, lines, twins: cast.hasTwins === true };
 }
 
 /** Returns the zero-based index of the first line after the settings. */

@@ -58,8 +58,8 @@ const INDENT = '    ';
  * ```
  */
 export function runScript(text: string, { file = 'script', protocolNamed, host }: ScriptOptions = {}): ScriptOutcome {
-  const { scenario, seed, bug, leftOut, steps, lines } = readScript(text, file, protocolNamed);
-  const run = new StillRun(scenario, { seed, ...(bug === undefined ? {} : { bug }), ...(host && { host }) });
+  const { scenario, seed, bug, leftOut, steps, lines, twins } = readScript(text, file, protocolNamed);
+  const run = new StillRun(scenario, { seed, twins, ...(bug === undefined ? {} : { bug }), ...(host && { host }) });
   const answers = new Answers(scenario.protocol, new Set(leftOut));
   answers.tell(run.news(), false);
   const written: string[] = [];

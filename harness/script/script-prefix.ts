@@ -30,8 +30,8 @@ const USUAL_REQUESTS = ['read', 'write'];
 /** Takes the actions of a scenario's script up to `judge`, without comparing their output. */
 export function prefixOf(scenario: Scenario, options: Pick<RunOptions, 'bug' | 'host'>): ScriptPrefix {
   const { text, protocolNamed } = scenario.prefix!;
-  const { seed, steps } = readScript(text, scenario.file!, protocolNamed);
-  const run = new StillRun(scenario, { ...options, seed });
+  const { seed, steps, twins } = readScript(text, scenario.file!, protocolNamed);
+  const run = new StillRun(scenario, { ...options, seed, twins });
   for (const step of steps) {
     if (run.simulation.ending !== null || step.text.split(/\s+/, 2).includes('judge')) break;
     execute(step, run, scenario.file!);

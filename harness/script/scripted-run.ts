@@ -15,7 +15,8 @@ import { splitQualified } from '../../engine/protocol/system-layout.js';
 import { openRun, type LiveRun } from '../run/live-run.js';
 import { withPlan } from '../run/plan.js';
 import type { RunOptions, ScenarioRun } from '../run/scenario-run.js';
-import { nodesOf, type Scenario } from '../schema/scenario.js';
+import type { Scenario } from '../schema/scenario.js';
+import { isTwin } from '../../engine/byzantine/twin-names.js';
 
 /** A latency much longer than the run, so that no message arrives unless the script delivers it. */
 const NEVER: Micros = 562_949_953_421_312;
@@ -101,7 +102,7 @@ export class StillRun {
   /** The simulation time after the latest action. */
   private reached: Micros = 0;
 
-  constructor(scenario: Scenario, options: Pick<RunOptions, 'seed' | 'bug' | 'host'>) {
+  constructor(scenario: Scenario, options: Pick<RunOptions, 'seed' | 'bug' | 'host' | 'twins'>) {
     this.scenario = standingStill(scenario);
     this.live = openRun(this.scenario, { ...options, trace: 'states', requireChecks: true });
     this.simulation.goTo({ time: 0 });
@@ -112,9 +113,10 @@ export class StillRun {
     return this.live.simulation;
   }
 
-  /** The node names. */
+  /** The names of the nodes, and of the twins that have started. */
   get nodes(): readonly string[] {
-    return nodesOf(this.scenario);
+    const { simulation } = this;
+    return simulation.system.nodes.ids.filter((name) => !isTwin(name) || simulation.node(name) !== undefined);
   }
 
   /**
@@ -124,6 +126,7 @@ export class StillRun {
    * @throws UsageError if no running node has the role
    */
   select(word: string): readonly string[] {
+    if (isTwin(word) && !this.nodes.includes(word)) throw new UsageError('no-effect', `there is no twin ${word}`);
     const zones = new Map(Object.entries(zonesOfParts(this.scenario.protocol)));
     const [group, role] = splitQualified(word);
     if (group === undefined || this.nodes.includes(word)) return zones.get(word) ?? [word];
@@ -211,6 +214,13 @@ export class StillRun {
   /** Duplicates the selected messages. Returns the number of messages duplicated. */
   double(selection: Selection = {}): number {
     return this.toEach('double', selection);
+  }
+
+  /** Changes values in the selected messages, by paths such as `entries.0.term`. Returns the number of messages. */
+  lie(selection: Selection, set: Readonly<Record<string, Plain>>): number {
+    const messages = this.messages(selection);
+    for (const { name } of messages) this.do({ do: 'lie', message: name, set });
+    return messages.length;
   }
 
   /**

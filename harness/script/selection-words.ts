@@ -19,11 +19,11 @@ export function selections(line: ActionLine): NamedSelection[] {
   return found;
 }
 
-function selection(line: ActionLine): NamedSelection {
+export function selection(line: ActionLine): NamedSelection {
   if (line.takes('all')) return { text: 'all', selection: {} };
   const isLink = line.next.includes('>');
   const link = isLink ? ends(line) : {};
-  if (isLink && (line.isAtEnd || line.next.includes('>') || line.next === 'all'))
+  if (isLink && (line.isAtEnd || line.next.includes('>') || line.next === 'all' || /^\{|:$/.test(line.next)))
     return { text: linkText(link), selection: link };
   const typed = ofType(line);
   const text = `${typed.type}${typed.number === undefined ? '' : `#${typed.number}`}`;

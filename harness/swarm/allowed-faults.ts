@@ -27,11 +27,12 @@ export function allowedFaults({ swarm = {}, protocol, nodes, disk }: Scenario): 
   if (swarm.powerCutsAfter !== undefined) families.add('crash');
   for (const name of swarm.kinds ?? []) families.add(kindOf({ do: name }).family);
   return {
-    families: swarm.families ?? [...families],
+    // Only the strategy `twins` draws Byzantine faults; see `byzantineLimits`.
+    families: (swarm.families ?? [...families]).filter((family) => family !== 'byzantine'),
     duplicates: swarm.duplicates ?? model.duplicates ?? true,
     disk: disk === undefined && (swarm.disk ?? (swarm.families === undefined && model.disk !== false)),
     torn: (swarm.disk ?? model.disk) === true,
-    permanent: swarm.permanent ?? model.permanent ?? typeof nodes === 'number',
+    permanent: swarm.permanent ?? model.permanent ?? (typeof nodes === 'number' && model.byzantine === undefined),
   };
 }
 

@@ -131,7 +131,7 @@ export function checksFinalState({ properties = [], check, protocol, recovery }:
 export function mayUseFewerNodes(scenario: Scenario): boolean {
   const { nodes, swarm = {}, groupSize, options = {}, protocol, input } = scenario;
   if (typeof nodes !== 'number' || nodes <= FEW_NODES) return false;
-  if (nodeKindOf(protocol).usesHostNames) return false;
+  if (nodeKindOf(protocol).usesHostNames || protocol.faultModel?.byzantine !== undefined) return false;
   if ((swarm.nodesMin ?? groupSize) !== undefined || hasOwnTimeline(scenario)) return false;
   return !mayBeQuorumSize(options, nodes) && !namesNodeAbove([input, protocol.options], FEW_NODES);
 }

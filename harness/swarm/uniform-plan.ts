@@ -90,7 +90,7 @@ class Planner {
           : { do: 'clock', whom: target, driftPpm: this.seeded.integer(at('drift'), -200_000, 200_000), ...times };
       case 'disk':
         return this.diskFault(number, target, times);
-      case 'membership':
+      default:
         return { do: 'restart', whom: target, ...withoutFor(times) };
     }
   }

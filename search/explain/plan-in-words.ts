@@ -37,10 +37,12 @@ export function faultInWords(fault: Fault): string {
 }
 
 /** An intervention that loses, duplicates or delays one message, with its time. */
-export type MessageFault = Extract<HandAction, { readonly do: 'lose' | 'double' | 'delay' }> & { readonly at: Micros };
+export type MessageFault = Extract<HandAction, { readonly do: 'lose' | 'double' | 'delay' | 'lie' }> & {
+  readonly at: Micros;
+};
 
 export function messageFaultInWords(fault: MessageFault): string {
-  const what = { lose: 'lost', double: 'duplicated', delay: 'delayed' }[fault.do];
+  const what = { lose: 'lost', double: 'duplicated', delay: 'delayed', lie: 'a lie' }[fault.do];
   return `${fault.message} is ${what}, ${timeInWords(fault.at)}`;
 }
 

@@ -3,6 +3,8 @@ import { runSwarm } from '../fuzz/fuzz-seed.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../harness/index.js';
 import { drawSwarm } from '../../harness/swarm/swarm.js';
 import { atFullLength } from '../../harness/swarm/swarm-plan.js';
+import { twins } from '../strategies/twins/twins.js';
+import { seedIndex } from '../fuzz/seed-index.js';
 
 /**
  * One run of a scenario with one seed. The limits are many times higher than the unmutated protocol needs, so a mutant
@@ -47,7 +49,8 @@ export function attempt(
   { seed, eventsMax, both }: Trial,
   host: HostServices,
 ): Omit<TrialOutcome, 'steps' | 'seen'> {
-  const swarm = atFullLength(drawSwarm(scenario, seed));
+  const hasTwins = scenario.swarm !== undefined && seedIndex(seed) % 2 === 1 && twins.weight(scenario) > 0;
+  const swarm = atFullLength((hasTwins ? twins.plan : drawSwarm)(scenario, seed));
   const within = { ...scenario, budget: { ...scenario.budget, events: eventsMax } };
   const run = runSwarm(within, seed, swarm, { host }, 'direct', false);
   const { digest, events, ending } = run.result;

@@ -17,6 +17,7 @@ import { asPlanEntry } from './system-call-triggers.js';
 import { nonDefaultStreams, recordingInto, type TimedChoices } from './timed-choices.js';
 import { delayedAfterTriggers, withOriginalTriggers, triggeredByFirstEvents } from './event-triggers.js';
 import { hasExperiments } from '../../harness/self/experiment.js';
+import { identityOf } from '../../engine/byzantine/twin-names.js';
 
 /**
  * Matches the names of protocol options that the shrinker may reduce. Other numeric options are left unchanged, because
@@ -91,8 +92,10 @@ export function writtenOut(scenario: Scenario, repro: Repro, options: Pick<RunOp
   const needsWorkload = failsWhenIdle(run, options);
   const plan = planOf(run.scenario, repro, run, needsWorkload);
   const { clients } = run.scenario;
-  // With fewer nodes, a system would be overloaded whatever the faults.
-  const needsAllNodes = run.violations[0]?.property === 'recovery';
+  // With fewer nodes, a system would be overloaded whatever the faults, or would tolerate fewer Byzantine nodes.
+  const needsAllNodes =
+    run.violations[0]?.property === 'recovery' ||
+    partsOf(scenario).some(({ protocol }) => protocol.faultModel?.byzantine !== undefined);
   return {
     plan,
     drawn: { ...plan, ...(clients && { clients }), script: scriptOf(run.scenario, repro), faults: asked },
@@ -225,11 +228,15 @@ function scriptOf(scenario: Scenario, added: Repro): ScriptedOperation[] {
  */
 function operationsWithTargets({ operations, trace }: ScenarioRun['result']): ScriptedOperation[] {
   const asked = new Map<string, string[]>();
+  const attempts = new Set<string>();
   for (const { node, peer, name, body } of trace!.events(['send'])) {
     if (name?.startsWith(REQUEST_PREFIX) !== true) continue;
-    const [operation] = (body as { readonly ref: string }).ref.split('.') as [string];
-    if (!operation.startsWith(`${node!}#`)) continue;
-    append(asked, operation, peer!);
+    const { ref } = body as { readonly ref: string };
+    const [operation] = ref.split('.') as [string];
+    // With twins or a `replyQuorum`, one attempt has several messages.
+    if (!operation.startsWith(`${node!}#`) || attempts.has(ref)) continue;
+    attempts.add(ref);
+    append(asked, operation, identityOf(peer!));
   }
   const counts = new Map<string, number>();
   return operations.map((operation) => {

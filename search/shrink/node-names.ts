@@ -4,6 +4,7 @@ import type { Fault, ScriptedOperation, NodeSelector } from '../../engine/index.
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import type { RunPlan } from '../../harness/index.js';
 import { smallerParts } from './smaller-parts.js';
+import { identityOf, isTwin, twinName } from '../../engine/byzantine/twin-names.js';
 
 /**
  * Returns plans with one node removed, or one copy of a part.
@@ -32,7 +33,11 @@ export function fewerNodes(plan: RunPlan, special: readonly string[]): RunPlan[]
  * Renames the nodes in a plan. If `nameOf` returns null for a node, that node is removed, along with any fault or
  * operation that is left without a target.
  */
-export function withNames(plan: RunPlan, nameOf: (name: string) => string | null): RunPlan {
+export function withNames(plan: RunPlan, rename: (name: string) => string | null): RunPlan {
+  const nameOf = (name: string): string | null => {
+    const renamed = rename(identityOf(name));
+    return renamed !== null && isTwin(name) ? twinName(renamed) : renamed;
+  };
   const list = (names: readonly NodeSelector[]): NodeSelector[] => names.flatMap((name) => renamedIn(name) ?? []);
   const renamedIn = (named: NodeSelector): NodeSelector | null => {
     if (typeof named === 'string') return nameOf(named);

@@ -9,7 +9,7 @@ import { getOrInsert } from '../../checkers/maps.js';
 import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import { seedIndex } from '../fuzz/seed-index.js';
 
-const { asWritten, dense, selfModel, uniform } = strategies;
+const { asWritten, dense, selfModel, twins, uniform } = strategies;
 /** Bundlers order a module's exports differently. Stored seeds need `spread-calls` before `end-at-crash`. */
 const ALL = Object.values<Strategy>(strategies).toSorted((a, b) => (a.name < b.name ? 1 : -1));
 
@@ -38,7 +38,7 @@ export function strategyOf(scenario: Scenario, seed: string): { strategy: Strate
 
 /** Returns the number of first seeds that the portfolio leaves to `dense`, which finds shallow bugs without probes. */
 function openingOf({ swarm, protocol }: Scenario, slots: readonly Strategy[]): number {
-  if (swarm?.strategies !== undefined || slots.length === 1) return 0;
+  if (swarm?.strategies !== undefined || slots.length === 1 || slots.includes(twins)) return 0;
   return nodeKindOf(protocol).isCostly === true ? 8 : 20;
 }
 
@@ -48,7 +48,7 @@ function slotsOf(scenario: Scenario): readonly Strategy[] {
   if (scenario.swarm === undefined) return [asWritten];
   if (named.length > 0) return named;
   const planner = plannerOf(scenario);
-  if (planner < 4) return [planner === 1 ? uniform : dense];
+  if (planner < 4) return [planner === 1 ? uniform : dense, ...(twins.weight(scenario) > 0 ? [twins] : [])];
   return STRATEGIES.flatMap((strategy) => Array.from({ length: strategy.weight!(scenario) }, () => strategy));
 }
 

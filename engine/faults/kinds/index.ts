@@ -18,6 +18,7 @@ import { promote } from './promote.js';
 import { rejoin } from './rejoin.js';
 import { reset } from './reset.js';
 import { shutdown } from './shutdown.js';
+import { twin } from './twin.js';
 
 /** The kinds of fault, by the value of a fault's `do` key. */
 export const FAULT_KINDS = {
@@ -39,4 +40,5 @@ export const FAULT_KINDS = {
   rejoin,
   reset,
   shutdown,
+  twin,
 };

@@ -9,6 +9,7 @@ import { fingerprint, probe, type Call, type Execution, type RunFacts } from './
 import type { RecordedStep } from './recorded-steps.js';
 import { overlaps, type Path } from './state-reads.js';
 import type { StepHistory, Write } from './step-history.js';
+import { identityOf } from '../../../engine/byzantine/twin-names.js';
 
 /** A message that had been sent but had not arrived, and whose arrival would have changed a fact. */
 export interface MissedMessage {
@@ -177,7 +178,7 @@ export class Dependencies {
   /** The fact that `sender` sent a message. Only differences that change the receiver's fact count. */
   private sendFact(sender: RecordedStep, received: Fact): Fact {
     const { step } = received;
-    const sent = effectFact(sender, 'send', step.event.name, step.node.id);
+    const sent = effectFact(sender, 'send', step.event.name, identityOf(step.node.id));
     const same = this.history
       .caused(sender.event.id, 'send')
       .filter(({ name, peer }) => name === step.event.name && peer === step.node.id);

@@ -17,6 +17,8 @@ import { splitQualified } from '../../../engine/protocol/system-layout.js';
 import type { NodeState, RecordedStep } from './recorded-steps.js';
 import { StateReads, type Path } from './state-reads.js';
 import { SHAPE, Watcher, type AccessListener } from './watcher.js';
+import { identityOf } from '../../../engine/byzantine/twin-names.js';
+import { isAuthentic, signAs } from '../../../engine/byzantine/signatures.js';
 
 /** Something that a handler asked the engine to do. */
 export interface Effect {
@@ -179,7 +181,7 @@ class Probe implements AccessListener {
   /** Returns the services that depend on the node's part. Without parts, the node belongs to the whole system. */
   private partServices(): Record<'isNode' | 'bug' | 'backends' | 'call' | 'forward', unknown> {
     const { nodes, protocol, bug = '' } = this.facts;
-    const { id } = this.call.node;
+    const id = identityOf(this.call.node.id);
     const part = partOfNode(protocol, id);
     const group: readonly string[] = part?.copies.find((copy) => copy.nodes.includes(id))!.nodes ?? nodes;
     const [bugPart, bugName] = part === undefined ? [undefined, bug] : splitQualified(bug);
@@ -204,7 +206,7 @@ class Probe implements AccessListener {
   }
 
   private standIn(state: NodeState): unknown {
-    const { node } = this.call;
+    const node = { ...this.call.node, id: identityOf(this.call.node.id) };
     const send = (to: string, message: { readonly type: string }): void =>
       this.effect('send', message.type, to, message);
     const random: Random = {
@@ -216,6 +218,8 @@ class Probe implements AccessListener {
     const services: Record<Exclude<keyof Node, keyof typeof node | keyof NodeState>, unknown> = {
       random,
       send,
+      sign: (value: Plain) => signAs(node.id, value),
+      verify: isAuthentic,
       broadcast: (message: { readonly type: string }) => node.peers.forEach((peer) => send(peer, message)),
       ...this.partServices(),
       rarely: (label: string) => this.answer(`rarely ${label}`, false),

@@ -7,6 +7,8 @@ import type { Repro } from '../../repro/repro.js';
 import { runRepro } from '../../repro/run-repro.js';
 import { TracedCalls } from '../calls.js';
 import { WITH_STATES } from '../narrator.js';
+import { identityOf } from '../../../engine/byzantine/twin-names.js';
+import type { StepNode } from '../../../engine/nodes/step.js';
 
 export type NodeState = { readonly durable: Plain; readonly volatile: Plain };
 
@@ -14,6 +16,7 @@ export type NodeState = { readonly durable: Plain; readonly volatile: Plain };
 export interface RecordedStep {
   /** The trace event that started the step. */
   readonly event: TraceEvent;
+  /** For a twin, `id` is its name in the trace. */
   readonly node: Pick<Node, 'id' | 'members' | 'peers' | 'options'>;
   readonly protocol: AnyProtocol;
   /** The handler's position in the protocol definition, such as `onMessage.Vote`. */
@@ -52,7 +55,12 @@ export function recordSteps(
     name: 'state recorder',
     says: 'Records the state after each step.',
     memory: () => null,
-    afterStep: (_, { durable, volatile }) => void (calls.at(-1)!.after = { durable, volatile } as NodeState),
+    seesByzantine: true,
+    afterStep(_, { id, durable, volatile }) {
+      // The first step of a copied twin runs no handler.
+      if (identityOf(calls.at(-1)!.node.id) === id) calls.at(-1)!.after = { durable, volatile } as NodeState;
+      return null;
+    },
   };
   const protocol = mapProtocols(scenario.protocol, (own) => ({
     ...recording(own, calls),
@@ -72,7 +80,8 @@ function recording(protocol: AnyProtocol, calls: Call[]): AnyProtocol {
     (handler: AnyHandler, title: string): AnyHandler =>
     (given, first, second) => {
       const node = given as Node;
-      const { id, members, peers, options } = node;
+      const { members, peers, options } = node;
+      const id = (given as StepNode).endpoint as Node['id'];
       const before = { durable: behindDraft(node.durable), volatile: behindDraft(node.volatile) } as NodeState;
       const answers: [string, number | boolean][] = [];
       const args = [first, second] as const;
@@ -124,7 +133,7 @@ function withEvents(calls: readonly Call[], trace: TraceLog): RecordedStep[] {
   const traced = new TracedCalls(trace);
   for (const event of [...trace.events(['start', 'deliver', 'timer', 'sync', 'connection'])].reverse()) {
     // A start without a recorded state ran no handler, because a fault crashed the node first.
-    if (event.kind === 'start' && event.changes === undefined) continue;
+    if (event.kind === 'start' && (event.changes === undefined || event.why === 'twin')) continue;
     const key = `${event.node} ${traced.endedAt(event.id) === undefined ? titleOf(event) : 'onResult'}`;
     if (!waiting.has(key)) waiting.set(key, []);
     waiting.get(key)!.push(event);

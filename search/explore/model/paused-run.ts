@@ -36,6 +36,7 @@ export function unbornNodes({ nodes }: System): Set<NodeId> {
 export function pausedState(model: Model, simulation: Simulation): InitialState {
   const { system } = simulation;
   refuseUnsupported(simulation);
+  if (system.nodes.byzantine.includes(1)) throw notExplorable('this run', 'twins and lies are not modelled');
   const { delayUsMax } = model.setup;
   const all = messagesInFlight(system)
     .filter((message) => !isStale(system, message))

@@ -15,6 +15,8 @@ import { simulationConfig } from '../../../harness/run/run.js';
 import type { Scenario } from '../../../harness/schema/scenario.js';
 import { allowedFaults } from '../../../harness/swarm/allowed-faults.js';
 import type { Bounds, FaultKind } from './bounds.js';
+import { startsTwins } from '../../../engine/byzantine/twin-names.js';
+import { byzantineLimits } from '../../../harness/swarm/byzantine-limits.js';
 
 /** Everything about a model that is the same in all its states. */
 export interface Setup {
@@ -74,6 +76,7 @@ export function setUp(
 ): Setup {
   const protocol = scenario.protocol as Protocol<object>;
   refuseUnsupported(scenario);
+  refuseByzantine(scenario);
   const declared = protocol.exploration ?? {};
   const own = paused?.config ?? simulationConfig(scenario, { seed: '1', ...(bug !== undefined && { bug }) });
   const usesConnections = (own.network?.transport ?? protocol.transport) === 'connection';
@@ -125,6 +128,15 @@ export function setUp(
 /** Creates the error for a scenario or a run that cannot be modelled. */
 export function notExplorable(what: string, reason: string): UsageError {
   return new UsageError('not-explorable', `cannot explore ${what}: ${reason}`, 'use `splitbrain fuzz` instead');
+}
+
+/** A search without the Byzantine faults that a scenario is about would pass for the wrong reason. */
+function refuseByzantine(scenario: Scenario): void {
+  const { name, protocol, faults } = scenario;
+  if (protocol.replyQuorum !== undefined) throw notExplorable(name, 'clients with a replyQuorum are not modelled');
+  if (startsTwins(faults)) throw notExplorable(name, 'twins are not modelled');
+  if (byzantineLimits(scenario).some(({ fuzzed }) => fuzzed > 0))
+    throw notExplorable(name, 'Byzantine nodes are not modelled (--set swarm.byzantine=0 explores without them)');
 }
 
 function refuseUnsupported({ name, protocol, groupSize }: Scenario): void {

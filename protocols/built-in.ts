@@ -51,6 +51,8 @@ import * as bTree from './b-tree/protocol.js';
 import * as quadtree from './quadtree/protocol.js';
 import * as peerToPeer from './peer-to-peer/protocol.js';
 import * as broadcast from './broadcast/protocol.js';
+import * as byzantineGenerals from './byzantine-generals/protocol.js';
+import * as pbft from './pbft/protocol.js';
 
 /** The built-in protocols. */
 export const protocols: readonly AnyProtocol[] = [
@@ -104,6 +106,8 @@ export const protocols: readonly AnyProtocol[] = [
   quadtree.quadtree,
   peerToPeer.peerToPeer,
   broadcast.broadcast,
+  byzantineGenerals.byzantineGenerals,
+  pbft.pbft,
 ];
 
 /** The module of each built-in protocol, by its public import path. */
@@ -158,4 +162,6 @@ export const protocolModules: Readonly<Record<string, object>> = {
   'splitbrain/protocols/quadtree': quadtree,
   'splitbrain/protocols/peer-to-peer': peerToPeer,
   'splitbrain/protocols/broadcast': broadcast,
+  'splitbrain/protocols/byzantine-generals': byzantineGenerals,
+  'splitbrain/protocols/pbft': pbft,
 };

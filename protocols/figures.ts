@@ -51,6 +51,8 @@ import { bTreeFigure } from './b-tree/figure.js';
 import { quadtreeFigure } from './quadtree/figure.js';
 import { peerToPeerFigure } from './peer-to-peer/figure.js';
 import { broadcastFigure } from './broadcast/figure.js';
+import { byzantineGeneralsFigure } from './byzantine-generals/figure.js';
+import { pbftFigure } from './pbft/figure.js';
 import { quorumOverviews } from './quorum/overviews.js';
 
 /** The function that draws a node's state, by protocol name. For other protocols, the visualizer lists the fields. */
@@ -104,6 +106,8 @@ export const figures: ReadonlyMap<string, FigureOf<never>> = new Map<string, Fig
   ['quadtree', quadtreeFigure],
   ['peer-to-peer', peerToPeerFigure],
   ['broadcast', broadcastFigure],
+  ['byzantine-generals', byzantineGeneralsFigure],
+  ['pbft', pbftFigure],
 ]);
 
 /** The function that draws the whole system, for the protocols that have one. */

@@ -28,6 +28,8 @@ import { multiSiteNarration } from './multi-site/narration.js';
 import { quadtreeNarration } from './quadtree/narration.js';
 import { peerToPeerNarration } from './peer-to-peer/narration.js';
 import { broadcastNarration } from './broadcast/narration.js';
+import { byzantineGeneralsNarration } from './byzantine-generals/narration.js';
+import { pbftNarration } from './pbft/narration.js';
 
 /** The words of the Stage view, by protocol name. Other protocols get generic captions and labels. */
 export const narrations: ReadonlyMap<string, object> = new Map<string, object>([
@@ -59,4 +61,6 @@ export const narrations: ReadonlyMap<string, object> = new Map<string, object>([
   ['quadtree', quadtreeNarration],
   ['peer-to-peer', peerToPeerNarration],
   ['broadcast', broadcastNarration],
+  ['byzantine-generals', byzantineGeneralsNarration],
+  ['pbft', pbftNarration],
 ]);

@@ -52,6 +52,8 @@ import { scenarios as bTree } from '../b-tree/index.js';
 import { scenarios as quadtree } from '../quadtree/index.js';
 import { scenarios as peerToPeer } from '../peer-to-peer/index.js';
 import { scenarios as broadcast } from '../broadcast/index.js';
+import { scenarios as byzantineGenerals } from '../byzantine-generals/index.js';
+import { scenarios as pbft } from '../pbft/index.js';
 import { scenarios as outages } from '../outages/index.js';
 import { scenarios as compare } from '../compare/index.js';
 
@@ -106,6 +108,8 @@ export const definitions: readonly (ScenarioDefinition | SystemDefinition | Expe
   ...quadtree,
   ...peerToPeer,
   ...broadcast,
+  ...byzantineGenerals,
+  ...pbft,
   ...outages,
   ...compare,
 ];

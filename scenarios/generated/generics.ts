@@ -48,6 +48,7 @@ import { generic as sessionRouter } from '../session-router/generic.js';
 import { generic as bTree } from '../b-tree/generic.js';
 import { generic as quadtree } from '../quadtree/generic.js';
 import { generic as peerToPeer } from '../peer-to-peer/generic.js';
+import { generic as pbft } from '../pbft/generic.js';
 
 export const generics: Readonly<Record<string, GenericFields | GenericSystemFields>> = {
   raft,
@@ -97,4 +98,5 @@ export const generics: Readonly<Record<string, GenericFields | GenericSystemFiel
   'b-tree': bTree,
   quadtree,
   'peer-to-peer': peerToPeer,
+  pbft,
 };

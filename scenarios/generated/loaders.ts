@@ -54,6 +54,8 @@ export const loaders = new Map<string, () => Promise<{ readonly scenarios: typeo
   ['quadtree', () => import('../quadtree/index.js')],
   ['peer-to-peer', () => import('../peer-to-peer/index.js')],
   ['broadcast', () => import('../broadcast/index.js')],
+  ['byzantine-generals', () => import('../byzantine-generals/index.js')],
+  ['pbft', () => import('../pbft/index.js')],
   ['outages', () => import('../outages/index.js')],
   ['compare', () => import('../compare/index.js')],
 ]);

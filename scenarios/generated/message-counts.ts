@@ -23,6 +23,8 @@ import { messageCount as bTree } from '../b-tree/message-count.js';
 import { messageCount as quadtree } from '../quadtree/message-count.js';
 import { messageCount as peerToPeer } from '../peer-to-peer/message-count.js';
 import { messageCount as broadcast } from '../broadcast/message-count.js';
+import { messageCount as byzantineGenerals } from '../byzantine-generals/message-count.js';
+import { messageCount as pbft } from '../pbft/message-count.js';
 
 export const messageCounts: Readonly<Record<string, MessageCount>> = {
   paxos,
@@ -47,4 +49,6 @@ export const messageCounts: Readonly<Record<string, MessageCount>> = {
   quadtree,
   'peer-to-peer': peerToPeer,
   broadcast,
+  'byzantine-generals': byzantineGenerals,
+  pbft,
 };

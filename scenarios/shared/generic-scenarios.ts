@@ -31,6 +31,7 @@ export function whyNotBehind(protocol: string, front: FrontPart): string | undef
   if (!('nodes' in fields)) return 'a system of its own';
   if (fields.clients === undefined) return 'a run without clients';
   if (typeof fields.nodes !== 'number') return 'nodes with different jobs';
+  if (protocolNamed(protocol).replyQuorum !== undefined) return 'clients that compare replies';
   const sendsTransactions = fields.clients.operations.some(({ request }) => request === 'txn');
   return front === 'shard-router' && sendsTransactions ? 'txn requests, which the router does not forward' : undefined;
 }

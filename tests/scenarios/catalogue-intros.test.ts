@@ -28,6 +28,8 @@ const STORIES: Readonly<Record<string, readonly string[]>> = {
     'n3: repaired {replica: n3, key: x}',
     'c2 completes read x 2',
   ],
+  'byzantine-generals/intro': ["n4' sends Order to n2", 'n2: decided {order: attack}'],
+  'pbft/intro': ['n2: prepared {sequence: 1}', 'c1 completes write x 1', 'c1 completes read x 1'],
   'two-generals/intro': [
     'Messenger from a to b is dropped on delivery: partition',
     'coordinated attack is violated: a attacks alone while b retreats',
@@ -54,7 +56,7 @@ describe('introductory scenarios', () => {
     }
   });
 
-  it.each(Object.keys(STORIES).filter((name) => name !== 'two-generals/intro'))('%s runs at other sizes', (name) => {
+  it.each(Object.keys(STORIES).filter((name) => !name.includes('generals')))('%s runs at other sizes', (name) => {
     for (const nodes of ['3', '4', '7']) expect(run(name, { nodes, until: '1s' }).verdict, nodes).toBe('ok');
   });
 

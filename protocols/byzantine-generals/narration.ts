@@ -1,0 +1,24 @@
+import { receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import type { ByzantineGenerals } from './protocol.js';
+
+const LESSON =
+  'Oral messages withstand m traitors only with more than 3m generals, and only if all messages arrive in time';
+
+export const byzantineGeneralsNarration: Narration<ByzantineGenerals> = {
+  caption,
+  lessons: { Agreement: LESSON, Validity: LESSON },
+  labels: { Order: ({ path, order }) => (path.length < 2 ? String(order) : `${path.at(-2)} said ${order}`) },
+  timeouts: { round: { name: 'end of the round' } },
+};
+
+function caption(step: NarratedStep<ByzantineGenerals>): StepCaption {
+  const { id, message, sent, marks, timer, after } = step;
+  if (marks.has('decided')) return `${id} compares the reports, and decides to ${after.volatile.decision}`;
+  if (message !== undefined) return { routine: `${id} hears "${message.order}" from ${message.sender}` };
+  const [first] = sent;
+  if (first === undefined) return null;
+  const receivers = receiversOf(step, 'Order');
+  if (timer === undefined) return `${id} orders ${receivers} to ${first.order}`;
+  if (first.path.length > 2) return `${id} passes the reports on to ${receivers}`;
+  return `${id} tells ${receivers} that the order was to ${first.order}`;
+}

@@ -12,14 +12,14 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
     .command('grade')
     .summary("grade students' solutions to an exercise")
     .description(
-      "Runs each student's protocol with the same seeds, reports which goals of the exercise it meets, and explains one failure. " +
+      "Runs each student's protocol with the same seeds, reports which goals of the exercise it meets, shrinks a failure of each other goal, and explains one. " +
         'Each submission runs in its own process, so it cannot affect the others.',
     )
     .argument('<folder>', 'a folder with anna.ts, ben.ts, … or anna/protocol.ts, …; or a single submission')
     .optionsGroup(COMMON_OPTIONS)
     .option(
       '-e, --exercise <name>',
-      'election, register, two-phase-commit, or a file that exports an exercise (default: the one that a single file is named after, or else election)',
+      'election, register, two-phase-commit, exactly-once, replicated-log, snapshots, linearizable-store, or a file that exports an exercise (default: the one that a single file is named after, or else election)',
     )
     .option('-o, --out <dir>', "folder for each student's scenarios, repro and feedback", GRADE_FOLDER)
     .option('--csv <file>', 'write the results as CSV')

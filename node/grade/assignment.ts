@@ -41,7 +41,9 @@ export type Finding =
    */
   | { readonly kind: 'refused'; readonly why: string }
   | { readonly kind: 'goal'; readonly result: GoalResult }
-  /** One minimized failure with its explanation. */
+  /** The minimized failure of a goal. */
+  | { readonly kind: 'shrunk'; readonly goal: string; readonly repro: Repro }
+  /** The explanation of the most informative failure. */
   | { readonly kind: 'explained'; readonly repro: Repro; readonly explanation: Explanation }
   | { readonly kind: 'done' };
 
@@ -50,5 +52,7 @@ export interface Findings {
   /** The reason why the file could not be graded completely. */
   readonly refused: string | null;
   readonly goals: readonly GoalResult[];
+  /** The minimized failures, by goal. */
+  readonly shrunk: ReadonlyMap<string, Repro>;
   readonly explained: Omit<Extract<Finding, { kind: 'explained' }>, 'kind'> | null;
 }

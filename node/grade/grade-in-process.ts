@@ -1,4 +1,5 @@
 import { fork, type ChildProcess } from 'node:child_process';
+import type { Repro } from '../../search/index.js';
 import type { Assignment, Finding, Findings, GoalResult } from './assignment.js';
 import { HANG_MS, HEAP_MAX_MB, SILENCE_MS } from './limits.js';
 
@@ -6,7 +7,12 @@ const POLL_MS = 100;
 
 /** Grades a submission in its own process. Resolves to null if it is cancelled first. */
 export function gradeInProcess(assignment: Assignment, interrupted: () => boolean): Promise<Findings | null> {
-  const found = { refused: null as string | null, goals: [] as GoalResult[], explained: null as Findings['explained'] };
+  const found = {
+    refused: null as string | null,
+    goals: [] as GoalResult[],
+    shrunk: new Map<string, Repro>(),
+    explained: null as Findings['explained'],
+  };
   const child = studentProcess();
   return new Promise((resolve, reject) => {
     let heard = performance.now();
@@ -39,6 +45,7 @@ export function gradeInProcess(assignment: Assignment, interrupted: () => boolea
         heard = performance.now();
         if (finding.kind === 'refused') found.refused = finding.why;
         else if (finding.kind === 'goal') found.goals.push(finding.result);
+        else if (finding.kind === 'shrunk') found.shrunk.set(finding.goal, finding.repro);
         else if (finding.kind === 'explained') found.explained = finding;
         else end(found);
       })

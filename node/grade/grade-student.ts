@@ -1,15 +1,15 @@
 import { UsageError } from '../../engine/errors.js';
 import { decisiveGoal } from '../../report/decisive-goal.js';
 import { DETERMINISM } from '../../search/fuzz/determinism.js';
-import type { SeedOutcome } from '../../search/index.js';
-import { SHRINK_RUNS } from '../defaults.js';
+import type { Repro, SeedOutcome } from '../../search/index.js';
 import { isWorkerLost, RunawayHandler, WorkerFailure, type Executor } from '../pool/executor.js';
 import type { Task } from '../task.js';
 import type { Assignment, Finding, GoalFile, GoalResult, Miss } from './assignment.js';
+import { SHRINK_RUNS_MAX } from './limits.js';
 
 const BATCH = 10;
 
-/** Grades one submission: runs every goal with every seed, then shrinks and explains one failure. */
+/** Grades one submission: runs every goal with every seed, then shrinks a failure of each goal and explains one. */
 export async function gradeSubmission(
   { file, goals, seeds }: Assignment,
   task: Task,
@@ -25,8 +25,7 @@ export async function gradeSubmission(
     results.push(result);
     send({ kind: 'goal', result });
   }
-  const repro = decisiveGoal(results)?.first?.repro;
-  if (repro) await explain(repro, task, send);
+  if (results.some(({ first }) => first?.repro)) await diagnose(results, task, send);
 }
 
 /** Matches the error that Node throws when a submission violates the permissions of the grading process. */
@@ -127,15 +126,22 @@ async function batchOf(target: string, seeds: readonly string[], executor: Execu
   }
 }
 
-async function explain(found: NonNullable<Miss['repro']>, task: Task, send: (finding: Finding) => void): Promise<void> {
+/** The most informative failure comes first and has a whole budget for shrinking. The others share a second budget. */
+async function diagnose(results: readonly GoalResult[], task: Task, send: (finding: Finding) => void): Promise<void> {
   // Every submission starts a process, and only those that fail a goal need this code.
   const { shrinkOnWorkers } = await import('../campaign/shrink.js');
   const { explainRepro, QUICK_EVENTS } = await import('../campaign/explain.js');
-  const small = await shrinkOnWorkers(found, SHRINK_RUNS, task).catch(ignoreLostWorker);
-  if (small === null) return;
+  const shrink = async ({ goal, first }: GoalResult, runsMax: number): Promise<Repro | undefined> => {
+    const small = first?.repro && (await shrinkOnWorkers(first.repro, runsMax, task).catch(ignoreLostWorker));
+    if (small) send({ kind: 'shrunk', goal, repro: small.repro });
+    return small?.repro;
+  };
+  const decisive = decisiveGoal(results)!;
+  const repro = await shrink(decisive, SHRINK_RUNS_MAX);
+  const others = results.filter((result) => result !== decisive && result.missed > 0);
+  for (const other of others) await shrink(other, Math.floor(SHRINK_RUNS_MAX / others.length));
 
-  const explanation = await explainRepro('', small.repro, { turningEventsMax: QUICK_EVENTS }, task).catch(
-    ignoreLostWorker,
-  );
-  if (explanation !== null) send({ kind: 'explained', repro: small.repro, explanation });
+  const explanation =
+    repro && (await explainRepro('', repro, { turningEventsMax: QUICK_EVENTS }, task).catch(ignoreLostWorker));
+  if (explanation) send({ kind: 'explained', repro, explanation });
 }

@@ -130,26 +130,33 @@ async function gradeStudent(
 ): Promise<GradedStudent | undefined> {
   const repro = join(folder, 'failure.json');
   const feedback = join(folder, 'feedback.txt');
-  // Remove the repro left by an earlier version of the submission.
-  removeIfExists(repro);
+  const goalRepros = exercise.goals.map((_, i) => join(folder, `failure-${i + 1}.json`));
+  // Remove the repros left by an earlier version of the submission.
+  for (const old of [repro, ...goalRepros]) removeIfExists(old);
   const problem = file === null ? 'has no protocol.ts or index.ts' : staticProblem(file, exercise);
   const found: Findings | null =
     file === null || problem !== null
-      ? { refused: problem, goals: [], explained: null }
+      ? { refused: problem, goals: [], shrunk: new Map(), explained: null }
       : await executor.submit({ kind: 'grade', file, goals: writeGoals(file, exercise, folder), seeds }, { signal });
   if (found === null) return undefined;
-  const { goals, explained } = found;
+  const { goals, shrunk, explained } = found;
   if (explained !== null) writeRepro(repro, explained.repro);
+  const looks = goals.map((result, i) => {
+    const small = shrunk.get(result.goal);
+    if (small === undefined) return viewCommand(result);
+    writeRepro(goalRepros[i]!, small);
+    return fileLines(goalRepros[i]!).look;
+  });
   const student: GradedStudent = {
     name,
     file: file === null ? null : shown(file),
     passed: found.refused === null && goals.every(({ missed }) => missed === 0),
     problem: found.refused,
-    goals: goals.map(({ goal, scenario, runs, missed, first }) => ({
+    goals: goals.map(({ goal, scenario, runs, missed, first }, i) => ({
       ...{ goal, reached: missed === 0, runs, missed },
-      ...{ seed: first?.seed ?? null, message: first?.message ?? null, scenario },
+      ...{ seed: first?.seed ?? null, message: first?.message ?? null, scenario, look: looks[i]! },
     })),
-    look: explained === null ? viewCommand(goals) : fileLines(repro).look,
+    look: explained === null ? viewCommand(decisiveGoal(goals)) : fileLines(repro).look,
     explanation: explained && { ...explained.explanation, file: repro },
     feedback,
   };
@@ -187,12 +194,11 @@ function writeGoals(file: string, exercise: Exercise, folder: string): readonly 
   });
 }
 
-function viewCommand(goals: readonly GoalResult[]): string | null {
-  const missed = decisiveGoal(goals);
-  if (missed === undefined) return null;
-  const { repro, seed } = missed.first!;
+function viewCommand(result: GoalResult | undefined): string | null {
+  if (!result?.first) return null;
+  const { repro, seed } = result.first;
   // The visualizer cannot show a run that never finishes.
-  return commandLine(repro === null ? 'run' : 'open', missed.scenario, seed, {});
+  return commandLine(repro === null ? 'run' : 'open', result.scenario, seed, {});
 }
 
 /**

@@ -1,5 +1,9 @@
 /** The total CPU time allowed for one submission. */
 export const CPU_MS_MAX = 300_000;
+/** The budget for shrinking, in runs. It is lower than that of `shrink`, so that grading takes less than a minute. */
+export const SHRINK_RUNS_MAX = 1_000;
+/** Shrinking and explaining stop after this much CPU time. Only slow handlers or large messages reach the limit. */
+export const DIAGNOSIS_CPU_MS_MAX = 25_000;
 /** The memory limits of a grading process: resident size in bytes, and heap per thread in megabytes. */
 export const MEMORY_MAX = 1.5e9;
 export const HEAP_MAX_MB = 500;

@@ -8,14 +8,16 @@ import { writeAtomically } from '../files/files.js';
 export function writeScenario(path: string, exercise: Exercise, goal: Goal, protocol: string): void {
   const from = relative(dirname(resolve(path)), resolve(protocol)).replaceAll('\\', '/');
   const { name, summary, ...world } = inputOfGoal(exercise, goal);
-  const fields = Object.entries({ name, summary, ...world }).map(
-    ([key, value]) => `  ${key}: ${typescriptOf(oneLine(value, JSON.stringify))},\n`,
-  );
-  const text = `import { defineScenario } from 'splitbrain/scenarios';
+  const code = (value: unknown): string => typescriptOf(oneLine(value, JSON.stringify));
+  const fields = Object.entries({ name, summary, ...world }).map(([key, value]) => `  ${key}: ${code(value)},\n`);
+  const [imports, checked] = goal.state
+    ? ["import { withStateChecks } from 'splitbrain/exercises';\n", `: withStateChecks(protocol, ${code(goal.state)})`]
+    : ['', ''];
+  const text = `${imports}import { defineScenario } from 'splitbrain/scenarios';
 import { protocol } from ${quoted(from.startsWith('.') ? from : `./${from}`)};
 
 export const scenario = defineScenario({
-  protocol,
+  protocol${checked},
 ${fields.join('')}});
 `;
   writeAtomically(path, [text]);

@@ -1,7 +1,7 @@
 import { runTask } from '../task.js';
 import type { Assignment, Finding } from './assignment.js';
 import { gradeSubmission } from './grade-student.js';
-import { CPU_MS_MAX, MEMORY_MAX } from './limits.js';
+import { CPU_MS_MAX, DIAGNOSIS_CPU_MS_MAX, MEMORY_MAX } from './limits.js';
 
 /**
  * The entry point of the child process that grades one submission in isolation. The child sends each result to the
@@ -10,15 +10,24 @@ import { CPU_MS_MAX, MEMORY_MAX } from './limits.js';
 
 const POLL_MS = 250;
 
+let goalsLeft = Infinity;
+let gradedAtCpuMs = Infinity;
+
+function usedCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
+
 function send(finding: Finding): void {
+  if (finding.kind === 'goal' && --goalsLeft === 0) gradedAtCpuMs = usedCpuMs();
   process.send!(finding);
 }
 
 /** Abandons a submission that exceeds its CPU or memory limit. */
 function watch(): void {
-  const { user, system } = process.cpuUsage();
   const seconds = CPU_MS_MAX / 1_000;
-  if ((user + system) / 1_000 > CPU_MS_MAX) giveUp(`uses more than ${seconds} s of CPU time`);
+  if (usedCpuMs() - gradedAtCpuMs > DIAGNOSIS_CPU_MS_MAX) send({ kind: 'done' });
+  else if (usedCpuMs() > CPU_MS_MAX) giveUp(`uses more than ${seconds} s of CPU time`);
   else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`uses more than ${MEMORY_MAX / 1e9} GB of memory`);
 }
 
@@ -33,6 +42,7 @@ const watching = setInterval(watch, POLL_MS);
 process.on('SIGINT', () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', (assignment: Assignment) => {
+  goalsLeft = assignment.goals.length;
   // Use one worker, because the other cores are grading other submissions.
   runTask({ workers: 1 }, {}, (task) => gradeSubmission(assignment, task, send)).then(
     () => send({ kind: 'done' }),

@@ -13,6 +13,7 @@ const goal = z.object({
   scenario: z
     .string()
     .describe("A scenario file that combines the goal with the student's protocol, for use with run, open or fuzz"),
+  look: z.string().nullable().describe("The command that opens this goal's failure, after shrinking"),
 });
 
 export const gradeShape = z.object({

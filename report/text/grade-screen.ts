@@ -90,10 +90,14 @@ function studentLines(student: GradedStudent, terminal: Terminal): string[] {
   const { name, problem, goals, look, explanation } = student;
   const { paint } = terminal;
   return [
-    ...goals.map(({ goal, reached, runs, missed }) =>
+    ...goals.flatMap(({ goal, reached, runs, missed, message, look: command }) =>
       reached
         ? `  ${paint('green', '✓')} ${goal}`
-        : `  ${paint('red', '✗')} ${goal}   failed with ${missed} of ${counted(runs, 'seed')}`,
+        : [
+            `  ${paint('red', '✗')} ${goal}   failed with ${missed} of ${counted(runs, 'seed')}`,
+            ...paragraph(message!, 6, terminal),
+            `      ${command!}`,
+          ],
     ),
     ...(problem === null ? [] : paragraph(`${name} ${problem}`, 2, terminal)),
     ...(look === null ? [] : ['', ...missLines(student, terminal)]),

@@ -3,7 +3,7 @@ import { repeated, stragglers } from './random-faults.js';
 
 type Faults = NonNullable<Goal['scenario']['faults']>;
 
-const leads = { mark: 'became-leader' };
+export const leads = { mark: 'became-leader' };
 const leaves = { mark: 'stepped-down' };
 
 /**
@@ -17,7 +17,7 @@ const oneLeader = {
   within: '3s',
 } as const;
 const leaderStays = { ...oneLeader, name: 'there is no further election', holds: { not: leads } } as const;
-const onePerTerm = { property: 'one leader a term', name: 'one leader per term', leads, term: 'term' } as const;
+export const onePerTerm = { property: 'one leader a term', name: 'one leader per term', leads, term: 'term' } as const;
 const properties = [onePerTerm, oneLeader, leaderStays];
 const network = { latency: { uniform: ['1ms', '10ms'] } } as const;
 
@@ -89,6 +89,39 @@ const requestFromEarlierTerm: Faults = [
     after: '250ms',
     for: '1s',
   },
+];
+
+/** Faults for five nodes that duplicate votes, and delay them across terms. */
+export const lateVotes: Faults = [
+  { do: 'link', rule: { duplicate: 1 }, at: 0, for: '15s' },
+  // Candidates on both sides of the partition compete for n3's vote. Paused leaders resume and send heartbeats
+  // with outdated terms.
+  { do: 'partition', shape: { bridge: 'n3' }, at: 0, for: '1s' },
+  { do: 'pause', target: 'subject', when: leads, for: '250ms', times: 10 },
+  // Round trips take longer than election timeouts, so votes arrive in later terms. Each new leader is isolated
+  // to force another election.
+  { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
+  { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
+  { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '3s' }, for: '300ms', times: 8 },
+  // Repeat these faults with longer delays, to test solutions with election timeouts of up to one second.
+  { do: 'link', rule: { latency: { uniform: ['200ms', '600ms'] } }, at: '7s', for: '8s' },
+  { do: 'link', rule: { loss: 1 }, at: '7s', for: '1s' },
+  { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '7s' }, for: '1s', times: 4 },
+];
+
+/** Faults for four nodes that restart voters during elections. */
+export const restartingVoters: Faults = [
+  // n1 and n2 cannot reach each other, so both can be candidates in the same term. n3 and n4 restart after
+  // voting for the first candidate and before the second candidate's request arrives.
+  { do: 'link', from: 'n1', to: 'n2', bothWays: true, rule: { loss: 1 }, at: 0, for: '2s' },
+  { do: 'crash', target: ['n3', 'n4'], when: leads, for: '5ms' },
+  { do: 'link', rule: { latency: { uniform: ['1ms', '60ms'] } }, at: '2s', for: '3s' },
+  { do: 'crash', target: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
+  // All nodes restart twice. After the first restart, the cluster is split in half, so both halves hold an
+  // election in the same term and neither has a majority. After the second restart, all vote requests are lost.
+  { do: 'crash', target: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
+  { do: 'partition', shape: { halves: true }, at: '6s', for: '1s' },
+  { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },
 ];
 
 export const election: Exercise = {
@@ -184,44 +217,11 @@ export const protocol = defineProtocol<Election>({
     },
     {
       says: 'has never two leaders in a term',
-      scenario: {
-        ...{ nodes: 5, until: '30s', network, properties },
-        faults: [
-          { do: 'link', rule: { duplicate: 1 }, at: 0, for: '15s' },
-          // Candidates on both sides of the partition compete for n3's vote. Paused leaders resume and send heartbeats
-          // with outdated terms.
-          { do: 'partition', shape: { bridge: 'n3' }, at: 0, for: '1s' },
-          { do: 'pause', target: 'subject', when: leads, for: '250ms', times: 10 },
-          // Round trips take longer than election timeouts, so votes arrive in later terms. Each new leader is isolated
-          // to force another election.
-          { do: 'link', rule: { latency: { uniform: ['1ms', '200ms'] } }, at: '3s', for: '4s' },
-          { do: 'link', rule: { loss: 1 }, at: '3s', for: '300ms' },
-          { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '3s' }, for: '300ms', times: 8 },
-          // Repeat these faults with longer delays, to test solutions with election timeouts of up to one second.
-          { do: 'link', rule: { latency: { uniform: ['200ms', '600ms'] } }, at: '7s', for: '8s' },
-          { do: 'link', rule: { loss: 1 }, at: '7s', for: '1s' },
-          { do: 'partition', shape: { isolate: 'subject' }, when: { ...leads, from: '7s' }, for: '1s', times: 4 },
-        ],
-      },
+      scenario: { nodes: 5, until: '30s', network, properties, faults: lateVotes },
     },
     {
       says: 'nor after crashes',
-      scenario: {
-        ...{ nodes: 4, until: '13s', network, properties },
-        faults: [
-          // n1 and n2 cannot reach each other, so both can be candidates in the same term. n3 and n4 restart after
-          // voting for the first candidate and before the second candidate's request arrives.
-          { do: 'link', from: 'n1', to: 'n2', bothWays: true, rule: { loss: 1 }, at: 0, for: '2s' },
-          { do: 'crash', target: ['n3', 'n4'], when: leads, for: '5ms' },
-          { do: 'link', rule: { latency: { uniform: ['1ms', '60ms'] } }, at: '2s', for: '3s' },
-          { do: 'crash', target: { random: 1 }, at: '2s', for: '5ms', times: 24, every: '120ms' },
-          // All nodes restart twice. After the first restart, the cluster is split in half, so both halves hold an
-          // election in the same term and neither has a majority. After the second restart, all vote requests are lost.
-          { do: 'crash', target: 'all', at: '6s', for: '5ms', times: 2, every: '2s' },
-          { do: 'partition', shape: { halves: true }, at: '6s', for: '1s' },
-          { do: 'link', rule: { loss: 1 }, at: '8s', for: '1s' },
-        ],
-      },
+      scenario: { nodes: 4, until: '13s', network, properties, faults: restartingVoters },
     },
     {
       says: 'nor in contested elections',

@@ -1,5 +1,6 @@
 import type { AnyProtocol } from '../../engine/index.js';
 import { defineScenario, type Scenario, type ScenarioInput } from '../../harness/index.js';
+import { withStateChecks, type StateChecks } from './state-checks.js';
 
 /** A programming exercise: a protocol for students to implement, and the goals it must reach. */
 export interface Exercise {
@@ -18,6 +19,8 @@ export interface Goal {
   readonly says: string;
   /** The scenario that tests the goal. Its name and summary are derived from the exercise and the goal. */
   readonly scenario: Omit<ScenarioInput, 'name' | 'summary'>;
+  /** Checks of the nodes' state, in addition to the checks of the scenario. */
+  readonly state?: StateChecks;
 }
 
 /** The default event budget, which is far more than a correct solution needs. A goal can override it. */
@@ -30,7 +33,10 @@ export function goalName(exercise: string, goal: string): string {
 
 /** Returns the scenario that tests `protocol` against one goal. */
 export function scenarioOfGoal(exercise: Exercise, goal: Goal, protocol: AnyProtocol): Scenario {
-  return defineScenario({ ...inputOfGoal(exercise, goal), protocol });
+  return defineScenario({
+    ...inputOfGoal(exercise, goal),
+    protocol: goal.state ? withStateChecks(protocol, goal.state) : protocol,
+  });
 }
 
 /** Returns a goal's scenario as plain data, without a protocol. The default budget is 200,000 events. */

@@ -1,9 +1,22 @@
 import { election } from './election.js';
 import type { Exercise } from './exercise.js';
+import { exactlyOnce } from './labs/exactly-once.js';
+import { linearizableStore } from './labs/linearizable-store.js';
+import { replicatedLog } from './labs/replicated-log.js';
+import { snapshots } from './labs/snapshots.js';
 import { register } from './register.js';
 import { twoPhaseCommit } from './two-phase-commit.js';
 
 export { goalName, inputOfGoal, scenarioOfGoal, type Exercise, type Goal } from './exercise.js';
+export { withStateChecks, type StateChecks } from './state-checks.js';
 
 /** The built-in exercises. */
-export const exercises: readonly Exercise[] = [election, register, twoPhaseCommit];
+export const exercises: readonly Exercise[] = [
+  election,
+  register,
+  twoPhaseCommit,
+  exactlyOnce,
+  replicatedLog,
+  snapshots,
+  linearizableStore,
+];

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { transform } from 'sucrase';
 import * as engine from '../../engine/index.js';
+import * as store from './store.js';
 
 /** Changes to a model answer. Each key is a fragment that occurs exactly once, and its value replaces it. */
 export type Edits = Readonly<Record<string, string>>;
@@ -33,6 +34,6 @@ export function answerTo(exercise: string, edits: Edits = {}): string {
 export function protocolOf(source: string): engine.AnyProtocol {
   const exported: { protocol?: engine.AnyProtocol } = {};
   const { code } = transform(source, { transforms: ['typescript', 'imports'] });
-  new Function('exports', 'require', code)(exported, () => engine);
+  new Function('exports', 'require', code)(exported, (name: string) => (name === 'splitbrain' ? engine : store));
   return exported.protocol!;
 }

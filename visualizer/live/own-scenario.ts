@@ -5,6 +5,7 @@ import * as fuzz from '../../search/index.js';
 import { protocolModules } from '../../protocols/built-in.js';
 import * as harness from '../../harness/index.js';
 import * as scenarios from '../../scenarios/index.js';
+import * as exercises from '../../teaching/exercises/index.js';
 import { isProtocol } from '../../harness/schema/is-protocol.js';
 
 /** The splitbrain modules that user code can import in the browser. */
@@ -14,6 +15,7 @@ const OURS: Readonly<Record<string, unknown>> = {
   'splitbrain/checkers': checkers,
   'splitbrain/scenarios': { ...harness, ...scenarios },
   'splitbrain/fuzz': fuzz,
+  'splitbrain/exercises': exercises,
   ...protocolModules,
 };
 

@@ -1,0 +1,78 @@
+import type { Exercise, Goal } from '../exercise.js';
+import { repeated } from '../random-faults.js';
+import type { Faults } from './cluster-faults.js';
+import { SERVER_STARTER } from './starter-code.js';
+import { append, between, linearizable, noClientGivesUp, read, toggles, write } from './workloads.js';
+
+const SIZE_MAX = 1000;
+
+type Scenario = Goal['scenario'];
+
+/** Returns a scenario in which clients keep retrying until after the faults, so every request must be answered. */
+function server(faults: Faults, clients: Partial<Scenario['clients']> = {}): Scenario {
+  const retries = { retry: true, attemptTimeout: '50ms', timeout: '3s' };
+  return {
+    ...{ nodes: 1, until: '5s', faults, check: linearizable, properties: [noClientGivesUp] },
+    clients: { count: 3, operations: [append, read], think: between(5, 40), stop: '1500ms', ...retries, ...clients },
+  };
+}
+
+const firstSecond = { do: 'link', at: 0, for: '1s' } as const;
+const loss = { ...firstSecond, rule: { loss: 0.3 } };
+const lateRequests = { ...firstSecond, to: 'n1', rule: { latency: between(1, 300) } };
+const restarts = { do: 'crash', target: 'n1', for: '5ms', ...repeated(100, 1100, 100) } as const;
+
+export const exactlyOnce: Exercise = {
+  name: 'exactly-once',
+  title: 'Lab 1: exactly-once requests',
+  task: `One server holds a key-value store. A client that gets no reply cannot tell whether its request or the reply
+was lost, so it sends the request again. Make these retries safe. The network may drop or reorder messages, or delay
+them for any length of time. The server may crash and restart. State in \`durable\` survives; \`volatile\` does not.
+
+Each request has a \`session: { client, sequence }\`, which is the same in all its copies. A client has one operation in
+progress at a time, and numbers its operations 1, 2, 3 and so on. It may abandon an operation and begin the next.
+
+- **Safety:** an operation that is answered takes effect exactly once, between its first request and its reply, and the
+  reply is the result of that execution. An abandoned operation takes effect at most once.
+- **Liveness:** a client that keeps retrying gets its result, through \`node.reply(ref, result)\`.
+- **Space:** with three clients and two keys that hold numbers, \`durable\` and \`volatile\` together stay within
+  ${SIZE_MAX} characters of JSON, however many requests arrive.
+
+The starter code has the store, with \`read\`, \`write\`, \`append\` and \`cas\` (compare-and-set).
+
+Hints: what should the second copy of a successful \`cas\` return? When request 8 arrives, what do you know about
+request 7? You will use your answer again in lab 4.`,
+  start: SERVER_STARTER,
+  goals: [
+    { says: 'executes a retried request once', scenario: server([loss]) },
+    { says: 'repeats the original result', scenario: server([loss], { operations: toggles }) },
+    { says: 'ignores late copies of earlier requests', scenario: server([lateRequests], { operations: toggles }) },
+    {
+      says: 'serves a client that abandoned a request',
+      scenario: {
+        ...server([{ ...firstSecond, to: 'n1', rule: { latency: between(3000, 4000) } }], {
+          ...{ timeout: '200ms', think: between(50, 150), stop: '5s' },
+        }),
+        ...{ properties: [], progress: '1s' },
+      },
+    },
+    {
+      says: 'remembers requests across restarts',
+      scenario: server([loss, lateRequests, restarts], { operations: toggles }),
+    },
+    {
+      says: 'remembers many clients for a long time',
+      scenario: {
+        ...server([{ ...firstSecond, to: 'clients', rule: { loss: 0.5 } }], {
+          ...{ count: 40, keys: 4, attemptTimeout: '1h', timeout: '2h' },
+        }),
+        ...{ until: '3h', finalReads: true },
+      },
+    },
+    {
+      says: 'keeps its state small',
+      scenario: server([loss], { operations: [write, read], keys: 2, think: '1ms', stop: '4s' }),
+      state: { sizeMax: SIZE_MAX },
+    },
+  ],
+};

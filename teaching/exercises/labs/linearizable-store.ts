@@ -1,0 +1,66 @@
+import { servedWithin } from '../../../scenarios/shared/liveness-properties.js';
+import { onePerTerm } from '../election.js';
+import type { Exercise } from '../exercise.js';
+import * as faults from './cluster-faults.js';
+import { amended, smallState, underFaults, whileStable } from './cluster-goal.js';
+import { REPLICA_STARTER } from './starter-code.js';
+import { append, noClientGivesUp, read, toggles, write } from './workloads.js';
+
+const retrying = { retry: true, attemptTimeout: '150ms', timeout: '3s' };
+const reading = { ...retrying, keys: 1, operations: [append, { ...read, weight: 2 }] };
+const reader = { ...retrying, count: 1, keys: 1, operations: [read] };
+const oneWrite = [{ ...write, at: '3s', client: 'c1' }];
+
+export const linearizableStore: Exercise = {
+  name: 'linearizable-store',
+  title: 'Lab 4: a linearizable store',
+  task: `Continue with your solution to lab 3 (\`snapshots\`). The interface and the requirements of labs 2 and 3 still
+apply, including the limit on space. There are two more:
+
+- **Retries:** each request now has a \`session\`, as in lab 1. A client that has no reply after 150 ms sends the request
+  again, to any node, and copies may arrive seconds late. An operation must take effect only once, and a retry must get
+  the original result. You may now redirect a copy although another copy may still take effect.
+- **Reads without the log:** while the leader is stable and clients only read, no node keeps changing \`durable\`. Reads
+  must still be linearizable. A clock may run at any speed, so a lease is not safe.
+
+Section 8 of the extended Raft paper outlines both.
+
+Hints: two copies of a request can both be in the log, so when can you detect the second? What else belongs in a
+snapshot? Does a new leader know which entries are committed? How can a leader learn that it had not been replaced when
+a read arrived, and which replies prove that?`,
+  start: REPLICA_STARTER,
+  goals: [
+    underFaults(
+      'executes a retried request once, whichever node leads',
+      3,
+      [...faults.lostReplies, ...faults.shortTenures(400, 20)],
+      { ...retrying, keys: 1, operations: toggles },
+    ),
+    amended(
+      underFaults(
+        'remembers requests across snapshots and restarts',
+        3,
+        [...faults.lateRequests, ...faults.lostReplies, ...faults.longOutages, ...faults.powerCuts],
+        { ...retrying, timeout: '1min' },
+      ),
+      { properties: [onePerTerm, noClientGivesUp, ...servedWithin('4s', 'c1', 'c2', 'c3')] },
+    ),
+    amended(whileStable('reads without writing to disk', 3, { ...reader, stop: '6s' }, { idleDiskWritesMax: 8 }), {
+      script: oneWrite,
+    }),
+    amended(whileStable('answers reads when nobody writes', 3, { ...reader, start: '8s', stop: '8100ms' }), {
+      script: oneWrite,
+      faults: [{ do: 'crash', target: 'all', at: '4s', for: '10ms' }],
+      until: '11500ms',
+    }),
+    underFaults('never reads from a deposed leader', 3, faults.unawareLeaders, reading),
+    underFaults('never reads from a minority', 5, faults.leadersInMinority, reading),
+    underFaults(
+      'never reads from a leader that is not up to date',
+      3,
+      [...faults.unreliableLinks, ...faults.quickRestarts, ...faults.shortTenures(300, 100)],
+      reading,
+    ),
+    smallState(retrying),
+  ],
+};

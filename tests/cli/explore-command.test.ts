@@ -46,14 +46,17 @@ describe('deep samples', () => {
   it('find a bug that needs more timeouts than the bounds allow', async () => {
     const onMessage = `if (node.id === 'n1') node.setTimer('again', 1000);`;
     const onTimer = `if (++node.durable.seen > 500) throw new Error('deep'); ${onMessage}`;
-    const { counterexample } = await explored(`${scenarioFile('deep', 2, { onMessage, onTimer })} ${swarm}`, 1);
+    const { counterexample } = await explored(
+      `${scenarioFile('deep', 2, { onMessage, onTimer })} ${swarm} --time 6s`,
+      1,
+    );
     expect(counterexample).toMatchObject({ property: 'no-exceptions', sample: { strategy: 'as-written' } });
   });
 
   it('report a violation of a property that the search does not check', async () => {
     const properties = '[{"name":"ends","property":"eventually","holds":{"mark":"end"},"within":"100ms"}]';
     const file = scenarioFile('late', 2, { onMessage: `node.setTimer('again', 5e6);`, onTimer: `node.mark('end');` });
-    const { samples } = await explored(`${file} ${swarm} --set properties=${properties}`, 0);
+    const { samples } = await explored(`${file} ${swarm} --time 6s --set properties=${properties}`, 0);
     expect(samples.otherViolations).toMatchObject([{ property: 'ends' }]);
     expect((await place.run(['replay', samples.otherViolations[0].repro])).status).toBe(1);
   });

@@ -2,6 +2,7 @@ import type { Repro } from '../repro/repro.js';
 import { ddmin } from './ddmin.js';
 import { entryCount, hasRandomWorkload } from './plan-entries.js';
 import type { ShrinkSearch } from './search.js';
+import type { Intervention } from '../../engine/index.js';
 
 /** True for a run in which only interventions cause anything, such as a counterexample from exploration. */
 export function isOnlyInterventions(repro: Repro): boolean {
@@ -19,7 +20,19 @@ export async function removeInterventions(search: ShrinkSearch): Promise<void> {
   const { interventions = [], ...rest } = search.best;
   const keepsAll = search.outcome.isMissing && rest.explored === undefined;
   if (keepsAll || interventions.every((one) => one.do === 'reseed')) return;
-  await ddmin(interventions, (lists) =>
-    search.take(lists.map((list) => (list.length === 0 ? rest : { ...rest, interventions: list }))),
+  await ddmin(unitsOf(interventions), (lists) =>
+    search.take(lists.map((list) => (list.length === 0 ? rest : { ...rest, interventions: list.flat() }))),
   );
+}
+
+/** Ticks that advance the clocks together form one unit. Removing only some would stop a clock, and break any lease. */
+function unitsOf(interventions: readonly Intervention[]): Intervention[][] {
+  const units: Intervention[][] = [];
+  for (const [i, one] of interventions.entries()) {
+    const last = interventions[i - 1];
+    const isJoint = one.do === 'tick' && last?.do === 'tick' && one.by === last.by && one.node !== last.node;
+    if (isJoint) units.at(-1)!.push(one);
+    else units.push([one]);
+  }
+  return units;
 }

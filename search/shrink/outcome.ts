@@ -68,8 +68,13 @@ function recoveryPeriod(
 ): Pick<ShrinkOutcome, 'peaceFrom' | 'at'> {
   if (isAboutService(property) && property !== 'progress')
     return { peaceFrom: Math.max(result.quietSince, ...loadChangesOf(scenario)), at: scenario.until };
+  const declared = scenario.properties?.find((one) => (one.name ?? one.property) === property);
+  const peaceFrom = Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0);
+  // Nothing after its deadline can satisfy this property.
+  if (declared?.property === 'eventually' && peaceFrom === result.quietSince)
+    return { peaceFrom, at: peaceFrom + declared.within };
   const settle = evidence === undefined ? undefined : settleOf(scenario.check);
   const allowed = property === 'progress' ? scenario.progress : settle;
   if (allowed !== undefined && time !== undefined) return { peaceFrom: Math.max(0, time - allowed), at: time };
-  return { peaceFrom: Math.max(result.quietSince, result.operations.at(-1)?.at ?? 0), at: result.virtualTime };
+  return { peaceFrom, at: result.virtualTime };
 }

@@ -7,6 +7,7 @@ import { fewerNodes } from './node-names.js';
 import { hasRandomWorkload } from './plan-entries.js';
 import { fewerSteps, joinedTransactions, oneKey } from './simplify-arguments.js';
 import { simplerCallTriggers } from './system-call-triggers.js';
+import { groupBy } from '../../checkers/maps.js';
 
 /**
  * Returns plans that are simpler than the given one in one respect, simplest first.
@@ -60,6 +61,14 @@ export function withDurations(plan: RunPlan): RunPlan[] {
     faults.splice(faults.indexOf(end), 1);
   }
   return faults.length === before.length ? [] : [{ ...plan, faults }];
+}
+
+/** Keeps only the first of the faults that differ in nothing but their times, if that removes at least half. */
+export function firstOccurrences(plan: RunPlan): RunPlan[] {
+  const { faults = [] } = plan;
+  const alike = groupBy(faults, (fault) => JSON.stringify({ ...fault, at: 0 }));
+  const first = Array.from(alike.values(), ([fault]) => fault!);
+  return first.length > 0 && 2 * first.length <= faults.length ? [{ ...plan, faults: first }] : [];
 }
 
 function isEndedBy(fault: Fault, end: Fault): boolean {

@@ -4,7 +4,7 @@ import { removeInterventions } from '../interventions.js';
 import { entryCount, FEW, hasRandomWorkload, SEVERAL } from '../plan-entries.js';
 import { OVERRIDES_MAX, overrideCount, type Checkpoint, type ShrinkSearch } from '../search.js';
 import { oneKey } from '../simplify-arguments.js';
-import { COARSE_SIMPLIFICATIONS, withDurations } from '../simplify-plan.js';
+import { COARSE_SIMPLIFICATIONS, firstOccurrences, withDurations } from '../simplify-plan.js';
 import { endSooner } from './end-time.js';
 import { fewerChoices } from './fewer-choices.js';
 import { takeEarlierFailure, takeSeed } from './other-seeds.js';
@@ -25,6 +25,7 @@ export async function removeWithPinnedChoices(search: ShrinkSearch): Promise<voi
   await search.checkingLast(async () => {
     if (choices === 'pinned' && !search.isFrugal) await expandRepeatingFaults(search);
     await simplify(search, search.size > FEW ? [withDurations, oneKey] : [withDurations], choices);
+    if (search.isFrugal) await simplify(search, [firstOccurrences], choices);
     await removeUnlikelyEntries(search, choices);
     await shorten(search);
   });

@@ -100,6 +100,8 @@ export async function makeSequential(search: ShrinkSearch): Promise<void> {
 /** Resets the random choices, and then tries each small simplification once. */
 export function simplifyOnce(search: ShrinkSearch): Promise<void> {
   return search.checkingLast(async () => {
+    // With the choices still pinned, a merged plan may fail by a coincidence, which then takes many runs to isolate.
+    await takeDefaultChoices(search);
     await simplify(search, [simplerCallTriggers, mergedLinks, mergedStops]);
     await takeDefaultChoices(search);
     await search.takePlans(withRoundTimes(search.plan, search.outcome.isMissing));

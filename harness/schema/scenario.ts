@@ -1,4 +1,4 @@
-import { plainEquals, UsageError, type AnyProtocol, type Plain } from '../../engine/index.js';
+import { plainEquals, UsageError, type AnyProtocol, type NotChecked, type Plain } from '../../engine/index.js';
 import { FAULT_FAMILIES } from '../../engine/faults/fault-model.js';
 import { nodeNames } from '../../engine/nodes/node-names.js';
 import { modelNamed, type AnyModel, type StalenessBound } from '../../checkers/index.js';
@@ -54,7 +54,12 @@ export interface Scenario extends ScenarioData {
    *
    * @internal
    */
-  readonly prefix?: { readonly text: string; readonly protocolNamed: (name: string) => AnyProtocol };
+  readonly prefix?: {
+    readonly text: string;
+    readonly protocolNamed: (name: string) => AnyProtocol;
+    /** The fields of the protocol's own scenario that the script does not have. */
+    readonly omitted: readonly NotChecked[];
+  };
 }
 
 /** Thrown when a scenario is invalid. `problems` lists every error found. */

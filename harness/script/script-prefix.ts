@@ -1,7 +1,7 @@
 import type { HandAction, Intervention, OperationSpec } from '../../engine/index.js';
 import { definedFields } from '../../checkers/maps.js';
 import { keyOf } from '../../engine/clients/operation-value.js';
-import { filledIn } from '../../engine/clients/template.js';
+import { filledIn, mentions } from '../../engine/clients/template.js';
 import { usualArguments } from '../../engine/clients/workload.js';
 import { STATUS } from '../../engine/nodes/nodes.js';
 import { kindsOf } from '../../engine/protocol/request-kinds.js';
@@ -37,23 +37,35 @@ export function prefixOf(scenario: Scenario, options: Pick<RunOptions, 'bug' | '
     execute(step, run, scenario.file!);
   }
   const { scenario: planned, interventions } = run.recorded();
-  const operations = scenario.clients?.operations ?? requestsIn(interventions, scenario);
+  const operations = onKeysOf(
+    interventions,
+    scenario.clients?.operations ?? requestsIn(interventions, scenario),
+    scenario,
+  );
   return { seed, plan: planned.plan!, interventions, operations, repairs: repairsOf(run) };
 }
 
 function requestsIn(interventions: readonly Intervention[], { protocol }: Scenario): OperationSpec[] {
   const asked = interventions.filter((one) => one.do === 'request');
-  const key = asked.map(({ args }) => keyOf(args)).findLast((one) => one !== undefined);
-  const usual = USUAL_REQUESTS.filter((request) => Object.hasOwn(protocol.onRequest, request)).map((request) => ({
-    request,
-    args: filledIn(usualArguments(request, kindsOf(protocol, request)), (name) =>
-      name === '$key' ? (key ?? name) : name,
-    ),
-  }));
+  const usual = USUAL_REQUESTS.flatMap((request) => (Object.hasOwn(protocol.onRequest, request) ? { request } : []));
   const others = asked.flatMap(({ request, args }) =>
     USUAL_REQUESTS.includes(request) ? [] : { request, ...definedFields({ args }) },
   );
   return [...usual, ...new Map(others.map((one) => [JSON.stringify(one), one])).values()];
+}
+
+/** A search uses one key by default, so it would never look at the data that the script has put at risk. */
+function onKeysOf(
+  interventions: readonly Intervention[],
+  operations: readonly OperationSpec[],
+  { protocol }: Scenario,
+): OperationSpec[] {
+  const keys = [...new Set(interventions.flatMap((one) => (one.do === 'request' ? (keyOf(one.args) ?? []) : [])))];
+  return operations.flatMap((one) => {
+    const args = one.args ?? usualArguments(one.request, kindsOf(protocol, one.request));
+    if (keys.length === 0 || !mentions(args, '$key')) return one;
+    return keys.map((key) => ({ ...one, args: filledIn(args, (name) => (name === '$key' ? key : name)) }));
+  });
 }
 
 function repairsOf({ simulation: { system } }: StillRun): HandAction[] {

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import type { AnyProtocol } from '../../engine/index.js';
+import type { AnyProtocol, NotChecked } from '../../engine/index.js';
 import { definedFields } from '../../checkers/maps.js';
 import { makeScenario, type Scenario } from '../../harness/schema/scenario.js';
 import type { ScenarioInput } from '../../harness/schema/schema.js';
@@ -40,7 +40,22 @@ export async function scenarioOfScript(file: string, load: LoadScenario): Promis
     ...(clients?.operations?.length && { clients: definedFields(clients, ['count', 'operations']) }),
     swarm: { ...definedFields(swarm, ['families', 'duplicates', 'late', 'requests']), strategies: 'phases' },
   };
-  return { ...makeScenario(input as ScenarioInput, scenario), prefix: { text, protocolNamed } };
+  const omitted = source?.kind === 'scenario' ? omittedFields(source, scenario, own!) : [];
+  return { ...makeScenario(input as ScenarioInput, scenario), prefix: { text, protocolNamed, omitted } };
+}
+
+/** A script takes only the protocol from a scenario file, because its expected output depends on everything else. */
+function omittedFields(source: Scenario, script: Scenario, file: string): NotChecked[] {
+  const fieldsOf = ({ input }: Scenario): string[] =>
+    Object.keys({
+      ...definedFields(input, ['options', 'nodeOptions', 'disk', 'check', 'properties']),
+      ...definedFields({ 'network.transport': input.network?.transport }),
+    });
+  const omitted = fieldsOf(source).filter((field) => !fieldsOf(script).includes(field));
+  return omitted.map((field) => ({
+    check: `"${field}" of ${file}`,
+    reason: 'the script does not repeat this setting',
+  }));
 }
 
 /** Returns a script's scenario as YAML, for the visualizer. Returns undefined if the protocol comes from a file. */

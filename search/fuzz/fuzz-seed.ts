@@ -243,7 +243,7 @@ function concluded(
   const nothing = { property: null, message: null, digest: '', events: 0, faults: NO_FAULTS, repro: null };
   const reached = totals && { marks: Object.fromEntries(totals.marks), missed: notes.missed(scenario, totals.marks) };
   if (run === undefined) return { ...nothing, ...totals, marks: {}, ...reached, seed, verdict: 'ok', ...covered };
-  return { ...outcome(run, plan, settings, notes), seed, ...covered };
+  return { ...outcome(run, plan, settings, notes), seed, ...covered, ...(totals && { faults: totals.faults }) };
 }
 
 function outcome(run: ScenarioRun, swarm: Swarm, settings: Settings, notes: HandlerCoverage): SeedOutcome {

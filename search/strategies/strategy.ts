@@ -60,6 +60,6 @@ export interface Conclusion {
   readonly coverage: readonly CheckCoverage[];
   /** Returns the seed's part of the request matrix, whose repros record the settings. */
   readonly matrix?: (settings: Settings) => RequestMatrix;
-  /** Without a run, the seed's contribution to the totals of its campaign. */
+  /** The seed's contribution to the totals of its campaign. With a run, only its faults count. */
   readonly totals?: Pick<RunResult, 'events' | 'digest' | 'marks'> & { readonly faults: FaultOutcome };
 }

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ExploreReport } from '../../report/json/explore-report.js';
 import { Workplace } from './workplace.js';
 
@@ -38,4 +38,33 @@ it('explains a script, but not a trace', async () => {
   expect((await place.run(['explain', 'broken.txt'])).stdout).toMatch(/Election Safety[^]*key steps/);
   place.write('run.jsonl', '{"format":"splitbrain-trace"}\n{}\n');
   expect(await place.refusal(['explain', 'run.jsonl'])).toContain('run.jsonl is a trace, not a repro');
+});
+
+describe.each(['fuzz --runs 20 --no-shrink', 'explore --bound requests=1'])('%s', (command) => {
+  /** A restart loses the value of the key y, which the scenario's clients do not use. */
+  const STORE = `import { defineProtocol } from 'splitbrain';
+    import { defineScenario } from 'splitbrain/scenarios';
+    const atFirst = (answer) => (node, { ref, args }) =>
+      node.id === 'n1' ? node.reply(ref, answer(node.durable, args) ?? null) : node.redirect(ref, 'n1');
+    const protocol = defineProtocol({
+      name: 'store', durable: () => ({ x: null, y: null }), onMessage: { Unused() {} },
+      onStart(node) { node.durable.y = null; },
+      onRequest: { read: atFirst((data, { key }) => data[key]), write: atFirst((data, { key, value }) => void (data[key] = value)) },
+    });
+    export default defineScenario({ name: 'store', summary: 'A store.', protocol, nodes: 2, until: '1s',
+      check: { consistency: 'linearizable', model: 'kv' }, clients: { count: 2, operations: [{ request: 'read' }] } });`;
+  const search = (settings: string) => {
+    place.write('store.mjs', STORE);
+    const writes = ['y', 'x'].map((key) => `ask n1 write key: ${key}, value: 1\n`).join('');
+    place.write('store.txt', `protocol: ./store.mjs\nnodes: 2\n${settings}\n${writes}`);
+    return place.run([...command.split(' '), '--workers', '1', 'store.txt']);
+  };
+
+  it('reads each key that the script wrote', async () => {
+    expect(await search('check: { consistency: linearizable, model: kv }')).toMatchObject({ status: 1 });
+  });
+
+  it('lists the settings that the script does not repeat', async () => {
+    expect((await search('')).stdout).toContain('"check" of ./store.mjs');
+  });
 });

@@ -35,6 +35,12 @@ describe('the portfolio', () => {
     expect(checks.find(({ check }) => check === 'progress').reason).toContain('stopped nodes before its');
   });
 
+  it.each(['outlast', 'pressure'])('counts the repetitions of %s towards faultsMax', (strategies) => {
+    const scenario = genericScenario('paxos', { strategies, families: ['crash'], faultsMax: 1 })!;
+    const crashes = seeds(12).map((seed) => fuzzSeed(scenario, seed, { settings }).faults.swarm.crash?.struck ?? 0);
+    expect(Math.max(...crashes)).toBe(1);
+  });
+
   it('refuses an unknown name', () => {
     expect(() => strategyOf(genericScenario('raft', { strategies: 'swep' })!, '1')).toThrow('no strategy "swep"');
   });

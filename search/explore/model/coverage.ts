@@ -53,6 +53,7 @@ export function coverageOf(model: Model, scenario: Scenario, reached: Reached): 
     goalsNeverRegained: goalsIn(model.setup, reached.goals.neverRegained),
     notChecked: [
       ...invariants.notChecked,
+      ...(scenario.prefix?.omitted ?? []),
       ...others.flatMap(([name, reason]) => (reason === null ? [] : { check: name, reason })),
     ],
     assumptions: assumptionsOf(model),

@@ -1,5 +1,5 @@
 import { definedFields, getOrInsert } from '../../../checkers/maps.js';
-import { familyOf, isFaultKind } from '../../../engine/faults/fault.js';
+import { familyOf, isFaultKind, kindOf } from '../../../engine/faults/fault.js';
 import { UsageError, type Fault, type FaultFamily } from '../../../engine/index.js';
 import { runScenario, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { withPlan } from '../../../harness/run/plan.js';
@@ -42,11 +42,12 @@ export const phases: Strategy = {
       const property = schedule.violated();
       if (property !== undefined) {
         const run = confirmed(trimmed(schedule, property), property);
-        if (run !== null) return { plan, run, coverage: run.coverage };
+        if (run !== null) return { plan, run, coverage: run.coverage, totals: totalsOf([...passed, schedule]) };
       }
       passed.push(schedule);
     }
-    return { plan, run: undefined, coverage: coverageOf(passed), totals: totalsOf(passed) };
+    const omitted = (scenario.prefix?.omitted ?? []).map((limit) => ({ ...limit, isRequired: false }));
+    return { plan, run: undefined, coverage: [...coverageOf(passed), ...omitted], totals: totalsOf(passed) };
   },
 };
 
@@ -110,7 +111,9 @@ function totalsOf(schedules: readonly Schedule[]): NonNullable<Conclusion['total
     const { recorder } = run.system.kernel;
     events += recorder.events;
     for (const [name, count] of recorder.marks) marks.set(name, (marks.get(name) ?? 0) + count);
-    const faults = run.interventions.filter((one) => isFaultKind(one.do)) as Fault[];
+    const faults = (run.interventions.filter((one) => isFaultKind(one.do)) as Fault[]).filter(
+      (one) => kindOf(one).repairs !== true,
+    );
     // Holding the messages of a schedule counts as one fault of the links.
     for (const family of ['link' as const, ...faults.map(familyOf)]) {
       const count = (swarm[family]?.struck ?? 0) + 1;

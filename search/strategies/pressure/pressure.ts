@@ -12,7 +12,7 @@ import { PlanRandom } from '../../../harness/swarm/plan-random.js';
 import { SeededDraws } from '../../../harness/swarm/seeded-draws.js';
 import { drawEnvironment } from '../../../harness/swarm/swarm-environment.js';
 import { workTimeAmong } from '../../../harness/swarm/time-scales.js';
-import { planOf } from '../plan-of.js';
+import { planOf, withinFaultsMax } from '../plan-of.js';
 import { observe, type Observation } from '../probes/observe.js';
 import type { Point } from '../probes/points.js';
 import type { Strategy } from '../strategy.js';
@@ -46,7 +46,7 @@ export const pressure: Strategy = {
     const mayVary = clients !== undefined && isUnlimited(clients) && clients.opening === undefined;
     const added = {
       ...environment,
-      faults: random.sample(faults, swarm.faultsMax ?? Infinity),
+      faults: withinFaultsMax(scenario, random.sample(faults, swarm.faultsMax ?? Infinity)),
       ...(disk && random.chance(0.2) && { disk: { syncLatency, ...(torn && { torn: 0.5 }) } }),
       ...(mayVary && { clients: { opening: drawLoad(frame) } }),
     };

@@ -5,7 +5,7 @@ import type { Scenario } from '../../../harness/index.js';
 import { checksFinalState } from '../../../harness/swarm/dense-plan.js';
 import { isUnlimited } from '../../../harness/swarm/opening-phase.js';
 import { faultPeriodOf, hasOwnTimeline } from '../../../harness/swarm/plan-frame.js';
-import { planOf } from '../plan-of.js';
+import { planOf, withinFaultsMax } from '../plan-of.js';
 import type { Attempt, SearchContext } from '../strategy.js';
 import type { Swarm } from '../../../harness/swarm/swarm-plan.js';
 
@@ -50,7 +50,7 @@ export function runAimed(
     };
     return planOf(scenario, added, isFree && !checksFinalState(scenario) ? quiet + 1 : undefined);
   };
-  const kept = faults.slice(0, swarm?.faultsMax);
+  const kept = withinFaultsMax(scenario, faults);
   const attempt = runLoaded(run, planFor(kept, end));
   const [violation] = attempt.run.violations;
   if (violation === undefined || attempt.plan.added.until === undefined) return attempt;

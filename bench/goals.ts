@@ -33,6 +33,9 @@ export const POSTGRES_GOALS = {
   resetMsMax: 50,
   /** It includes the time of the servers. */
   lostUpdateCpuMsMax: 15_000,
+  replicaBugCpuMsMax: 30_000,
+  /** The CPU time of a run with one standby, relative to a run without. */
+  standbyRatioMax: 2.5,
 } as const;
 
 export const SYSTEM_GOALS = {

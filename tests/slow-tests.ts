@@ -211,6 +211,8 @@ const LONG_RUNNING = [
   'tests/runtime/services/postgres/init.test.ts',
   'tests/runtime/services/postgres/isolation.test.ts',
   'tests/runtime/services/postgres/races.test.ts',
+  'tests/runtime/services/postgres/real-pair.test.ts',
+  'tests/runtime/services/postgres/replica-packages.test.ts',
   'tests/runtime/services/postgres/replication.test.ts',
   'tests/runtime/services/postgres/server.test.ts',
   'tests/runtime/services/postgres/sessions.test.ts',

@@ -62,6 +62,8 @@ export class Host {
   isPowered = true;
   /** True if the host runs a server that ships with splitbrain. */
   runsService = false;
+  /** True if the host's program really encrypts, and so cannot use the plaintext stand-in for TLS. */
+  hasRealTls = false;
   /** The number of processes that have been started on this host. */
   starts = 0;
   /** The loopback interface of the host's process, or null between its steps. */

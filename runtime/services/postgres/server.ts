@@ -154,8 +154,9 @@ export class PostgresServer {
   private negotiate(socket: Net.Socket, packet: Buffer): Receiver | undefined {
     const code = packet.readInt32BE(0);
     if (code === REQUEST.ssl || code === REQUEST.gssEncryption) {
-      // TLS is plaintext in a simulation, so accepting it takes no more than this.
-      socket.write(code === REQUEST.ssl ? 'S' : 'N');
+      // TLS is plaintext for JavaScript, so accepting it takes no more than this.
+      const isPlaintext = this.process.host.resolve(socket.remoteAddress ?? '')?.hasRealTls !== true;
+      socket.write(code === REQUEST.ssl && isPlaintext ? 'S' : 'N');
     } else if (code === REQUEST.cancel) {
       const isValid = packet.length === 12 && packet.readInt32BE(8) === CANCEL_KEY;
       if (isValid) this.sessions.get(packet.readInt32BE(4))?.cancel();

@@ -31,6 +31,7 @@ export function goProgram({ source, callWith }: GoCommand, program: LoadedProgra
     compiled: { source, projectFile: shownPath(projectFile), callWith },
     start(process) {
       process.title = name;
+      process.host.hasRealTls = true;
       const isStarting = (): boolean => process.uptime() < START_TIME;
       const instance = new WasmProcess(process, program, { ...callWith(process.env), isStarting, hasSockets: true });
       if (!process.host.machine.isClient) return instance.run();

@@ -13,6 +13,8 @@ import { applyEdit, OVERLAY_RECIPE, overlayOf } from './overlay.js';
 const MINOR_VERSION_MIN = 21;
 const INSTALL = `install Go 1.${MINOR_VERSION_MIN} or newer: brew install go, or conda install -c conda-forge go-nocgo, or see https://go.dev/dl`;
 const KNOWN_VERSIONS = 'use Go 1.21 to 1.26';
+/** The compiler's heading for errors in a package that the overlay edits for sockets. */
+const SOCKET_PACKAGE_ERROR = /^# (net|net\/http|syscall|os\/signal|internal\/.*)$/m;
 const WASI = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
 const SETTINGS = ['GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK', 'GOFLAGS', 'GOEXPERIMENT', 'GOWASM'] as const;
 
@@ -104,6 +106,16 @@ export function buildEditedNativeGo(
 /** Builds a Go program for WASI, with preemption points. */
 export function buildGo(path: string): Build {
   const project = new GoProject(path, WASI);
+  try {
+    return buildModule(project, path, true);
+  } catch (error) {
+    // In an unknown release, the edits for sockets may match and yet not compile. Maelstrom nodes do not need them.
+    if (!SOCKET_PACKAGE_ERROR.test((error as Error).message)) throw error;
+    return buildModule(project, path, false);
+  }
+}
+
+function buildModule(project: GoProject, path: string, hasSockets: boolean): Build {
   const { packages, ownPackages } = project;
   // With -trimpath, the module is the same on every machine. Without inlining, each of the user's calls has a frame.
   const flags = ['-trimpath', '-gcflags=-l', ...ownPackages.slice(0, -1).map((one) => `-gcflags=${one.ImportPath}=-l`)];
@@ -117,7 +129,7 @@ export function buildGo(path: string): Build {
         KNOWN_VERSIONS,
       );
     const hintFor = (errors: string): string | undefined => buildHint(errors, project);
-    const files = new Map([...overlayOf(goRoot, unknown), ...ports]);
+    const files = new Map([...overlayOf(goRoot, unknown, hasSockets), ...ports]);
     return [...withFiles({ ...tool, hintFor }, files, project.settings, folder), ...flags];
   });
   const folders = new Map(ownPackages.map((one) => [trimmedFolder(one), one.Dir!]));

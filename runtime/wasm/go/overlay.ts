@@ -177,7 +177,7 @@ export const OVERLAY_RECIPE = [
  *
  * @param unknown returns the error for a package that lacks the expected functions
  */
-export function overlayOf(goRoot: string, unknown: (folder: string) => Error): Map<string, string> {
+export function overlayOf(goRoot: string, unknown: (folder: string) => Error, hasSockets = true): Map<string, string> {
   const source = join(goRoot, 'src');
   const overlay = new Map<string, string>();
   for (const edit of EDITS) if (!applyEdit(edit, source, overlay)) throw unknown(edit[0]);
@@ -186,7 +186,7 @@ export function overlayOf(goRoot: string, unknown: (folder: string) => Error): M
   const withSockets = new Map(overlay);
   for (const [folder, text] of Object.entries(SOCKET_FILES))
     withSockets.set(join(source, folder, 'splitbrain_sockets.go'), text);
-  return SOCKET_EDITS.every((edit) => applyEdit(edit, source, withSockets)) ? withSockets : overlay;
+  return hasSockets && SOCKET_EDITS.every((edit) => applyEdit(edit, source, withSockets)) ? withSockets : overlay;
 }
 
 /** Returns false if the pattern matches nothing. */

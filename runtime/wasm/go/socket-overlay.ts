@@ -221,7 +221,8 @@ function datagramCalls(family: string): OverlayEdit[] {
     [`Recvfrom${family}`]: `size, a, e := syscall.Recvfrom(fd, p, flags); ${storeSource}; return size, e`,
     [`Recvmsg${family}`]: `size, _, f, a, e := syscall.Recvmsg(fd, p, oob, flags); ${storeSource}; return size, 0, f, e`,
     [`Sendto${family}`]: 'return syscall.Sendto(fd, p, flags, to)',
-    [`SendmsgN${family}`]: 'return syscall.SendmsgN(fd, p, oob, to, flags)',
+    [`SendmsgN${family}`]:
+      'if to == nil { return syscall.SendmsgN(fd, p, oob, nil, flags) }; return syscall.SendmsgN(fd, p, oob, to, flags)',
   });
 }
 

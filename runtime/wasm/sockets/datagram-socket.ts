@@ -61,13 +61,13 @@ export class DatagramSocket extends GuestSocket implements Pollable {
     return this.bindIfUnbound();
   }
 
-  takeError(): string | null {
+  override takeError(): string | null {
     const { error } = this;
     this.error = null;
     return error;
   }
 
-  apply(option: SocketOption, value: number): void {
+  override apply(option: SocketOption, value: number): void {
     const { socket } = this;
     if (option === 'SO_REUSEADDR') socket.isShared = value !== 0;
     if (option === 'IP_MULTICAST_LOOP') socket.isLooping = value !== 0;

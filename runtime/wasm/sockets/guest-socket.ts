@@ -3,7 +3,7 @@ import { UNIX_PORT, type Binding, type SocketAddress } from '../../system/net/ad
 
 /** The address families and socket types, with the numbers that Go has on WASI. */
 export const [AF_UNIX, AF_INET, AF_INET6] = [1, 2, 3];
-export const [SOCK_STREAM, SOCK_DGRAM] = [1, 2];
+export const [SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET] = [1, 2, 4];
 
 /** Socket options. Their numbers are unique across levels. */
 export const OPTIONS = {
@@ -22,6 +22,8 @@ export const OPTIONS = {
   TCP_KEEPCNT: 113,
   IP_MULTICAST_LOOP: 114,
   IP_ADD_MEMBERSHIP: 115,
+  IP_TTL: 116,
+  IPV6_UNICAST_HOPS: 117,
 } as const;
 
 export type SocketOption = keyof typeof OPTIONS;
@@ -40,7 +42,12 @@ export interface Pollable {
   close(): void;
 }
 
-/** The state that TCP and UDP sockets share. */
+/** Go writes a name in Linux's abstract namespace with a leading `@`. */
+export function unixPath({ address }: SocketAddress): string {
+  return address.replace(/^@/, '\0');
+}
+
+/** The state that all sockets share. */
 export abstract class GuestSocket {
   /** The defaults are those of Linux. */
   readonly options: Partial<Record<SocketOption, number>> = { TCP_KEEPIDLE: 7200, TCP_KEEPINTVL: 75, TCP_KEEPCNT: 9 };
@@ -48,6 +55,7 @@ export abstract class GuestSocket {
   constructor(
     protected readonly process: SimulatedProcess,
     readonly family: number,
+    readonly type: number,
     /** Lets the program poll its descriptors again. */
     protected readonly wake: () => void,
   ) {}
@@ -56,10 +64,26 @@ export abstract class GuestSocket {
   abstract get remote(): SocketAddress | undefined;
   abstract bind(address: SocketAddress): SocketResult;
   abstract connect(address: SocketAddress): SocketResult;
+
+  listen(): SocketResult {
+    return 'ENOTSUP';
+  }
+
+  accept(): (GuestSocket & Pollable) | string {
+    return 'ENOTSUP';
+  }
+
+  shutdown(_read: boolean, _write: boolean): SocketResult {
+    return 'ENOTSUP';
+  }
+
   /** Returns the pending error, which Linux reports only once. */
-  abstract takeError(): string | null;
+  takeError(): string | null {
+    return null;
+  }
+
   /** Applies an option whose value has changed. */
-  abstract apply(option: SocketOption, value: number): void;
+  apply(_option: SocketOption, _value: number): void {}
 
   protected get unbound(): SocketAddress {
     if (this.family === AF_UNIX) return { address: '@', port: UNIX_PORT };

@@ -14,12 +14,14 @@ import {
   GuestSocket,
   OPTIONS,
   SOCK_DGRAM,
+  SOCK_SEQPACKET,
   SOCK_STREAM,
   type Pollable,
   type SocketOption,
   type SocketResult,
 } from './guest-socket.js';
 import { StreamSocket } from './stream-socket.js';
+import { UnixMessageSocket } from './unix-message-socket.js';
 
 /** Files have lower numbers. */
 const FIRST_POLLABLE = 1 << 20;
@@ -29,7 +31,6 @@ const OPTION_NAMES = new Map<number, SocketOption>(
 const KEEP_ALIVE_MAX = 32_767;
 const NAME_BYTES_MAX = 256;
 const [SHUT_RD, SHUT_WR] = [1, 2];
-const OTHER_TYPE = 'a raw, unixgram or unixpacket socket could not be opened';
 const TLS_ADVICE = 'TLS is real only between Go programs; turn it off at both ends of this connection';
 
 /** The system calls on sockets and pipes. None of them suspends the program. */
@@ -46,6 +47,8 @@ export class SocketCalls {
   }
 
   add(pollable: Pollable): number {
+    if (pollable instanceof StreamSocket && this.host.process.host.cluster.locatedWaits)
+      pollable.openedBy ??= this.guest.frames();
     this.open.set(this.nextFd, pollable);
     return this.nextFd++;
   }
@@ -118,14 +121,14 @@ export class SocketCalls {
         if (![...open.values()].includes(pollable)) pollable.close();
         return 0;
       },
-      sock_shutdown: this.on(StreamSocket, (socket, how) => socket.shutdown((how & SHUT_RD) > 0, (how & SHUT_WR) > 0)),
+      sock_shutdown: this.on((socket, how) => socket.shutdown((how & SHUT_RD) > 0, (how & SHUT_WR) > 0)),
     };
   }
 
   private netCalls(): Calls {
     const { host } = this;
     const withAddress = (call: 'bind' | 'connect'): Calls[string] =>
-      this.on(GuestSocket, (socket, at) => {
+      this.on((socket, at) => {
         const address = readAddress(host.memory, at);
         return address === undefined ? 'EINVAL' : socket[call](address);
       });
@@ -134,25 +137,25 @@ export class SocketCalls {
       net_dup: (fd: number) => (this.open.has(fd) ? this.add(this.open.get(fd)!) : 'ENOTSUP'),
       net_bind: withAddress('bind'),
       net_connect: withAddress('connect'),
-      net_listen: this.on(StreamSocket, (socket) => socket.listen()),
-      net_accept: this.on(StreamSocket, (listener, at) => {
+      net_listen: this.on((socket) => socket.listen()),
+      net_accept: this.on((listener, at) => {
         const socket = listener.accept();
         if (typeof socket === 'string') return socket;
         writeAddress(host.memory, at, socket.remote!, socket.family);
-        return this.addStream(socket);
+        return this.add(socket);
       }),
-      net_address: this.on(GuestSocket, (socket, ofPeer, at) => {
+      net_address: this.on((socket, ofPeer, at) => {
         const address = ofPeer ? socket.remote : socket.local;
         return address === undefined ? 'ENOTCONN' : writeAddress(host.memory, at, address, socket.family);
       }),
-      net_receive: this.on(GuestSocket, ({ family }, data, size, at, fd) =>
+      net_receive: this.on(({ family }, data, size, at, fd) =>
         this.receive(fd, host.memory.slice(data, size), (source) => writeAddress(host.memory, at, source, family)),
       ),
-      net_send: this.on(GuestSocket, (_, data, size, at, fd) =>
+      net_send: this.on((_, data, size, at, fd) =>
         this.send(fd, host.memory.slice(data, size), readAddress(host.memory, at)),
       ),
-      net_get_option: this.on(GuestSocket, getOption),
-      net_set_option: this.on(GuestSocket, setOption),
+      net_get_option: this.on(getOption),
+      net_set_option: this.on(setOption),
       net_lookup: (data: number, size: number, result: number) => {
         const key = host.memory.slice(data, size).toString();
         const found = key && (isIP(key) ? nameOf(host.process.host, key) : addressOf(host.process.host, key, 4));
@@ -161,28 +164,21 @@ export class SocketCalls {
     };
   }
 
-  /** Wraps a call whose first argument must be the descriptor of a certain kind of socket. */
-  private on<Socket>(
-    kind: abstract new (...args: never[]) => Socket,
-    call: (socket: Socket, a: number, b: number, c: number, fd: number) => SocketResult,
-  ): Calls[string] {
+  /** Wraps a call whose first argument must be the descriptor of a socket. */
+  private on(call: (socket: GuestSocket, a: number, b: number, c: number, fd: number) => SocketResult): Calls[string] {
     return (fd, a, b, c) => {
       const socket = this.open.get(fd);
-      return socket instanceof kind ? call(socket, a, b, c, fd) : socket === undefined ? 'EBADF' : 'ENOTSUP';
+      return socket instanceof GuestSocket ? call(socket, a, b, c, fd) : 'ENOTSOCK';
     };
   }
 
   private create(family: number, type: number): SocketResult {
     const { process } = this.host;
-    if (type === SOCK_STREAM) return this.addStream(new StreamSocket(process, family, this.wake));
-    if (type === SOCK_DGRAM && family !== AF_UNIX) return this.add(new DatagramSocket(process, family, this.wake));
-    process.host.machine.reportNotChecked('socket types', OTHER_TYPE);
-    return 'EPROTONOSUPPORT';
-  }
-
-  private addStream(socket: StreamSocket): number {
-    socket.openedBy = this.host.process.host.cluster.locatedWaits && this.guest.frames();
-    return this.add(socket);
+    const isMessage = type === SOCK_DGRAM || type === SOCK_SEQPACKET;
+    if (type === SOCK_STREAM) return this.add(new StreamSocket(process, family, type, this.wake));
+    if (isMessage && family === AF_UNIX) return this.add(new UnixMessageSocket(process, family, type, this.wake));
+    // Only root may open a raw socket.
+    return type === SOCK_DGRAM ? this.add(new DatagramSocket(process, family, type, this.wake)) : 'EPERM';
   }
 
   private receive(fd: number, target: Buffer, onSource?: (source: SocketAddress) => void): SocketResult {
@@ -217,7 +213,7 @@ function errnoOf(code: string): number {
 
 function getOption(socket: GuestSocket, id: number): SocketResult {
   const option = OPTION_NAMES.get(id);
-  if (option === 'SO_TYPE') return socket instanceof StreamSocket ? SOCK_STREAM : SOCK_DGRAM;
+  if (option === 'SO_TYPE') return socket.type;
   if (option !== 'SO_ERROR') return option === undefined ? 'ENOPROTOOPT' : Math.max(0, socket.options[option] ?? 0);
   const error = socket.takeError();
   return error === null ? 0 : errnoOf(error);

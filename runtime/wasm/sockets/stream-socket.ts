@@ -7,7 +7,7 @@ import { destinationOf, UNIX_PORT, type SocketAddress } from '../../system/net/a
 import type { TcpConnection } from '../../system/net/tcp-connection.js';
 import { TcpStack, type Listener } from '../../system/net/tcp-stack.js';
 import { survey } from '../../system/survey.js';
-import { AF_UNIX, GuestSocket, type Pollable, type SocketOption, type SocketResult } from './guest-socket.js';
+import { AF_UNIX, GuestSocket, unixPath, type Pollable, type SocketOption, type SocketResult } from './guest-socket.js';
 
 /** A longer write is partial, so that the program waits for room in the send buffer. */
 const WRITE_BYTES_MAX = 256 * 1024;
@@ -67,10 +67,10 @@ export class StreamSocket extends GuestSocket implements Pollable {
     return 0;
   }
 
-  listen(): SocketResult {
+  override listen(): SocketResult {
     const accept = (connection: TcpConnection): void => {
       if (this.listener === undefined) return connection.reset();
-      const socket = new StreamSocket(this.process, this.family, this.wake);
+      const socket = new StreamSocket(this.process, this.family, this.type, this.wake);
       Object.assign(socket.options, this.options);
       socket.bound = this.bound;
       socket.attach(connection);
@@ -84,7 +84,7 @@ export class StreamSocket extends GuestSocket implements Pollable {
     return 0;
   }
 
-  accept(): StreamSocket | string {
+  override accept(): StreamSocket | string {
     return this.backlog.shift() ?? (this.listener === undefined ? 'EINVAL' : 'EAGAIN');
   }
 
@@ -98,7 +98,7 @@ export class StreamSocket extends GuestSocket implements Pollable {
     return 'EINPROGRESS';
   }
 
-  takeError(): string | null {
+  override takeError(): string | null {
     const error = this.hasReportedError ? null : (this.connection?.error ?? this.failure);
     this.hasReportedError ||= error !== null;
     // Go asks for the error as soon as a connect has ended.
@@ -109,7 +109,7 @@ export class StreamSocket extends GuestSocket implements Pollable {
     return error;
   }
 
-  apply(option: SocketOption): void {
+  override apply(option: SocketOption): void {
     if (option === 'SO_SNDBUF' || option === 'SO_RCVBUF')
       this.process.host.machine.reportNotChecked('TCP buffer sizes', FIXED_BUFFERS);
     if (!option.includes('KEEP')) return;
@@ -140,7 +140,7 @@ export class StreamSocket extends GuestSocket implements Pollable {
     return part.length;
   }
 
-  shutdown(read: boolean, write: boolean): SocketResult {
+  override shutdown(read: boolean, write: boolean): SocketResult {
     if (this.connection?.state !== 'open') return 'ENOTCONN';
     this.isShut.read ||= read;
     this.isShut.write ||= write;
@@ -175,9 +175,4 @@ export class StreamSocket extends GuestSocket implements Pollable {
     const { isClosed, remoteHost } = this.connection!;
     return isClosed || this.process.beginCall('close', `of the connection to ${remoteHost.name}`);
   }
-}
-
-/** Go writes a name in Linux's abstract namespace with a leading `@`. */
-function unixPath({ address }: SocketAddress): string {
-  return address.replace(/^@/, '\0');
 }

@@ -15,7 +15,13 @@ const DESCRIPTOR_FLAGS = [O_APPEND, O_DSYNC, 0, 0, O_SYNC];
 const RIGHTS = { read: 2n, write: 64n, all: 2 ** 30 - 1 };
 const FOLLOWS_SYMLINKS = 1;
 const SET_TIME = { access: 1, accessNow: 2, modification: 4, modificationNow: 8 };
-const FILE_TYPES = { [constants.S_IFCHR]: 2, [constants.S_IFDIR]: 3, [constants.S_IFREG]: 4, [constants.S_IFLNK]: 7 };
+const FILE_TYPES = {
+  [constants.S_IFCHR]: 2,
+  [constants.S_IFDIR]: 3,
+  [constants.S_IFREG]: 4,
+  [constants.S_IFSOCK]: 6,
+  [constants.S_IFLNK]: 7,
+};
 const NS_PER_MS = 1_000_000n;
 /** The one preopened directory. */
 const ROOT_FD = 3;

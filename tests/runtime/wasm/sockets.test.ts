@@ -61,6 +61,7 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
     ['deadlines', 'i/o timeout i/o timeout'],
     ['half-close', '1048576 probe.sock'],
     ['udp', 'hel true', 'read: connection refused'],
+    ['packets', '3 three'],
     ['many', 'done'],
     ['tls', 'HTTP/2.0', 'tls: failed to verify certificate: x509: certificate signed by unknown authority'],
   ])('behaves as on Linux: %s', async (name, ...lines) => {

@@ -72,6 +72,13 @@ var probes = map[string]func(){
 		client.Write(buffer)
 		say(cause(client.Read(buffer)))
 	},
+	"packets": func() {
+		a, b := pair("unixpacket", "@probe")
+		a.Write([]byte("one"))
+		a.Write([]byte("three"))
+		a.Close()
+		say(must(b.Read(make([]byte, 9))), string(must(io.ReadAll(b))))
+	},
 	"many": func() {
 		for i := 0; i < 300; i++ {
 			go must(net.Listen("tcp", ":0")).Accept()

@@ -38,6 +38,8 @@ export type ChildCrash = Omit<FailedAssertion, 'calledAt'>;
 export interface LostCommit {
   readonly node: string;
   readonly primary: string;
+  /** The time from which the current primary lacked the commit. */
+  readonly lostAt: Micros;
   readonly time: Micros;
   readonly lsn: string;
   /** The transaction's first write. */

@@ -11,6 +11,7 @@ import { clusterFaults } from './fault-episodes.js';
 import { withFewerRestarts } from './fewer-restarts.js';
 import { drawFocus } from './focus.js';
 import { withInterruptingCrashes } from './interrupting-crashes.js';
+import { loneFailover } from './lone-failover.js';
 import { drawOpening } from './opening-phase.js';
 import { optionalAdditions } from './optional-additions.js';
 import { drawOutageWindow, mayHaveOutages, outages, OUTAGES } from './outages.js';
@@ -81,7 +82,7 @@ export function densePlan(written: Scenario, seed: string): Swarm {
   };
   const isSerial = hasManyRounds && random.chance(0.35);
   const episodes = hasOutages ? outages(frame) : (hasParts ? systemFaults : clusterFaults)(frame, isSerial);
-  const temporary = hasProcesses ? withFewerRestarts(draws, episodes) : episodes;
+  const temporary = loneFailover(draws, frame) ?? (hasProcesses ? withFewerRestarts(draws, episodes) : episodes);
   const outage = isPermanent ? (hasParts ? outageOfBackend : permanentOutage)(frame) : [];
   const families = hasParts ? familiesOfParts(scenario) : allowed.families;
   const sampled = random.sample(temporary, faultsMax - outage.length);

@@ -59,7 +59,7 @@ export function drawDisturbance(frame: PlanFrame, when: Trigger | null, victim: 
     ofKind('disk', 1),
     [ifAllowed(frame, 'membership', 1), () => singleFault({ do: 'restart', whom: target }, duration)],
     ofKind('shutdown', 3),
-    ofKind('failover', 6),
+    ofKind('failover', 3),
     ...(scenario.swarm?.kinds ?? []).map((name) => ofKind(name, 3)),
   ])();
 }

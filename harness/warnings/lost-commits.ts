@@ -10,8 +10,8 @@ export function lostCommits({ lostCommits: all = [] }: ProgramTrouble): Warning[
   return Array.from(
     groupBy(all, ({ node }) => node),
     ([node, lost]): Warning => {
-      const { time, primary } = lost[0]!;
-      const commits = lost.map(({ node: _node, primary: _primary, ...commit }) => commit);
+      const { lostAt: time, primary } = lost[0]!;
+      const commits = lost.map((one) => ({ time: one.time, lsn: one.lsn, statement: one.statement }));
       const shown = commits.slice(0, SHOWN_MAX).map((one) => `${one.statement} at ${formatDuration(one.time)}`);
       const list = shown.join(', ') + (lost.length > SHOWN_MAX ? `, and ${lost.length - SHOWN_MAX} more` : '');
       const count = lost.length === 1 ? 'a commit' : `${lost.length} commits`;

@@ -3,6 +3,7 @@ import type { Fault, Micros, ScriptedOperation, TraceEvent } from '../../engine/
 import { US_PER_MS } from '../../engine/time.js';
 import type { RunPlan, ScenarioRun } from '../../harness/index.js';
 import { checkRunHistory, timeOfViolation } from '../../harness/check/history-check.js';
+import type { Warning } from '../../harness/warnings/warning.js';
 import { evidenceOf } from '../explain/data-flow/operations.js';
 
 /** Without a counterexample, a fault is near if it has ended at most this long before the failure. */
@@ -41,7 +42,11 @@ export function causalPast(plan: RunPlan, run: ScenarioRun): CausalPast {
   const { faults = [], script = [] } = plan;
   const { evidence, failure = run.violations[0]!.time ?? run.result.virtualTime } = counterexampleOf(run);
   const operations = tracedOperations(script, run).filter(({ from }) => from <= failure);
-  const blamed = operations.filter(({ invoke }) => evidence.has((invoke.body as { readonly index: number }).index));
+  const lost = (run.violations[0] as Pick<Warning, 'commits'>).commits?.[0]?.time ?? Infinity;
+  const blamed = operations.filter(
+    ({ invoke, from, to }) =>
+      evidence.has((invoke.body as { readonly index: number }).index) || (from <= lost && lost < to),
+  );
   const begun = faults.filter((fault) => spanOf(fault).from <= failure);
   const period = { from: blamed[0]?.from ?? failure - AFTERMATH, to: failure };
   const near = begun.filter((fault) => overlap(spanOf(fault), period)).slice(-NEAR_FAULTS_MAX);

@@ -16,7 +16,8 @@ export class ReplicaGroup implements Device, Peers {
   /** The node to which the option `endpoint` leads. */
   endpoint: string;
   private endpointDelay: Micros = 0;
-  private promotions = 0;
+  /** The time of each promotion, and the log of the new primary. */
+  private readonly promotions: { readonly time: Micros; readonly log: readonly LogEntry[] }[] = [];
   private readonly databases = new Map<Member, Database>();
 
   constructor(private readonly host: Host) {
@@ -43,7 +44,7 @@ export class ReplicaGroup implements Device, Peers {
     const { name } = member.options;
     const { machine } = this.host.resolve(name)!;
     this.primary = member;
-    this.promotions++;
+    this.promotions.push({ time: this.host.cluster.now(), log: member.log });
     this.current.attachChecks();
     machine.mark('promoted', { timeline: member.timeline, lostCommits: this.lostCommits().length });
     machine.after(this.endpointDelay, () => (this.endpoint = name));
@@ -62,10 +63,12 @@ export class ReplicaGroup implements Device, Peers {
 
   lostCommits(): LostCommit[] {
     const { primary } = this;
-    return (this.promotions === 0 ? [] : this.entries).flatMap((entry) => {
+    return (this.promotions.length === 0 ? [] : this.entries).flatMap((entry) => {
       const { node, acknowledgedAt: time, content: statement, position } = entry;
       if (time === undefined || primary.has(entry)) return [];
-      return { node, time, lsn: lsnOf(position), statement, primary: primary.options.name };
+      const kept = this.promotions.findLastIndex(({ log }) => log[position - 1] === entry);
+      const lostAt = Math.max(time, this.promotions[kept + 1]?.time ?? this.host.cluster.now());
+      return { node, time, lostAt, lsn: lsnOf(position), statement, primary: primary.options.name };
     });
   }
 

@@ -67,7 +67,9 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       ...(table.workload && maelstromKind()),
       crashScope,
       files: table.files,
-      addressedNodes: table.addresses.nodes,
+      addressedNodes: table.addresses.nodes.filter(
+        (node) => !table.all.some(({ hostName }) => hostName?.name === node),
+      ),
       isService: (node) => table.programOf(node).isService === true,
       replicas(nodes) {
         const upstreams = nodes.map((node) => table.programOf(node).standbyOf);

@@ -111,9 +111,12 @@ export class Host {
 
   /** Returns the IPv4 address of a node or a client, or of a name that the scenario maps to a node. */
   lookup(name: string): string | undefined {
-    const host = this.resolve(name) ?? this.resolve(this.nodeBehind?.(name) ?? name);
-    return host?.address ?? this.addresses.lookup(name, (node) => this.resolve(node)?.address);
+    return this.nodeAddress(name) ?? this.addresses.lookup(name, this.nodeAddress);
   }
+
+  /** Like `lookup`, but without the scenario's `addresses`. */
+  readonly nodeAddress = (name: string): string | undefined =>
+    (this.resolve(name) ?? this.resolve(this.nodeBehind?.(name) ?? name))?.address;
 
   /** Finds a host by its name or address. A loopback name or address refers to this host. */
   resolve(name: string): Host | undefined {

@@ -247,7 +247,7 @@ export class TcpStack implements Device, ConnectionStack {
   /** Applies the scenario's `addresses`, unless the host itself listens at the address. */
   private mapped(wanted: SocketAddress): SocketAddress | undefined {
     if (isLoopback(wanted.address) && this.listenerFor(wanted) !== undefined) return undefined;
-    return this.host.addresses.translate(wanted, (node) => this.host.resolve(node)?.address);
+    return this.host.addresses.translate(wanted, this.host.nodeAddress);
   }
 
   private loopbackListener(port: number): Listener | undefined {

@@ -39,6 +39,7 @@ export interface MemberOptions {
 export interface Peers {
   /** The entries of all logs. */
   readonly entries: LogEntry[];
+  readonly members: readonly Member[];
   /** The server that was promoted last. */
   readonly primary: Member;
   promoted(member: Member): void;

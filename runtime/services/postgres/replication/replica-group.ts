@@ -72,7 +72,7 @@ export class ReplicaGroup implements Device, Peers {
     });
   }
 
-  private get members(): Member[] {
+  get members(): Member[] {
     return [...this.databases.keys()];
   }
 

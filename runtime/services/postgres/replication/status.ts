@@ -37,16 +37,23 @@ export function replicationStatus(
   };
 }
 
-/** Returns the exposed state. The `lag` is the number of the current primary's commits that a standby does not show. */
+/** Returns the exposed state. It changes only in the node's own steps, so the primary shows the lag too. */
 export function exposedStatus(member: Member): object {
-  const { role, timeline: term, log, replayed, peers } = member;
-  if (role !== 'standby') return { role, term, position: lsnOf(member.flushed) };
+  const { role, timeline: term, peers } = member;
+  if (role === 'standby') return { role, term, lag: lagOf(member), position: lsnOf(member.replayed) };
+  const lags = member === peers.primary ? peers.members.filter((one) => one.role === 'standby').map(lagOf) : [];
+  return { role, term, ...(lags.length > 0 && { standbyLag: Math.max(...lags) }), position: lsnOf(member.flushed) };
+}
+
+/** Returns the number of the current primary's commits that a standby does not show. */
+function lagOf(standby: Member): number {
+  const { log, flushed } = standby.peers.primary;
   let lag = 0;
-  for (let entry = peers.primary.log.at(-1); entry !== undefined; entry = entry.previous) {
-    if (entry.position <= replayed && log[entry.position - 1] === entry) break;
-    if (entry.committedAt !== undefined && entry.position <= peers.primary.flushed) lag++;
+  for (let entry = log[flushed - 1]; entry !== undefined; entry = entry.previous) {
+    if (entry.position <= standby.replayed && standby.has(entry)) break;
+    if (entry.committedAt !== undefined) lag++;
   }
-  return { role, term, lag, position: lsnOf(replayed) };
+  return lag;
 }
 
 function lastCommitTime({ log, replayed }: Member): Micros | undefined {

@@ -34,7 +34,7 @@ export class WalSenders {
   /** Cascading replication is always asynchronous. */
   get standbyNames(): StandbyNames {
     const { role, settings } = this.context.member;
-    return parseStandbyNames(role === 'primary' ? settings.synchronous_standby_names : '')!;
+    return parseStandbyNames(role === 'standby' ? '' : settings.synchronous_standby_names)!;
   }
 
   /** The oldest transaction for which a standby has asked to keep rows, or Infinity. */

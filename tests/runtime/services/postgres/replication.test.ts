@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { densePlan } from '../../../../harness/swarm/dense-plan.js';
 import { postgres, type PostgresOptions } from '../../../../runtime/index.js';
 import { printed } from '../../programs.js';
-import { lacksPostgres, linesOf, runScript, TABLE, type ScriptSetup } from './script.js';
+import { lacksPostgres, linesOf, runScript, scriptScenario, TABLE, type ScriptSetup } from './script.js';
 
 const UPDATE = 'update t set n = n + 1 where id = 1';
 const READ = 'select n from t where id = 1';
@@ -14,7 +15,12 @@ await until(0.5);`;
 
 function replicated(db: PostgresOptions, setup: ScriptSetup = {}, standbys = ['db2']): ScriptSetup {
   const programs = { app: 'app.mjs', db: postgres(db), 'db*': postgres({ standbyOf: 'db' }) };
-  return { nodes: ['app', 'db', ...standbys], until: '10s', define: { programs }, ...setup };
+  return {
+    nodes: ['app', 'db', ...standbys],
+    until: '10s',
+    define: { programs, ...(db.endpoint && { addresses: { 'localhost:5432': db.endpoint.name } }) },
+    ...setup,
+  };
 }
 
 const cut = (to: string, at: string, length: string) =>
@@ -147,6 +153,9 @@ describe.skipIf(lacksPostgres)('a standby', () => {
     expect(printed(run, 'app')).toEqual(['t', 'INSERT', '25006', '1 2 4', '4,t', 'done']);
     const commits = [{ statement: 'insert into t values ($1) [3]' }, { statement: 'insert into t values (5)' }];
     expect(run.warnings).toMatchObject([{ kind: 'lost-commit', node: 'db', commits }]);
+    expect(run.warnings[0]!.time).toBe(
+      [...run.result.trace!.events(['mark'])].find(({ name }) => name === 'promoted')!.time,
+    );
   });
 
   test('takes over in a failover if it has the commits of the quorum, and the endpoint follows', async () => {
@@ -154,7 +163,7 @@ describe.skipIf(lacksPostgres)('a standby', () => {
       await a.query('${UPDATE}');
       for (const time of [1.2, 2, 4]) {
         await until(time);
-        await show(connect({ host: 'pg' }).then((one) => one.query(\`${UPDATE};
+        await show(connect({ host: time < 3 ? 'pg' : 'localhost' }).then((one) => one.query(\`${UPDATE};
           select n, application_name, sync_state from t, pg_stat_replication where id = 1 order by 2\`)));
       }`;
     const setup = replicated(
@@ -176,6 +185,22 @@ describe.skipIf(lacksPostgres)('a standby', () => {
     expect(printed(run, 'app')).toEqual(['ECONNREFUSED', '2,db,quorum 2,db2,quorum', '3,db2,quorum', 'done']);
     expect(run.violations[0]!.message).toContain('db has a row that violates it: (n 3)');
     expect(run.warnings).toEqual([]);
+  });
+
+  test('gets failovers from the fuzzer only if the scenario allows them', () => {
+    const plans = (swarm: NonNullable<ScriptSetup['swarm']>): string[] => {
+      const scenario = scriptScenario('', replicated({}, { swarm }));
+      return Array.from({ length: 12 }, (_, seed) => densePlan(scenario, String(seed)).drawn.join());
+    };
+    expect(plans({}).join()).not.toContain('failover');
+    expect(plans({ kinds: ['failover'] })).toContain('link,failover');
+    expect(
+      new Set(
+        plans({ families: ['failover'] })
+          .join()
+          .match(/\w+/g),
+      ),
+    ).toEqual(new Set(['failover']));
   });
 
   test.each<[PostgresOptions, ScriptSetup, string]>([

@@ -1,38 +1,50 @@
 import { logicalTimeAt, type LogicalClock } from '../../report/model/logical-clocks.js';
+import { sendsOf } from '../../report/model/narration-input.js';
 import { LabelSpace } from '../canvas/label-space.js';
-import { outlinedText } from '../canvas/pen.js';
 import { widthOf } from '../canvas/text-width.js';
 import { GUTTER, type Drawing } from './space-time-geometry.js';
 
 /** With more events in view, few of them would have room for a label. */
 const EVENTS_MAX = 600;
+const HINT = 'Zoom in for more clocks';
 const HEIGHT = 16;
 /** With more lanes, a vector lists only the entries that are not zero, by name. */
 const ENTRIES_MAX = 12;
 
-/** Labels the send and receive events up to the position `until` with their logical time. */
-export function drawClocks(drawing: Drawing, clock: LogicalClock, until: number): void {
+/** Labels the send and receive events with their logical time. The current event's label is placed first. */
+export function drawClocks(drawing: Drawing, clock: LogicalClock, cursor: number, showsFuture: boolean): void {
   const { context, geometry, theme } = drawing;
   context.font = `650 13px ${theme.sans}`;
   context.textBaseline = 'middle';
   context.textAlign = 'center';
-  const last = Math.min(until, geometry.last);
-  if (last - geometry.first <= EVENTS_MAX && drawLabels(drawing, clock, last)) return;
-  context.textAlign = 'right';
-  outlinedText(context, theme, 'Zoom in to see all clocks', geometry.width - 12, geometry.axisHeight + 8);
+  const count = Math.min(showsFuture ? Infinity : cursor, geometry.last) - geometry.first + 1;
+  const inView = Array.from({ length: count > EVENTS_MAX ? 0 : count }, (_, i) => geometry.first + i);
+  if (drawLabels(drawing, clock, new Set([cursor, ...inView])) && count <= EVENTS_MAX) return;
+  const width = widthOf(context, HINT) + 24;
+  context.fillStyle = theme['--panel'];
+  context.fillRect(0, 0, width, geometry.axisHeight - 5);
+  context.fillStyle = theme['--ink-2'];
+  context.fillText(HINT, width / 2, geometry.axisHeight / 2);
 }
 
 /** Returns false if some label had no room. */
-function drawLabels({ context, model, axis, geometry, theme }: Drawing, clock: LogicalClock, last: number): boolean {
+function drawLabels(
+  { context, model, axis, geometry, theme }: Drawing,
+  clock: LogicalClock,
+  positions: ReadonlySet<number>,
+): boolean {
   const { lanes, laneHeight } = geometry;
   const space = new LabelSpace();
   const distances = laneHeight > 4 * HEIGHT ? [13, 14 + HEIGHT] : [12];
   let isComplete = true;
-  for (let at = geometry.first; at <= last; at++) {
+  for (const at of positions) {
     const time = logicalTimeAt(model, at);
-    const { node, peer = '', kind } = model.events[at]!;
+    if (time === undefined) continue;
+    const { node, peer, kind, cause } = model.events[at]!;
+    // The sends of one step have their labels on one side.
+    const other = kind === 'send' ? sendsOf(model).get(cause)?.[0]?.to : peer;
     const [x, y] = [geometry.x(axis.of(at)), geometry.y(node ?? '')];
-    if (time === undefined || y === undefined || x < GUTTER || x > geometry.width) continue;
+    if (y === undefined || x < GUTTER || x > geometry.width) continue;
     const entries =
       lanes.length > ENTRIES_MAX
         ? Object.entries(time.vector).map((entry) => entry.join(':'))
@@ -40,7 +52,7 @@ function drawLabels({ context, model, axis, geometry, theme }: Drawing, clock: L
     const text = clock === 'lamport' ? String(time.lamport) : `[${entries.join()}]`;
     const width = widthOf(context, text) + 6;
     // Keep the label away from the event's arrow, which leaves to the right or arrives from the left.
-    const side = (geometry.y(peer) ?? y) > y ? -1 : 1;
+    const side = (geometry.y(other ?? '') ?? y) > y ? -1 : 1;
     const left = Math.max(GUTTER, Math.min(kind === 'send' ? x + 7 - width : x - 7, geometry.width - width));
     const top = distances
       .map((one) => y + side * one - HEIGHT / 2)

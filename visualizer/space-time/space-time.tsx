@@ -77,7 +77,7 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
         if (showsCones.value) drawCones(drawing, player);
         const extras = { hover: tip.value?.hit ?? null, chain: showsCones.value ? player.chain.value : [] };
         drawOverlay(drawing, player, extras);
-        shownClock.value?.draw(drawing, shownClock.value.name, showsFuture ? Infinity : player.cursor.value);
+        shownClock.value?.draw(drawing, shownClock.value.name, player.cursor.value, showsFuture);
         drawNumbers(drawing, numbered ?? []);
         if (dragged.value !== null) drawDraggedMessage(drawing, dragged.value);
       },

@@ -1,4 +1,12 @@
-import { receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import {
+  receiversOf,
+  sentences,
+  subject,
+  type NarratedStep,
+  type Narration,
+  type StepCaption,
+} from '../parts/narration.js';
+import { showValue } from '../parts/values.js';
 import type { ByzantineGenerals } from './protocol.js';
 
 const LESSON =
@@ -6,6 +14,22 @@ const LESSON =
 
 export const byzantineGeneralsNarration: Narration<ByzantineGenerals> = {
   caption,
+  toleratesByzantine: true,
+  conclusion([commander, ...lieutenants], marks, { byzantine }) {
+    const loyal = lieutenants.map(({ id }) => id).filter((id) => !byzantine.includes(id));
+    // A lieutenant who crashes forgets his decision, but has already acted on it.
+    const decisions = loyal.map((id) => marks.find(({ node }) => node === id)?.detail['order']);
+    const ordered = byzantine.includes(commander!.id) ? undefined : commander!.volatile?.decision;
+    const total = lieutenants.length + 1;
+    return sentences(
+      ...[...new Set(decisions)].map((order) => {
+        const ids = loyal.filter((_, i) => decisions[i] === order);
+        if (order === undefined) return `${subject(ids, 'has', 'have')} not decided`;
+        return `The loyal ${subject(ids, 'decides', 'decide')} to ${showValue(order)}${order === ordered ? ', as the commander ordered' : ''}`;
+      }),
+      3 * byzantine.length < total ? null : 'A third or more of the generals are traitors, so nothing is guaranteed',
+    );
+  },
   lessons: { Agreement: LESSON, Validity: LESSON },
   labels: { Order: ({ path, order }) => (path.length < 2 ? String(order) : `${path.at(-2)} said ${order}`) },
   timeouts: { round: { name: 'end of the round' } },

@@ -24,6 +24,8 @@ export interface Narration<P> extends Omit<ProtocolNarration<P>, 'conclusion'> {
   readonly conclusion?: Conclusion<P>;
   /** For a property that the protocol cannot guarantee, the sentence that follows the report of its violation. */
   readonly lessons?: Readonly<Record<string, string | Conclusion<P>>>;
+  /** True if the conclusion and the lessons allow for Byzantine nodes. Otherwise a run with one shows neither. */
+  readonly toleratesByzantine?: boolean;
   /** The role to show on the Stage, if it differs from the protocol's own. */
   shownRole?(node: PicturedNode<P>): string | undefined;
   /** True if the facts make the rows of the figure unnecessary on the Stage. */
@@ -55,6 +57,8 @@ export type Conclusion<P> = (
 
 /** The effects of faults that the states of the nodes do not show. */
 export interface LastingFaults {
+  /** The nodes that have lied or had a twin. A conclusion is not given the twins themselves. */
+  readonly byzantine: readonly string[];
   /** The nodes whose disks have ever been wiped. */
   readonly wiped: readonly string[];
   /**

@@ -1,4 +1,5 @@
 import { markCaption, receiversOf, type NarratedStep, type Narration, type StepCaption } from '../parts/narration.js';
+import { pbftConclusion } from './conclusion.js';
 import { proposalText } from './figure.js';
 import type { Pbft, PbftVote } from './shape.js';
 
@@ -8,7 +9,9 @@ const voteLabel = ({ vote }: { readonly vote: PbftVote }): string => `#${vote.va
 
 export const pbftNarration: Narration<Pbft> = {
   caption,
-  lessons: { 'Unique Prepare': LESSON, Agreement: LESSON },
+  toleratesByzantine: true,
+  conclusion: pbftConclusion,
+  lessons: { progress: pbftConclusion, 'Unique Prepare': LESSON, Agreement: LESSON },
   labels: {
     PrePrepare: (proposal) => `${voteLabel(proposal)} ${proposalText(proposal)}`,
     Prepare: voteLabel,

@@ -2,6 +2,7 @@
  * Builds the arguments of a narration's functions from a run.
  */
 import { groupBy } from '../../checkers/maps.js';
+import { identityOf, isTwin } from '../../engine/byzantine/twin-names.js';
 import type {
   NarratedMark,
   NarratedStep,
@@ -92,7 +93,7 @@ export function narratedConclusion(
 ): string | undefined {
   const { events, marksAt, states, hasStates, faults } = model;
   if (member === undefined || conclusion === undefined || !hasStates) return undefined;
-  const { nodes } = groupOf(model, member);
+  const nodes = groupOf(model, member).nodes.filter((id) => !isTwin(id));
   const images = states.at(at);
   const marks = marksAt
     .filter((one) => one <= at)
@@ -104,7 +105,20 @@ export function narratedConclusion(
   const blocks = blockedBy(activeAt(faults, at).filter(({ family }) => family === 'partition'));
   const reachedBy = (a: string): string[] =>
     running.includes(a) ? running.filter((b) => a === b || (!blocks(a, b) && !blocks(b, a))) : [];
-  return conclusion(picturedNodes(nodes, images), marks, { wiped, reachedBy }) ?? undefined;
+  return (
+    conclusion(picturedNodes(nodes, images), marks, {
+      byzantine: byzantineAt(model, at).filter((id) => nodes.includes(id)),
+      wiped,
+      reachedBy,
+    }) ?? undefined
+  );
+}
+
+/** Lists the nodes that have lied or had a twin, up to a position. */
+export function byzantineAt({ nodes, faults }: RunModel, at: number): string[] {
+  const begun = faults.filter(({ family, beginsAt }) => family === 'byzantine' && beginsAt <= at);
+  const named = new Set(begun.flatMap((fault) => fault.nodes.map(identityOf)));
+  return nodes.filter((id) => named.has(id));
 }
 
 function narratedMark({ node, name, body, why }: TraceEvent): NarratedMark {

@@ -1,12 +1,15 @@
 import { counted } from '../../checkers/values.js';
+import { isTwin } from '../../engine/byzantine/twin-names.js';
 import type { Violation } from '../../engine/index.js';
 import { listed, sentences, subject } from '../../protocols/parts/narration.js';
 import type { Draft } from './caption.js';
 import { readEvidence } from './evidence.js';
-import { narratedConclusion } from './narration-input.js';
+import { byzantineAt, narratedConclusion } from './narration-input.js';
 import { describeOperation } from './operations.js';
 import { attempt, narrationOf, perRun } from './protocol-views.js';
 import type { RunModel } from './run-model.js';
+
+const ASSUMES_HONESTY = 'This protocol guarantees nothing unless all nodes are honest';
 
 const violationsOf = perRun((model) => model.record.footer.violations.map((one) => [one, model.placeOf(one)] as const));
 
@@ -26,14 +29,18 @@ function conclusionOf(model: RunModel): string {
   if (warning !== undefined) return `The run ends with no violation, but ${warning}`;
   const images = model.states.at(model.events.length - 1);
   const isPaused = [...images.values()].some(({ status }) => status === 'paused');
+  const areHonest = byzantineAt(model, Infinity).length === 0;
   const isOk = record.footer.verdict === 'ok';
-  const stopped = stoppedNodes(model, model.events.length - 1);
+  const faulty = faultyNodes(model, model.events.length - 1);
+  const verdict = isOk ? 'The run ends with no violation found' : 'The run ends undecided';
+  const { conclusion, toleratesByzantine = false } = narrationOf(model, nodes[0] ?? '');
+  if (!areHonest && !toleratesByzantine && conclusion !== undefined) return sentences(faulty, ASSUMES_HONESTY, verdict);
   // A conclusion may state a guarantee that a planted bug has removed.
   if (record.header.bug === undefined) {
-    // A user's conclusion takes a paused node for a running one.
-    if (record.narration?.conclusion !== undefined && !isPaused) return record.narration.conclusion;
-    const own = attempt(() => narratedConclusion(model, narrationOf(model, nodes[0]!).conclusion));
-    if (own !== undefined) return sentences(stopped, own, isOk ? null : 'The checks are undecided');
+    // A user's conclusion takes a paused node for a running one, and a Byzantine node for an honest one.
+    if (record.narration?.conclusion !== undefined && !isPaused && areHonest) return record.narration.conclusion;
+    const own = attempt(() => narratedConclusion(model, conclusion));
+    if (own !== undefined) return sentences(faulty, own, isOk ? null : 'The checks are undecided');
   }
   const leaders = (parts.length > 0 ? [] : nodes).flatMap((node) => {
     const { status, role } = images.get(node)!;
@@ -46,14 +53,15 @@ function conclusionOf(model: RunModel): string {
     ...(leaders.length === 1 ? leaders : []),
     ...(operations.length > 0 ? [`clients completed ${completed} of ${counted(operations.length, 'request')}`] : []),
   ];
-  const verdict = isOk ? 'The run ends with no violation found' : 'The run ends undecided';
-  return sentences(stopped, facts.length === 0 ? verdict : `${verdict}: ${facts.join(', and ')}`);
+  return sentences(faulty, facts.length === 0 ? verdict : `${verdict}: ${facts.join(', and ')}`);
 }
 
-/** Names the nodes that are down or paused at a position. */
-function stoppedNodes({ nodes, states }: RunModel, at: number): string | null {
-  const clauses = ['down', 'paused'].flatMap((status) => {
-    const some = nodes.filter((node) => states.at(at).get(node)!.status === status);
+/** Names the nodes that are Byzantine, down or paused at a position. */
+function faultyNodes(model: RunModel, at: number): string | null {
+  const having = (status: string): string[] =>
+    model.nodes.filter((node) => !isTwin(node) && model.states.at(at).get(node)!.status === status);
+  const groups = { Byzantine: byzantineAt(model, at), down: having('down'), paused: having('paused') };
+  const clauses = Object.entries(groups).flatMap(([status, some]) => {
     return some.length === 0 ? [] : `${subject(some, 'is', 'are')} ${status}`;
   });
   return clauses.join('; ') || null;
@@ -61,20 +69,15 @@ function stoppedNodes({ nodes, states }: RunModel, at: number): string | null {
 
 function violationCaption(model: RunModel, violation: Violation, at: number): Draft {
   const { property, message, evidence, node } = violation;
-  const { lessons = {} } = narrationOf(model, node ?? '');
-  // With a planted bug, the violation says nothing about the protocol itself.
-  const lesson =
-    Object.hasOwn(lessons, property) && model.record.header.bug === undefined ? lessons[property] : undefined;
-  const taught = typeof lesson === 'function' ? attempt(() => narratedConclusion(model, lesson, node, at)) : lesson;
   const draft = (text: string): Draft => ({
     kind: 'violation',
-    text: sentences(text, taught ?? null),
+    text: sentences(text, lessonOf(model, violation, at) ?? null),
     isDecisive: true,
     nodes: node === undefined ? [] : [node],
   });
   // The messages of these two checks are written for the author of the scenario, and are too long for a caption.
   if (property === 'progress')
-    return draft(sentences('No request succeeds in time, which violates “progress”', stoppedNodes(model, at)));
+    return draft(sentences('No request succeeds in time, which violates “progress”', faultyNodes(model, at)));
   const [stuck] = model.record.about?.unrecovered ?? [];
   if (property === 'recovery' && stuck !== undefined)
     return draft(`The system does not recover in time. The trouble starts at ${stuck.part}`);
@@ -89,4 +92,13 @@ function violationCaption(model: RunModel, violation: Violation, at: number): Dr
   if (operations.length === 0) return draft(verdict);
   const texts = operations.map((operation) => `“${describeOperation(operation)}”`);
   return draft(`${verdict}: no valid order explains ${listed(texts)}`);
+}
+
+function lessonOf(model: RunModel, { property, node }: Violation, at: number): string | undefined {
+  const { lessons = {}, conclusion, toleratesByzantine = false } = narrationOf(model, node ?? '');
+  if (byzantineAt(model, at).length > 0 && !toleratesByzantine) return conclusion && ASSUMES_HONESTY;
+  // With a planted bug, the violation says nothing about the protocol itself.
+  if (!Object.hasOwn(lessons, property) || model.record.header.bug !== undefined) return undefined;
+  const lesson = lessons[property];
+  return typeof lesson === 'function' ? attempt(() => narratedConclusion(model, lesson, node, at)) : lesson;
 }

@@ -76,6 +76,7 @@ export const scenarios = scenariosOf(broadcast, [
     },
     network: { latency: { uniform: ['1ms', '150ms'] }, duplicate: 0.1 },
     until: '4s',
+    swarm: {},
     faults: [
       { do: 'link', from: 'n4', to: ['n1', 'n3'], rule: { loss: 1 }, at: '150ms', for: '20ms' },
       { do: 'crash', target: 'n4', at: '170ms' },

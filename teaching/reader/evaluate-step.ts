@@ -65,7 +65,9 @@ export function actionOf(solution: Solution, model: RunModel, at: number): PageA
     found =
       does === 'delay'
         ? { do: does, sentBy: event.id, until: Math.ceil(model.timeOf(endedAt)) + DELAY_US }
-        : { do: does, sentBy: event.id };
+        : does === 'lie'
+          ? { do: does, sentBy: event.id, set: solution.set }
+          : { do: does, sentBy: event.id };
   });
   return found;
 }

@@ -1,3 +1,4 @@
+import type { Plain } from '../../engine/index.js';
 import type { LogicalClock } from '../../report/model/logical-clocks.js';
 import type { MessageAction, PageAction } from '../../report/model/page-action.js';
 import type { TextNode } from './rich-text.js';
@@ -57,7 +58,8 @@ export interface Check {
  */
 export type Solution =
   | Exclude<PageAction, MessageAction>
-  | { readonly do: 'deliver' | 'lose' | 'double' | 'delay'; readonly message: string };
+  | { readonly do: 'deliver' | 'lose' | 'double' | 'delay'; readonly message: string }
+  | { readonly do: 'lie'; readonly message: string; readonly set: Readonly<Record<string, Plain>> };
 
 /** A multiple-choice question, asked before the outcome is shown. */
 export interface Question {

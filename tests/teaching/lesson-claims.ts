@@ -138,6 +138,19 @@ export const CLAIMS: Readonly<Record<string, Readonly<Record<number, Claim>>>> =
     5: { facts: { n2: 'holds Yes' }, solved: ['no delivered {text: Yes}'] },
     6: { cells: { n2: 'Lunch?! You pay! Yes!', n3: 'Lunch?! You pay! Yes!' } },
   },
+  'byzantine-faults': {
+    1: {
+      cells: { n1: 'noop! x=1' },
+      flying: ['n1 sends AppendEntries to n2'],
+      solved: ['n3 receives AppendEntries', 'violated'],
+    },
+    2: { cells: { n2: 'attack', n3: 'attack' }, solved: ['n2: decided {order: retreat}', 'Validity is violated'] },
+    3: { cells: { n2: 'attack retreat' }, after: ['no decided'] },
+    4: { flying: ['n1 sends Order to n4'], solved: ['n2: decided {order: attack}', 'no decided {order: retreat}'] },
+    5: { flying: ['n2 sends Prepare to n3'], later: ['sends Commit', 'c1 completes write'] },
+    6: { cells: { n2: 'x=1', n3: 'x=1', n4: 'x=2' }, later: ['view-change', 'n2: new-view', 'no violated'] },
+    7: { after: ['n3: prepared', 'n4: prepared'], cells: { n3: 'x=1!', n4: 'x=2' } },
+  },
   zab: {
     1: { facts: { n1: 'votes for n1', n2: 'votes for n2', n3: 'votes for n3' }, later: ['n3: elected'] },
     2: { roles: { n3: 'prospective' }, flying: ['n3 sends NEWEPOCH to n1'] },

@@ -3,7 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { lessonToStart } from '../../cli/templates/new-lesson.js';
 import { embedLesson } from '../../report/embed/embed-run.js';
 import { accessibilityViolations } from './accessibility.js';
-import { browserMissing, launchBrowser, openPage, shippedPage, type OpenedPage } from './page-browser.js';
+import { browserMissing, launchBrowser, openPage, settle, shippedPage, type OpenedPage } from './page-browser.js';
 
 describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
   let browser: Browser;
@@ -93,6 +93,22 @@ describe.skipIf(browserMissing)('a lesson in the visualizer', () => {
     const [{ y, height }, answer] = [(await box.boundingBox())!, (await last.boundingBox())!];
     expect(answer.y + answer.height).toBeLessThan(y + height);
     await page.keyboard.press('t');
+  });
+
+  it('shows the logical clock that a step asks for', async () => {
+    await page.evaluate(() => (location.hash = '#lesson=logical-clocks&step=4'));
+    await page.getByRole('heading', { name: 'Vector clocks' }).waitFor({ timeout: 30_000 });
+    const picker = page.getByRole('combobox', { name: 'Logical clocks' });
+    await expect.poll(() => picker.inputValue()).toBe('vector');
+    await settle(page);
+    const overlay = () =>
+      page
+        .locator('.space-time canvas')
+        .last()
+        .evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
+    const withVectors = await overlay();
+    await picker.selectOption('lamport');
+    await expect.poll(async () => (await overlay()) === withVectors).toBe(false);
   });
 
   it('shows a table with column headers', async () => {

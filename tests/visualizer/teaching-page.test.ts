@@ -47,7 +47,7 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
     await follow(page, '#scenario=raft/bug-stale-read&view=stage&at=650000');
     expect(await texts('.node-fact')).toEqual(['voted for n1', 'voted for n2', 'voted for n2']);
     expect((await texts('.fact-tables :is(th, td)')).join(' ')).toBe(
-      'leader n1 n2 n3 nextIndex 2 2 matchIndex 1 1 leader n2 n1 n3 nextIndex 3 4 matchIndex 0 3',
+      'leader n1 n2 n3 nextIndex 2 2 matchIndex 1 1 leader n2 n1 n3 nextIndex 2 4 matchIndex 0 3',
     );
   });
 
@@ -61,10 +61,13 @@ describe.skipIf(browserMissing)('the Stage in class', () => {
 
   it('shows each participant’s phase, even after it has forgotten the transaction', async () => {
     await follow(page, '#scenario=two-phase-commit/intro&view=stage&at=240000');
-    expect(await factsOf('n2')).toEqual(['phase prepared']);
+    expect(await factsOf('n2')).toEqual(['txn c1#2.1', 'phase prepared']);
     await page.keyboard.press('End');
-    await caption('the second aborted');
-    expect(await texts('.client-result, .node-fact')).toEqual(['→ abort', ...Array<string>(4).fill('phase aborted')]);
+    await caption('c1#2.1 aborted');
+    expect(await texts('.client-result, .node-fact')).toEqual([
+      '→ abort',
+      ...Array<string[]>(4).fill(['txn c1#2.1', 'phase aborted']).flat(),
+    ]);
   });
 
   it('plays Two Generals through to its lesson', async () => {

@@ -19,20 +19,29 @@ const clicks = fc.array(fc.record({ percent: fc.integer({ min: 0, max: 99 }), me
 
 function* randomRuns(scenario: Scenario): Generator<PlayedRun> {
   const { model } = play(scenario);
-  for (const sequence of fc.sample(clicks, { seed: 1, numRuns: RUNS, unbiased: true }))
-    yield play(scenario, (simulation) => {
-      for (const { percent, menu, item } of sequence.toSorted((a, b) => a.percent - b.percent)) {
-        if (!simulation.goTo({ time: Math.floor((scenario.until * percent) / 100) })) return;
-        const menus = menusOf(simulation, model);
-        const actions = menus[menu % menus.length]!;
-        try {
-          simulation.intervene(actions[item % actions.length]!);
-        } catch (error) {
-          // The engine refuses an action that would have no effect.
-          if (!(error instanceof UsageError)) throw error;
+  for (const [run, sequence] of fc.sample(clicks, { seed: 1, numRuns: RUNS, unbiased: true }).entries()) {
+    // One Byzantine node voids the conclusions of most protocols, so most of their runs must do without.
+    const mayLie = run % 4 === 3 || scenario.protocol.faultModel?.byzantine !== undefined;
+    yield play(
+      scenario,
+      (simulation) => {
+        for (const { percent, menu, item } of sequence.toSorted((a, b) => a.percent - b.percent)) {
+          if (!simulation.goTo({ time: Math.floor((scenario.until * percent) / 100) })) return;
+          const menus = menusOf(simulation, model);
+          const actions = menus[menu % menus.length]!.filter(
+            (one) => mayLie || (one.do !== 'lie' && one.do !== 'twin'),
+          );
+          try {
+            simulation.intervene(actions[item % actions.length]!);
+          } catch (error) {
+            // The engine refuses an action that would have no effect.
+            if (!(error instanceof UsageError)) throw error;
+          }
         }
-      }
-    });
+      },
+      mayLie,
+    );
+  }
 }
 
 const falseIn = (played: PlayedRun): string[] => falseSentences(played, MEANINGS[played.run.scenario.protocol.name]!);
@@ -45,8 +54,9 @@ describe.each([
   ['quorum/intro', '400ms'],
   ['two-generals/intro', '200ms'],
   ['two-phase-commit/intro', '500ms'],
-  ['broadcast/causal', '200ms'],
   ['broadcast/total-order', '200ms'],
+  ['byzantine-generals/loyal', '250ms'],
+  ['pbft/intro', '160ms'],
 ])('after random actions from the menus of %s', (name, until) => {
   const scenario = withSettings(named(name), { until });
 
@@ -89,6 +99,8 @@ it.each([
   ['zab/intro', 600, ['n1', 'n2'], 'kept', 'no new write can be committed'],
   ['paxos/intro', 900, ['n2', 'n3'], 'wiped', 'is now on 1 of 3 disks. n2 and n3 were wiped'],
   ['two-generals/intro', 45, ['b'], 'kept', 'a attacks alone'],
+  ['byzantine-generals/intro', 0, [], 'kept', 'n4 is Byzantine. The loyal n2 and n3 decide to attack'],
+  ['pbft/equivocation', 0, [], 'kept', 'The honest n2, n3 and n4 have executed'],
   ['paxos/no-majority', 0, [], 'kept', 'a minority must never choose'],
   ['raft/quorum-loss-stuck', 0, [], 'kept', 'cannot commit without a majority'],
 ] as const)('%s states its lesson after crashes at %d ms of %j (disks %s)', (name, atMs, nodes, disk, lesson) => {

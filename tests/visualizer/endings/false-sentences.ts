@@ -10,6 +10,7 @@ export interface Truth<P> extends Pick<PlayedRun, 'run'> {
   readonly nodes: readonly NodeView<P>[];
   readonly node: (id: string) => NodeView<P>;
   readonly status: (id: string) => string;
+  readonly isHonest: (id: string) => boolean;
   /** True if both nodes are running, and messages pass in both directions. */
   readonly talk: (a: string, b: string) => boolean;
   readonly events: (name: string) => readonly { readonly node: string; readonly body: Record<string, Plain> }[];
@@ -26,6 +27,11 @@ const COMMON: Meanings<object> = {
   '(.+) (?:is|are) (down|paused)': (t, list, status) => t.areExactly(list, ({ id }) => t.status(id) === status),
   'No majority can communicate, (?:so no new write can be committed|and a minority must never choose)': (t) =>
     t.nodes.every((hub) => !t.isMajority(({ id }) => t.talk(hub.id, id))),
+  '(.+) (?:is|are) Byzantine': (t, list) => t.areExactly(list, ({ id }) => !t.isHonest(id)),
+  'This protocol guarantees nothing unless all nodes are honest': ({ run }) =>
+    run.result.byzantine !== undefined && run.scenario.protocol.faultModel?.byzantine === undefined,
+  'The run ends (undecided|with no violation found)': ({ run }, how) =>
+    run.result.byzantine !== undefined && run.verdict === (how === 'undecided' ? how : 'ok'),
   'The checks are undecided': (t) => t.run.verdict === 'undecided',
   'No request succeeds in time, which violates “progress”': (t) => t.run.violations[0]?.property === 'progress',
   'The property “(.+)” is violated:.*': (t, name) => t.run.violations.some(({ property }) => property === name),
@@ -53,7 +59,8 @@ export function falseSentences<P>(played: PlayedRun, own: Meanings<P>): string[]
 }
 
 function truthOf<P>({ simulation, run }: PlayedRun): Truth<P> {
-  const nodes = simulation.world.nodes as unknown as NodeView<P>[];
+  const table = simulation.system.nodes;
+  const nodes = Array.from({ length: table.originals }, (_, i) => table.view(i) as unknown as NodeView<P>);
   const status = (id: string): string => statusOf(simulation, id);
   const sends = (a: string, b: string): boolean =>
     status(a) === 'up' && (a === b || simulation.link(a, b).cut === null);
@@ -61,6 +68,7 @@ function truthOf<P>({ simulation, run }: PlayedRun): Truth<P> {
     run,
     nodes,
     status,
+    isHonest: (id) => table.byzantine[table.index(id)] === 0,
     node: (name) => nodes.find(({ id }) => id === name)!,
     talk: (a, b) => sends(a, b) && sends(b, a),
     events: (name) => [...run.result.trace!.events(['mark', 'disk'])].filter((one) => one.name === name) as never,

@@ -2,7 +2,9 @@ import { isDeepStrictEqual as equal } from 'node:util';
 import type { NodeView } from '../../../engine/index.js';
 import type { Broadcast } from '../../../protocols/broadcast/protocol.js';
 import type { Bully } from '../../../protocols/bully/shape.js';
+import type { ByzantineGenerals } from '../../../protocols/byzantine-generals/protocol.js';
 import type { Paxos } from '../../../protocols/paxos/shape.js';
+import type { Pbft } from '../../../protocols/pbft/shape.js';
 import type { Quorum } from '../../../protocols/quorum/shape.js';
 import type { Raft } from '../../../protocols/raft/shape.js';
 import type { TwoPhaseCommit } from '../../../protocols/two-phase-commit/shape.js';
@@ -158,6 +160,38 @@ const broadcast: Meanings<Broadcast> = {
   '(.+) (?:is|are) still holding posts back': (t, list) => t.areExactly(list, (n) => n.durable.held.length > 0),
 };
 
+const obey = (t: Truth<ByzantineGenerals>, list: string, order?: string): boolean =>
+  t.areExactly(
+    list,
+    ({ id, volatile }) =>
+      id !== 'n1' &&
+      t.isHonest(id) &&
+      (volatile.decision ?? t.events('decided').find(({ node }) => node === id)?.body['order']) === order,
+  );
+
+const generals: Meanings<ByzantineGenerals> = {
+  'The loyal (.+) decides? to (\\w+)(, as the commander ordered)?': (t, list, order, isOrdered) =>
+    obey(t, list, order) && (!isOrdered || (t.isHonest('n1') && t.node('n1').options.order === order)),
+  '(.+) (?:has|have) not decided': (t, list) => obey(t, list),
+  'A third or more of the generals are traitors, so nothing is guaranteed': (t) =>
+    t.count(({ id }) => !t.isHonest(id)) >= 2,
+  'Oral messages withstand m traitors only .*': (t) => t.run.verdict === 'violation',
+};
+
+const executedOf = (t: Truth<Pbft>, n: NodeView<Pbft>): number => (t.isHonest(n.id) ? n.durable.lastExecuted : 0);
+const faultyIn = (t: Truth<Pbft>): number =>
+  t.count(({ id }) => !t.isHonest(id) || t.events('wiped').some(({ node }) => node === id));
+
+const pbft: Meanings<Pbft> = {
+  'The honest (.+) (?:has|have) executed the log up to number (\\d+)': (t, list, last) =>
+    t.areExactly(list, (n) => executedOf(t, n) === +last) && t.nodes.every((n) => executedOf(t, n) <= +last),
+  'No honest replica has a record of an executed request': (t) => t.nodes.every((n) => executedOf(t, n) === 0),
+  'PBFT is safe with at most 1 of 4 replicas Byzantine or wiped, not ([2-4])': (t, count) => faultyIn(t) === +count,
+  'Progress is guaranteed only once 3 honest replicas can communicate': (t) =>
+    t.nodes.every((hub) => t.count(({ id }) => t.isHonest(id) && t.talk(hub.id, id)) < 3),
+  'Two quorums share f \\+ 1 replicas, and PBFT relies on one of those to follow the protocol': (t) => faultyIn(t) > 1,
+};
+
 /** The meanings of the sentences with which each protocol's runs can end. */
 export const MEANINGS = {
   raft,
@@ -166,6 +200,8 @@ export const MEANINGS = {
   bully,
   quorum,
   broadcast,
+  pbft,
+  'byzantine-generals': generals,
   'two-generals': twoGenerals,
   'two-phase-commit': twoPhaseCommit,
 } as unknown as Readonly<Record<string, Meanings<object>>>;

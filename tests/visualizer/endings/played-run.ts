@@ -1,3 +1,4 @@
+import { falsifiableValues } from '../../../engine/byzantine/falsify.js';
 import type { HandAction, Simulation } from '../../../engine/index.js';
 import { openRun, traceFooter, traceHeader, type Scenario, type ScenarioRun } from '../../../harness/index.js';
 import { captionAt } from '../../../report/model/captions.js';
@@ -13,8 +14,12 @@ export interface PlayedRun {
   readonly ending: string;
 }
 
-export function play(scenario: Scenario, intervene: (simulation: Simulation) => void = () => {}): PlayedRun {
-  const live = openRun(scenario, { seed: '1', trace: 'states', speed: 'recorded' });
+export function play(
+  scenario: Scenario,
+  intervene: (simulation: Simulation) => void = () => {},
+  twins = false,
+): PlayedRun {
+  const live = openRun(scenario, { seed: '1', trace: 'states', speed: 'recorded', ...(twins && { twins }) });
   const { simulation } = live;
   intervene(simulation);
   const run = live.finish();
@@ -41,9 +46,16 @@ export function menusOf(simulation: Simulation, model: RunModel): (readonly Hand
   const ofMessages = simulation
     .pendingEvents()
     .filter(({ kind }) => kind === 'message')
-    .flatMap(({ what: message, time }): HandAction[] => [
+    .flatMap(({ what: message, time, body }): HandAction[] => [
       ...(['deliver', 'lose', 'double'] as const).map((action) => ({ do: action, message })),
       { do: 'delay', message, until: (time ?? simulation.now) + DELAY },
+      ...falsifiableValues(body)
+        .slice(-3)
+        .map(([path, value]): HandAction => ({
+          do: 'lie',
+          message,
+          set: { [path]: typeof value === 'number' ? value + 1 : typeof value === 'string' ? 'retreat' : !value },
+        })),
     ]);
   const ofNetwork = nodes.map((_, i) =>
     i === 0 ? HEAL : { do: 'partition', shape: { groups: [nodes.slice(0, i), nodes.slice(i)] } },

@@ -17,8 +17,8 @@ export function mermaidText(
 ): string {
   const sent = messages.legs
     .filter((leg) => leg.outcome !== 'open' && !background.has(leg))
-    .map(({ from: sender, to, type, sentAt, endedAt, outcome }) => {
-      const event = events[sentAt]!;
+    .map(({ from: sender, to, type, sentAt, liedAt, endedAt, outcome }) => {
+      const event = events[liedAt ?? sentAt]!;
       const says = isSocketPacket(event.body) ? packetInWords(event) : inWords(type, event.body);
       const message = { from: [sender], says, isLost: outcome === 'lost' };
       return { place: endedAt, link: { at: [to], message, did: '' } };

@@ -11,7 +11,7 @@ import { describeEvent } from './sentences.js';
 export function lifecycleCaption(model: RunModel, at: number): Draft | null {
   const event = model.events[at]!;
   const { kind, why } = event;
-  if (kind === 'start' && why === 'first') return null;
+  if (kind === 'start' && (why === 'first' || why === 'twin')) return null;
   if (kind === 'halt' || (kind === 'start' && why !== 'restart'))
     return fault(describeEvent(event), [event.node ?? '']);
   if (together(model, at, 1).length > 0) return null;

@@ -2,6 +2,7 @@ import { isEndless, kindOf } from '../../engine/faults/fault.js';
 import type { FaultNote, TraceEvent } from '../../engine/index.js';
 import { faultNoteOf } from '../../engine/trace/fault-note.js';
 import { faultEventInWords } from '../../search/explain/partition-in-words.js';
+import { identityOf } from '../../engine/byzantine/twin-names.js';
 
 /** The period during which a fault is active, as a range of positions in the trace. */
 export interface FaultBand extends FaultNote {
@@ -82,7 +83,12 @@ type Blocks = (from: string, to: string) => boolean;
 
 /** Returns a test for whether any of the partitions blocks a link. */
 export function blockedBy(partitions: readonly FaultBand[]): Blocks {
-  const rules = partitions.map(ruleOf);
+  const rules = partitions.map((partition): Blocks => {
+    const [rule, named] = [ruleOf(partition), new Set(partition.nodes)];
+    // A twin is on its original's side, unless the partition names it.
+    const placed = (name: string): string => (named.has(name) ? name : identityOf(name));
+    return (from, to) => rule(placed(from), placed(to));
+  });
   return (from, to) => rules.some((rule) => rule(from, to));
 }
 

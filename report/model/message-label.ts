@@ -29,7 +29,11 @@ const labelsOf = perRun(() => new Map<number, MessageLabel>());
 export function messageLabel(model: RunModel, leg: MessageLeg): MessageLabel {
   return getOrInsert(labelsOf(model), leg.msg, () => {
     const label = wholeLabel(model, leg);
-    return { ...label, values: shorten(label.values, VALUES_MAX - 1) };
+    return {
+      ...label,
+      ...(leg.liedAt !== undefined && { name: `${label.name} (lie)` }),
+      values: shorten(label.values, VALUES_MAX - 1),
+    };
   });
 }
 

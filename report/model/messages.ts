@@ -21,6 +21,8 @@ export interface MessageLeg {
   readonly lostAt: 'sending' | 'delivery' | null;
   readonly why: string | null;
   readonly duplicate: boolean;
+  /** The position of the event in which the sender changed the content, if it lied. */
+  readonly liedAt?: number;
 }
 
 export interface Messages {
@@ -84,6 +86,9 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
     } else if (event.kind === 'duplicate') {
       const original = begunBy.get(sends.get(msg) ?? -1);
       if (original !== undefined) begunBy.set(at, begin(msg, original.from, original.to, original.type, at, true));
+    } else if (event.kind === 'corrupt' && event.why === 'lie') {
+      const leg = open.get(msg)?.[0];
+      if (leg !== undefined) leg.liedAt = at;
     } else if (event.kind === 'deliver' || event.kind === 'drop') {
       // A message dropped at send time is recorded at the sender; all other outcomes are recorded at the receiver.
       const [from, to] = event.kind === 'drop' && event.place === 'sending' ? [node, peer] : [peer, node];

@@ -71,9 +71,9 @@ export function figureOf(protocol: string, id: string, image: NodeImage | undefi
   return node && (attempt(() => figures.get(protocol)?.(node)) ?? null);
 }
 
-/** Returns the content with which a message was sent. */
-export function contentOf({ events, messages }: RunModel, { msg }: MessageLeg): Plain {
-  return events[messages.sends.get(msg) ?? -1]?.body;
+/** Returns the content with which a message was sent, or that a lie has given it. */
+export function contentOf({ events, messages }: RunModel, { msg, liedAt }: MessageLeg): Plain {
+  return events[liedAt ?? messages.sends.get(msg) ?? -1]?.body;
 }
 
 /** Returns the message from another node that the event at position `at` delivered, if it delivered one. */

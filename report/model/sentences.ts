@@ -35,6 +35,7 @@ export function describeEvent(event: TraceEvent): string {
   const because = event.why === undefined || event.why === '' || event.why === 'lost' ? '' : `: ${event.why}`;
   switch (event.kind) {
     case 'start':
+      if (event.why === 'twin') return `${node} starts as a copy`;
       return event.why === 'restart' ? `${node} restarts` : `${node} starts${event.why === 'first' ? '' : because}`;
     case 'crash':
       return `${node} crashes${because}`;
@@ -49,6 +50,7 @@ export function describeEvent(event: TraceEvent): string {
     case 'duplicate':
       return `the network duplicates ${name} (message ${event.msg ?? '?'})`;
     case 'corrupt':
+      if (event.why === 'lie') return `${node} lies to ${peer} in ${name}`;
       return `the network corrupts ${name} (message ${event.msg ?? '?'})`;
     case 'deliver':
       return `${node} receives ${name} from ${peer}`;

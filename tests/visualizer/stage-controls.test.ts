@@ -40,6 +40,15 @@ describe('a request to a busy client', () => {
   });
 });
 
+it('gives a branch the digest of its repro when it adds a twin, or rewinds past one', () => {
+  const crashed = engine.change(reproOf('pbft/intro'), { time: 5_000 }, [{ do: 'crash', whom: 'n4' }]).record;
+  const twinned = engine.change(crashed.repro, { event: 30 }, [{ do: 'twin', whom: 'n1' }]).record;
+  const rewound = engine.change(twinned.repro, { event: 10 }, [{ do: 'restart', whom: 'n4' }]).record;
+  expect([twinned, rewound].map(({ header }) => header.nodes.length)).toEqual([5, 4]);
+  expect(twinned.events.slice(0, 30)).toEqual(crashed.events.slice(0, 30));
+  for (const { repro, footer } of [twinned, rewound]) expect(engine.open(repro).footer.digest).toBe(footer.digest);
+});
+
 describe('the request form', () => {
   it.each([
     [{ key: 'string', value: 'any' }, ['7', '7'], { key: '7', value: 7 }],

@@ -24,7 +24,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 const LIVE_KEYS: typeof KEYS = [
   ['c, f, x', 'crash or restart, pause, or isolate the node'],
   ['u', 'fire its timer now'],
-  ['j, w', 'advance its clock by 1 s; crash it and wipe its disk'],
+  ['j, w, y', 'advance its clock by 1 s; crash it and wipe its disk; start a twin'],
   ['d, l, b, k', 'deliver, drop, duplicate or delay the message'],
   ['h', 'heal the network'],
   ['a, e', 'send a client request; list pending events'],

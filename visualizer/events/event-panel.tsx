@@ -22,7 +22,8 @@ export function EventPanel(): JSX.Element {
   // A message's content is stored only in its send event.
   const sent = event?.msg === undefined ? undefined : model.events[model.messages.sends.get(event.msg) ?? -1];
   const refusal = event === undefined ? null : refusalBehind(model.events, event, model.positionOf);
-  const content = event?.body ?? sent?.body;
+  const lie = model.events[model.messages.endedBy.get(player.cursor.value)?.liedAt ?? -1];
+  const content = event?.body ?? (lie ?? sent)?.body;
   return (
     <section class="panel event" aria-labelledby="event-title">
       <header class="panel-head">

@@ -5,6 +5,8 @@ import { nodeTimeout } from '../../report/model/node-summary.js';
 import type { PageAction } from '../../report/model/page-action.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import type { ViewContext } from '../app/view-context.js';
+import { isTwin } from '../../engine/byzantine/twin-names.js';
+import { groupOf } from '../../report/model/protocol-views.js';
 
 /** An intervention on the selected node or message, triggered by a button or a key. */
 export interface ManualAction {
@@ -36,7 +38,15 @@ export function nodeActions({ model, player }: ViewContext, node: string): reado
     { key: 'x', says: 'isolate', does: { do: 'partition', shape: { isolate: node } } },
     { key: 'j', says: 'clock +1 s', does: { do: 'clock', whom: node, jump: CLOCK_JUMP } },
     { key: 'w', says: 'crash and wipe disk', does: { do: 'crash', whom: node, disk: 'wiped' } },
+    ...(isTwin(node) ? [] : [{ key: 'y', says: 'start a twin', does: twinOf(model, node) }]),
   ];
+}
+
+/** The twin gets the second half of the node's peers, and of the clients. */
+function twinOf(model: RunModel, node: string): PageAction {
+  const others = groupOf(model, node).nodes.filter((one) => one !== node && !isTwin(one));
+  const peers = [others, model.clients].flatMap((names) => names.slice(Math.ceil(names.length / 2)));
+  return { do: 'twin', whom: node, ...(peers.length > 0 && { peers }) };
 }
 
 /**

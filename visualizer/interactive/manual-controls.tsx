@@ -6,6 +6,9 @@ import { actionsNow, intervene, pinnedLeg, toggleTool, type ManualAction } from 
 import type { LiveRun } from './live-run.js';
 import { PendingEvents } from './pending-events.js';
 import { useRun } from '../app/view-context.js';
+import { lazy } from '../app/lazy.js';
+
+export const Lie = lazy(async () => (await import('./lie-form.js')).LieForm);
 
 /** The buttons for intervening in the run at the current position. */
 export function ManualControls(): JSX.Element | null {
@@ -27,6 +30,7 @@ export function ManualControls(): JSX.Element | null {
           <strong>{selected}</strong>
         )}
         <ActionButtons actions={actionsNow(view)} />
+        {leg === null ? null : <Lie key={leg.msg} leg={leg} />}
         {model.clients.length === 0 ? null : (
           <button
             type="button"

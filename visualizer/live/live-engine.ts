@@ -45,6 +45,7 @@ import { exerciseNamed } from './student-code.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
 import type { TextNode } from '../../teaching/reader/rich-text.js';
+import { startsTwins } from '../../engine/byzantine/twin-names.js';
 
 /** The run that results when the user intervenes, for example by crashing a node. */
 export interface ChangedRun {
@@ -198,9 +199,11 @@ export class LiveEngine {
    * @throws UsageError if an action is not possible at that position.
    */
   change(text: string, place: RunPosition, actions: readonly PageAction[]): ChangedRun {
-    const { run, repro, future } = this.goTo(text, place);
+    const branch = this.goTo(text, place);
+    const { repro, future } = branch;
+    if ('event' in place) keepQueuedRequests(branch.run.simulation, place, future);
+    const run = this.withRoomForTwins(text, branch.run, place, actions);
     const { simulation } = run;
-    if ('event' in place) keepQueuedRequests(simulation, place, future);
     const sameEvents = simulation.events;
     for (const action of actions)
       simulation.intervene('sentBy' in action ? this.named(action, simulation.pendingEvents()) : action);
@@ -259,6 +262,27 @@ export class LiveEngine {
     const branch = this.branches.get(text)!;
     branch.run.simulation.goTo(place, branch.future);
     return branch;
+  }
+
+  /**
+   * Returns a run at the same position that has rows for twins if and only if the new branch starts one. Otherwise the
+   * branch's repro would have another digest.
+   */
+  private withRoomForTwins(text: string, run: LiveRun, place: RunPosition, actions: readonly PageAction[]): LiveRun {
+    const { system, madeInterventions: interventions } = run.simulation;
+    const twins = startsTwins(system.config.faults, interventions, actions);
+    if (twins === system.nodes.count > system.nodes.originals) return run;
+    const { scenario, repro } = this.readRun(text);
+    const other = openRun(scenario, {
+      ...runOptionsOf(repro),
+      interventions,
+      twins,
+      trace: 'states',
+      speed: 'recorded',
+    });
+    other.simulation.goTo(place);
+    if ('event' in place) keepQueuedRequests(other.simulation, place, 0);
+    return other;
   }
 
   private named({ sentBy, ...action }: MessageAction, pending: readonly PendingLook[]): HandAction {

@@ -18,6 +18,7 @@ import {
 } from './layout/places.js';
 import type { SceneLayout } from './layout/scene-layout.js';
 import { selectable } from './selectable.js';
+import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
 
 /** A node with a smaller radius, in pixels, shows its name only while selected, and has no timeout ring. */
 const NAMED_RADIUS_MIN = 7;
@@ -35,6 +36,8 @@ interface NodeBadgeProps {
   readonly isTouched: boolean;
   /** True if a fault other than a crash or a pause affects the node. */
   readonly isTroubled: boolean;
+  /** True for a twin, and for a node that has had one or has lied. */
+  readonly isByzantine: boolean;
   readonly isPinned: boolean;
 }
 
@@ -46,6 +49,7 @@ export function NodeBadge({
   role,
   isTouched,
   isTroubled,
+  isByzantine,
   isPinned,
 }: NodeBadgeProps): JSX.Element | null {
   const view = useRun();
@@ -58,7 +62,7 @@ export function NodeBadge({
   const words = isUp ? (role?.name ?? 'up') : status === 'down' ? 'down' : 'not started';
   // A term without digits is a placeholder, such as a ballot that has not been assigned yet.
   const term = isUp && /\d/.test(String(role?.term)) ? `${model.termNameOf(name)} ${role!.term}` : '';
-  const description = `${name}: ${words}${term === '' ? '' : `, ${term}`}${status === 'paused' ? ', paused' : ''}`;
+  const description = `${name}: ${isByzantine ? 'Byzantine, ' : ''}${words}${term === '' ? '' : `, ${term}`}${status === 'paused' ? ', paused' : ''}`;
   const isNamed = place.radius * layout.scale >= NAMED_RADIUS_MIN;
   const hasText = place.textSide !== 0;
   const copy = model.copies.get(name)?.name;
@@ -82,6 +86,7 @@ export function NodeBadge({
           />
         ) : null}
         {isNamed && status === 'up' && model.nodes.length <= RINGS_MAX ? <TimeoutRing node={name} /> : null}
+        {isByzantine ? <path class="horns" d="M-27-8Q-48-28-35-52Q-30-32-6-24ZM27-8Q48-28 35-52Q30-32 6-24Z" /> : null}
         <Shape shape={style?.shape ?? 'circle'} radius={RADIUS} class="node-body" />
         {status === 'down' ? <path class="down-cross" d="M-25-25L25 25M25-25L-25 25" /> : null}
         {isNamed ? <Name name={shortName} term={hasText ? term : shortTerm} /> : null}
@@ -95,7 +100,15 @@ export function NodeBadge({
       {hasText ? (
         <Details
           {...{ name, place, term }}
-          words={status === 'paused' ? 'paused' : words === 'up' || words === name ? '' : words}
+          words={
+            status === 'paused'
+              ? 'paused'
+              : isTwin(name) && isUp
+                ? `twin of ${identityOf(name)}`
+                : words === 'up' || words === name
+                  ? ''
+                  : words
+          }
           hasFacts={layout.detail === 'facts'}
         />
       ) : null}

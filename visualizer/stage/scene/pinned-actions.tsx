@@ -3,7 +3,7 @@ import { useRef } from 'preact/hooks';
 import { useRun } from '../../app/view-context.js';
 import { useSize } from '../../canvas/use-canvas.js';
 import { messageActions, pinnedLeg } from '../../interactive/manual-actions.js';
-import { ActionButtons } from '../../interactive/manual-controls.js';
+import { ActionButtons, Lie } from '../../interactive/manual-controls.js';
 import { ActionCard } from '../controls/action-card.js';
 import { NodeActions } from '../controls/node-actions.js';
 import { flightOf } from './layout/flights.js';
@@ -28,6 +28,7 @@ export function PinnedActions({ layout }: { readonly layout: SceneLayout }): JSX
       <Card key="message" layout={layout} beside={{ ...point, radius: MESSAGE_RADIUS }}>
         <ActionCard title={`${leg.type} ${leg.from} → ${leg.to}`}>
           <ActionButtons actions={messageActions(view, leg)} />
+          <Lie key={leg.msg} leg={leg} />
         </ActionCard>
       </Card>
     );

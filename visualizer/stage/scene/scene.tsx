@@ -16,6 +16,7 @@ import { PartitionLine } from './partition-line.js';
 import { Tallies } from './tallies.js';
 import { Traffic } from './traffic.js';
 import { useGlide } from './use-glide.js';
+import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
 
 /** The picture of the cluster at the current time. It fills its parent, which must be positioned. */
 export function Scene(): JSX.Element {
@@ -65,14 +66,20 @@ function Picture({ width, height }: Size): JSX.Element {
 function Nodes({ layout, cutOff }: { readonly layout: SceneLayout; readonly cutOff: readonly string[] }): JSX.Element {
   const { model, player, pinnedNode } = useRun();
   const cursor = player.cursor.value;
-  const faults = activeAt(model.faults, cursor).filter(({ groups }) => groups.length === 0);
+  const faults = activeAt(model.faults, cursor).filter(
+    ({ groups, family }) => groups.length === 0 && family !== 'byzantine',
+  );
   const troubled = new Set([...cutOff, ...faults.flatMap(({ nodes }) => nodes)]);
+  const byzantine = model.faults.flatMap(({ family, beginsAt, nodes }) =>
+    family === 'byzantine' && beginsAt <= cursor ? nodes : [],
+  );
   // During playback the current event changes many times a second, so the nodes of the caption are marked instead.
   const touched = player.playing.value ? (player.pacedCaption.value?.nodes ?? []) : [model.events[cursor]?.node];
   return (
     <>
       {model.nodes.map((name) => {
         const { status = 'unstarted', role = null } = player.image.value.get(name) ?? {};
+        if (isTwin(name) && status === 'unstarted') return null;
         return (
           <NodeBadge
             key={name}
@@ -80,6 +87,7 @@ function Nodes({ layout, cutOff }: { readonly layout: SceneLayout; readonly cutO
             role={shownRole(model, name, role, cursor)}
             isTouched={touched.includes(name)}
             isTroubled={troubled.has(name) && status === 'up'}
+            isByzantine={byzantine.includes(identityOf(name))}
             isPinned={name === pinnedNode.value}
           />
         );

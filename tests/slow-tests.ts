@@ -2,6 +2,7 @@
 
 const NEED_A_BROWSER = [
   'tests/browser/same-bytes.test.ts',
+  'tests/visualizer/byzantine-page.test.ts',
   'tests/visualizer/cap-page.test.ts',
   'tests/visualizer/evidence-page.test.ts',
   'tests/visualizer/explain-page.test.ts',
@@ -269,6 +270,7 @@ const LONG_RUNNING = [
   'tests/types/numbers.test.ts',
   'tests/types/package-names.test.ts',
   'tests/types/protocol-shape.test.ts',
+  'tests/search/twins.test.ts',
   'tests/visualizer/scene-layout.test.ts',
 ];
 

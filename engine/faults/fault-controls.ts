@@ -59,7 +59,7 @@ interface LifecycleControls {
 }
 
 /** The ways in which a new twin differs from its original. */
-export type TwinStart = { readonly amnesia?: boolean; readonly options?: Readonly<Record<string, Plain>> };
+export type TwinStart = { readonly amnesia?: boolean | undefined; readonly options?: Readonly<Record<string, Plain>> };
 
 /** `peers` are the endpoints that talk to the twin instead of the original, or null if all talk to both. */
 export interface TwinControls {

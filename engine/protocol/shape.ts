@@ -174,4 +174,4 @@ export interface Request<P, K extends RequestName<P>> {
 }
 
 /** A value with the signature of a node or a client. It is plain data, so nodes can store it and pass it on as proof. */
-export type Signed<T> = { readonly signer: string; readonly value: T; readonly signature: string };
+export type Signed<T> = { readonly signer: string; readonly value: T; readonly signature: number };

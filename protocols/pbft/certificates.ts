@@ -53,8 +53,13 @@ export function isValidProposal(node: Replica, { vote, request }: PbftProposal):
 }
 
 /** Returns the votes that match a statement, or null if too few different replicas have cast them. */
-export function quorumFor(node: Replica, votes: Iterable<PbftVote>, statement: Statement): PbftVote[] | null {
-  const { phase, view, sequence, digest } = statement;
+export function quorumFor(
+  node: Replica,
+  votes: Iterable<PbftVote>,
+  statement: Statement,
+  phase = statement.phase,
+): PbftVote[] | null {
+  const { view, sequence, digest } = statement;
   const matching = [...votes].filter(
     ({ value }) =>
       value.view === view &&

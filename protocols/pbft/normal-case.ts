@@ -18,11 +18,15 @@ export function receiveRequest(node: Replica, request: PbftRequest): void {
 export function propose(node: Replica): void {
   const { durable, volatile } = node;
   if (durable.isChanging || !isPrimary(node)) return;
+  const assigned = new Set<number | undefined>();
+  let { sequence } = durable.stable;
+  for (const { proposal } of durable.log.values()) {
+    assigned.add(proposal?.request?.signature);
+    sequence = Math.max(sequence, proposal?.vote.value.sequence ?? 0);
+  }
   for (const request of Array.from(volatile.waiting.values())) {
-    const assigned = [...durable.log.values()].flatMap(({ proposal }) => proposal ?? []);
-    if (assigned.some((one) => one.request?.signature === request.signature)) continue;
-    const sequence = 1 + Math.max(durable.stable.sequence, ...assigned.map(({ vote }) => vote.value.sequence));
-    if (!isInWindow(node, sequence)) return;
+    if (assigned.has(request.signature)) continue;
+    if (!isInWindow(node, ++sequence)) return;
     const proposal = signProposal(node, sequence, clone(request));
     node.broadcast({ type: 'PrePrepare', ...proposal });
     accept(node, proposal);
@@ -32,8 +36,9 @@ export function propose(node: Replica): void {
 /** Section 4.2: the four conditions under which a backup accepts a pre-prepare. */
 export function receivePrePrepare(node: Replica, { vote, request }: PbftProposal): void {
   const { view, sequence, digest } = vote.value;
-  if (node.durable.isChanging || view !== node.durable.view || !isInWindow(node, sequence)) return;
+  if (view !== node.durable.view || !isInWindow(node, sequence)) return;
   if (!isValidProposal(node, { vote, request })) return reject(node, 'its signatures or its digest are wrong');
+  if (node.durable.isChanging) return void node.volatile.early.set(sequence, { vote, request });
   const accepted = slotAt(node, sequence).proposal?.vote.value.digest;
   if (accepted === digest) return;
   if (accepted !== undefined && !node.bug('accepts-second-pre-prepare'))
@@ -72,16 +77,17 @@ function advance(node: Replica, sequence: number): void {
   const slot = slotAt(node, sequence);
   const { proposal } = slot;
   if (proposal === null) return;
-  const { value, signature } = proposal.vote;
+  const { vote, request } = proposal;
+  const { value, signature } = vote;
   if (slot.prepared?.vote.signature !== signature) {
-    const votes = quorumFor(node, slot.prepare.values(), { ...value, phase: 'prepare' });
+    const votes = quorumFor(node, slot.prepare.values(), value, 'prepare');
     if (votes === null) return;
-    slot.prepared = { ...proposal, votes };
+    slot.prepared = { vote, request, votes };
     node.mark('prepared', { sequence });
     castVote(node, 'commit', value);
   }
-  const votes = slot.committed === null && quorumFor(node, slot.commit.values(), { ...value, phase: 'commit' });
+  const votes = slot.committed === null && quorumFor(node, slot.commit.values(), value, 'commit');
   if (!votes) return;
-  slot.committed = { ...proposal, votes };
+  slot.committed = { vote, request, votes };
   execute(node);
 }

@@ -50,7 +50,7 @@ export const pbft = defineProtocol<Pbft>({
     viewChanges: new Map(),
     newView: null,
   }),
-  volatile: () => ({ waiting: new Map(), isTimerRunning: false, failedViews: 0 }),
+  volatile: () => ({ waiting: new Map(), early: new Map(), isTimerRunning: false, failedViews: 0 }),
   roles: ['primary', 'backup', 'view-change'],
   termName: 'view',
   role(node) {

@@ -86,6 +86,8 @@ export interface Pbft {
   volatile: {
     /** Each client's latest request, until it executes. */
     waiting: Map<string, PbftRequest>;
+    /** The pre-prepares that have overtaken the NEW-VIEW, by sequence number. */
+    early: Map<number, PbftProposal>;
     isTimerRunning: boolean;
     /** The number of view changes since a request last executed. */
     failedViews: number;

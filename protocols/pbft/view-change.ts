@@ -12,7 +12,7 @@ import {
 } from './certificates.js';
 import { startTimer, stopTimer, watchPrimary } from './execution.js';
 import { adoptCheckpoint, isInWindow } from './log.js';
-import { accept, propose, reject } from './normal-case.js';
+import { accept, propose, receivePrePrepare, reject } from './normal-case.js';
 import type { PbftCertificate, PbftCheckpoint, PbftNewView, PbftRequest, PbftViewChange, Replica } from './shape.js';
 
 /** Section 4.4: the replica leaves its view, and reports every request that has prepared since its stable checkpoint. */
@@ -20,6 +20,7 @@ export function startViewChange(node: Replica, view: number): void {
   const { durable } = node;
   leaveView(node, view);
   node.volatile.failedViews++;
+  node.volatile.early.clear();
   const prepared = [...durable.log.values()].flatMap((slot) =>
     slot.committed === null && node.bug('view-change-omits-prepared') ? [] : (slot.prepared ?? []),
   );
@@ -123,6 +124,8 @@ function enterView(node: Replica, signed: PbftNewView): void {
   node.mark('new-view', { view });
   adoptCheckpoint(node, latestCheckpoint(viewChanges));
   for (const proposal of proposals) if (isInWindow(node, proposal.vote.value.sequence)) accept(node, proposal);
+  for (const proposal of node.volatile.early.values()) receivePrePrepare(node, clone(proposal));
+  node.volatile.early.clear();
   watchPrimary(node);
   propose(node);
 }

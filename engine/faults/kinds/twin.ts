@@ -33,7 +33,7 @@ export const twin: NodeFaultKind<{ readonly peers?: NodeSelector } & TwinStart> 
   simplify({ peers = [], amnesia }) {
     const names = namesIn(peers);
     const fewer = names.length < 2 ? [] : names.map((_, i) => ({ peers: names.toSpliced(i, 1) }));
-    return [...(amnesia === true ? [{ amnesia: false }] : []), ...fewer];
+    return [...(amnesia === true ? [{ amnesia: undefined }] : []), ...fewer];
   },
   begin(fault, node, event, { twins, layers, select }) {
     const peers = fault.peers === undefined ? null : new Set(select(fault.peers));

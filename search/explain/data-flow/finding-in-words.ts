@@ -6,13 +6,15 @@ import { requestInWords, resultInWords, timeoutInWords } from '../call-in-words.
 import { shiftInWords } from '../changes-in-words.js';
 import { contentInWords, linkOf, type ChainLink } from '../narrator.js';
 import { silentTimers } from '../silent-timers.js';
-import { exactValue, inWords } from '../words.js';
+import { exactValue, inWords, isRecord } from '../words.js';
 import type { MissedMessage } from './dependencies.js';
 import type { Fact } from './fact.js';
 import { fingerprint } from './probe.js';
 import type { RecordedStep } from './recorded-steps.js';
 import { startsWith, type Path } from './state-reads.js';
 import type { StepHistory } from './step-history.js';
+import { identityOf, isTwin } from '../../../engine/byzantine/twin-names.js';
+import { isAuthentic } from '../../../engine/byzantine/signatures.js';
 
 const WRITES_MAX = 2;
 const TEXT_MAX = 60;
@@ -30,7 +32,7 @@ export function stepLink(step: RecordedStep, facts: readonly Fact[], history: St
     call !== undefined || fingerprint(step.args[0]) === fingerprint(history.trace.event(event.cause).body);
   const notes = [
     ...(history.isDuplicate(step) ? ['a duplicate'] : []),
-    ...(isIntact ? [] : ['corrupted']),
+    ...(isIntact ? [] : [isLie(event, history) ? 'a lie' : 'corrupted']),
     ...(history.isLate(event.name!, latency) ? [`${formatDuration(latency)} in flight`] : []),
   ];
   const content = call ? resultInWords(call, event, history.trace) : messageInWords(event.name!, step.args[0] as Plain);
@@ -55,8 +57,16 @@ export function missedLink({ send, paths }: MissedMessage, history: StepHistory)
   return linkOf({ event: send.id, time: send.time, at: [send.peer!], message, did: '' });
 }
 
+function isLie({ msg }: TraceEvent, { trace }: StepHistory): boolean {
+  return [...trace.events(['corrupt'])].some((one) => one.msg === msg && one.why === 'lie');
+}
+
+/** A signed statement is too long to show whole, so its own fields take its place. */
 function messageInWords(name: string, body: Plain): string {
-  return abridged(contentInWords(name, body));
+  const signed = isRecord(body) ? Object.entries(body).find(([, field]) => isAuthentic(field)) : undefined;
+  const statement = signed && (signed[1] as { readonly value: Plain }).value;
+  const shown = isRecord(statement) ? { ...statement, ...(body as object), [signed![0]]: undefined } : body;
+  return abridged(contentInWords(name, shown));
 }
 
 /** Shortens `Name (field 1, field 2)` by whole fields, because a truncated number looks like a different number. */
@@ -82,6 +92,7 @@ function triggerInWords({ event, node }: RecordedStep, history: StepHistory): st
   }
   if (kind === 'connection') return `connection to ${peer} ${name === 'open' ? 'opens' : 'is reset'}`;
   if (kind === 'sync') return name === 'onDisk.synced' ? 'disk sync completes' : 'disk sync fails';
+  if (isTwin(node.id)) return `starts as a twin of ${identityOf(node.id)}`;
   if (why === 'first') return 'starts';
   const own = [...history.trace.events(['crash', 'halt', 'disk', 'start'])].filter(
     (one) => one.node === node.id && one.id < id,
@@ -94,6 +105,16 @@ function triggerInWords({ event, node }: RecordedStep, history: StepHistory): st
 export function stopLink(event: TraceEvent): ChainLink {
   const did = stopInWords(event);
   return { event: event.id, time: event.time, at: [event.node!], did, says: `${event.node}: ${did}` };
+}
+
+/** Describes the first start of each twin. A failure may depend on it only through what the original never heard. */
+export function twinLinks({ trace }: StepHistory): ChainLink[] {
+  const starts = [...trace.events(['start'])].filter(({ node }) => isTwin(node!));
+  return starts
+    .filter((start) => starts.find(({ node }) => node === start.node) === start)
+    .map(({ id, time, node }) =>
+      linkOf({ event: id, time, at: [node!], did: `starts as a twin of ${identityOf(node!)}` }),
+    );
 }
 
 function stopInWords({ kind, name, body, time, why }: TraceEvent): string {
@@ -111,7 +132,9 @@ function effectsInWords(step: RecordedStep, facts: readonly Fact[], history: Ste
   const isShown = (send: TraceEvent): boolean =>
     history.calls.of(send.id) !== undefined ||
     (facts[0]!.paths === undefined &&
-      facts.some(({ selects }) => selects?.({ kind: 'send', name: send.name!, to: send.peer, body: undefined })));
+      facts.some(({ selects }) =>
+        selects?.({ kind: 'send', name: send.name!, to: identityOf(send.peer!), body: undefined }),
+      ));
   const messages = sendsInWords(sends.filter((send) => !replies.includes(send) && isShown(send)));
   const paths = traced.length > 0 || messages.length + replies.length > 0 ? traced : history.changedBy(step);
   const marks = history

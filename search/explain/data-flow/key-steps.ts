@@ -10,7 +10,7 @@ import { mostRelevant, searchBackwards } from './backward-search.js';
 import { sourceOf } from './call-site.js';
 import { Dependencies } from './dependencies.js';
 import { behaviourFact, type Fact } from './fact.js';
-import { missedLink, stepLink, stopLink } from './finding-in-words.js';
+import { missedLink, stepLink, stopLink, twinLinks } from './finding-in-words.js';
 import { InvariantReads } from './invariant-reads.js';
 import { probe, type RunFacts } from './probe.js';
 import { recordSteps } from './recorded-steps.js';
@@ -77,6 +77,7 @@ export function traceDataFlow(
     if ('step' in finding) return withSource(stepLink(finding.step, finding.facts, history), finding.facts);
     return missedLink(finding.missed, history);
   });
+  keySteps.push(...twinLinks(history).filter((link) => keySteps.every(({ event }) => event !== link.event)));
   const last = broken === undefined ? null : failingStep(run);
   if (last !== null && ['crash', 'halt', 'disk'].includes(history.trace.event(last).kind))
     keySteps.push(stopLink(history.trace.event(last)));

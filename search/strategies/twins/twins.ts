@@ -82,6 +82,7 @@ function drawRounds(
   const { families } = allowedInPart(scenario, protocolOfNode(scenario.protocol, nodes[0]!));
   const partitioned = families.includes('partition') ? random.pick([0, 0.5, 1]) : 0;
   const forgetful = random.pick([0, 0, 0.3, 1]);
+  const divided = random.pick([0, 0.8, 1, 1]);
   const shortest = slowestRoundTrip(scenario) / 2;
   const longest = random.pick([8 * shortest, end, end]);
   const whom = selectorOf(traitors);
@@ -97,7 +98,7 @@ function drawRounds(
     const lasts = random.chance(0.7) ? end - at : length - 1;
     faults.push({
       ...{ do: 'twin', whom, at },
-      ...(random.chance(0.9) && { peers }),
+      ...(random.chance(divided) && { peers }),
       ...(random.chance(forgetful) && { amnesia: true }),
       ...(!stays && { for: lasts }),
     });

@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { ms } from '../../../engine/index.js';
 import { openRun, runScenario, runScript, type Scenario } from '../../../harness/index.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
+import { falsifiableValues } from '../../../engine/byzantine/falsify.js';
+import { PlanRandom } from '../../../harness/swarm/plan-random.js';
+import { SOAK } from '../../checkers/soak.js';
 
 const WRITE = 'ask n1 write key: x, value: 1';
 /** The write prepares everywhere and commits nowhere. Then two backups time out. */
@@ -68,6 +71,25 @@ describe('PBFT', () => {
     const output = outputOf(...STALLED, 'deliver >n2', `lie n2>n3 NewView signed.value.${lie}`, 'deliver NewView');
     expect(output).toContain('n3 rejected');
     expect(output).toContain('n4 new-view');
+  });
+
+  it.each(Array.from({ length: 2 * SOAK }, (_, i) => i))('withstands a replica that tells random lies (%d)', (i) => {
+    const random = new PlanRandom(`${i}`);
+    const scenario = { ...(scenarioNamed('pbft/view-change') as Scenario), until: ms(900) };
+    const faults = scenario.faults!.filter((fault) => fault.do !== 'crash');
+    const run = openRun({ ...scenario, faults }, { seed: `${i}`, options: { checkpointEvery: 2 } });
+    const { simulation } = run;
+    for (let time = 0; simulation.goTo({ time }); time += ms(8))
+      for (const { what: message, body } of simulation.pendingEvents()) {
+        if (!message.startsWith(`n${(i % 4) + 1}>`) || random.chance(0.5)) continue;
+        const [path, truth] = random.pick(falsifiableValues(body));
+        const others = [null, 0, 1, 2, 0.5, -1, 1e9, 'n1', 'n2', 'c1', 'commit', 'prepare', true, false];
+        const fitting = others.filter(
+          (one) => one !== truth && (truth === null || one === null || typeof one === typeof truth),
+        );
+        simulation.intervene({ do: 'lie', message, set: { [path]: random.pick(fitting) } });
+      }
+    expect(run.finish().violations).toEqual([]);
   });
 
   it('is not linearizable with f + 1 Byzantine replicas', () => {

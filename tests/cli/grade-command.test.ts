@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { gradeShape, type GradedStudent, type GradeReport } from '../../report/json/grade-report.js';
 import { decisiveGoal } from '../../report/decisive-goal.js';
+import type { Repro } from '../../search/index.js';
+import { exactlyOnce } from '../../teaching/exercises/labs/exactly-once.js';
 import { sharedPool } from './shared-pool.js';
 import { Workplace, type Done } from './workplace.js';
 
@@ -147,6 +149,24 @@ it.each(['register', 'two-phase-commit'])('grades %s.ts as the exercise of that 
   await place.run(['new', 'exercise', name]);
   const { exercise, students } = JSON.parse((await place.run(['grade', `${name}.ts`, '--json'])).stdout) as GradeReport;
   expect([exercise, students[0]!.problem]).toEqual([name, 'is the unchanged starter file']);
+});
+
+it('gives each failed goal of a lab a shrunk run', async () => {
+  // This answer remembers every request, but only in memory.
+  const remembered = '(node.volatile[JSON.stringify(session)] ??= [execute(node.durable.store, { name, args })])[0]';
+  const solved = exactlyOnce.start
+    .replace('durable: () => ({})', 'durable: () => ({ store: { version: 0, data: {} } })')
+    .replace('execute(node.volatile.store, { name, args })', remembered);
+  place.write('exactly-once.ts', solved);
+  const { students } = JSON.parse(
+    (await place.run('grade exactly-once.ts -n 2 --json'.split(' '))).stdout,
+  ) as GradeReport;
+  const files = students[0]!.goals.flatMap(({ look }) => look?.replace('npx splitbrain open ', '') ?? []);
+  const repros = files.map((file) => JSON.parse(readFileSync(place.path(file), 'utf8')) as Repro);
+  expect(repros.map(({ property }) => property)).toEqual(['linearizable', 'state is bounded']);
+  expect(repros[0]!.plan!.script!.length).toBeLessThan(5);
+  expect(repros[1]!.plan!.script!.length).toBeLessThan(40);
+  expect((await place.run(['replay', files[1]!])).status).toBe(1);
 });
 
 it.each([

@@ -8,11 +8,15 @@ export type Edits = Readonly<Record<string, string>>;
 
 /** Answers to an exercise, as edits of its model answer. */
 export interface Answers {
+  /** The exercise whose model answer is edited, if it is another one. */
+  readonly model?: string;
+  /** Edits that every answer includes. */
+  readonly base?: Edits;
   readonly correct: Readonly<Record<string, Edits>>;
   readonly wrong: readonly {
     /** The number of the goal that is meant to detect these answers, counted from 1. */
     readonly goal: number;
-    readonly violates: string;
+    readonly violates: string | RegExp;
     readonly answers: Readonly<Record<string, Edits>>;
   }[];
 }

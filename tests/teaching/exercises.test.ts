@@ -4,16 +4,24 @@ import { runScenario } from '../../harness/index.js';
 import { election } from '../../teaching/exercises/election.js';
 import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { scenarioOfGoal, type Goal } from '../../teaching/exercises/index.js';
+import { exactlyOnce } from '../../teaching/exercises/labs/exactly-once.js';
+import { linearizableStore } from '../../teaching/exercises/labs/linearizable-store.js';
+import { replicatedLog } from '../../teaching/exercises/labs/replicated-log.js';
+import { snapshots } from '../../teaching/exercises/labs/snapshots.js';
 import { register } from '../../teaching/exercises/register.js';
 import { twoPhaseCommit } from '../../teaching/exercises/two-phase-commit.js';
-import { answerTo, protocolOf } from './answers.js';
+import { answerTo, protocolOf, type Edits } from './answers.js';
 import { answers as electionAnswers } from './election/answers.js';
 import { otherSolutions } from './election/other-solutions.js';
+import { answers as onceAnswers } from './exactly-once/answers.js';
+import { logAnswers, snapshotAnswers, storeAnswers } from './linearizable-store/answers.js';
 import { answers as registerAnswers } from './register/answers.js';
 import { answers as commitAnswers } from './two-phase-commit/answers.js';
 
 /** The number of seeds that a correct answer must pass here. With `SOAK=50`, these are all the seeds of `grade`. */
 const SEEDS_TO_PASS = 2 * Number(process.env['SOAK'] ?? 1);
+
+const anything: unknown = expect.any(String);
 
 describe.each([
   {
@@ -24,8 +32,14 @@ describe.each([
   },
   { exercise: register, answers: registerAnswers, others: {}, starterViolates: 'linearizable' },
   { exercise: twoPhaseCommit, answers: commitAnswers, others: {}, starterViolates: 'atomic commitment' },
+  { exercise: exactlyOnce, answers: onceAnswers, others: {}, starterViolates: 'linearizable' },
+  { exercise: replicatedLog, answers: logAnswers, others: {}, starterViolates: anything },
+  { exercise: snapshots, answers: snapshotAnswers, others: {}, starterViolates: anything },
+  { exercise: linearizableStore, answers: storeAnswers, others: {}, starterViolates: anything },
 ])('the $exercise.name exercise', ({ exercise, answers, others, starterViolates }) => {
   const { name, goals, start } = exercise;
+  const edited = (edits: Edits): AnyProtocol =>
+    protocolOf(answerTo(answers.model ?? name, { ...answers.base, ...edits }));
 
   /** Runs seeds until one fails, and returns the violated property or the reason for an undecided verdict. */
   function firstMiss(goal: Goal, protocol: AnyProtocol, seeds: number): string | null {
@@ -37,9 +51,7 @@ describe.each([
     return null;
   }
 
-  const correct = Object.entries(answers.correct).map(
-    ([style, edits]) => [style, protocolOf(answerTo(name, edits))] as const,
-  );
+  const correct = Object.entries(answers.correct).map(([style, edits]) => [style, edited(edits)] as const);
   it.each([...correct, ...Object.entries<AnyProtocol>(others)])('accepts a correct answer: %s', (_, protocol) => {
     expect(goals.map((goal) => firstMiss(goal, protocol, SEEDS_TO_PASS))).toEqual(goals.map(() => null));
   });
@@ -47,11 +59,13 @@ describe.each([
   // Each mistake must be detected with a quarter of the seeds. This margin lets the full set detect its variants too.
   for (const { goal, violates, answers: wrong } of answers.wrong)
     it.each(Object.entries(wrong))(`rejects a wrong answer in goal ${goal}: %s`, (_, edits) => {
-      expect(firstMiss(goals[goal - 1]!, protocolOf(answerTo(name, edits)), GOAL_SEEDS / 4)).toBe(violates);
+      expect(firstMiss(goals[goal - 1]!, edited(edits), GOAL_SEEDS / 4)).toEqual(
+        typeof violates === 'string' ? violates : expect.stringMatching(violates),
+      );
     });
 
   it('fails every goal for an answer that does nothing', () => {
-    const idle = protocolOf(answerTo(name, answers.wrong[0]!.answers['does nothing']));
+    const idle = edited(answers.wrong[0]!.answers['does nothing']!);
     for (const goal of goals) expect(firstMiss(goal, idle, 1)).not.toBeNull();
   });
 

@@ -20,6 +20,7 @@ const elected = { ...leads, until: '5s' };
 const firstElected = { ...leads, until: '3s' };
 const everyLeader = { when: elected, times: 30 };
 const anyFollower = { random: 1, of: { not: 'subject' } };
+const thirdNode = { not: ['subject', 'n1'] };
 const throughout = { at: 0, for: `${FAULTS_END_MS}ms` };
 const every = (intervalMs: number) => repeated(500, FAULTS_END_MS, intervalMs);
 
@@ -133,6 +134,19 @@ export const returningLeader: Faults = [
     { groups: ['n2', 'n4'] },
   ),
 ];
+
+/**
+ * Makes each leader send n1 a snapshot that ends before n1's log does. The third node's replies commit the snapshot's
+ * entries. Only then do the replies of n1 arrive and commit later entries, which the third node lacks.
+ */
+export const snapshotOfPrefix: Faults = (
+  [
+    { from: 'n1', to: 'subject', rule: { hold: true }, after: '100ms', for: '240ms' },
+    { from: thirdNode, to: 'subject', rule: { hold: true }, after: '100ms', for: '170ms' },
+    { from: 'subject', to: thirdNode, rule: { loss: 1 }, after: '200ms', for: '600ms' },
+    { from: 'subject', to: 'n1', rule: { loss: 1 }, after: '335ms', for: '465ms' },
+  ] as const
+).map((link) => ({ do: 'link', ...link, ...everyLeader }));
 
 export const powerCuts: Faults = [{ do: 'crash', target: 'all', for: '10ms', ...repeated(1200, FAULTS_END_MS, 1100) }];
 

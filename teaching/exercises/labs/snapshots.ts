@@ -6,6 +6,7 @@ import {
   powerCuts,
   quickRestarts,
   shortTenures,
+  snapshotOfPrefix,
   unreliableLinks,
 } from './cluster-faults.js';
 import { electionsOnly, impatient, SIZE_MAX, smallState, snapshotting, underFaults } from './cluster-goal.js';
@@ -56,5 +57,6 @@ with a candidate? What if a snapshot arrives late, or covers only a part of the 
         busy,
       ),
     ),
+    snapshotting(1, underFaults('keeps the entries that follow a snapshot', 3, snapshotOfPrefix, impatient)),
   ],
 };

@@ -152,10 +152,10 @@ it.each(['register', 'two-phase-commit'])('grades %s.ts as the exercise of that 
 });
 
 it('gives each failed goal of a lab a shrunk run', async () => {
-  // This answer remembers every request, but only in memory.
+  // This answer remembers every request, but only in memory, and its state is too large from the start.
   const remembered = '(node.volatile[JSON.stringify(session)] ??= [execute(node.durable.store, { name, args })])[0]';
   const solved = exactlyOnce.start
-    .replace('durable: () => ({})', 'durable: () => ({ store: { version: 0, data: {} } })')
+    .replace('durable: () => ({})', 'durable: () => ({ store: { version: 0, data: {} }, padding: Array(600).fill(0) })')
     .replace('execute(node.volatile.store, { name, args })', remembered);
   place.write('exactly-once.ts', solved);
   const { students } = JSON.parse(
@@ -165,7 +165,7 @@ it('gives each failed goal of a lab a shrunk run', async () => {
   const repros = files.map((file) => JSON.parse(readFileSync(place.path(file), 'utf8')) as Repro);
   expect(repros.map(({ property }) => property)).toEqual(['linearizable', 'state is bounded']);
   expect(repros[0]!.plan!.script!.length).toBeLessThan(5);
-  expect(repros[1]!.plan!.script!.length).toBeLessThan(40);
+  expect(repros[1]!.plan!.script ?? []).toEqual([]);
   expect((await place.run(['replay', files[1]!])).status).toBe(1);
 });
 

@@ -15,6 +15,7 @@ import { answers as electionAnswers } from './election/answers.js';
 import { otherSolutions } from './election/other-solutions.js';
 import { answers as onceAnswers } from './exactly-once/answers.js';
 import { logAnswers, snapshotAnswers, storeAnswers } from './linearizable-store/answers.js';
+import { withoutLog } from './linearizable-store/without-log.js';
 import { answers as registerAnswers } from './register/answers.js';
 import { answers as commitAnswers } from './two-phase-commit/answers.js';
 
@@ -33,9 +34,9 @@ describe.each([
   { exercise: register, answers: registerAnswers, others: {}, starterViolates: 'linearizable' },
   { exercise: twoPhaseCommit, answers: commitAnswers, others: {}, starterViolates: 'atomic commitment' },
   { exercise: exactlyOnce, answers: onceAnswers, others: {}, starterViolates: 'linearizable' },
-  { exercise: replicatedLog, answers: logAnswers, others: {}, starterViolates: anything },
-  { exercise: snapshots, answers: snapshotAnswers, others: {}, starterViolates: anything },
-  { exercise: linearizableStore, answers: storeAnswers, others: {}, starterViolates: anything },
+  { exercise: replicatedLog, answers: logAnswers, others: { withoutLog }, starterViolates: anything },
+  { exercise: snapshots, answers: snapshotAnswers, others: { withoutLog }, starterViolates: anything },
+  { exercise: linearizableStore, answers: storeAnswers, others: { withoutLog }, starterViolates: anything },
 ])('the $exercise.name exercise', ({ exercise, answers, others, starterViolates }) => {
   const { name, goals, start } = exercise;
   const edited = (edits: Edits): AnyProtocol =>

@@ -72,7 +72,9 @@ function longLog(nth: number): Faults {
 /** The next leader overwrites the beginning of a long log, commits with that follower alone, and is then replaced. */
 export const overwrittenLongLog: Faults = [1, 4].flatMap((nth) => [
   ...longLog(nth),
-  ...afterElection(nth + 1, nth === 1 ? 150 : 0, { isolate: anyFollower }),
+  // The first time, the long log meets an empty heartbeat, which shows no conflict.
+  ...(nth === 1 ? afterElection(nth + 1, 0) : []),
+  ...afterElection(nth + 1, 150, { isolate: anyFollower }),
   ...afterElection(nth + 1, 350, { isolate: 'subject' }),
   ...afterElection(nth + 2, 200, { isolate: 'subject' }),
 ]);
@@ -175,6 +177,13 @@ export const unawareLeaders: Faults = [
   { do: 'clock', target: 'subject', driftPpm: -900_000, ...everyLeader, after: '350ms', for: '1300ms' },
   // A timer that was set on a slow clock must not delay the recovery.
   { do: 'restart', target: 'all', at: `${FAULTS_END_MS}ms` },
+];
+
+/** The last messages of a long term arrive in the next term, which may have the same leader. It is then isolated. */
+export const messagesOfEarlierTerm: Faults = [
+  { do: 'link', from: 'subject', to: 'all', rule: { latency: between(400, 1000) }, when: firstElected, after: '2500ms', for: '100ms' },
+  { do: 'restart', target: 'all', when: firstElected, after: '2600ms' },
+  ...afterElection(2, 500, { isolate: 'subject' }),
 ];
 
 export const lostReplies: Faults = [{ do: 'link', from: 'all', to: 'clients', rule: { loss: 0.3 }, ...throughout }];

@@ -62,7 +62,7 @@ export function smallState(clients: Clients = {}): Goal {
   const goal = whileStable(
     'keeps its state small',
     3,
-    { ...clients, ...busy, target: { nodes: ['n1', 'n2'] } },
+    { ...busy, ...clients, target: { nodes: ['n1', 'n2'] } },
     { sizeMax: SIZE_MAX },
   );
   return amended(goal, { faults: [{ do: 'crash', target: 'n3', at: 0 }], network: { latency: between(1, 3) } });

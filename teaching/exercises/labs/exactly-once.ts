@@ -33,8 +33,10 @@ Each request has a \`session: { client, sequence }\`, which is the same in all i
 progress at a time, and numbers its operations 1, 2, 3 and so on. It may abandon an operation and begin the next.
 
 - **Safety:** an operation that is answered takes effect exactly once, between its first request and its reply, and the
-  reply is the result of that execution. An abandoned operation takes effect at most once.
-- **Liveness:** a client that keeps retrying gets its result, through \`node.reply(ref, result)\`.
+  reply is the result of that execution. An abandoned operation takes effect at most once. A read has no effect, so you
+  may execute it again.
+- **Liveness:** a client that keeps retrying gets its result, through \`node.reply(ref, result)\`. There may be dozens of
+  clients. A copy of an operation that its client has finished or abandoned needs no reply.
 - **Space:** with three clients and two keys that hold numbers, \`durable\` and \`volatile\` together stay within
   ${SIZE_MAX} characters of JSON, however many requests arrive.
 
@@ -71,7 +73,7 @@ request 7? You will use your answer again in lab 4.`,
     },
     {
       says: 'keeps its state small',
-      scenario: server([loss], { operations: [write, read], keys: 2, think: '1ms', stop: '4s' }),
+      scenario: server([loss], { operations: [write, read], keys: 2, think: '1ms', stop: '2200ms' }),
       state: { sizeMax: SIZE_MAX },
     },
   ],

@@ -1,4 +1,3 @@
-import { servedWithin } from '../../../scenarios/shared/liveness-properties.js';
 import { onePerTerm } from '../election.js';
 import type { Exercise } from '../exercise.js';
 import * as faults from './cluster-faults.js';
@@ -23,7 +22,8 @@ apply, including the limit on space. There are two more:
 - **Reads without the log:** while the leader is stable and clients only read, no node keeps changing \`durable\`. Reads
   must still be linearizable. A clock may run at any speed, so a lease is not safe.
 
-Section 8 of the extended Raft paper outlines both.
+Section 8 of the extended Raft paper outlines both. The goals of labs 2 and 3 are not repeated here, so check them with
+\`--exercise replicated-log\` and \`--exercise snapshots\`.
 
 Hints: two copies of a request can both be in the log, so when can you detect the second? What else belongs in a
 snapshot? Does a new leader know which entries are committed? How can a leader learn that it had not been replaced when
@@ -43,15 +43,16 @@ a read arrived, and which replies prove that?`,
         [...faults.lateRequests, ...faults.lostReplies, ...faults.longOutages, ...faults.powerCuts],
         { ...retrying, timeout: '1min' },
       ),
-      { properties: [onePerTerm, noClientGivesUp, ...servedWithin('4s', 'c1', 'c2', 'c3')] },
+      { properties: [onePerTerm, noClientGivesUp] },
     ),
     amended(whileStable('reads without writing to disk', 3, { ...reader, stop: '6s' }, { idleDiskWritesMax: 8 }), {
       script: oneWrite,
     }),
-    amended(whileStable('answers reads when nobody writes', 3, { ...reader, start: '8s', stop: '8100ms' }), {
+    amended(whileStable('answers reads when nobody writes', 3, { ...reader, start: '4s', stop: '8500ms', think: '300ms' }), {
       script: oneWrite,
       faults: [{ do: 'crash', target: 'all', at: '4s', for: '10ms' }],
-      until: '11500ms',
+      availability: 0,
+      progress: '4s',
     }),
     underFaults('never reads from a deposed leader', 3, faults.unawareLeaders, reading),
     underFaults('never reads from a minority', 5, faults.leadersInMinority, reading),
@@ -61,6 +62,7 @@ a read arrived, and which replies prove that?`,
       [...faults.unreliableLinks, ...faults.quickRestarts, ...faults.shortTenures(300, 100)],
       reading,
     ),
+    underFaults('never confirms a read with messages of an earlier term', 3, faults.messagesOfEarlierTerm, reading),
     smallState(retrying),
   ],
 };

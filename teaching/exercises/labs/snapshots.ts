@@ -30,15 +30,16 @@ are two more:
 Declare \`options: { snapshotAfter: 10 }\`, as the starter code does; some goals lower it. Once the log has
 \`node.options.snapshotAfter\` executed entries, replace them with a snapshot of the store. A follower may then need
 entries that the leader no longer has, so send it the snapshot, which fits in one message. Section 7 of the extended
-Raft paper describes this. Copy a store with \`clone(store)\`, both to take a snapshot and to restore it.
+Raft paper describes this. Copy a store with \`clone(store)\`, both to take a snapshot and to restore it. Any other
+design that meets the requirements is accepted, but it must declare the option too.
 
 Hints: what has a node promised to others, and what can it learn again? How does a node with an empty log compare itself
 with a candidate? What if a snapshot arrives late, or covers only a part of the follower's log?`,
   start: REPLICA_STARTER,
   goals: [
     underFaults('keeps its data when all nodes restart', 3, powerCuts),
-    electionsOnly('remembers its term and its vote', 4, '8s', restartingVoters),
-    smallState(),
+    electionsOnly('remembers its term and its vote', 4, '10s', [...restartingVoters, ...shortTenures(0)]),
+    smallState({ operationsMax: 200 }),
     underFaults('brings a node up to date after a long outage', 3, longOutages),
     snapshotting(1, underFaults('replaces a diverged log with a snapshot', 3, overwrittenLongLog, impatient)),
     snapshotting(

@@ -89,13 +89,15 @@ export const logAnswers: Answers = {
         'does not compare the previous term': { 'termAt(node, prev) !== prevTerm': 'prev > lastIndex(node)' },
         'keeps conflicting entries': { 'termAt(node, ++index) === entry.term': '++index <= lastIndex(node)' },
         'keeps the entries after a conflict': { '- 1, Infinity,': '- 1, 1,' },
+      },
+    },
+{ goal: 5, violates: 'no-exceptions', answers: {
         'acknowledges its whole log': {
           'success: true, index }': 'success: true, index: lastIndex(node) }',
           'answerReads(node);':
             'const last = lastIndex(node); if (termAt(node, last) === term && majorityHas(node, (one) => one.matchIndex >= last)) applyUpTo(node, last);',
         },
-      },
-    },
+} },
     {
       goal: 6,
       violates: DIVERGENCE,
@@ -170,7 +172,8 @@ export const logAnswers: Answers = {
       violates: 'one leader per term',
       answers: {
         'votes twice in a term': { ' || node.durable.votedFor !== null': '' },
-        'counts a duplicated vote': { ' || votes.includes(from)': '' },
+        'counts any vote while it is a candidate': { 'node.durable.term || role': 'node.durable.term && role' },
+'counts a duplicated vote': { ' || votes.includes(from)': '' },
         'counts votes from earlier terms': { 'term !== node.durable.term || role': 'role' },
       },
     },
@@ -208,7 +211,8 @@ export const snapshotAnswers: Answers = {
       goal: 2,
       violates: 'one leader per term',
       answers: {
-        'forgets its vote in a crash': onStart('node.durable.votedFor = null;'),
+        'forgets its vote, and begins each term with a no-op': { ...onStart('node.durable.votedFor = null;'), [NO_OP]: NO_OP },
+'forgets its vote in a crash': onStart('node.durable.votedFor = null;'),
         'takes its term from its log after a crash': onStart('node.durable.term = termAt(node, lastIndex(node));'),
       },
     },
@@ -291,7 +295,7 @@ export const storeAnswers: Answers = {
     },
     {
       goal: 2,
-      violates: /is served/,
+      violates: 'progress',
       answers: {
         'does not answer a retry': {
           [IS_READ]: `if (volatile.sessions[call.session.client]?.sequence >= call.session.sequence) return; ${IS_READ}`,
@@ -307,7 +311,7 @@ export const storeAnswers: Answers = {
     },
     {
       goal: 4,
-      violates: 'availability',
+      violates: 'progress',
       answers: {
         'lets reads wait for the next update': { [NO_OP]: '' },
       },
@@ -347,7 +351,13 @@ export const storeAnswers: Answers = {
       },
     },
     {
-      goal: 8,
+      goal: 8, violates: 'linearizable', answers: { 'repeats the round of an earlier term when it rejects a message': {
+ 'commit }, from) {': `commit }, from) {
+            if (term < node.durable.term)
+              node.send(from, { type: 'Ack', term: node.durable.term, round, success: false, index: 0 });`,
+ 'call });\n  broadcast(node);': 'call }); broadcast(node); answerReads(node);' } } },
+ {
+      goal: 9,
       violates: 'state is bounded',
       answers: {
         'remembers every request': {

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import { GRADE_FOLDER } from '../../node/defaults.js';
 import type { GradeOptions } from '../../node/grade/grade.js';
-import { GOAL_SEEDS } from '../../teaching/exercises/goal-seeds.js';
+import { GOAL_SEEDS, LAB_SEEDS } from '../../teaching/exercises/goal-seeds.js';
 import { type CommandContext, type TaskFlags, taskOptions } from '../context.js';
 import { EXIT, type ExitCode } from '../exit.js';
 import { COMMON_OPTIONS, MORE_OPTIONS, seedOption, seedsOption, workersOption } from '../options.js';
@@ -25,7 +25,7 @@ export function addGrade(program: Command, context: CommandContext, done: (code:
     .option('--csv <file>', 'write the results as CSV')
     .option('--json', 'print the result as JSON')
     .optionsGroup(MORE_OPTIONS)
-    .option('-n, --seeds <n>', 'seeds per goal', seedsOption, GOAL_SEEDS)
+    .option('-n, --seeds <n>', `seeds per goal (default: ${GOAL_SEEDS}, or ${LAB_SEEDS} for a lab)`, seedsOption)
     .option('-s, --seed <seed>', 'first seed', seedOption, '1')
     .option('-w, --workers <n>', 'number of submissions to grade in parallel', workersOption, availableParallelism())
     .addHelpText(

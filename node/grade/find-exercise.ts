@@ -44,6 +44,8 @@ function checked(exercise: Exercise, file: string): Exercise {
   };
   for (const field of ['name', 'title', 'task', 'start'] as const)
     if (typeof exercise[field] !== 'string' || exercise[field] === '') fail(`${field} is missing: expected a string`);
+  const { seeds = 1 } = exercise;
+  if (!Number.isSafeInteger(seeds) || seeds < 1) fail(`seeds is ${JSON.stringify(seeds)}: expected a positive integer`);
   const says = exercise.goals.map((goal) => goal.says);
   if (says.length === 0) fail('the exercise has no goals');
   for (const [i, one] of says.entries()) {

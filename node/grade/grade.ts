@@ -54,7 +54,7 @@ const RULES = { exercise: rules.string, seeds: rules.seeds, seed: rules.seed, ou
 export function grade(folder: string, options: GradeOptions = {}): Promise<GradeResult> {
   return runTask(options, RULES, async (task) => {
     checkArgument('folder', folder, rules.string);
-    const { out = GRADE_FOLDER, seeds = GOAL_SEEDS, seed = '1', csv } = options;
+    const { out = GRADE_FOLDER, seed = '1', csv } = options;
     checkFolder(out);
     const { students, leftOut } = studentsIn(folder, out);
     checkOutputs(
@@ -66,6 +66,7 @@ export function grade(folder: string, options: GradeOptions = {}): Promise<Grade
     const exercise = await findExercise(options.exercise ?? exerciseOfFile(folder));
     if (options.exercise !== undefined && options.exercise !== exercise.name) await checkGoals(exercise, out, task);
 
+    const seeds = options.seeds ?? exercise.seeds ?? GOAL_SEEDS;
     const begun = performance.now();
     const folders = foldersFor(students, out);
     const plan = { exercise, seeds: seedsFrom(seed.normalize('NFC'), seeds), flags: flagsFor(options) };
@@ -99,10 +100,10 @@ interface GradingPlan {
 }
 
 /** Returns the non-default flags that a student must pass to be graded the same way. */
-function flagsFor({ exercise, seeds = GOAL_SEEDS, seed = '1' }: GradeOptions): string {
+function flagsFor({ exercise, seeds, seed = '1' }: GradeOptions): string {
   const options = [
     ...(exercise === undefined ? [] : ['--exercise', shellWord(exercise)]),
-    ...(seeds === GOAL_SEEDS ? [] : ['--seeds', String(seeds)]),
+    ...(seeds === undefined ? [] : ['--seeds', String(seeds)]),
     ...(seed === '1' ? [] : [`--seed=${shellWord(seed)}`]),
   ];
   return options.map((word) => ` ${word}`).join('');

@@ -2,8 +2,9 @@
 export const CPU_MS_MAX = 300_000;
 /** The budget for shrinking, in runs. It is lower than that of `shrink`, so that grading takes less than a minute. */
 export const SHRINK_RUNS_MAX = 1_000;
-/** Shrinking and explaining stop after this much CPU time. Only slow handlers or large messages reach the limit. */
-export const DIAGNOSIS_CPU_MS_MAX = 25_000;
+/** Shrinking and explaining stop at this total CPU time, once they have had the minimum below. Marks are not affected. */
+export const DIAGNOSIS_END_CPU_MS = 55_000;
+export const DIAGNOSIS_CPU_MS_MIN = 10_000;
 /** The memory limits of a grading process: resident size in bytes, and heap per thread in megabytes. */
 export const MEMORY_MAX = 1.5e9;
 export const HEAP_MAX_MB = 500;

@@ -1,7 +1,7 @@
 import { runTask } from '../task.js';
 import type { Assignment, Finding } from './assignment.js';
 import { gradeSubmission } from './grade-student.js';
-import { CPU_MS_MAX, DIAGNOSIS_CPU_MS_MAX, MEMORY_MAX } from './limits.js';
+import { CPU_MS_MAX, DIAGNOSIS_CPU_MS_MIN, DIAGNOSIS_END_CPU_MS, MEMORY_MAX } from './limits.js';
 
 /**
  * The entry point of the child process that grades one submission in isolation. The child sends each result to the
@@ -26,7 +26,7 @@ function send(finding: Finding): void {
 /** Abandons a submission that exceeds its CPU or memory limit. */
 function watch(): void {
   const seconds = CPU_MS_MAX / 1_000;
-  if (usedCpuMs() - gradedAtCpuMs > DIAGNOSIS_CPU_MS_MAX) send({ kind: 'done' });
+  if (usedCpuMs() > Math.max(DIAGNOSIS_END_CPU_MS, gradedAtCpuMs + DIAGNOSIS_CPU_MS_MIN)) send({ kind: 'done' });
   else if (usedCpuMs() > CPU_MS_MAX) giveUp(`uses more than ${seconds} s of CPU time`);
   else if (process.memoryUsage.rss() > MEMORY_MAX) giveUp(`uses more than ${MEMORY_MAX / 1e9} GB of memory`);
 }

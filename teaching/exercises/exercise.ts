@@ -10,6 +10,8 @@ export interface Exercise {
   readonly task: string;
   /** TypeScript source of the starter file. It must export `protocol`. */
   readonly start: string;
+  /** The number of seeds for each goal, unless `--seeds` is given. Default: 100. */
+  readonly seeds?: number;
   readonly goals: readonly Goal[];
 }
 

@@ -3,3 +3,6 @@
  * This constant has its own file so that `--help` does not load the engine.
  */
 export const GOAL_SEEDS = 100;
+
+/** The labs have longer runs, and grading one must take less than a minute. */
+export const LAB_SEEDS = 50;

@@ -181,7 +181,15 @@ export const unawareLeaders: Faults = [
 
 /** The last messages of a long term arrive in the next term, which may have the same leader. It is then isolated. */
 export const messagesOfEarlierTerm: Faults = [
-  { do: 'link', from: 'subject', to: 'all', rule: { latency: between(400, 1000) }, when: firstElected, after: '2500ms', for: '100ms' },
+  {
+    do: 'link',
+    from: 'subject',
+    to: 'all',
+    rule: { latency: between(400, 1000) },
+    when: firstElected,
+    after: '2500ms',
+    for: '100ms',
+  },
   { do: 'restart', target: 'all', when: firstElected, after: '2600ms' },
   ...afterElection(2, 500, { isolate: 'subject' }),
 ];

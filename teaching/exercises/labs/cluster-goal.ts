@@ -1,7 +1,7 @@
 import { onePerTerm } from '../election.js';
 import type { Goal } from '../exercise.js';
 import { FAULTS_END_MS, type Faults } from './cluster-faults.js';
-import { append, between, linearizable, read, write } from './workloads.js';
+import { append, between, linearizable, noClientGivesUp, read, write } from './workloads.js';
 
 type Clients = Partial<NonNullable<Goal['scenario']['clients']>>;
 
@@ -43,14 +43,14 @@ export function underFaults(
   };
 }
 
-/** Returns a goal in which clients begin after the first election, and every request must succeed. */
+/** Returns a goal in which clients begin after the first election, and every request must be answered. */
 export function whileStable(says: string, nodes: number, clients: Clients, state: Goal['state'] = {}): Goal {
   const timing = { start: '3s', stop: '4s', timeout: '3s', think: between(1, 20) };
   return {
     says,
     state: { isReplicated: true, ...state },
     scenario: {
-      ...{ ...checks, nodes, until: '9s', availability: 1 },
+      ...{ ...checks, nodes, until: '9s', properties: [onePerTerm, noClientGivesUp], progress: '900ms' },
       clients: { count: 3, keys: 2, operations: [append, read], ...timing, ...clients },
     },
   };

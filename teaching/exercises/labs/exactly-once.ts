@@ -1,4 +1,5 @@
 import type { Exercise, Goal } from '../exercise.js';
+import { LAB_SEEDS } from '../goal-seeds.js';
 import { repeated } from '../random-faults.js';
 import type { Faults } from './cluster-faults.js';
 import { SERVER_STARTER } from './starter-code.js';
@@ -45,6 +46,7 @@ The starter code has the store, with \`read\`, \`write\`, \`append\` and \`cas\`
 Hints: what should the second copy of a successful \`cas\` return? When request 8 arrives, what do you know about
 request 7? You will use your answer again in lab 4.`,
   start: SERVER_STARTER,
+  seeds: LAB_SEEDS,
   goals: [
     { says: 'executes a retried request once', scenario: server([loss]) },
     { says: 'repeats the original result', scenario: server([loss], { operations: toggles }) },

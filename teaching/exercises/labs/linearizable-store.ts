@@ -1,5 +1,6 @@
 import { onePerTerm } from '../election.js';
 import type { Exercise } from '../exercise.js';
+import { LAB_SEEDS } from '../goal-seeds.js';
 import * as faults from './cluster-faults.js';
 import { amended, smallState, underFaults, whileStable } from './cluster-goal.js';
 import { REPLICA_STARTER } from './starter-code.js';
@@ -29,6 +30,7 @@ Hints: two copies of a request can both be in the log, so when can you detect th
 snapshot? Does a new leader know which entries are committed? How can a leader learn that it had not been replaced when
 a read arrived, and which replies prove that?`,
   start: REPLICA_STARTER,
+  seeds: LAB_SEEDS,
   goals: [
     underFaults(
       'executes a retried request once, whichever node leads',
@@ -48,12 +50,15 @@ a read arrived, and which replies prove that?`,
     amended(whileStable('reads without writing to disk', 3, { ...reader, stop: '6s' }, { idleDiskWritesMax: 8 }), {
       script: oneWrite,
     }),
-    amended(whileStable('answers reads when nobody writes', 3, { ...reader, start: '4s', stop: '8500ms', think: '300ms' }), {
-      script: oneWrite,
-      faults: [{ do: 'crash', target: 'all', at: '4s', for: '10ms' }],
-      availability: 0,
-      progress: '4s',
-    }),
+    amended(
+      whileStable('answers reads when nobody writes', 3, { ...reader, start: '4s', stop: '8500ms', think: '300ms' }),
+      {
+        script: oneWrite,
+        faults: [{ do: 'crash', target: 'all', at: '4s', for: '10ms' }],
+        properties: [onePerTerm],
+        progress: '4s',
+      },
+    ),
     underFaults('never reads from a deposed leader', 3, faults.unawareLeaders, reading),
     underFaults('never reads from a minority', 5, faults.leadersInMinority, reading),
     underFaults(

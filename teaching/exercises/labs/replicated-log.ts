@@ -1,5 +1,6 @@
 import { lateVotes } from '../election.js';
 import type { Exercise } from '../exercise.js';
+import { LAB_SEEDS } from '../goal-seeds.js';
 import {
   changingPartitions,
   leadersInMinority,
@@ -44,6 +45,7 @@ is enough for a heartbeat every 10 ms.
 Hints: put reads in the log too. Which candidates deserve a vote now? What may a follower delete when an old message
 arrives? Is an entry safe once a majority has it? Is the entry at an index still the one that a client is waiting for?`,
   start: REPLICA_STARTER,
+  seeds: LAB_SEEDS,
   goals: [
     whileStable('executes every command on every node', 3, {}),
     underFaults('survives the crash of two leaders', 5, twoLeadersCrash, {

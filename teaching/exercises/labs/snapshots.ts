@@ -1,5 +1,6 @@
 import { restartingVoters } from '../election.js';
 import type { Exercise } from '../exercise.js';
+import { LAB_SEEDS } from '../goal-seeds.js';
 import {
   longOutages,
   overwrittenLongLog,
@@ -36,6 +37,7 @@ design that meets the requirements is accepted, but it must declare the option t
 Hints: what has a node promised to others, and what can it learn again? How does a node with an empty log compare itself
 with a candidate? What if a snapshot arrives late, or covers only a part of the follower's log?`,
   start: REPLICA_STARTER,
+  seeds: LAB_SEEDS,
   goals: [
     underFaults('keeps its data when all nodes restart', 3, powerCuts),
     electionsOnly('remembers its term and its vote', 4, '10s', [...restartingVoters, ...shortTenures(0)]),

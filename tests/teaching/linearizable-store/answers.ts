@@ -31,7 +31,7 @@ const onlyHeartbeats = { 'call });\n  broadcast(node);': 'call });' };
 
 const idle = {
   goal: 1,
-  violates: /^(availability|progress)$/,
+  violates: 'progress',
   answers: { 'does nothing': { 'election(node) {': 'election(node) { return;' } },
 };
 const model = 'linearizable-store';
@@ -91,13 +91,17 @@ export const logAnswers: Answers = {
         'keeps the entries after a conflict': { '- 1, Infinity,': '- 1, 1,' },
       },
     },
-{ goal: 5, violates: 'no-exceptions', answers: {
+    {
+      goal: 5,
+      violates: 'no-exceptions',
+      answers: {
         'acknowledges its whole log': {
           'success: true, index }': 'success: true, index: lastIndex(node) }',
           'answerReads(node);':
             'const last = lastIndex(node); if (termAt(node, last) === term && majorityHas(node, (one) => one.matchIndex >= last)) applyUpTo(node, last);',
         },
-} },
+      },
+    },
     {
       goal: 6,
       violates: DIVERGENCE,
@@ -173,7 +177,7 @@ export const logAnswers: Answers = {
       answers: {
         'votes twice in a term': { ' || node.durable.votedFor !== null': '' },
         'counts any vote while it is a candidate': { 'node.durable.term || role': 'node.durable.term && role' },
-'counts a duplicated vote': { ' || votes.includes(from)': '' },
+        'counts a duplicated vote': { ' || votes.includes(from)': '' },
         'counts votes from earlier terms': { 'term !== node.durable.term || role': 'role' },
       },
     },
@@ -211,8 +215,11 @@ export const snapshotAnswers: Answers = {
       goal: 2,
       violates: 'one leader per term',
       answers: {
-        'forgets its vote, and begins each term with a no-op': { ...onStart('node.durable.votedFor = null;'), [NO_OP]: NO_OP },
-'forgets its vote in a crash': onStart('node.durable.votedFor = null;'),
+        'forgets its vote, and begins each term with a no-op': {
+          ...onStart('node.durable.votedFor = null;'),
+          [NO_OP]: NO_OP,
+        },
+        'forgets its vote in a crash': onStart('node.durable.votedFor = null;'),
         'takes its term from its log after a crash': onStart('node.durable.term = termAt(node, lastIndex(node));'),
       },
     },
@@ -351,12 +358,18 @@ export const storeAnswers: Answers = {
       },
     },
     {
-      goal: 8, violates: 'linearizable', answers: { 'repeats the round of an earlier term when it rejects a message': {
- 'commit }, from) {': `commit }, from) {
+      goal: 8,
+      violates: 'linearizable',
+      answers: {
+        'repeats the round of an earlier term when it rejects a message': {
+          'commit }, from) {': `commit }, from) {
             if (term < node.durable.term)
               node.send(from, { type: 'Ack', term: node.durable.term, round, success: false, index: 0 });`,
- 'call });\n  broadcast(node);': 'call }); broadcast(node); answerReads(node);' } } },
- {
+          'call });\n  broadcast(node);': 'call }); broadcast(node); answerReads(node);',
+        },
+      },
+    },
+    {
       goal: 9,
       violates: 'state is bounded',
       answers: {

@@ -76,7 +76,11 @@ function handle(node: Server, call: Call): void {
 export const withoutLog = defineProtocol<Replica>({
   name: 'without-log',
   options: { snapshotAfter: 10 },
-  durable: () => ({ term: 0, votedFor: null, proposal: { term: 0, index: 0, store: { version: 0, data: {} }, sessions: {} } }),
+  durable: () => ({
+    term: 0,
+    votedFor: null,
+    proposal: { term: 0, index: 0, store: { version: 0, data: {} }, sessions: {} },
+  }),
   volatile: () => ({ store: { version: 0, data: {} }, leading: null, votes: null, leader: null }),
   onStart: resetTimer,
   onRequest: { read: handle, write: handle, append: handle, cas: handle },

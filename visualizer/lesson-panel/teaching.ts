@@ -26,7 +26,7 @@ export class Teaching {
     const exercise = await engine.call('exercise', name);
     const viewRun = (student: EngineInPage, run: string, seed: string): Promise<void> =>
       this.attempt('This run cannot be shown', async () => {
-        const record = await student.call('open', JSON.stringify({ ...(JSON.parse(run) as object), seed }));
+        const record = await student.call('open', await student.call('shrunk', run, seed));
         const back = (): void => void (content.value = { playground });
         content.value = { record, notices: [], live: makeLiveRun(student, record), address: null, back };
       });

@@ -49,7 +49,7 @@ const LOOPS_MS_MAX = 2_000;
 const scope = self as unknown as Scope;
 let started: LiveEngine | null = null;
 /** Returns the engine. It is created lazily, because the code appended to this script must run first. */
-const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, scope.verdictProgram));
+const engineOf = (): LiveEngine => (started ??= new LiveEngine(scope.lessons, scope.verdictProgram, resetLoopLimits));
 
 scope.ownCode = (modules, file) => {
   const scenario = scenarioIn(modules);
@@ -59,18 +59,23 @@ scope.ownText = (yaml, file, protocols) => engineOf().register(readYamlScenario(
 let student: StudentCode | undefined;
 scope.ownProtocol = (...code) => (student = new StudentCode(...code));
 let [iterations, began] = [0, Infinity];
+function resetLoopLimits(): void {
+  [iterations, began] = [0, performance.now()];
+}
 scope.onLoopIteration = (line) => {
   iterations += 1;
   if (iterations > ITERATIONS_MAX || (iterations % 64 === 0 && performance.now() - began > LOOPS_MS_MAX))
     throw new Error(`the loop on line ${line} does not terminate`);
 };
-scope.onmessage = ({ data: { number, method, given } }) => {
-  [iterations, began] = [0, performance.now()];
+scope.onmessage = ({ data }) => void answer(data);
+
+async function answer({ number, method, given }: EngineCall): Promise<void> {
+  resetLoopLimits();
   try {
     const engine = engineOf();
     for (const scenario of student?.load() ?? []) engine.register(scenario);
     const call = engine[method] as (...given: readonly unknown[]) => unknown;
-    scope.postMessage({ number, value: call.apply(engine, given as unknown[]), stack: student?.takeStack() });
+    scope.postMessage({ number, value: await call.apply(engine, given as unknown[]), stack: student?.takeStack() });
   } catch (error) {
     const { message = String(error), hint } = (error ?? {}) as { readonly message?: string; readonly hint?: string };
     scope.postMessage({
@@ -79,4 +84,4 @@ scope.onmessage = ({ data: { number, method, given } }) => {
       stack: student?.takeStack(),
     });
   }
-};
+}

@@ -14,6 +14,7 @@ import { goalName } from '../../teaching/exercises/index.js';
 import { keyStepsOf } from '../../search/explain/chain.js';
 import { pageParts } from '../../search/fuzz/page-parts.js';
 import { reproOfTrace } from '../../search/repro/repro-of-trace.js';
+import { reproText } from '../../search/repro/repro-text.js';
 import { optionsOf, runRepro, scenarioOf } from '../../search/repro/run-repro.js';
 import {
   openRun,
@@ -41,6 +42,7 @@ import { shownVerdict, type ShownVerdict } from '../../report/model/shown-verdic
 import { verdictPage } from '../../report/html/verdict-page.js';
 import { DroppedHistory, type HistoryChoices } from './dropped-history.js';
 import { setupOf, type RunSetup } from './run-setup.js';
+import { shrunkFailure } from './shrunk-failure.js';
 import { exerciseNamed } from './student-code.js';
 import type { Lesson } from '../../teaching/reader/lesson.js';
 import { readLesson, readText } from '../../teaching/reader/read-lesson.js';
@@ -103,10 +105,12 @@ export class LiveEngine {
   /**
    * @param texts the Markdown source of the available lessons, by name
    * @param verdictProgram the browser script of the `check --html` report
+   * @param beforeRun called before each run of the shrinker
    */
   constructor(
     private readonly texts: Readonly<Record<string, string>> = {},
     private readonly verdictProgram = '',
+    private readonly beforeRun = (): void => {},
   ) {}
 
   /** Lists the built-in scenarios, lessons and exercises. */
@@ -116,9 +120,9 @@ export class LiveEngine {
 
   /** @throws UsageError if there is no such exercise. */
   exercise(name: string): ShownExercise {
-    const { title, task, start, goals } = exerciseNamed(name);
+    const { title, task, start, goals, seeds = GOAL_SEEDS } = exerciseNamed(name);
     const runs = goals.map(({ says }) => ({ says, run: reproOf(goalName(name, says)) }));
-    return { name, title, task: readText(task), start, seeds: GOAL_SEEDS, goals: runs };
+    return { name, title, task: readText(task), start, seeds, goals: runs };
   }
 
   /** @throws UsageError if there is no such lesson. */
@@ -224,6 +228,12 @@ export class LiveEngine {
     const { verdict, expected, violations, undecided, warnings } = run;
     const says = violations[0] ? describeViolation(violations[0]) : (undecided ?? warnings[0]?.message ?? null);
     return { seed, verdict, shown: shownVerdict(traceFooter(run)), expected, says };
+  }
+
+  /** Returns the repro of a seed's run, shrunk if possible. */
+  async shrunk(text: string, seed: string): Promise<string> {
+    const { scenario, repro } = this.readRun(text);
+    return reproText((await shrunkFailure(scenario, seed, this.beforeRun)) ?? { ...repro, seed });
   }
 
   /** Returns the key steps of a failing run. The engine is minified, so they have no source lines. */

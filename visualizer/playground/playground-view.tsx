@@ -179,6 +179,11 @@ async function testAllGoals({ exercise, work }: PlaygroundProps, onThrow: (error
 /** Lists the goals and their results. */
 function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
   const { results, student } = work;
+  const opening = useSignal<string | null>(null);
+  const view = (run: string, seed: string): void => {
+    opening.value = run;
+    void viewRun(student.value!, run, seed).finally(() => (opening.value = null));
+  };
   return (
     <ol class="goals">
       {exercise.goals.map(({ says, run }, index) => {
@@ -199,8 +204,8 @@ function Goals({ exercise, work, viewRun }: PlaygroundProps): JSX.Element {
             {missed === null ? null : (
               <p>
                 Seed {missed.seed}: {missed.says ?? 'the result is undecided'}{' '}
-                <button type="button" onClick={() => void viewRun(student.value!, run, missed.seed)}>
-                  view run
+                <button type="button" disabled={opening.value !== null} onClick={() => view(run, missed.seed)}>
+                  {opening.value === run ? 'shrinking …' : 'view run'}
                 </button>
               </p>
             )}

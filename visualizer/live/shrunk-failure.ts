@@ -1,0 +1,30 @@
+import { runScenario, type Scenario } from '../../harness/index.js';
+import { makeRepro, type Repro } from '../../search/repro/repro.js';
+import { confirmedDigest } from '../../search/shrink/confirmed-digest.js';
+import { shrink, tryRepro, writtenOut, type ShrinkHost } from '../../search/shrink/index.js';
+
+/** A student is waiting, so the limits are low. */
+const RUNS_MAX = 500;
+const WAIT_MS_MAX = 5_000;
+
+/**
+ * Shrinks the failure of a seed on the current thread. Returns null if the run has no violation that can be repeated.
+ *
+ * @param beforeRun called before each of the many runs
+ */
+export async function shrunkFailure(scenario: Scenario, seed: string, beforeRun: () => void): Promise<Repro | null> {
+  const deadline = performance.now() + WAIT_MS_MAX;
+  const announced = <T>(run: () => T): T => {
+    beforeRun();
+    return run();
+  };
+  const host: ShrinkHost = {
+    run: (repros) => Promise.resolve(repros.map((repro) => announced(() => tryRepro(scenario, repro)))),
+    writeOut: (repro) => Promise.resolve(announced(() => writtenOut(scenario, repro))),
+    stopped: () => performance.now() > deadline,
+  };
+  const failure = makeRepro(runScenario(scenario, { seed, evidence: false }), {});
+  const small = await shrink(failure, host, { runsMax: RUNS_MAX });
+  const digest = small && announced(() => confirmedDigest(scenario, small.repro));
+  return small === null || digest === null ? null : { ...small.repro, digest };
+}

@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PathCalls } from '../../runtime/javascript/fs/path-calls.js';
 import type { SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
-import { Directory } from '../../runtime/system/fs/inodes.js';
+import type { FileTree } from '../../runtime/system/fs/file-tree.js';
+import { Directory, type Inode } from '../../runtime/system/fs/inodes.js';
 import { RegularFile } from '../../runtime/system/fs/regular-file.js';
 
 /**
@@ -26,4 +27,16 @@ export function copyFiles(root: string, standIn: SimulatedProcess): void {
     }
   };
   copy('');
+}
+
+/** Copies the files of the project that a simulated host has looked up, as they were at first, unless they exist. */
+export function copyProjectFiles(tree: FileTree, root: string): void {
+  const copy = (inode: Inode | null | undefined, path: string): void => {
+    if (inode instanceof RegularFile && inode.original !== null && !existsSync(path))
+      writeFileSync(path, inode.original());
+    if (!(inode instanceof Directory) || inode.basePath === null) return;
+    mkdirSync(path, { recursive: true });
+    for (const [name, entry] of inode.entries) copy(entry, join(path, name));
+  };
+  copy(tree.locate('/', false).inode, root);
 }

@@ -9,11 +9,12 @@ import { inMacrotask } from '../../runtime/javascript/process/macrotask.js';
 import type { SimulatedProcess } from '../../runtime/javascript/process/simulated-process.js';
 import type { StartableProgram } from '../../runtime/startable-program.js';
 import { TICK_MS } from './calls.js';
+import { GoProcess } from './go-process.js';
 import { LaunchingSystem, withNodeKind } from './launching-system.js';
 import { NodeProcess } from './node-process.js';
 import { Proxy } from './proxy.js';
 import type { RealProcess, RunContext } from './real-process.js';
-import { failureOf, forRealRun, launchOf, type Launch, type Rehearsal } from './rehearsal.js';
+import { failureOf, forRealRun, isReal, launchOf, type Launch, type Rehearsal } from './rehearsal.js';
 import { RunClock } from './run-clock.js';
 import { ServerProcess } from './server-process.js';
 import { realTime, Sleeper } from './sleeper.js';
@@ -114,12 +115,22 @@ export class RealRun implements RunContext {
   }
 
   private launch(program: StartableProgram, standIn: SimulatedProcess): unknown {
-    if ((program.file ?? program.command ?? program.realServer) === undefined) return program.start(standIn);
-    const process = program.realServer
-      ? new ServerProcess(this, program.realServer)
-      : this.nodeProcessFor(launchOf(program, standIn));
+    const launch = launchOf(program, standIn);
+    const process = isReal(launch) ? this.processFor(launch) : undefined;
+    if (process === undefined) return program.start(standIn);
     this.running.push(process);
     return process.attach(standIn);
+  }
+
+  private processFor(launch: Launch): RealProcess | undefined {
+    const { realServer, compiled } = launch.program;
+    if (realServer !== undefined) return new ServerProcess(this, realServer);
+    if (compiled === undefined) return this.nodeProcessFor(launch);
+    const { executables, launches } = this.rehearsal;
+    // A package that the simulation never started has no native build.
+    const executable = executables.get(compiled.source.path);
+    const files = launches.find(({ host }) => host.name === launch.host.name)?.files ?? undefined;
+    return executable === undefined ? undefined : new GoProcess(this, compiled, executable, files);
   }
 
   private nodeProcessFor(wanted: Launch): NodeProcess {
@@ -145,7 +156,7 @@ export class RealRun implements RunContext {
   }
 
   private async followClock(simulation: Simulation, onTick: (time: Micros) => void): Promise<void> {
-    const hasServers = this.rehearsal.launches.some(({ program }) => program.realServer !== undefined);
+    const hasServers = this.rehearsal.launches.some((launch) => isReal(launch) && launch.program.file === undefined);
     const nextTime = (): Micros => Math.min(simulation.nextTime, ...this.running.map((process) => process.nextTime));
     for (let time = 0, rounds = 0; await this.advance(simulation, time);) {
       const begun = realTime();

@@ -10,6 +10,9 @@ import { LaunchingSystem, withNodeKind } from './launching-system.js';
 import { environmentOfCall } from '../../runtime/javascript/commands/run-node.js';
 import { WORKING_DIRECTORY } from '../../runtime/javascript/fs/project-image.js';
 import type { ChildSetup } from './calls.js';
+import { FileSystem } from '../../runtime/system/fs/file-system.js';
+import type { FileTree } from '../../runtime/system/fs/file-tree.js';
+import { buildConfinedGo } from './confined-go.js';
 
 /** One start of a program. */
 export interface Launch {
@@ -23,6 +26,8 @@ export interface Launch {
   readonly env: Readonly<Record<string, string>>;
   readonly replacements: ChildSetup['replacements'];
   readonly command?: ChildSetup['command'];
+  /** The host's simulated files. */
+  readonly files: FileTree | null;
   /** The seed of the process's randomness, if it is known. */
   readonly seed: string | undefined;
 }
@@ -31,6 +36,8 @@ export interface Launch {
 export interface Rehearsal {
   readonly run: ScenarioRun;
   readonly launches: readonly Launch[];
+  /** The native build of each Go package that a node runs, by the package's path. */
+  readonly executables: ReadonlyMap<string, string>;
   /** The ways in which processes failed; see `failureOf`. */
   readonly failures: ReadonlySet<string>;
   /** The streams in which a random choice did not have its default value. */
@@ -65,13 +72,21 @@ export async function rehearse(scenario: Scenario, options: RunOptions): Promise
   const run = await inMacrotask(() =>
     runScenario(watched, { ...options, trace: 'events', evidence: false, choices: { ...options.choices, revise } }),
   );
+  const launches = started.map(([program, process]) => launchOf(forRealRun(program, scenario), process));
+  const packages = new Set(launches.filter(isReal).flatMap(({ program }) => program.compiled?.source.path ?? []));
   return {
     run,
-    launches: started.map(([program, process]) => launchOf(forRealRun(program, scenario), process)),
+    launches,
+    executables: new Map([...packages].map((path) => [path, buildConfinedGo(path)])),
     failures: new Set(started.flatMap(([, process]) => failureOf(process) ?? [])),
     unusualStreams,
     unsyncedAtCrash,
   };
+}
+
+/** A client in Go stays simulated, because it gets its requests through imports of WebAssembly. */
+export function isReal({ program, host }: Launch): boolean {
+  return (program.file ?? program.realServer) !== undefined || (program.compiled !== undefined && !host.isClient);
 }
 
 /** A service stays simulated if the check has to read its data. */
@@ -86,6 +101,7 @@ export function launchOf(program: StartableProgram, { host, env, seed }: Simulat
     host: { name: host.name, address: host.address, index, isClient },
     env,
     seed,
+    files: host.usedDevice(FileSystem)?.tree ?? null,
     replacements: Object.fromEntries(host.replacements),
   };
   if (program.command === undefined) return launch;

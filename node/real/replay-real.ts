@@ -13,7 +13,7 @@ import { loadRepro } from '../jobs/replay-job.js';
 import { reportOf } from '../jobs/run-job.js';
 import { loadScenario } from '../loading/load.js';
 import { RealRun, type RealOutcome } from './real-run.js';
-import { rehearse, type Rehearsal } from './rehearsal.js';
+import { isReal, rehearse, type Rehearsal } from './rehearsal.js';
 import { missedIn, neverApplied } from './unapplied.js';
 
 /** Shrinking ends a run just after its violation, and real processes are a little later. */
@@ -84,9 +84,9 @@ export async function replayOnRealProcesses(replay: RealReplay): Promise<RealRep
   const failed = attempts.filter(({ outcome }) => outcome === 'same').length;
   const isClean = notApplied.size === 0 && attempts.every(({ outcome }) => outcome === 'passed');
   const real = new Map(
-    rehearsal.launches.flatMap(({ host, program: { file: path, realServer, name } }) =>
-      (path ?? realServer) ? [[host.name, realServer?.command ?? name] as const] : [],
-    ),
+    rehearsal.launches
+      .filter(isReal)
+      .map(({ host, program }) => [host.name, program.realServer?.command ?? program.name]),
   );
   return {
     kind: 'real',
@@ -109,7 +109,7 @@ export async function replayOnRealProcesses(replay: RealReplay): Promise<RealRep
 async function rehearseIfPrograms(scenario: Scenario, options: RunOptions): Promise<Rehearsal> {
   if ((nodeKindOf(scenario.protocol).files ?? []).length > 0) {
     const rehearsal = await rehearse(scenario, options);
-    if (rehearsal.launches.some(({ program }) => program.file ?? program.realServer)) return rehearsal;
+    if (rehearsal.launches.some(isReal)) return rehearsal;
     const hint = "for nodes that speak Maelstrom's protocol, use: splitbrain maelstrom --real-time";
     throw new UsageError('real', `--real cannot run any program of ${scenario.name} as a real process`, hint);
   }

@@ -1,7 +1,7 @@
 import { kindOf, type Fault } from '../../engine/faults/fault.js';
 import type { RunResult, SimulationConfig } from '../../engine/index.js';
 import { warningKindOf } from '../../harness/warnings/warning.js';
-import type { Rehearsal } from './rehearsal.js';
+import { isReal, type Rehearsal } from './rehearsal.js';
 
 /** Something that the simulation did and a real run does not, and the reason. */
 export type Omission = readonly [what: string, why: string];
@@ -12,11 +12,12 @@ const APPLIED: ReadonlySet<string> = new Set('clock crash pause restart resume s
 const OF_HISTORY: ReadonlySet<string> = new Set(['error', 'timeout', 'queue']);
 /** The random choices inside a process and its file system. Only `process.seed` is applied. */
 const INTERNAL_CHOICE = /^(?!process\.seed )((?:process|fs)\.\S+) (\S+)$/;
+const PREEMPTION = /^preempt/;
 
 /** Lists what no real run of a repro can apply. */
 export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = [] }: SimulationConfig): Omission[] {
   const { run, launches, unusualStreams, unsyncedAtCrash } = rehearsal;
-  const real = launches.filter(({ program }) => program.file ?? program.realServer);
+  const real = launches.filter(isReal);
   const hosts = new Set(real.map(({ host }) => host.name));
   const omissions: Omission[] = [];
   for (const fault of run.result.struckFaults) {
@@ -31,6 +32,9 @@ export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = []
     const [, label, host = ''] = INTERNAL_CHOICE.exec(stream) ?? [];
     if (hosts.has(host)) omissions.push([`the choices ${label!} on ${host}`, 'the real process and kernel make them']);
   }
+  const goHosts = new Set(real.flatMap(({ program, host }) => (program.compiled ? host.name : [])));
+  if ([...unusualStreams].some((stream) => PREEMPTION.test(stream)) && goHosts.size > 0)
+    omissions.push([`the preemptions on ${[...goHosts].join(' ')}`, "Go's own scheduler runs the goroutines"]);
   for (const node of unsyncedAtCrash)
     omissions.push([`the loss of unsynced writes on ${node}`, 'a killed process keeps what it has written']);
   if (run.runtimeVersion === 1)
@@ -45,6 +49,8 @@ export function neverApplied(rehearsal: Rehearsal, { disk, protocol, faults = []
   if ((protocol.invariants ?? []).length > 0)
     for (const { program, host } of real)
       if (program.realServer) omissions.push([`the exposed data of ${host.name}`, 'invariants see only its role']);
+      else if (program.compiled)
+        omissions.push([`the exposed state of ${host.name}`, 'a native Go program exposes none']);
   return omissions;
 }
 
@@ -63,7 +69,7 @@ export function missedIn(real: RunResult, { run }: Rehearsal, { faults = [] }: S
       omissions.push([what, `no message had the label ${type}`]);
   });
   for (const key of real.unusedOverrides.filter((one) => !simulated.unusedOverrides.includes(one)))
-    if (!INTERNAL_CHOICE.test(key) && !key.startsWith('process.seed '))
+    if (!INTERNAL_CHOICE.test(key) && !PREEMPTION.test(key) && !key.startsWith('process.seed '))
       omissions.push([`the choice ${key}`, 'the run did not come to it']);
   for (const { intervention, why } of real.unusedInterventions.slice(simulated.unusedInterventions.length))
     omissions.push([`the intervention ${intervention.do}`, why]);

@@ -1,12 +1,13 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { TraceEvent } from '../../../engine/index.js';
 import { realShape } from '../../../report/json/real-report.js';
 import { ended, Workplace } from '../../cli/workplace.js';
 import { LACKS_REDIS, until } from '../distributed/test-redis.js';
+import { BUILD_MS, lacksGo } from '../../runtime/wasm/probes.js';
 
 let place: Workplace;
 beforeEach(() => void (place = new Workplace()));
@@ -52,6 +53,19 @@ describe('replay --real', () => {
     const app = `if (require('p') === require(process.cwd() + '/p.cjs')) import('p').then(({ v }) => process.exit(v + 6));`;
     writeRepro({ app }, { programs: './main.ts', replace: { p: './p.cjs' } }, 'no-exceptions');
     expect(await replayReal()).toMatchObject({ status: 1 });
+  });
+
+  it.skipIf(lacksGo)('runs the native build of a Go program, unless it uses UDP', { timeout: BUILD_MS }, async () => {
+    cpSync(new URL('go-node', import.meta.url), place.path('node'), { recursive: true });
+    const programs = { server: './node', caller: './node $NETWORK' };
+    writeRepro({}, { nodes: ['server', 'caller'], programs, env: { NETWORK: 'tcp' }, until: '10s' }, 'no-exceptions');
+    const message = expect.stringMatching(
+      /hello 198.18.0.2 from server; .*:81: connect: connection refused; .*no such host/,
+    );
+    expect(await replayReal()).toMatchObject({ verdict: 'confirmed', simulatedNodes: [], attempts: [{ message }] });
+    expect(await place.refusal(['replay', 'repro.json', '--real', '--set', 'options.NETWORK=udp'])).toContain(
+      'cannot confine node to loopback: caller uses a udp socket',
+    );
   });
 
   it('confirms a retry that is applied twice, and does not confirm the fix', async () => {

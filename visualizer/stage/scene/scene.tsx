@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
 import { activeAt } from '../../../report/model/faults.js';
+import { byzantineAt } from '../../../report/model/narration-input.js';
 import { shownRole } from '../../../report/model/node-summary.js';
 import { useRun, useRunComputed } from '../../app/view-context.js';
 import { useSize } from '../../canvas/use-canvas.js';
@@ -70,9 +71,7 @@ function Nodes({ layout, cutOff }: { readonly layout: SceneLayout; readonly cutO
     ({ groups, family }) => groups.length === 0 && family !== 'byzantine',
   );
   const troubled = new Set([...cutOff, ...faults.flatMap(({ nodes }) => nodes)]);
-  const byzantine = model.faults.flatMap(({ family, beginsAt, nodes }) =>
-    family === 'byzantine' && beginsAt <= cursor ? nodes : [],
-  );
+  const byzantine = byzantineAt(model, cursor);
   // During playback the current event changes many times a second, so the nodes of the caption are marked instead.
   const touched = player.playing.value ? (player.pacedCaption.value?.nodes ?? []) : [model.events[cursor]?.node];
   return (

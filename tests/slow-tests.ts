@@ -271,6 +271,7 @@ const LONG_RUNNING = [
   'tests/types/package-names.test.ts',
   'tests/types/protocol-shape.test.ts',
   'tests/search/twins.test.ts',
+  'tests/visualizer/endings/endings.test.ts',
   'tests/visualizer/scene-layout.test.ts',
 ];
 

@@ -21,7 +21,7 @@ export function ParentBranch(props: { readonly branch: Branch; readonly children
 export function useSecondView(record: PageRecord, differsAt: number | null): ViewContext {
   const view = useRun();
   const other = useMemo(
-    () => ({ ...createView(record, null, view.showsFuture, view.viewMode), differsAt }),
+    () => ({ ...createView(record, null, view.showsFuture, view.viewMode), differsAt, shownClock: view.shownClock }),
     [record, view],
   );
   useRunEffect(() => {

@@ -3,15 +3,11 @@ import type { LogicalClock } from '../../report/model/logical-clocks.js';
 import { useRun, type ViewContext } from '../app/view-context.js';
 
 /** Selects the logical clock that the space-time diagram shows. Its code is loaded on first use. */
-export async function showClock(
-  { shownClock, axis, foldsHeartbeats }: ViewContext,
-  name: LogicalClock | null,
-): Promise<void> {
+export async function showClock({ shownClock, axis }: ViewContext, name: LogicalClock | null): Promise<void> {
   if (name === null) return void (shownClock.value = null);
   const { drawClocks } = await import('./draw-clocks.js');
   // On the time axis, all events of one step would have the same position.
   if (axis.mode.peek() === 'time') axis.setMode('steps');
-  foldsHeartbeats.value = false;
   shownClock.value = { name, draw: drawClocks };
 }
 

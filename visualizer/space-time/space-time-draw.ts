@@ -54,7 +54,7 @@ export interface Drawn {
 interface DrawOptions {
   readonly foldsHeartbeats: boolean;
   readonly differsAt: number | null;
-  /** Logical clocks take the place of marks and timers, which they do not count. */
+  /** Logical clocks count heartbeats, which are then drawn, but not marks and timers, which are then hidden. */
   readonly showsClocks: boolean;
 }
 
@@ -67,7 +67,7 @@ export function drawSpaceTime(drawing: Drawing, { foldsHeartbeats, differsAt, sh
   return rightOfGutter(context, geometry, () => {
     drawLanes(drawing);
     const space = new LabelSpace();
-    const { legs, ...drawn } = drawMessages(drawing, foldsHeartbeats, space);
+    const { legs, ...drawn } = drawMessages(drawing, foldsHeartbeats && !showsClocks, space);
     if (!showsClocks) drawPoints(drawing, space);
     drawViolations(drawing);
     drawLaneLabels(drawing, space);

@@ -42,11 +42,7 @@ export class WasmProcess implements GuestHost {
   readonly memory: LinearMemory;
   private readonly guest: Guest;
   private readonly streams = new StreamCalls(this);
-  readonly time: TimeCalls = new TimeCalls(
-    this,
-    () => this.guest.hasWork?.() === true,
-    (fd, toRead) => this.sockets.isReady(fd, toRead),
-  );
+  readonly time: TimeCalls;
   readonly link: PackageLink;
   /** Called just before the program exits with status 0. */
   onReturn: (() => void) | undefined;
@@ -61,6 +57,13 @@ export class WasmProcess implements GuestHost {
     private readonly launch: WasmLaunch,
   ) {
     this.guest = program.attach(this);
+    this.time = new TimeCalls(
+      this,
+      () => this.guest.hasWork?.() === true,
+      (fd, toRead) => this.sockets.isReady(fd, toRead),
+      // After a real timer, `time.Now().After(deadline)` holds. Stored runs of Maelstrom nodes depend on exact timers.
+      launch.hasSockets ? 1 : 0,
+    );
     this.files = new FileCalls(this, program.root);
     this.sockets = new SocketCalls(this, this.guest);
     this.link = new PackageLink(this, this.guest, this.sockets);

@@ -40,6 +40,8 @@ export class TimeCalls {
     /** True if `poll_oneoff` must return although it has no event. */
     private readonly isInterrupted: () => boolean,
     private readonly isReady: (fd: number, toRead: boolean) => boolean,
+    /** The time by which every timer fires late. */
+    private readonly lateness: Micros,
   ) {}
 
   /** The uptime at which the program's next timer fires. */
@@ -104,6 +106,9 @@ export class TimeCalls {
       this.alarm = null;
       this.host.run();
     };
-    this.alarm = { due, timer: new Timeout(this.host.process.timers, 'timer', Math.max(SLEEP_MIN, due - now), ring) };
+    this.alarm = {
+      due,
+      timer: new Timeout(this.host.process.timers, 'timer', Math.max(SLEEP_MIN, due - now + this.lateness), ring),
+    };
   }
 }

@@ -58,7 +58,7 @@ describe.skipIf(lacksGo)('an ordinary Go program', () => {
   it.each([
     ['errors', 'no such file or directory', 'connect: connection refused', 'bind: address already in use'],
     ['linger', 'read: connection reset by peer', 'write: broken pipe'],
-    ['deadlines', 'i/o timeout i/o timeout'],
+    ['deadlines', 'i/o timeout true i/o timeout'],
     ['half-close', '1048576 probe.sock'],
     ['udp', 'hel true', 'read: connection refused'],
     ['packets', '3 three'],

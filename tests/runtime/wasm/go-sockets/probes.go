@@ -52,8 +52,9 @@ var probes = map[string]func(){
 	"deadlines": func() {
 		a, b := pair("tcp", "127.0.0.1:0")
 		defer b.Close()
-		a.SetDeadline(time.Now().Add(time.Second))
-		say(cause(a.Write(make([]byte, 16<<20))), cause(a.Read([]byte{0})))
+		deadline := time.Now().Add(time.Second)
+		a.SetDeadline(deadline)
+		say(cause(a.Write(make([]byte, 16<<20))), time.Now().After(deadline), cause(a.Read([]byte{0})))
 	},
 	"half-close": func() {
 		a, b := pair("unix", "probe.sock")

@@ -29,7 +29,7 @@ export interface ProgramsDefinition<State extends object = Record<string, Plain>
   readonly client?: Program;
   /**
    * Makes the programs speak Maelstrom's protocol on stdin and stdout, and the clients send this workload's requests.
-   * Default: `lin-kv` if a program runs as WebAssembly, and otherwise none.
+   * Default: `lin-kv` if a program runs as WebAssembly and is not an ordinary Go program, and otherwise none.
    */
   readonly maelstrom?: MaelstromWorkload;
   /**

@@ -30,7 +30,7 @@ export const programsSchema = z.strictObject({
     .enum(MAELSTROM_WORKLOADS)
     .optional()
     .describe(
-      "Makes the programs speak Maelstrom's protocol, and the clients send this workload's requests. Default: lin-kv if a program runs as WebAssembly",
+      "Makes the programs speak Maelstrom's protocol, and the clients send this workload's requests. Default: lin-kv for WebAssembly, except for an ordinary Go program",
     ),
   requests: names
     .optional()

@@ -160,19 +160,18 @@ export const longOutages: Faults = ['n1', 'n2', 'n3'].map((target, i) => ({
   ...{ at: `${100 + 2300 * i}ms`, for: '2250ms' },
 }));
 
-/**
- * Cuts off each leader in a way that it cannot notice. Its clock slows down, so no lease expires, and the replies to
- * its last messages arrive while its successor is already serving clients.
- */
+/** Cuts off a leader. The replies to its last messages arrive while its successor is already serving clients. */
+function cutOff(trigger: Pick<Faults[number], 'when' | 'times'>, afterMs: number): Faults {
+  const toLeader = { do: 'link', from: { not: 'subject' }, to: 'subject', ...trigger } as const;
+  return [
+    { ...toLeader, rule: { latency: between(400, 1200) }, after: `${afterMs - 100}ms`, for: '100ms' },
+    { ...toLeader, rule: { loss: 1 }, bothWays: true, after: `${afterMs}ms`, for: '1200ms' },
+  ];
+}
+
+/** Cuts off each leader in a way that it cannot notice: its clock slows down too, so no lease expires. */
 export const unawareLeaders: Faults = [
-  {
-    ...{ do: 'link', from: { not: 'subject' }, to: 'subject', rule: { latency: between(400, 1200) } },
-    ...{ ...everyLeader, after: '350ms', for: '100ms' },
-  },
-  {
-    ...{ do: 'link', from: 'subject', to: { not: 'subject' }, bothWays: true, rule: { loss: 1 } },
-    ...{ ...everyLeader, after: '450ms', for: '1200ms' },
-  },
+  ...cutOff(everyLeader, 450),
   { do: 'link', from: 'clients', to: 'subject', rule: { loss: 1 }, ...everyLeader, after: '430ms', for: '330ms' },
   { do: 'clock', target: 'subject', driftPpm: -900_000, ...everyLeader, after: '350ms', for: '1300ms' },
   // A timer that was set on a slow clock must not delay the recovery.
@@ -191,7 +190,7 @@ export const messagesOfEarlierTerm: Faults = [
     for: '100ms',
   },
   { do: 'restart', target: 'all', when: firstElected, after: '2600ms' },
-  ...afterElection(2, 500, { isolate: 'subject' }),
+  ...cutOff({ when: { ...elected, nth: 2 } }, 600),
 ];
 
 export const lostReplies: Faults = [{ do: 'link', from: 'all', to: 'clients', rule: { loss: 0.3 }, ...throughout }];

@@ -365,7 +365,6 @@ export const storeAnswers: Answers = {
           'commit }, from) {': `commit }, from) {
             if (term < node.durable.term)
               node.send(from, { type: 'Ack', term: node.durable.term, round, success: false, index: 0 });`,
-          'call });\n  broadcast(node);': 'call }); broadcast(node); answerReads(node);',
         },
       },
     },

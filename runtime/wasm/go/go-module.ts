@@ -64,6 +64,7 @@ interface GoExports extends GuestExports {
 /** The state that the instances of one module share. */
 interface GoCode {
   readonly build: Build;
+  readonly hasSockets: boolean;
   readonly choices: Map<CallSite, string | null>;
   readonly ownFrames: Map<CallSite, StackFrame | undefined>;
   readonly forEachG: Buffer | undefined;
@@ -95,8 +96,14 @@ export function goModule(binary: WasmBinary, build: Build): GuestModule | null {
   binary.addExport('dispatch', 'function', loop[0]);
   binary.mergeData();
   const bodies = new Map(Array.from(binary.functionNames(), ([index, name]) => [name, binary.bodies.get(index)]));
-  const code: GoCode = { build, choices: new Map(), ownFrames: new Map(), forEachG: bodies.get('runtime.forEachG') };
   const hasSockets = binary.imports.includes('net_socket');
+  const code: GoCode = {
+    hasSockets,
+    build,
+    choices: new Map(),
+    ownFrames: new Map(),
+    forEachG: bodies.get('runtime.forEachG'),
+  };
   const refused = {
     ...(!hasSockets && { 'a socket': /^net\.socket$/ }),
     'a child process': /^os\.startProcess$|^os_exec\.__Cmd_\.Start$/,
@@ -137,7 +144,7 @@ class GoGuest implements Guest {
     private readonly host: GuestHost,
     private readonly code: GoCode,
   ) {
-    this.scheduler = new GoroutineScheduler(host, () => this.frames());
+    this.scheduler = new GoroutineScheduler(host, () => this.frames(), code.hasSockets);
     const { machine } = host.process.host;
     if (code.build.isStandard === undefined) machine.reportNotChecked('goroutine schedules', NOT_VARIED);
     machine.reportNotChecked('data races', ONE_THREAD);

@@ -43,6 +43,8 @@ export class GoroutineScheduler {
     private readonly host: GuestHost,
     /** Returns the running goroutine's frames in the user's code. */
     private readonly frames: () => StackFrame[],
+    /** If false, a random preemption also ends a row of slices. Stored runs of Maelstrom nodes rely on that. */
+    private readonly isBusyUntilIdle: boolean,
   ) {}
 
   /** True if no goroutine is preempted or syncing. */
@@ -53,7 +55,7 @@ export class GoroutineScheduler {
   beginStep(): void {
     this.points = 0;
     if (this.ready.length === 0) this.visits.clear();
-    if (this.outOfTime.size === 0) this.slices = 0;
+    if (this.isBusyUntilIdle ? this.isSettled : this.outOfTime.size === 0) this.slices = 0;
   }
 
   onInput(): void {

@@ -213,7 +213,10 @@ export class ManualActions {
     nodes.byzantine[liar] = 1;
     const claims = Object.entries(changes).map(([path, value]) => `${path} is ${formatValue(value)}`);
     faults.recordManualAction(`${nodes.ids[liar]} lies in ${name} that ${claims.join(' and ')}`, [liar], 'byzantine');
-    kernel.pending.body[entry] = kernel.copy(body, 'lie', () => 'a lie');
+    const content = kernel.copy(body, 'lie', () => 'a lie');
+    // The network's duplicates of the message change with it.
+    for (const copy of messagesInFlight(this.system))
+      if (copy.name === name) kernel.pending.body[copy.entry!] = content;
     const ids = { from, to, type: kernel.pending.subjectOf(entry), message: message.number };
     kernel.recorder.recordCorrupt(ids, cause, body, 'lie');
     return null;

@@ -28,6 +28,12 @@ export const swarm = z
       .describe(
         "The number of nodes that may get twins. Default: the number that the protocol's fault model tolerates",
       ),
+    twinOptions: z
+      .record(name, z.array(plain).min(1))
+      .optional()
+      .describe(
+        "Candidate values for the options in which a twin may differ from its original, such as a node's input",
+      ),
     faultsMax: count.optional(),
     duplicates: z.boolean().optional(),
     disk: z

@@ -219,7 +219,7 @@ export class StillRun {
   /** Changes values in the selected messages, by paths such as `entries.0.term`. Returns the number of messages. */
   lie(selection: Selection, set: Readonly<Record<string, Plain>>): number {
     const messages = this.messages(selection);
-    for (const { name } of messages) this.do({ do: 'lie', message: name, set });
+    for (const message of new Set(messages.map(({ name }) => name))) this.do({ do: 'lie', message, set });
     return messages.length;
   }
 

@@ -67,7 +67,8 @@ const agreement: Invariant<ByzantineGenerals> = invariant({
     const other = world.nodes.find((loyal) => (decisions.get(loyal.id) ?? decision) !== decision);
     return other && `${id} decides to ${decision}, but ${other.id} to ${decisions.get(other.id)}, and both are loyal`;
   },
-  vacuous: (decisions) => (decisions.size < 2 ? 'fewer than two loyal lieutenants decided' : null),
+  isRequired: true,
+  vacuous: (decisions) => (decisions.size === 0 ? 'no loyal lieutenant decided, which takes m + 1 rounds' : null),
 });
 
 const validity: Invariant<ByzantineGenerals> = invariant({

@@ -1,13 +1,9 @@
 import { ms } from '../../engine/index.js';
-import { applyOnce, type KeyValueCommand } from '../parts/key-value.js';
+import { applyOnce } from '../parts/key-value.js';
 import { sessionState } from '../parts/sessions.js';
 import { isPrimary } from './certificates.js';
 import { takeCheckpoint } from './log.js';
-import type { PbftRequest, Replica } from './shape.js';
-
-export function commandOf({ value: { name, args } }: PbftRequest): KeyValueCommand {
-  return { ...args, op: name } as KeyValueCommand;
-}
+import { commandOf, type PbftRequest, type Replica } from './shape.js';
 
 /** Section 4.2: executes the committed requests in the order of their sequence numbers. */
 export function execute(node: Replica): void {

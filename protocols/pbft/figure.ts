@@ -1,6 +1,5 @@
 import { commandText, type FigureOf } from '../parts/figure.js';
-import { commandOf } from './execution.js';
-import type { Pbft, PbftProposal } from './shape.js';
+import { commandOf, type Pbft, type PbftProposal } from './shape.js';
 
 export function proposalText({ request }: PbftProposal): string {
   return request === null ? 'no-op' : commandText(commandOf(request));

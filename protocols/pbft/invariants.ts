@@ -1,7 +1,6 @@
 import { invariant, type Invariant } from '../../engine/index.js';
 import { showCommand } from '../parts/key-value.js';
-import { commandOf } from './execution.js';
-import { PAPER, type Pbft, type PbftProposal } from './shape.js';
+import { commandOf, PAPER, type Pbft, type PbftProposal } from './shape.js';
 
 /** The first certificate that an honest replica had for each sequence number. */
 type Firsts = Map<

@@ -1,8 +1,12 @@
 import type { Node, Request, Signed } from '../../engine/index.js';
-import type { KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
+import type { KeyValueCommand, KeyValueMachine, KeyValueRequests } from '../parts/key-value.js';
 
 /** A request with its client's signature. The session's sequence number is the paper's timestamp t. */
 export type PbftRequest = NonNullable<Request<{ requests: KeyValueRequests }, keyof KeyValueRequests>['signed']>;
+
+export function commandOf({ value: { name, args } }: PbftRequest): KeyValueCommand {
+  return { ...args, op: name } as KeyValueCommand;
+}
 
 /** A signed statement about a sequence number. `phase` keeps one kind from passing for another. A checkpoint has view 0. */
 export type PbftVote = Signed<{
@@ -79,7 +83,7 @@ export interface Pbft {
     stable: PbftCheckpoint;
     /** The state at the stable checkpoint and at later ones. */
     snapshots: Map<number, KeyValueMachine>;
-    /** Each replica's latest VIEW-CHANGE. */
+    /** Each replica's latest VIEW-CHANGE, until that view has begun. */
     viewChanges: Map<string, PbftViewChange>;
     newView: PbftNewView | null;
   };

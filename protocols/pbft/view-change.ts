@@ -121,6 +121,8 @@ function enterView(node: Replica, signed: PbftNewView): void {
   leaveView(node, view);
   node.durable.isChanging = false;
   node.durable.newView = signed;
+  for (const [replica, { value }] of Array.from(node.durable.viewChanges))
+    if (value.view <= view) node.durable.viewChanges.delete(replica);
   node.mark('new-view', { view });
   adoptCheckpoint(node, latestCheckpoint(viewChanges));
   for (const proposal of proposals) if (isInWindow(node, proposal.vote.value.sequence)) accept(node, proposal);

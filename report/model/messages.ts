@@ -86,9 +86,9 @@ export function pairMessages(events: readonly TraceEvent[]): Messages {
     } else if (event.kind === 'duplicate') {
       const original = begunBy.get(sends.get(msg) ?? -1);
       if (original !== undefined) begunBy.set(at, begin(msg, original.from, original.to, original.type, at, true));
+      if (original?.liedAt !== undefined) legs.at(-1)!.liedAt = original.liedAt;
     } else if (event.kind === 'corrupt' && event.why === 'lie') {
-      const leg = open.get(msg)?.[0];
-      if (leg !== undefined) leg.liedAt = at;
+      for (const leg of open.get(msg) ?? []) leg.liedAt = at;
     } else if (event.kind === 'deliver' || event.kind === 'drop') {
       // A message dropped at send time is recorded at the sender; all other outcomes are recorded at the receiver.
       const [from, to] = event.kind === 'drop' && event.place === 'sending' ? [node, peer] : [peer, node];

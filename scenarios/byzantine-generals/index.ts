@@ -33,6 +33,7 @@ export const scenarios = scenariosOf(byzantineGenerals, [
     summary: 'Fuzzing makes any one of four generals a traitor.',
     teaches: 'OM(1) withstands one traitor. It fails with --set swarm.byzantine=2.',
     options: { order: 'random' },
+    until: '450ms',
     swarm: {},
   },
   {

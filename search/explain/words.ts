@@ -6,8 +6,8 @@ const LENGTH_MAX = 80;
 const EXACT_MAX = 60;
 /** The maximum number of fields in a command that is printed without field names, such as `write x 1`. */
 const UNNAMED_MAX = 4;
-/** Fields omitted from descriptions: the message type, request ids and local timestamps. */
-export const NOISE_FIELD = /^(type|ref|sessions?|call)$|(At|Until|Timeout)$/;
+/** Fields omitted from descriptions: the message type, request ids, signatures and local timestamps. */
+export const NOISE_FIELD = /^(type|ref|sessions?|call|signature)$|(At|Until|Timeout)$/;
 
 type Fields = readonly (readonly [string, Plain])[];
 

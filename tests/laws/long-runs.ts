@@ -12,6 +12,8 @@ const OPTIONS: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   raft: { snapshotAfter: 20 },
   'multi-paxos': { snapshotAfter: 20 },
   'viewstamped-replication': { checkpointAfter: 20 },
+  // The proof of the current view is part of the state, so views must change throughout the run.
+  pbft: { checkpointEvery: 1, viewTimeoutMs: 60 },
   zab: { snapshotAfter: 20 },
   'primary-backup': { windowMax: 50 },
   quorum: { settledAfterMs: 0, graceMs: 5000 },

@@ -64,6 +64,7 @@ export const sabotages: Readonly<Record<string, Readonly<Record<string, Sabotage
     'never copies': dropsMessages('Copy', 'State'),
     'never fails over': dropsMessages('Grant'),
   },
+  pbft: { 'never commits': dropsMessages('Commit') },
   abd: { ...ofStores, 'never stores': dropsMessages('Update') },
   paxos: {
     'answers without a ballot': answersAtOnce('propose', ({ value }: { value: unknown }) => value),

@@ -36,6 +36,17 @@ describe('fuzzing with twins', { timeout: 120_000 }, () => {
     expect(firstFailure(unguarded, 100)?.property).toBe('linearizable');
   });
 
+  it('gives a twin another input with twinOptions', () => {
+    const settings = {
+      'options.m': '0',
+      'options.order': 'attack',
+      'swarm.byzantine': '1',
+      'swarm.twinOptions.order': '["retreat"]',
+    };
+    const failure = firstFailure(withSettings(named('byzantine-generals/stormy'), settings), 60)!;
+    expect(failure.repro!.faults).toContainEqual(expect.objectContaining({ options: { order: 'retreat' } }));
+  });
+
   it("counts the scenario's own twins towards the limit", () => {
     const scenario = { ...named('byzantine-generals/intro'), swarm: {} };
     const faults = ['1', '2', '3', '4'].flatMap((seed) => twins.plan(scenario, seed).added.faults!);

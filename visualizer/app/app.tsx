@@ -4,7 +4,6 @@ import type { Signal } from '@preact/signals';
 import { About, RunHeader, Violations } from '../header/run-header.js';
 import { RunIdentity } from '../header/run-identity.js';
 import { StageHeader } from '../header/stage-header.js';
-import { Branches } from '../interactive/branches.js';
 import { stepOfRun } from '../lesson-panel/lesson-player.js';
 import { lastInitialStart, openStep, showPointOfInterest } from '../playback/initial-view.js';
 import { autoplay, keepPlaying } from '../playback/keep-playing.js';
@@ -21,6 +20,7 @@ import { openAddress, syncAddress } from './view-address.js';
 import { RunContext, type ViewContext } from './view-context.js';
 import { debuggingView, type ViewMode } from './view-mode.js';
 
+const Branches = lazy(async () => (await import('../interactive/branches.js')).Branches);
 const Explain = lazy(async () => (await import('../explain/explain.js')).Explain);
 
 export interface AppProps extends ShownRun {
@@ -44,6 +44,8 @@ export function App(props: AppProps): JSX.Element {
   const warnings = isStage || lesson !== undefined ? [] : (record.footer.warnings ?? []).slice(0, 1);
   const notices = [...warnings, ...missing, ...props.notices, ...(record.narration?.problems ?? [])];
   const isExplained = view.viewMode.value === 'explain' && debuggingView(record) === 'explain';
+  // A task shows the branch bar from the start, so that the layout does not shift when the user first changes the run.
+  const expectsBranches = !isStage && lesson !== undefined && lesson.step.value.task !== null;
   // Another branch of a failing run may pass.
   useLayoutEffect(() => {
     if (view.viewMode.peek() === 'explain') view.viewMode.value = debuggingView(record);
@@ -77,7 +79,7 @@ export function App(props: AppProps): JSX.Element {
           <Violations />
         </section>
       )}
-      <Branches areExpected={!isStage && lesson !== undefined && lesson.step.value.task !== null} />
+      {live && (expectsBranches || live.branches.value.length > 1) ? <Branches live={live} /> : null}
       {notices.length > 0 ? (
         <ul class="notices" role="status">
           {notices.slice(0, 5).map((notice) => (

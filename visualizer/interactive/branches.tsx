@@ -8,15 +8,8 @@ import type { Fork, LiveRun, Branch } from './live-run.js';
 import { nameOfRun, saveFile } from '../app/save-file.js';
 import { useRun } from '../app/view-context.js';
 
-/**
- * The branch bar, with one button for each branch of the run. It appears once there are two branches.
- *
- * @param props.areExpected if true, the bar is shown from the start, so that the layout does not shift when the user
- *   first changes the run
- */
-export function Branches(props: { readonly areExpected: boolean }): JSX.Element | null {
-  const { live } = useRun();
-  if (live === null || (live.branches.value.length < 2 && !props.areExpected)) return null;
+/** The branch bar, with one button for each branch of the run. */
+export function Branches({ live }: { readonly live: LiveRun }): JSX.Element {
   const shown = live.shown.value;
   return (
     <section class="branches" aria-label="Branches of this run">

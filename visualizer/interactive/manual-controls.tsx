@@ -4,10 +4,10 @@ import { Alert } from '../app/controls.js';
 import { RequestForm } from './lazy-request-form.js';
 import { actionsNow, intervene, pinnedLeg, toggleTool, type ManualAction } from './manual-actions.js';
 import type { LiveRun } from './live-run.js';
-import { PendingEvents } from './pending-events.js';
 import { useRun } from '../app/view-context.js';
 import { lazy } from '../app/lazy.js';
 
+const PendingEvents = lazy(async () => (await import('./pending-events.js')).PendingEvents);
 export const Lie = lazy(async () => (await import('./lie-form.js')).LieForm);
 
 /** The buttons for intervening in the run at the current position. */

@@ -276,7 +276,7 @@ function handlerOf({ protocol }: RecordedStep, type: string): AnyHandler | undef
 function effectOfSend(sender: RecordedStep, { name = '', peer, body }: TraceEvent): Fact {
   if (name.startsWith(REQUEST_PREFIX)) return effectFact(sender, 'call', name);
   if (name.startsWith('reply:')) return effectFact(sender, 'reply', name, (body as { readonly ref: string }).ref);
-  return effectFact(sender, 'send', name, peer);
+  return effectFact(sender, 'send', name, identityOf(peer!));
 }
 
 function threw({ effects }: Execution): boolean {

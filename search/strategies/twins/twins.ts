@@ -16,8 +16,13 @@ import type { Swarm } from '../../../harness/swarm/swarm-plan.js';
 import { namedBy, slowestRoundTrip } from '../../../harness/swarm/time-scales.js';
 import { planOf } from '../plan-of.js';
 import type { Strategy } from '../strategy.js';
+import { withLimits } from '../probes/run-aimed.js';
 
 const ROUNDS_MAX = 10;
+const LIMIT = {
+  check: 'forged or malformed messages',
+  reason: 'twins send only what the protocol itself can; test these with lie',
+};
 
 /**
  * Twins (Bano et al., OPODIS 2021): some nodes get twins, and each round divides the other nodes and the clients between
@@ -27,7 +32,7 @@ export const twins = {
   name: 'twins',
   plan: twinsPlan,
   weight: (scenario) => (clustersOf(scenario).length > 0 ? 15 : 0),
-  search: ({ scenario, seed, run }) => run(twinsPlan(scenario, seed)),
+  search: ({ scenario, seed, run }) => withLimits(run(twinsPlan(scenario, seed)), [LIMIT]),
 } satisfies Strategy;
 
 function clustersOf(scenario: Scenario): ByzantineLimit[] {
@@ -85,6 +90,7 @@ function drawRounds(
   const divided = random.pick([0, 0.8, 1, 1]);
   const shortest = slowestRoundTrip(scenario) / 2;
   const longest = random.pick([8 * shortest, end, end]);
+  const inputs = Object.entries(scenario.swarm?.twinOptions ?? {});
   const whom = selectorOf(traitors);
   const faults: Fault[] = [];
   let at = random.chance(0.5) ? 0 : random.logUniform(shortest, end / 2);
@@ -100,6 +106,10 @@ function drawRounds(
       ...{ do: 'twin', whom, at },
       ...(random.chance(divided) && { peers }),
       ...(random.chance(forgetful) && { amnesia: true }),
+      ...(inputs.length > 0 &&
+        random.chance(0.7) && {
+          options: Object.fromEntries(inputs.map(([name, values]) => [name, random.pick(values)])),
+        }),
       ...(!stays && { for: lasts }),
     });
     const groups = [nodes.filter((node) => !side.includes(node)), [...traitors.map(twinName), ...side]];

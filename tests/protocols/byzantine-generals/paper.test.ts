@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ms, Simulation, type Intervention } from '../../../engine/index.js';
-import { runScript, withSettings, type Scenario } from '../../../harness/index.js';
+import { runScenario, runScript, withSettings, type Scenario } from '../../../harness/index.js';
 import { byzantineGenerals as protocol } from '../../../protocols/byzantine-generals/protocol.js';
 import { scenarioNamed } from '../../../scenarios/index.js';
 import { fuzzSeed } from '../../../search/index.js';
@@ -48,6 +48,20 @@ describe('oral messages', () => {
     expect(fuzzed({ ...two, nodes: '7', 'options.m': '2' })).toEqual(new Set([null]));
     expect(fuzzed({ ...two, nodes: '6', 'options.m': '2' })).toContain('Validity');
     expect(fuzzed({ ...two, nodes: '4' })).toContain('Agreement');
+  });
+
+  it('are undecided if the run ends before the last round', () => {
+    const run = runScenario(scenarioNamed('byzantine-generals/loyal') as Scenario, {
+      seed: '1',
+      options: { m: 2 },
+      requireChecks: true,
+    });
+    expect(run.undecided).toContain('no loyal lieutenant decided');
+  });
+
+  it('carry a lie in both copies of a duplicated message', () => {
+    const { run } = runScript('protocol: byzantine-generals\ndouble n1>n2\nlie n1>n2 order: wait');
+    expect(run.messages({ to: 'n2' })).toMatchObject([{ body: { order: 'wait' } }, { body: { order: 'wait' } }]);
   });
 
   it("ignores a report in another general's name", () => {

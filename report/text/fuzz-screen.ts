@@ -32,12 +32,13 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   const { paint } = terminal;
   const report = legibleReport(campaign);
   const { runs, failed, failures, undecided, interrupted, seconds, stalled = [], warnings = [] } = report;
+  const isIdle = report.checked.length === 0 && report.notChecked.length > 0;
   const mark =
     failures.length > 0
       ? paint('red', '✗')
       : report.verdict === 'undecided' || interrupted
         ? paint('magenta', '?')
-        : stalled.length + warnings.length > 0
+        : stalled.length + warnings.length > 0 || isIdle
           ? paint('yellow', '!')
           : paint('green', '✓');
   const parts = [many(failed, 'failure')];
@@ -77,7 +78,7 @@ export function fuzzScreen(campaign: Omit<FuzzReport, 'campaign'>, terminal: Ter
   if (failures.length === 0)
     lines.push(
       ...missedLines(report, terminal),
-      ...(isUnchecked || isSweep ? [] : failureBoundLines(report, terminal)),
+      ...(isUnchecked || isIdle || isSweep ? [] : failureBoundLines(report, terminal)),
     );
   return lines.join('\n');
 }

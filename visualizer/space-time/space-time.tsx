@@ -61,15 +61,7 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
     {
       canvas: over,
       watch: () =>
-        void [
-          player.now.value,
-          player.cursor.value,
-          player.playing.value,
-          tip.value,
-          dragged.value,
-          showsCones.value,
-          shownClock.value,
-        ],
+        void [player.now.value, player.cursor.value, player.playing.value, tip.value, dragged.value, showsCones.value],
       draw(context) {
         if (geometry.current === null) return;
         if (!showsFuture) hideFuture(context, model, axis, player, geometry.current, theme.value);
@@ -104,14 +96,17 @@ export function SpaceTime({ title = 'Messages over time', hasLegend = true, numb
           {tip.value === null ? null : <EventTip tip={tip.value} width={size.width} />}
         </div>
       </div>
-      {drawn.value.stride > 1 ? (
-        <p class="footnote" role="status">
-          {drawn.value.messages.toLocaleString('en')} messages in view; showing 1 in {drawn.value.stride}. Zoom in to
-          see all of them.
-        </p>
-      ) : null}
+      <SampleNote {...drawn.value} />
     </section>
   );
+}
+
+function SampleNote({ stride, messages }: Drawn): JSX.Element | null {
+  return stride > 1 ? (
+    <p class="footnote" role="status">
+      {messages.toLocaleString('en')} messages in view; showing 1 in {stride}. Zoom in to see all of them.
+    </p>
+  ) : null;
 }
 
 /** Scrolls to the lane of a numbered event when the cursor reaches it. */

@@ -19,9 +19,10 @@ function stored<P>(
 ): Meanings<P>[string] {
   return (t, index, count, total) => {
     const [witness] = t.nodes.filter(({ up }) => up).toSorted((a, b) => committedOf(b) - committedOf(a));
-    if (witness === undefined || committedOf(witness) !== +index) return false;
-    const stores = (node: NodeView<P>): boolean => equal(logOf(node)[+index - 1], logOf(witness)[+index - 1]);
-    return t.count(stores) === +count && t.nodes.length === +total && t.isMajority(stores) === isMajority;
+    if (witness === undefined || committedOf(witness) !== Number(index)) return false;
+    const stores = (node: NodeView<P>): boolean =>
+      equal(logOf(node)[Number(index) - 1], logOf(witness)[Number(index) - 1]);
+    return t.count(stores) === Number(count) && t.nodes.length === Number(total) && t.isMajority(stores) === isMajority;
   };
 }
 
@@ -36,7 +37,7 @@ const canCommit = (t: Truth<Raft>, id: string): boolean =>
 
 const raft: Meanings<Raft> = {
   '(\\w+) leads term (\\d+)': (t, id, term) =>
-    t.node(id).volatile.role === 'leader' && t.node(id).durable.currentTerm === +term && canCommit(t, id),
+    t.node(id).volatile.role === 'leader' && t.node(id).durable.currentTerm === Number(term) && canCommit(t, id),
   '(\\w+) still believes that it leads, but cannot commit without a majority': (t, id) =>
     t.node(id).volatile.role === 'leader' && !canCommit(t, id),
   'No server leads, and new writes must wait for an election': (t) =>
@@ -58,7 +59,7 @@ const isEstablished = (t: Truth<Zab>, { id, volatile }: NodeView<Zab>): boolean 
 
 const zab: Meanings<Zab> = {
   '(\\w+) is the established leader of epoch (\\d+)': (t, id, epoch) =>
-    isEstablished(t, t.node(id)) && t.node(id).durable.currentEpoch === +epoch,
+    isEstablished(t, t.node(id)) && t.node(id).durable.currentEpoch === Number(epoch),
   'No established leader has a majority, so new writes must wait': (t) => !t.nodes.some((n) => isEstablished(t, n)),
   'The history is delivered up to transaction (\\d+), which a majority stores \\((\\d) of (\\d) disks\\)':
     zabStored(true),
@@ -79,12 +80,12 @@ const paxos: Meanings<Paxos> = {
   'The value (\\w+) is chosen, and no later ballot can change that': (t, value) =>
     wasChosen(t, value) && t.isMajority((n) => n.durable.acceptor.maxVal === value),
   'The value (\\w+) was chosen, and is now on (\\d) of 3 disks': (t, value, count) =>
-    wasChosen(t, value) && t.count((n) => JSON.stringify(n.durable).includes(`"${value}"`)) === +count,
+    wasChosen(t, value) && t.count((n) => JSON.stringify(n.durable).includes(`"${value}"`)) === Number(count),
   '(.+) (?:was|were) wiped, and Paxos is safe only if acceptors remember their votes': (t, list) =>
     t.areExactly(list, ({ id }) => t.events('wiped').some(({ node }) => node === id)),
   'No node has learned (?:a value|it yet)': (t) => t.nodes.every((n) => n.durable.outcome === null),
   '(\\d+) ballots have begun: Paxos cannot promise to finish': (t, count) =>
-    t.run.result.marks.get('began-ballot') === +count,
+    t.run.result.marks.get('began-ballot') === Number(count),
 };
 
 const claims = ({ id, volatile }: NodeView<Bully>): boolean => volatile.c === id;
@@ -140,7 +141,7 @@ const twoPhaseCommit: Meanings<TwoPhaseCommit> = {
       ]),
     ),
   'Of \\d+ decided transactions, (\\d+) committed and (\\d+) aborted': (t, commits, aborts) =>
-    decided(t, 'commit').size === +commits && decided(t, 'abort').size === +aborts,
+    decided(t, 'commit').size === Number(commits) && decided(t, 'abort').size === Number(aborts),
   'No node has logged a decision': (t) => decided(t, 'commit').size + decided(t, 'abort').size === 0,
   '(.+) (?:is|are) still waiting: after voting Yes, a node cannot decide alone': (t, list) =>
     t.areExactly(list, (n) => [...n.durable.log.values()].some(({ state }) => state === 'yes')),
@@ -184,9 +185,11 @@ const faultyIn = (t: Truth<Pbft>): number =>
 
 const pbft: Meanings<Pbft> = {
   'The honest (.+) (?:has|have) executed the log up to number (\\d+)': (t, list, last) =>
-    t.areExactly(list, (n) => executedOf(t, n) === +last) && t.nodes.every((n) => executedOf(t, n) <= +last),
+    t.areExactly(list, (n) => executedOf(t, n) === Number(last)) &&
+    t.nodes.every((n) => executedOf(t, n) <= Number(last)),
   'No honest replica has a record of an executed request': (t) => t.nodes.every((n) => executedOf(t, n) === 0),
-  'PBFT is safe with at most 1 of 4 replicas Byzantine or wiped, not ([2-4])': (t, count) => faultyIn(t) === +count,
+  'PBFT is safe with at most 1 of 4 replicas Byzantine or wiped, not ([2-4])': (t, count) =>
+    faultyIn(t) === Number(count),
   'Progress is guaranteed only once 3 honest replicas can communicate': (t) =>
     t.nodes.every((hub) => t.count(({ id }) => t.isHonest(id) && t.talk(hub.id, id)) < 3),
   'Two quorums share f \\+ 1 replicas, and PBFT relies on one of those to follow the protocol': (t) => faultyIn(t) > 1,

@@ -6,12 +6,14 @@ import type { NodeImage } from '../../report/model/node-states.js';
 import type { RunModel } from '../../report/model/run-model.js';
 import { Segmented } from '../app/controls.js';
 import { Figures } from './figures.js';
-import { Overview } from './overview.js';
 import { PlainTree, pathKey } from './plain-tree.js';
 import { RoleGlyph } from '../cluster/shapes.js';
 import { nodeGroups } from '../../report/model/protocol-views.js';
 import { FIELDS, FIGURE, stateViews } from './state-views.js';
 import { useRunComputed, useRun } from '../app/view-context.js';
+import { lazy } from '../app/lazy.js';
+
+const Overview = lazy(async () => (await import('./overview.js')).Overview);
 
 const ALL = '*';
 const CHANGES_MAX = 12;

@@ -1,5 +1,5 @@
 import { byzantineTolerance } from '../../engine/faults/fault-model.js';
-import { isComposed, partsOf } from '../../engine/parts/parts-of.js';
+import { partsOf } from '../../engine/parts/parts-of.js';
 import { optionsOfPart } from '../../engine/parts/system-protocol.js';
 import type { Scenario } from '../schema/scenario.js';
 
@@ -17,7 +17,7 @@ export interface ByzantineLimit {
 export function byzantineLimits(scenario: Scenario): ByzantineLimit[] {
   const { swarm: { byzantine, families } = {}, options = {}, standby = [], groupSize = Infinity } = scenario;
   return partsOf(scenario).flatMap(({ name, protocol, copies }) => {
-    const own = isComposed(scenario.protocol) ? optionsOfPart(name, options) : options;
+    const own = { ...options, ...optionsOfPart(name, options) };
     const groups = copies.flatMap(({ nodes }) =>
       nodes.flatMap((_, i) => (i % groupSize === 0 ? [nodes.slice(i, i + groupSize)] : [])),
     );

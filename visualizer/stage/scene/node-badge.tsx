@@ -42,16 +42,8 @@ interface NodeBadgeProps {
 }
 
 /** A node: its role as a shape and a colour, its name and term, its timeout and its facts. */
-export function NodeBadge({
-  name,
-  layout,
-  status,
-  role,
-  isTouched,
-  isTroubled,
-  isByzantine,
-  isPinned,
-}: NodeBadgeProps): JSX.Element | null {
+export function NodeBadge(props: NodeBadgeProps): JSX.Element | null {
+  const { name, layout, status, role, isTouched, isTroubled, isByzantine, isPinned } = props;
   const view = useRun();
   const { model } = view;
   const place = layout.places.get(name);

@@ -72,6 +72,7 @@ export function definePrograms<State extends object = Record<string, Plain>>(
       ),
       isService: (node) => table.programOf(node).isService === true,
       replicas(nodes) {
+        if (table.all.every(({ standbyOf }) => standbyOf === undefined)) return [];
         const upstreams = nodes.map((node) => table.programOf(node).standbyOf);
         return nodes.filter((node, i) => upstreams[i] !== undefined || upstreams.includes(node));
       },

@@ -12,7 +12,8 @@ import type { JudgedProperty } from './properties.js';
 import { requestCoverage } from './request-coverage.js';
 import { runLimits } from './run-limits.js';
 import { beforeFinalReads } from '../run/final-reads.js';
-import type { Scenario } from '../schema/scenario.js';
+import { replicasOf } from '../schema/failover-problems.js';
+import { nodesOf, type Scenario } from '../schema/scenario.js';
 
 /** One check of a run: an invariant, a consistency level, a property, or progress. */
 export interface CheckCoverage {
@@ -62,6 +63,7 @@ export function coverageOf(scenario: Scenario, results: CheckResults): CheckCove
     ...(results.result.warmUp ? [required('warm start', whyCold(results.result))] : []),
     ...requests,
     ...finalReads,
+    ...failoverCoverage(scenario, results.result.marks.has('promoted')),
     ...reportedNotChecked,
     ...runLimits(scenario, results).map(({ check, reason }) => optional(check, reason)),
   ]);
@@ -73,6 +75,14 @@ export function coverageOf(scenario: Scenario, results: CheckResults): CheckCove
  */
 export function levelCoverage(scenario: Scenario, coverage: readonly CheckCoverage[]): CheckCoverage | undefined {
   return scenario.check === undefined ? undefined : coverage[scenario.protocol.invariants?.length ?? 0];
+}
+
+/** Returns an entry if the scenario has standbys. The check is the warning `lost-commit`. */
+export function failoverCoverage(scenario: Scenario, hasPromoted: boolean): CheckCoverage[] {
+  if (replicasOf(scenario.protocol, nodesOf(scenario)).length === 0) return [];
+  const { kinds = [], families = [] } = scenario.swarm ?? {};
+  const advice = [...kinds, ...families].includes('failover') ? '' : '; fuzz with swarm: { kinds: [failover] }';
+  return [optional('failovers', hasPromoted ? null : `no standby was promoted${advice}`)];
 }
 
 /** Returns the checks that were not performed, in the form that reports use. */

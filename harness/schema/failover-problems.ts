@@ -5,6 +5,13 @@ import { nodeKindOf } from '../../engine/protocol/node-kind.js';
 import type { Path, Problem } from './problems.js';
 import type { ScenarioData } from './schema.js';
 
+/** Returns the database servers that replicate. */
+export function replicasOf(protocol: AnyProtocol, nodes: readonly string[]): string[] {
+  return protocolsOf(protocol).flatMap(
+    (part) => nodeKindOf(part).replicas?.(nodes.filter((node) => protocolOfNode(protocol, node) === part)) ?? [],
+  );
+}
+
 /** Finds the failovers and promotions that could have no effect, because their nodes do not replicate. */
 export function failoverProblems(data: ScenarioData, protocol: AnyProtocol, nodes: readonly string[]): Problem[] {
   const uses: { path: Path; target?: unknown }[] = [
@@ -14,9 +21,7 @@ export function failoverProblems(data: ScenarioData, protocol: AnyProtocol, node
     ...(data.swarm?.kinds?.includes('failover') === true ? [{ path: ['swarm', 'kinds'] }] : []),
   ];
   if (uses.length === 0) return [];
-  const replicas = protocolsOf(protocol).flatMap(
-    (part) => nodeKindOf(part).replicas?.(nodes.filter((node) => protocolOfNode(protocol, node) === part)) ?? [],
-  );
+  const replicas = replicasOf(protocol, nodes);
   return uses.flatMap(({ path, target }) => {
     if (replicas.length === 0) return { path, message: 'this fault needs a node that runs postgres with standbyOf' };
     const other = nodes.find((node) => [target].flat().includes(node) && !replicas.includes(node));

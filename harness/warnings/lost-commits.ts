@@ -15,7 +15,8 @@ export function lostCommits({ lostCommits: all = [] }: ProgramTrouble): Warning[
       const shown = commits.slice(0, SHOWN_MAX).map((one) => `${one.statement} at ${formatDuration(one.time)}`);
       const list = shown.join(', ') + (lost.length > SHOWN_MAX ? `, and ${lost.length - SHOWN_MAX} more` : '');
       const count = lost.length === 1 ? 'a commit' : `${lost.length} commits`;
-      const message = `${node} acknowledged ${count} that the current primary, ${primary}, does not have: ${list}`;
+      const lack = node === primary ? 'it no longer has' : `the current primary, ${primary}, does not have`;
+      const message = `${node} acknowledged ${count} that ${lack}: ${list}`;
       return { kind: 'lost-commit', message, cause: 'failover', node, time, commits };
     },
   );

@@ -173,6 +173,16 @@ export function faultSubjects(
       const late = delayedReply(server, effect, LOST_REPLY_DELAY, gap);
       return [{ do: 'reset', keep: 1, when: late.when! }, late];
     });
-    return [...subjects('crash', 'crash', crashes), ...subjects('link', 'lost reply', losses)];
+    const failovers = request.writes.map((_, i): Fault => ({
+      do: 'failover',
+      whom: 'primary',
+      for: GAP,
+      when: { sent: 'WAL', nth: i + 1, until: gap },
+    }));
+    return [
+      ...subjects('crash', 'crash', crashes),
+      ...subjects('link', 'lost reply', losses),
+      ...subjects('failover', 'failover', failovers),
+    ];
   });
 }

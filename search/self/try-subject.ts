@@ -1,5 +1,5 @@
 import type { HostServices, Micros } from '../../engine/index.js';
-import type { CheckCoverage } from '../../harness/check/coverage.js';
+import { failoverCoverage, type CheckCoverage } from '../../harness/check/coverage.js';
 import { runScenario, type Scenario, type ScenarioRun, type Settings } from '../../harness/index.js';
 import { simulationConfig } from '../../harness/run/run.js';
 import { runtimeVersionOf } from '../../harness/run/runtime-version.js';
@@ -60,6 +60,7 @@ export function trySubject(scenario: Scenario, seed: string, host: HostServices)
     ...[...screening.passed.values()].flatMap((one) => outcomeCoverage({ ...one, unstable: [] })),
     ...runs.flatMap(({ coverage }) => coverage),
     ...openDoubts(screening.worst, [...unstarted.values()], runs),
+    ...replicationCoverage(scenario),
   ];
   // A run takes a result with status 400 for a success, so the round's entries for requests replace its own.
   const ofRound = roundCoverage(round);
@@ -119,6 +120,12 @@ function openDoubts(
       isRequired: false,
     })),
   ];
+}
+
+function replicationCoverage(scenario: Scenario): CheckCoverage[] {
+  const failovers = failoverCoverage(scenario, false);
+  const reason = 'serial runs have the same lag; assert in the client that it sees its own writes';
+  return failovers.flatMap((one) => [one, { check: 'stale reads from standbys', reason, isRequired: false }]);
 }
 
 function roundCoverage({ subjects, requests, servers, settle }: PlannedRound): CheckCoverage[] {

@@ -166,8 +166,11 @@ export class Database implements Device {
   /** @param isCertain false if the transaction may have changed nothing */
   committed(isCertain = false): void {
     const { checks } = this.setup;
-    if (this.member === this.member?.peers.primary) checks?.run('commit', this.query);
+    const isCurrent = this.member === this.member?.peers.primary;
+    if (isCurrent) checks?.run('commit', this.query);
     if (!isCertain) return;
+    if (!isCurrent && checks!.invariants.length > 0)
+      this.limits.report('SQL invariants on an old primary', 'it accepted commits after another server was promoted');
     for (const name of checks?.lockedOut ?? [])
       this.limits.report(`"${name}" after every commit`, 'at some commits, a session had locked a table of its query');
     if (this.host.machine.isDiskFull()) this.limits.report('a full disk under PostgreSQL', 'its commits still succeed');

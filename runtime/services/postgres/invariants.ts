@@ -39,7 +39,7 @@ export class QueryChecks {
   private database: FinalAccess | undefined;
   private node = '';
 
-  constructor(private readonly invariants: readonly SqlInvariant[]) {}
+  constructor(readonly invariants: readonly SqlInvariant[]) {}
 
   run(when: 'commit' | 'end', query: RunQuery): void {
     for (const invariant of this.invariants) {

@@ -134,7 +134,7 @@ export class Session implements Scheduled {
       host.mark('synchronous-commit-off', { session: real.number });
       host.limits.report(
         'durability',
-        'a session turned synchronous_commit off, and the loss of such commits is not simulated',
+        'a session turned synchronous_commit off, and the loss of such commits in a crash is not simulated',
       );
     }
     const { current } = conversation.settings;

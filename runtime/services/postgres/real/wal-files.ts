@@ -63,6 +63,18 @@ export function readWal({ path }: DataDirectory, from: RealPosition, { timeline,
   });
 }
 
+/** Returns the bytes of consecutive writes without the headers of their pages. */
+export function recordsIn(writes: readonly WalWrite[]): Buffer {
+  const parts: Buffer[] = [];
+  for (const { offset, bytes } of writes) {
+    for (let page = offset - (offset % PAGE_BYTES); page < offset + bytes.length; page += PAGE_BYTES) {
+      const start = page + HEADER_BYTES[page === 0 ? 'segment' : 'page'];
+      parts.push(bytes.subarray(Math.max(0, start - offset), page + PAGE_BYTES - offset));
+    }
+  }
+  return Buffer.concat(parts);
+}
+
 export function writeWal(data: DataDirectory, writes: readonly WalWrite[]): void {
   outsideProcess(() => {
     for (const { file, offset, bytes } of writes) {

@@ -52,8 +52,8 @@ export class Commits {
     const finished = [...(this.unanswered.get(session) ?? []), ...(left ? [left.entry] : [])];
     this.atGate.delete(session);
     this.unanswered.set(session, backend.state === 'idle' ? [] : finished);
-    if (backend.state === 'idle' && !session.isDisconnected)
-      for (const entry of finished) entry.acknowledgedAt = process.host.cluster.now();
+    if (backend.state === 'idle' && !session.isDisconnected && !isMaintenance(backend))
+      for (const entry of finished) if (entry.changesData) entry.acknowledgedAt = process.host.cluster.now();
     if (backend.state === 'committing') {
       const entry = member.append(this.running, contentOf(backend), this.running.wall());
       this.atGate.set(session, { entry, mode: commitMode(backend, finished.length > 0) });
@@ -103,6 +103,13 @@ export class Commits {
     member.flushed = Math.max(member.flushed, position);
     this.senders.send();
   }
+}
+
+/** These commands change only rows of the catalog. */
+function isMaintenance({ batch }: Backend): boolean {
+  return [...(batch?.transaction ?? [])].every(
+    ({ command }) => CONTROL_COMMAND.test(command) || /^(analy[sz]e|vacuum|reindex|cluster)$/.test(command),
+  );
 }
 
 /** The real log cannot tell, because the server also writes to it at real intervals. */

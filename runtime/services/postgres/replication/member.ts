@@ -5,7 +5,8 @@ import { US_PER_MS, type Micros } from '../../../../engine/time.js';
 import type { Snapshot } from '../real/data-directory.js';
 import { Recovery, type RecoveryConflict } from '../real/recovery.js';
 import type { RunningCluster } from '../real/running-cluster.js';
-import { flushedLsn, readWal, type RealPosition, type WalWrite } from '../real/wal-files.js';
+import { flushedLsn, readWal, recordsIn, type RealPosition, type WalWrite } from '../real/wal-files.js';
+import { WritingTransactions } from '../real/writing-transactions.js';
 import type { ServerSettingName, ServerSettings } from '../sql/server-settings.js';
 import { durationMs } from '../sql/virtual-settings.js';
 
@@ -20,9 +21,10 @@ export interface LogEntry {
   readonly writes: readonly WalWrite[];
   readonly node: string;
   readonly content: string;
+  readonly changesData: boolean;
   /** The time of a commit on its server's clock, in microseconds since 1970. */
   readonly committedAt: Micros | undefined;
-  /** The true time at which the server answered the commit. */
+  /** The true time at which the server answered the commit, if its loss would matter. */
   acknowledgedAt?: Micros;
   /** True if the commit has waited for its synchronous standbys. */
   isConfirmed?: boolean;
@@ -65,6 +67,7 @@ export class Member {
   wake: (() => void) | undefined;
   /** The number of entries in the files of a standby. */
   private copied = 0;
+  private writers = new WritingTransactions();
 
   /** @param base a position at or shortly before the end of the initial state */
   constructor(
@@ -96,6 +99,7 @@ export class Member {
 
   /** Call this whenever the real server has started. */
   started(running: RunningCluster, isRestart: boolean): void {
+    this.writers = new WritingTransactions();
     this.recovery = this.role === 'standby' ? new Recovery(running) : undefined;
     if (isRestart && this.role === 'primary') this.append(running, 'a restart');
     if (this.copied > 0) this.recovery?.replay([], this.endOf(this.copied));
@@ -109,7 +113,8 @@ export class Member {
     const end = { timeline, lsn: flushedLsn(running.monitor) };
     const writes = readWal(running.cluster.data, this.endOf(log.length), end);
     const order = { id: peers.entries.length, previous: log.at(-1), position: log.length + 1 };
-    const entry = { ...order, end, writes, node: options.name, content, committedAt };
+    const changesData = timeline === this.timeline && this.writers.read(recordsIn(writes));
+    const entry = { ...order, end, writes, changesData, node: options.name, content, committedAt };
     peers.entries.push(entry);
     log.push(entry);
     return entry;

@@ -63,7 +63,7 @@ export class ReplicaGroup implements Device, Peers {
 
   lostCommits(): LostCommit[] {
     const { primary } = this;
-    return (this.promotions.length === 0 ? [] : this.entries).flatMap((entry) => {
+    return this.entries.flatMap((entry) => {
       const { node, acknowledgedAt: time, content: statement, position } = entry;
       if (time === undefined || primary.has(entry)) return [];
       const kept = this.promotions.findLastIndex(({ log }) => log[position - 1] === entry);

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { definePrograms, postgres } from '../../../../runtime/index.js';
 import { POSTGRES_PROTOCOL } from '../../../../runtime/services/postgres/labels.js';
 import { findBinaries } from '../../../../runtime/services/postgres/real/binaries.js';
+import { WritingTransactions } from '../../../../runtime/services/postgres/real/writing-transactions.js';
 import { withServerSettings } from '../../../../runtime/services/postgres/replication/configuration.js';
 import { rewrite } from '../../../../runtime/services/postgres/sql/rewrite.js';
 import { parseConnectionInfo, parseStandbyNames } from '../../../../runtime/services/postgres/sql/server-settings.js';
@@ -32,6 +33,14 @@ describe('the settings of replication', () => {
     });
     fc.assert(property, { seed: 1, numRuns: 500 });
   });
+});
+
+test('any bytes can be read as WAL records', () => {
+  const bytes = fc.array(fc.constantFrom(0, 0, 0, 1, 3, 10, 128, 255), { size: 'large' });
+  fc.assert(
+    fc.property(bytes, (one) => void new WritingTransactions().read(Buffer.from(one))),
+    { seed: 1, numRuns: 500 },
+  );
 });
 
 describe('rewriting', () => {

@@ -134,7 +134,10 @@ describe.skipIf(lacksPostgres)('a standby', () => {
       await a.query('insert into t values ($1)', [3]);
       await show(s.query('select pg_promote()'));
       await s.query('insert into t values (4)');
+      await b.query('begin; savepoint x; insert into t select generate_series(9, 999)');
+      for (const sql of ['select from t for update', 'analyze t']) await a.query(sql);
       await show(a.query('insert into t values (5)'));
+      await b.query('commit');
       await alter(b, 'set default_transaction_read_only = on');
       await show(a.query('insert into t values (6)'));
       await alter(third, "set primary_conninfo = 'host=db2'");
@@ -151,7 +154,13 @@ describe.skipIf(lacksPostgres)('a standby', () => {
     const run = await runScript(script, replicated({ invariants }, { faults: [...faults] }, ['db2', 'db3']));
     expect(run.violations).toEqual([]);
     expect(printed(run, 'app')).toEqual(['t', 'INSERT', '25006', '1 2 4', '4,t', 'done']);
-    const commits = [{ statement: 'insert into t values ($1) [3]' }, { statement: 'insert into t values (5)' }];
+    expect(run.coverage).toContainEqual({ check: 'failovers', reason: null, isRequired: false });
+    expect(run.coverage.map(({ check }) => check)).toContain('SQL invariants on an old primary');
+    const commits = [
+      { statement: 'insert into t values ($1) [3]' },
+      { statement: 'insert into t values (5)' },
+      { statement: 'insert into t select generate_series(9, 999)' },
+    ];
     expect(run.warnings).toMatchObject([{ kind: 'lost-commit', node: 'db', commits }]);
     expect(run.warnings[0]!.time).toBe(
       [...run.result.trace!.events(['mark'])].find(({ name }) => name === 'promoted')!.time,
@@ -185,6 +194,14 @@ describe.skipIf(lacksPostgres)('a standby', () => {
     expect(printed(run, 'app')).toEqual(['ECONNREFUSED', '2,db,quorum 2,db2,quorum', '3,db2,quorum', 'done']);
     expect(run.violations[0]!.message).toContain('db has a row that violates it: (n 3)');
     expect(run.warnings).toEqual([]);
+  });
+
+  test('cannot follow a wiped primary, whose commits are lost', async () => {
+    const faults = [{ do: 'crash', target: 'db', disk: 'wiped', at: '1s', for: '1s' } as const];
+    const { warnings, result, coverage } = await runScript(TABLE, replicated({}, { faults }));
+    expect(warnings[0]!.message).toContain('db acknowledged a commit that it no longer has: create table');
+    expect(result.marks.has('diverged')).toBe(true);
+    expect(coverage.find(({ check }) => check === 'failovers')!.reason).toContain('kinds: [failover]');
   });
 
   test('gets failovers from the fuzzer only if the scenario allows them', () => {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { expectNoFailure } from '../../api/testing.js';
 import { familyOf } from '../../engine/faults/fault.js';
@@ -40,6 +41,36 @@ describe('the portfolio', () => {
     const crashes = seeds(12).map((seed) => fuzzSeed(scenario, seed, { settings }).faults.swarm.crash?.struck ?? 0);
     expect(Math.max(...crashes)).toBe(1);
   });
+
+  it.each(['sweep', 'repeat', 'outlast', 'barrier', 'pressure', 'phases', 'chaos'])(
+    'has %s, whose plans are valid at any time scale',
+    (strategies) => {
+      const odd = fc.record({
+        until: fc.integer({ min: 1_000, max: 9_999_999 }),
+        beats: fc.integer({ min: 2, max: 12 }),
+        latency: fc.integer({ min: 1, max: 99_999 }),
+      });
+      const isValid = ({ until, beats, latency }) => {
+        const beat = (node) => {
+          node.broadcast({ type: 'Beat' });
+          node.setTimer('beat', Math.floor(until / beats));
+        };
+        const protocol = defineProtocol({ name: 'beats', onStart: beat, onTimer: { beat }, onMessage: { Beat() {} } });
+        const network = { latency: { uniform: [0, latency] } };
+        const scenario = defineScenario({
+          name: 'beats',
+          summary: 'A test.',
+          protocol,
+          nodes: 3,
+          until,
+          network,
+          swarm: { strategies },
+        });
+        return seeds(4).every((seed) => fuzzSeed(scenario, seed, { settings }).verdict === 'ok');
+      };
+      fc.assert(fc.property(odd, isValid), { seed: 1, numRuns: 40, endOnFailure: true });
+    },
+  );
 
   it('refuses an unknown name', () => {
     expect(() => strategyOf(genericScenario('raft', { strategies: 'swep' })!, '1')).toThrow('no strategy "swep"');

@@ -54,7 +54,7 @@ function clustersOf(scenario: Scenario): Tier[] {
 function drawPeriod(random: PlanRandom, timers: readonly Micros[], limit: Micros): Micros {
   const timeout = timers.findLast((delay) => delay <= limit && 20 * delay >= limit);
   return timeout !== undefined && random.chance(0.6)
-    ? Math.min(limit, random.logUniform(timeout, 2.5 * timeout))
+    ? Math.min(Math.floor(limit), random.logUniform(timeout, 2.5 * timeout))
     : random.logUniform(limit / 5, limit);
 }
 

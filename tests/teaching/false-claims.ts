@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../engine/index.js';
+import type { NodeId, TraceEvent } from '../../engine/index.js';
 import { protocolOfNode } from '../../engine/parts/parts-of.js';
 import { figures } from '../../protocols/figures.js';
 import type { PicturedNode } from '../../protocols/parts/figure.js';
@@ -42,7 +42,7 @@ export function falseClaims(
     nodes.get(id)!.status === 'down' ? 'down' : nodes.get(id)!.role?.name;
   const cellsOf = (id: string): string => {
     const { durable, volatile = null } = nodes.get(id)!.state as unknown as PicturedNode<never>;
-    const { rows } = figures.get(protocolOfNode(protocol, id).name)!({ id, durable, volatile });
+    const { rows } = figures.get(protocolOfNode(protocol, id).name)!({ id: id as NodeId, durable, volatile });
     return (rows?.[0]?.cells ?? []).map((cell) => `${cell?.text}${cell?.isFinal === true ? '!' : ''}`).join(' ');
   };
   const factOf = (id: string): string => {

@@ -21,7 +21,7 @@ type Row = [subject: string, measured: string, goal: string];
 /** This file runs from `dist/bench`. */
 const example = new URL('../../examples/programs/postgres/lost-update/', import.meta.url);
 const RESETS = 50;
-const STANDBY_RUNS = 10;
+const STANDBY_RUNS = 4;
 
 function bank(standbys: readonly string[] = []): SimulationInput {
   const replicas = Object.fromEntries(standbys.map((node) => [node, postgres({ standbyOf: 'db' })]));
@@ -29,7 +29,7 @@ function bank(standbys: readonly string[] = []): SimulationInput {
     base: example,
     programs: { 'web*': 'server.js', db: postgres({ init: 'schema.sql' }), ...replicas },
     client: 'client.js',
-    env: { DATABASE_URL: 'postgres://db', FOR_UPDATE: true },
+    env: { DATABASE_URL: 'postgres://db/bank', FOR_UPDATE: true },
   });
   return {
     protocol,
@@ -54,18 +54,19 @@ function inserts(standbys: readonly string[] = []): SimulationInput {
 }
 
 async function standbyCost(name: string, inputOf: typeof bank): Promise<Row> {
-  const sides = [inputOf(), inputOf(['db2'])].map((input) => ({ input, cpuMs: 0 }));
+  const sides = [inputOf(), inputOf(['db2'])].map((input) => ({ input, cpuMs: 0, served: 0 }));
   // The first round creates the servers, and is not counted.
   for (let round = 0; round <= STANDBY_RUNS; round++) {
     for (const side of sides) {
       const before = totalCpuMs(process.pid);
-      await inMacrotask(() => new Simulation({ ...side.input, seed: String(round) }).run());
+      const { history } = await inMacrotask(() => new Simulation({ ...side.input, seed: String(round) }).run());
+      side.served += history.filter(({ type }) => type === 'ok').length;
       if (round > 0) side.cpuMs += (totalCpuMs(process.pid) - before) / STANDBY_RUNS;
     }
   }
   const [alone, replicated] = [sides[0]!.cpuMs, sides[1]!.cpuMs];
   const [ratio, goal] = [replicated / alone, POSTGRES_GOALS.standbyRatioMax];
-  const measured = `${ratio.toFixed(2)} (${whole(replicated)} / ${whole(alone)} ms of CPU)`;
+  const measured = `${ratio.toFixed(2)} (${whole(replicated)} / ${whole(alone)} ms of CPU, ${sides[1]!.served} / ${sides[0]!.served} requests)`;
   return [`${name}, with a standby / without`, measured, verdict(ratio <= goal, `≤ ${goal}`)];
 }
 

@@ -6,8 +6,8 @@ programs:
   db1: { postgres: { init: ./schema.sql, settings: { synchronous_standby_names: 'ANY 1 (db2, db3)' } } }
   db*: { postgres: { standbyOf: db1 } }
 client: ./client.js
-env: { PRIMARY: db1, COMMIT: 'on', READS: primary }
-nodeOptions: { web1: { REPLICA: db1 }, web2: { REPLICA: db2 }, web3: { REPLICA: db3 } }
+env: { PRIMARY: db1, REPLICA: db1, COMMIT: 'on', READS: primary }
+nodeOptions: { web2: { REPLICA: db2 }, web3: { REPLICA: db3 } }
 clients:
   count: 3
   keys: 3

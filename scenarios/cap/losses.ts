@@ -28,15 +28,16 @@ export function lossesIn(history: History, { add, read }: Pick<Adding, 'add' | '
  * @returns null if a write may replace or remove another, so that a missing element need not be lost
  */
 export function lostAdditions(operations: readonly Operation[], { gathers }: Pick<AnyModel, 'gathers'>): Losses | null {
+  const finalFrom = HEAL_AT + BOUNDS[2];
   const added: { readonly key: unknown; readonly element: string }[] = [];
   const shown = new Map<unknown, Map<unknown, ReadonlySet<string>>>();
   for (const operation of operations) {
-    const { f, key, node, outcome, output, invokedAt } = operation;
+    const { f, key, node, outcome, output, invokedAt, returnedAt } = operation;
     if (f !== 'read') {
       const effect = gathers?.(operation);
       if (effect === undefined || !('adds' in effect)) return null;
-      if (outcome === 'ok') added.push({ key, element: canonical(effect.adds) });
-    } else if (invokedAt >= HEAL_AT + BOUNDS[2] && (output === null || Array.isArray(output))) {
+      if (outcome === 'ok' && returnedAt! < finalFrom) added.push({ key, element: canonical(effect.adds) });
+    } else if (invokedAt >= finalFrom && (output === null || Array.isArray(output))) {
       shown.set(key, new Map(shown.get(key)).set(node, new Set(output?.map(canonical))));
     }
   }

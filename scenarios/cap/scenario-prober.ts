@@ -39,6 +39,8 @@ import { sitesOf } from './sites.js';
 const CLIENTS_PER_NODE = 4;
 /** The same number of requests per second as for the built-in stores. */
 const RATE_PER_NODE = 8;
+/** With a longer timeout, a stalled client might send nothing while availability is measured. */
+const CLOSED_LOOP_TIMEOUT_MAX = 15 * US_PER_SECOND;
 export const EARLY_END = 'early end';
 const LEADER_ROLES: readonly unknown[] = ['leader', 'primary'];
 
@@ -174,7 +176,8 @@ export class ScenarioProber {
       think: { exponential: { mean: (US_PER_SECOND * CLIENTS_PER_NODE) / RATE_PER_NODE } },
       ...(!waitsForReplies && { rate: RATE_PER_NODE * called.length }),
       target: { nodes: called, isPinned: true },
-      timeout: BOUNDS[2],
+      // A reply that is too late to count as available can still be stale.
+      timeout: Math.max(BOUNDS[2], Math.min(own.timeout ?? 0, waitsForReplies ? CLOSED_LOOP_TIMEOUT_MAX : END)),
       start: this.offset + START,
       stop: this.offset + FAULT_FREE_END - BOUNDS[2],
     };

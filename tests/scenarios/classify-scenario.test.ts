@@ -76,6 +76,16 @@ describe('the class is undecided', () => {
   });
 });
 
+it("a stale reply counts if it comes within the scenario's timeout", () => {
+  const protocol = store({
+    before: (node, ref) => node.id === 'n2' && ref.startsWith('c2') && (node.setTimer('late', 6e6, ref), true),
+    onTimer: { late: (node, ref) => node.reply(ref, null) },
+  });
+  const { clients } = sending({ ...GET, then: [{ request: 'write' }] });
+  const classes = ['1s', '10s'].map((timeout) => classify({ protocol, clients: { ...clients, timeout } }).class);
+  expect(classes).toEqual(['CP', 'neither']);
+});
+
 it('a node that never answers gets no clients', () => {
   const protocol = store({ local: ALL, before: ({ id }) => id === 'witness' });
   expect(classify({ protocol, nodes: ['witness', 'n1', 'n2'] })).toMatchObject({ class: 'AP', nodes: ['n1', 'n2'] });

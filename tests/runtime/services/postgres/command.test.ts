@@ -47,6 +47,19 @@ describe.skipIf(lacksExamples).each([
 });
 
 test.skipIf(lacksExamples).each([
+  ['stale-read', 'not read-your-writes', 'CHECK_POSITION=true'],
+  ['lost-order', 'strict/lost-commit', 'COMMIT=on'],
+  ['two-primaries', 'strict/lost-commit', 'FENCE=true'],
+])('the replica example %s reports %s, and its seed passes with %s', async (name, violation, control) => {
+  const fuzz = (...flags: string[]) =>
+    place.run(['fuzz', `${examples}replicas/${name}.yaml`, '--no-shrink', '--workers', '1', ...flags]);
+  const { stdout } = await fuzz('--runs', '20');
+  expect(stdout).toContain(`violation: ${violation}`);
+  const [, seed] = /seed (\d+) +violation/.exec(stdout)!;
+  expect(await fuzz('--seed', seed!, '--runs', '1', '--set', `options.${control}`)).toMatchObject({ status: 0 });
+});
+
+test.skipIf(lacksExamples).each([
   ['lost-update', 'FOR_UPDATE', 'db accounts: balance'],
   ['write-skew', 'SERIALIZABLE', 'db doctors: on_call'],
 ])('model: self finds the %s without its invariant, and passes with %s', async (name, control, row) => {
